@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Lets Node read TypeScript, then runs the benchmarks.
-import { register } from "tsx/esm/api";
+import { acceptOwnSources } from "../cli/typescript.mjs";
 
-register();
+acceptOwnSources();
 await import("./main.ts");

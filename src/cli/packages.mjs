@@ -1,5 +1,5 @@
-// Loads packages that need no TypeScript before tsx is registered. Otherwise tsx would look at each of their modules. For the
-// hundred modules of effect, that takes a second of CPU time at each start of the program or of a worker.
+// Loads packages that need no TypeScript before any module hooks are registered. Otherwise each of their modules would pass
+// through the thread of the hooks. For the hundred modules of effect, that takes up to a second at each start.
 import "commander";
 import "effect/Effect";
 import "effect/Schema";

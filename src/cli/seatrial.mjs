@@ -13,7 +13,7 @@ module.enableCompileCache?.();
 const { acceptOwnSources, isCheckout } = await import("./typescript.mjs");
 if (isCheckout) {
   await import("./packages.mjs");
-  await acceptOwnSources();
+  acceptOwnSources();
 }
 const { main } = await import(isCheckout ? "./main.ts" : "../../dist/src/cli/main.js");
 process.exitCode = await main(process.argv.slice(2));

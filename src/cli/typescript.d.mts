@@ -2,7 +2,7 @@
 export const isCheckout: boolean;
 
 /** Lets Node.js load seatrial's own sources, where they are not compiled. */
-export function acceptOwnSources(): Promise<void>;
+export function acceptOwnSources(): void;
 
 /**
  * Lets Node.js load a user's project: TypeScript as its `tsconfig.json` says, with `paths`, and `seatrial` as this very copy.

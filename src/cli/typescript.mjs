@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { dirname, join } from "node:path";
+import process from "node:process";
 import { fileURLToPath } from "node:url";
 
 /** That of a checkout; a package has none. */
@@ -14,13 +15,15 @@ let unregister;
 let registered;
 let hasHooks = false;
 
-export async function acceptOwnSources() {
-  if (isCheckout) await register(OWN_TSCONFIG);
+export function acceptOwnSources() {
+  if (!isCheckout) return;
+  process.setSourceMapsEnabled(true);
+  module.register("./source-hooks.mjs", import.meta.url);
 }
 
 export async function acceptProjectOf(file) {
   const tsconfig = tsconfigAbove(dirname(file));
-  if (tsconfig === OWN_TSCONFIG) return;
+  if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
   const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
   if (!hasTypeScript && !isCheckout) return;
   // Hooks that are registered first are asked last: tsx gets the answers of these.
@@ -36,6 +39,8 @@ async function register(tsconfig) {
   await unregister?.();
   unregister = tsx.register({ tsconfig });
   registered = tsconfig;
+  // Once more, so that these hooks are asked before tsx.
+  acceptOwnSources();
 }
 
 function tsconfigAbove(folder) {

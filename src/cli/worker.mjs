@@ -3,7 +3,7 @@ import "./packages.mjs";
 import "./edits.mjs";
 import { acceptOwnSources } from "./typescript.mjs";
 
-await acceptOwnSources();
+acceptOwnSources();
 
 export default async function run({ kind, input }) {
   try {
