@@ -34,7 +34,11 @@ export const leaderStickiness: RaftProperty = {
     }
 
     return {
-      concerns: { messages: ["requestPreVoteReply", "requestVoteReply"] },
+      concerns: {
+        changes: [],
+        received: ["requestPreVote", "requestVote"],
+        messages: ["requestPreVoteReply", "requestVoteReply"],
+      },
       onStep({ index }, _before, _after, input) {
         if (input.kind !== "receive") return;
         const { message } = input;

@@ -14,7 +14,10 @@ export const monotonicTerms: RaftProperty = {
   monitor(context) {
     const spokeIn: Term[] = [];
     return {
-      concerns: { changes: ["currentTerm"] },
+      concerns: {
+        changes: ["currentTerm"],
+        messages: ["requestVote", "requestVoteReply", "appendEntriesReply", "installSnapshotReply"],
+      },
       onStep(process, before, after) {
         if (after.currentTerm >= before.currentTerm) return;
         context.violate(`${process.id} goes back from term ${before.currentTerm} to term ${after.currentTerm}`, {

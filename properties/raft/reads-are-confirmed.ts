@@ -56,7 +56,11 @@ export const readsAreConfirmed: RaftProperty = {
     }
 
     return {
-      concerns: { messages: ["appendEntries", "installSnapshot"] },
+      concerns: {
+        changes: [],
+        received: ["appendEntriesReply", "installSnapshotReply"],
+        messages: ["appendEntries", "installSnapshot"],
+      },
       onRequest({ index }, id, body) {
         if (body.kind !== "read") return;
         const reads = asked[index];

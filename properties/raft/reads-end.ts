@@ -35,7 +35,7 @@ export const readsEnd: RaftProperty = {
     }
 
     return {
-      concerns: { messages: ["readIndex", "readIndexReply"] },
+      concerns: { changes: [], received: ["readIndex", "readIndexReply"], messages: ["readIndex", "readIndexReply"] },
       onRequest({ index }, id, body) {
         if (body.kind !== "read") return;
         open[index] ??= new Map();

@@ -9,6 +9,7 @@ export const transferStartsElection: RaftProperty = {
   source:
     'thesis 3.10: the TimeoutNow request "has the same effect as the target server\'s election timer firing: the target server starts a new election (incrementing its term and becoming a candidate)"; canonical/raft#203',
   monitor: (context) => ({
+    concerns: { changes: [], received: ["timeoutNow"] },
     onStep(process, before, after, input) {
       if (input.kind !== "receive" || input.message.kind !== "timeoutNow") return;
       const { term } = input.message;

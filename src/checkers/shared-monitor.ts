@@ -37,56 +37,45 @@ export class FedOnce<T extends MachineTypes> {
   }
 }
 
+type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
+
+/** A record, so that the compiler refuses it when a hook is missing. */
+const HOOKS: Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending">, true> = {
+  onBoot: true,
+  onStep: true,
+  onCrash: true,
+  onRequest: true,
+  onRequestLost: true,
+  onReply: true,
+  onNote: true,
+  onSend: true,
+  onFault: true,
+  atEnd: true,
+};
+const HOOK_NAMES = Object.keys(HOOKS) as (keyof typeof HOOKS)[];
+
 /** Two monitors as one. Each hears of whatever concerns either of them. */
 export function both<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Monitor<T> {
-  // `Required` lets the compiler refuse this when a hook is missing.
-  const joined: Required<Omit<Monitor<T>, "pending">> & Pick<Monitor<T>, "pending"> = {
-    concerns: joinedConcerns(first, second),
-    onBoot(process) {
-      first.onBoot?.(process);
-      second.onBoot?.(process);
-    },
-    onStep(process, before, after, input) {
-      first.onStep?.(process, before, after, input);
-      second.onStep?.(process, before, after, input);
-    },
-    onCrash(process) {
-      first.onCrash?.(process);
-      second.onCrash?.(process);
-    },
-    onRequest(process, id, body) {
-      first.onRequest?.(process, id, body);
-      second.onRequest?.(process, id, body);
-    },
-    onRequestLost(process, id) {
-      first.onRequestLost?.(process, id);
-      second.onRequestLost?.(process, id);
-    },
-    onReply(process, id, response) {
-      first.onReply?.(process, id, response);
-      second.onReply?.(process, id, response);
-    },
-    onNote(process, name) {
-      first.onNote?.(process, name);
-      second.onNote?.(process, name);
-    },
-    onSend(process, to, message) {
-      first.onSend?.(process, to, message);
-      second.onSend?.(process, to, message);
-    },
-    onFault(kind) {
-      first.onFault?.(kind);
-      second.onFault?.(kind);
-    },
-    atEnd() {
-      first.atEnd?.();
-      second.atEnd?.();
-    },
-  };
+  const joined: Monitor<T> = { concerns: joinedConcerns(first, second) };
+  for (const name of HOOK_NAMES) {
+    const hook = inTurn(
+      (first[name] as Hook | undefined)?.bind(first),
+      (second[name] as Hook | undefined)?.bind(second),
+    );
+    if (hook !== undefined) joined[name] = hook;
+  }
   // A run waits only for monitors that have this hook.
   if (first.pending !== undefined || second.pending !== undefined)
     joined.pending = () => first.pending?.() ?? second.pending?.() ?? null;
   return joined;
+}
+
+function inTurn(first: Hook | undefined, second: Hook | undefined): Hook | undefined {
+  if (first === undefined || second === undefined) return first ?? second;
+  return (a, b, c, d) => {
+    first(a, b, c, d);
+    second(a, b, c, d);
+  };
 }
 
 function joinedConcerns<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Concerns {
@@ -100,5 +89,7 @@ function joinedConcerns<T extends MachineTypes>(first: Monitor<T>, second: Monit
     const lists = [first, second].map((monitor) => (monitor[hook] === undefined ? [] : monitor.concerns?.[what]));
     if (!lists.includes(undefined)) joined[what] = lists.flatMap((list) => list ?? []);
   }
+  const received = [first, second].flatMap(({ concerns }) => concerns?.received ?? []);
+  if (received.length > 0) joined.received = received;
   return joined;
 }

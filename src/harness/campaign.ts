@@ -281,5 +281,5 @@ export function addSums(to: Sums, from: Sums): void {
 function addCounts(coverage: Record<string, number[]>, row: string, counts: readonly number[]): void {
   coverage[row] ??= counts.map(() => 0);
   const sum = coverage[row];
-  for (const [column, count] of counts.entries()) sum[column]! += count;
+  for (let column = 0; column < counts.length; column++) sum[column]! += counts[column]!;
 }

@@ -31,9 +31,10 @@ export class ChosenAgenda<P extends Pending> implements Agenda<P> {
   readonly choices: number[] = [];
   readonly #chooser: Chooser;
   readonly #windowUs: Micros;
+  /** The entries of each lane, the earliest first. */
   readonly #lanes = new Map<number, Entry<P>[]>();
-  /** The same queues, sorted by lane. */
-  readonly #queues: { readonly lane: number; readonly queue: Entry<P>[] }[] = [];
+  /** The first entry of each lane that has one, the earliest last. A choice looks only at those within its window. */
+  readonly #heads: Entry<P>[] = [];
   #pushed = 0;
   #byTime = false;
 
@@ -47,14 +48,15 @@ export class ChosenAgenda<P extends Pending> implements Agenda<P> {
     if (queue === undefined) {
       queue = [];
       this.#lanes.set(item.lane, queue);
-      this.#queues.push({ lane: item.lane, queue });
-      this.#queues.sort((a, b) => a.lane - b.lane);
     }
     const entry = { due: dueUs, order: this.#pushed++, item };
     let at = queue.length;
-    while (at > 0 && queue[at - 1]!.due > dueUs) at--;
-    queue.splice(at, 0, entry);
+    for (; at > 0 && queue[at - 1]!.due > dueUs; at--) queue[at] = queue[at - 1]!;
+    queue[at] = entry;
     this.size++;
+    if (at > 0) return;
+    if (queue.length > 1) this.#removeHead(queue[1]!);
+    this.#addHead(entry);
   }
 
   /** From now on, what is due first happens first, and no choice is made or recorded. */
@@ -63,23 +65,24 @@ export class ChosenAgenda<P extends Pending> implements Agenda<P> {
   }
 
   take(horizonUs: Micros): P | null {
-    const queues = this.#queues;
-    let first: Entry<P> | undefined;
-    for (let i = 0; i < queues.length; i++) {
-      const { queue } = queues[i]!;
-      if (queue.length > 0 && (first === undefined || isBefore(queue[0]!, first))) first = queue[0]!;
-    }
-    if (first === undefined || first.due > horizonUs) return null;
-    return this.#takeFrom(this.#byTime ? first.item.lane : this.#chooseLane(first.due, horizonUs));
+    if (this.size === 0) return null;
+    const first = this.#heads[this.#heads.length - 1]!;
+    if (first.due > horizonUs) return null;
+    const lane = this.#byTime ? first.item.lane : this.#chooseLane(Math.min(horizonUs, first.due + this.#windowUs));
+    const { due, item } = this.#shift(this.#lanes.get(lane)!);
+    this.takenDue = due;
+    this.now = Math.max(this.now, due);
+    return item;
   }
 
-  #chooseLane(earliest: Micros, horizonUs: Micros): number {
-    const limit = Math.min(horizonUs, earliest + this.#windowUs);
+  #chooseLane(limitUs: Micros): number {
+    const heads = this.#heads;
     const open: number[] = [];
-    const queues = this.#queues;
-    for (let i = 0; i < queues.length; i++) {
-      const { lane, queue } = queues[i]!;
-      if (queue.length > 0 && queue[0]!.due <= limit) open.push(lane);
+    for (let i = heads.length - 1; i >= 0 && heads[i]!.due <= limitUs; i--) {
+      const { lane } = heads[i]!.item;
+      let at = open.length;
+      for (; at > 0 && open[at - 1]! > lane; at--) open[at] = open[at - 1]!;
+      open[at] = lane;
     }
     const lane = open[this.#chooser.choose(open)];
     if (lane === undefined) throw new ChoiceError("the chooser returned an index without a lane");
@@ -87,20 +90,37 @@ export class ChosenAgenda<P extends Pending> implements Agenda<P> {
     return lane;
   }
 
-  #takeFrom(lane: number): P {
-    const entry = this.#lanes.get(lane)!.shift()!;
-    this.size--;
-    this.takenDue = entry.due;
-    this.now = Math.max(this.now, entry.due);
-    return entry.item;
-  }
-
   remove(item: P): void {
     const queue = this.#lanes.get(item.lane);
     const at = queue === undefined ? -1 : queue.findIndex((entry) => entry.item === item);
-    if (at < 0) return;
-    queue!.splice(at, 1);
+    if (at === 0) this.#shift(queue!);
+    else if (at > 0) {
+      queue!.splice(at, 1);
+      this.size--;
+    }
+  }
+
+  #shift(queue: Entry<P>[]): Entry<P> {
+    const entry = queue.shift()!;
     this.size--;
+    this.#removeHead(entry);
+    if (queue.length > 0) this.#addHead(queue[0]!);
+    return entry;
+  }
+
+  #addHead(entry: Entry<P>): void {
+    const heads = this.#heads;
+    let at = heads.length;
+    for (; at > 0 && isBefore(heads[at - 1]!, entry); at--) heads[at] = heads[at - 1]!;
+    heads[at] = entry;
+  }
+
+  #removeHead(entry: Entry<P>): void {
+    const heads = this.#heads;
+    let at = heads.length - 1;
+    while (heads[at] !== entry) at--;
+    for (; at + 1 < heads.length; at++) heads[at] = heads[at + 1]!;
+    heads.pop();
   }
 
   advance(toUs: Micros): void {

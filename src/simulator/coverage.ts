@@ -1,10 +1,20 @@
+import { NameTable } from "./name-table.ts";
+
+interface Row {
+  readonly name: string;
+  counts: number[];
+  /** Hits since a fault last began or ended. They are not in `counts` yet. */
+  recent: number;
+}
+
 /**
  * Counts which rules were taken during which faults. There is a row for each kind of message delivered and each rule that a
  * machine noted, and a column for each kind of fault, after a first column `none`.
  */
 export class RuleCoverage {
   readonly columns: readonly string[];
-  readonly #rows = new Map<string, Float64Array>();
+  readonly #rows: Row[] = [];
+  readonly #byName = new NameTable((name) => this.#addRow(name));
   readonly #columnOf = new Map<string, number>();
   readonly #active: number[];
   /** The columns of the faults that are active, or that of `none`. */
@@ -21,35 +31,45 @@ export class RuleCoverage {
   change(kind: string, by: 1 | -1): void {
     const column = this.#columnOf.get(kind);
     if (column === undefined) return;
+    this.#bookRecent();
     this.#active[column]! += by;
     const mask: number[] = [];
     for (let i = 1; i < this.#active.length; i++) if (this.#active[i]! > 0) mask.push(i);
     this.#mask = mask.length === 0 ? [0] : mask;
   }
 
-  /** Has what another table has. */
+  /** Has what another table has. This one must be new. */
   takeOver(other: RuleCoverage): void {
-    this.#rows.clear();
-    for (const [row, counts] of other.#rows) this.#rows.set(row, counts.slice());
+    for (const { name, counts, recent } of other.#rows)
+      Object.assign(this.#byName.get(name), { counts: counts.slice(), recent });
     this.#active.splice(0, this.#active.length, ...other.#active);
     this.#mask = other.#mask;
   }
 
   /** A rule was taken. */
   hit(row: string): void {
-    let counts = this.#rows.get(row);
-    if (counts === undefined) {
-      counts = new Float64Array(this.columns.length);
-      this.#rows.set(row, counts);
-    }
-    const mask = this.#mask;
-    for (let i = 0; i < mask.length; i++) counts[mask[i]!]!++;
+    this.#byName.get(row).recent++;
   }
 
   /** The counts of each row, in the order of the columns. */
   table(): Record<string, number[]> {
+    this.#bookRecent();
     const table: Record<string, number[]> = {};
-    for (const row of [...this.#rows.keys()].sort()) table[row] = [...this.#rows.get(row)!];
+    for (const { name, counts } of this.#rows.sort((a, b) => (a.name < b.name ? -1 : 1))) table[name] = counts.slice();
     return table;
+  }
+
+  #addRow(name: string): Row {
+    const row = { name, counts: this.columns.map(() => 0), recent: 0 };
+    this.#rows.push(row);
+    return row;
+  }
+
+  #bookRecent(): void {
+    for (const row of this.#rows) {
+      if (row.recent === 0) continue;
+      for (const column of this.#mask) row.counts[column]! += row.recent;
+      row.recent = 0;
+    }
   }
 }

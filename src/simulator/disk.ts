@@ -27,7 +27,8 @@ export class Disk<T extends MachineTypes> {
 
   constructor(format: DiskFormat<T>, profile: DiskProfile, key: StreamKey) {
     this.#format = format;
-    this.#profile = profile;
+    const { syncMinUs, syncJitterUs, tailDoublingsMax } = profile;
+    this.#profile = { syncMinUs, syncJitterUs, tailDoublingsMax };
     this.#key = key;
     this.durable = format.empty;
   }
@@ -52,7 +53,8 @@ export class Disk<T extends MachineTypes> {
   sync(): void {
     const unsynced = this.#unsynced;
     for (let i = 0; i < unsynced.length; i++) this.durable = this.#format.write(this.durable, unsynced[i]!);
-    unsynced.length = 0;
+    // Setting the length would be a slow call, and would free the room that the next write needs.
+    while (unsynced.length > 0) unsynced.pop();
   }
 
   /**

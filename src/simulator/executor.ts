@@ -1,4 +1,13 @@
-import type { Effect, Input, MachineTypes, Micros, Persist, ProcessId, Send } from "../../models/kernel/index.ts";
+import {
+  type Effect,
+  type Input,
+  type MachineTypes,
+  type Micros,
+  NO_EFFECTS,
+  type Persist,
+  type ProcessId,
+  type Send,
+} from "../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
 import { RuleCoverage } from "./coverage.ts";
 import { describeEvent, show } from "./describe.ts";
@@ -6,14 +15,18 @@ import { Dispatch } from "./dispatch.ts";
 import { FaultPoints } from "./fault-points.ts";
 import { RollingHash } from "./hash.ts";
 import { Lanes } from "./lanes.ts";
-import { describeFate, Network } from "./network.ts";
+import { describeFate, type Fate, Network } from "./network.ts";
 import { ANY_INCARNATION, EVENT, MARK, type Process, STALL, type Timer, WorldEvent } from "./process.ts";
 import { messageDetail, type System } from "./system.ts";
 import { Timers } from "./timers.ts";
 import { type Happening, type TraceSink, WORDS } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
-/** Hands events to processes, steps their machines, and carries out the effects one by one. */
+/**
+ * Hands events to processes, steps their machines, and carries out the effects one by one.
+ *
+ * Methods that run at every event have no closures over their variables. V8 would allocate those at each call, even without a trace.
+ */
 export class Executor<T extends MachineTypes> {
   /** Events so far: deliveries, timers, ends of an fsync or a pause, requests, and what the scenario does. */
   events = 0;
@@ -80,7 +93,7 @@ export class Executor<T extends MachineTypes> {
       return;
     }
     if (process.status !== "up") {
-      this.tell(process, () => `${describeEvent(this.#system, event)} finds it ${process.status}`);
+      if (this.#trace !== null) this.#tellMissed(process, event);
       return;
     }
     this.#step(process, event);
@@ -88,15 +101,14 @@ export class Executor<T extends MachineTypes> {
 
   #step(process: Process<T>, event: WorldEvent<T>): void {
     const before = process.state;
+    const received = event.kind === EVENT.deliver ? this.#countDelivery(event.payload) : null;
     const input = this.#input(process, event);
     const step = process.machine.step(before, input);
     process.state = step.state;
     this.events++;
     this.mark(event.kind, process.index, this.#system.digestState(step.state));
-    if (this.#trace !== null)
-      this.tell(process, () => describeEvent(this.#system, event), { kind: "step", input, before });
-    const observers = this.dispatch.ofStep(before, step.state);
-    for (let i = 0; i < observers.length; i++) observers[i]!.onStep!(process, before, step.state, input);
+    if (this.#trace !== null) this.#tellStep(process, event, input, before);
+    this.dispatch.step(process, before, input, received);
     if (process.stalls !== 0) {
       this.#carryOutPastDisk(process, step.effects, 0);
       return;
@@ -110,15 +122,19 @@ export class Executor<T extends MachineTypes> {
     if (step.effects.length > 0) this.carryOut(process, step.effects);
   }
 
+  /** Adds a message to the coverage and the trace hash, and returns its kind. */
+  #countDelivery(message: T["message"]): string {
+    const system = this.#system;
+    const kind = system.messageKind(message);
+    this.coverage.hit(system.messageDetail?.(message) ?? kind);
+    this.hash.add(system.digestMessage(message));
+    return kind;
+  }
+
   #input(process: Process<T>, event: WorldEvent<T>): Input<T> {
     const now = process.clock.monotonic(this.#agenda.now);
     const wall = now + process.clock.offsetUs;
-    if (event.kind === EVENT.deliver) {
-      const message = event.payload as T["message"];
-      this.coverage.hit(messageDetail(this.#system, message));
-      this.hash.add(this.#system.digestMessage(message));
-      return { kind: "receive", now, wall, from: event.from, message };
-    }
+    if (event.kind === EVENT.deliver) return { kind: "receive", now, wall, from: event.from, message: event.payload };
     if (event.kind === EVENT.timer) return { kind: "timer", now, wall, name: (event.payload as Timer<T>).name };
     return { kind: "request", now, wall, id: event.from, body: event.payload as T["request"] };
   }
@@ -170,7 +186,7 @@ export class Executor<T extends MachineTypes> {
       process.pendingAt = from;
       return;
     }
-    process.pending = [];
+    process.pending = NO_EFFECTS;
     process.pendingAt = 0;
     this.#carryOutPastDisk(process, effects, from);
     for (let i = 0; i < inbox.length; )
@@ -208,7 +224,7 @@ export class Executor<T extends MachineTypes> {
 
   /** Carries out one effect. False if the process cannot go on with the next one yet. */
   #effect(process: Process<T>, effect: Effect<T>): boolean {
-    if (this.#trace !== null) this.tell(process, () => `  ${show(this.#system, effect)}`, { kind: "effect", effect });
+    if (this.#trace !== null) this.#tellEffect(process, effect);
     switch (effect.kind) {
       case "send":
         this.#send(process, effect);
@@ -224,23 +240,19 @@ export class Executor<T extends MachineTypes> {
       case "reply":
         for (const observer of this.dispatch.replies) observer.onReply!(process, effect.id, effect.response);
         return !this.stopped;
-      case "note": {
+      case "note":
         this.coverage.hit(effect.name);
-        const observers = this.dispatch.ofNote(effect.name);
-        for (let i = 0; i < observers.length; i++) observers[i]!.onNote!(process, effect.name);
+        this.dispatch.note(process, effect.name);
         return true;
-      }
     }
   }
 
   #send(process: Process<T>, effect: Send<T["message"]>): void {
     const to = this.#processes.get(effect.to);
     if (to === undefined) return;
-    const observers = this.dispatch.ofSend(this.#system.messageKind(effect.message));
-    for (let i = 0; i < observers.length; i++) observers[i]!.onSend!(process, effect.to, effect.message);
+    this.dispatch.send(process, effect.to, effect.message, this.#system.messageKind(effect.message));
     const fate = this.network.send(process, to, effect.message);
-    if (fate !== "onItsWay" && this.#trace !== null)
-      this.tell(process, () => describeFate(fate, to.id), { kind: "lost", to: to.id });
+    if (fate !== "onItsWay" && this.#trace !== null) this.#tellFate(process, to.id, fate);
   }
 
   #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
@@ -287,7 +299,7 @@ export class Executor<T extends MachineTypes> {
       this.#wait(process, pending, pendingAt);
       return;
     }
-    process.pending = [];
+    process.pending = NO_EFFECTS;
     if (pendingAt < pending.length) {
       if (this.points.any) this.#carryOutWatched(process, pending, pendingAt);
       else {
@@ -326,5 +338,21 @@ export class Executor<T extends MachineTypes> {
   /** Adds an entry to the trace, if there is one. */
   tell(process: Process<T> | null, text: () => string, what: Happening<T> = WORDS): void {
     this.#trace?.tell({ event: this.events, atUs: this.#agenda.now, process, hash: this.hash.low, what, text });
+  }
+
+  #tellStep(process: Process<T>, event: WorldEvent<T>, input: Input<T>, before: T["state"]): void {
+    this.tell(process, () => describeEvent(this.#system, event), { kind: "step", input, before });
+  }
+
+  #tellMissed(process: Process<T>, event: WorldEvent<T>): void {
+    this.tell(process, () => `${describeEvent(this.#system, event)} finds it ${process.status}`);
+  }
+
+  #tellEffect(process: Process<T>, effect: Effect<T>): void {
+    this.tell(process, () => `  ${show(this.#system, effect)}`, { kind: "effect", effect });
+  }
+
+  #tellFate(process: Process<T>, to: ProcessId, fate: Exclude<Fate, "onItsWay">): void {
+    this.tell(process, () => describeFate(fate, to), { kind: "lost", to });
   }
 }

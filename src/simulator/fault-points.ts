@@ -15,7 +15,8 @@ export interface FaultPoint {
 
 /** The points at which faults wait for a process. */
 export class FaultPoints {
-  #armed: { readonly point: FaultPoint; left: number }[] = [];
+  /** Replaced at each change, because faults that strike in {@link reach} change it. */
+  #armed: readonly { readonly point: FaultPoint; left: number }[] = [];
   readonly #messageDetail: (message: unknown) => string;
 
   /** @param messageDetail what the system calls a message, beside its kind */
@@ -29,7 +30,7 @@ export class FaultPoints {
   }
 
   arm(point: FaultPoint): void {
-    this.#armed.push({ point, left: point.nth });
+    this.#armed = [...this.#armed, { point, left: point.nth }];
   }
 
   disarmAll(): void {
@@ -38,15 +39,22 @@ export class FaultPoints {
 
   /** A process is right before or after an effect: the faults that wait there strike. */
   reach(process: ProcessId, effect: Effect<MachineTypes>, edge: "before" | "after"): void {
-    for (const armed of [...this.#armed]) {
+    const all = this.#armed;
+    for (let i = 0; i < all.length; i++) {
+      const armed = all[i]!;
       const { point } = armed;
-      if (point.edge !== edge || point.effect !== effect.kind) continue;
+      if (point.edge !== edge) continue;
       if (point.process !== null && point.process !== process) continue;
+      if (point.effect !== effect.kind) continue;
       if (point.detail !== null && !this.#isCalled(effect, point.detail)) continue;
       if (--armed.left > 0) continue;
-      this.#armed = this.#armed.filter((other) => other !== armed);
+      this.#disarm(armed);
       point.fire(process);
     }
+  }
+
+  #disarm(armed: object): void {
+    this.#armed = this.#armed.filter((other) => other !== armed);
   }
 
   #isCalled(effect: Effect<MachineTypes>, detail: string): boolean {

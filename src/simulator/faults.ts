@@ -102,7 +102,7 @@ export class FaultInjector<T extends MachineTypes> {
       undo();
     };
     this.#active.add(end);
-    return { ...struck, end };
+    return { targets: struck.targets, others: struck.others, end };
   }
 
   #struckBy(fault: Fault, self: string | null): Struck {

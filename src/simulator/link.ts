@@ -21,7 +21,6 @@ export interface Clog {
 export class Link {
   readonly from: ProcessId;
   readonly to: ProcessId;
-  key: StreamKey;
   /** A connection neither duplicates nor reorders; see System.connected. */
   readonly connection: boolean;
   /** What is lost is sent again; see System.retransmits. */
@@ -40,6 +39,8 @@ export class Link {
   readonly troubles: LinkTrouble[];
   /** Datagrams between connected processes; see System.isDatagram. */
   datagrams: Link | null = null;
+  #seed: string | number;
+  #key: StreamKey | null = null;
 
   constructor(
     seed: string | number,
@@ -52,23 +53,30 @@ export class Link {
   ) {
     this.from = from;
     this.to = to;
-    this.key = linkKey(seed, from, to);
+    this.#seed = seed;
     this.connection = connection;
     this.local = local;
     this.retransmits = retransmits;
     this.troubles = troubles;
   }
+
+  /** The key of its random draws. It is derived on first use, because a partition cuts many links that never carry anything. */
+  get key(): StreamKey {
+    this.#key ??= streamKey(this.#seed, `link/${this.from}/${this.to}`);
+    return this.#key;
+  }
+
+  /** Lets all later random draws follow another seed. */
+  reseed(seed: string | number): void {
+    this.#seed = seed;
+    this.#key = null;
+  }
 }
 
-/** The key of the random draws of a link. */
-export function linkKey(seed: string | number, from: ProcessId, to: ProcessId): StreamKey {
-  return streamKey(seed, `link/${from}/${to}`);
-}
-
-/** Has what another link has, between the same processes of another world. */
+/** Has what another link has, between the same processes of another world with the same seed. */
 export function takeOverLink(link: Link, other: Link): void {
-  const { key, sent, cuts, refusals, lastDueUs } = other;
-  Object.assign(link, { key, sent, cuts, refusals, lastDueUs });
+  const { sent, cuts, refusals, lastDueUs } = other;
+  Object.assign(link, { sent, cuts, refusals, lastDueUs });
   link.clogs.push(...other.clogs);
   link.troubles.push(...other.troubles);
 }

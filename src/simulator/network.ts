@@ -1,7 +1,7 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
 import type { Lanes } from "./lanes.ts";
-import { arrival, copyArrival, isHeldBack, Link, linkKey, takeOverLink, WAITS } from "./link.ts";
+import { arrival, copyArrival, isHeldBack, Link, takeOverLink, WAITS } from "./link.ts";
 import { ANY_INCARNATION, EVENT, type EventCopies, type Process, WorldEvent } from "./process.ts";
 import type { NetworkProfile, System } from "./system.ts";
 
@@ -35,19 +35,22 @@ export class Network<T extends MachineTypes> {
     this.#seed = seed;
     this.#lanes = lanes;
     this.#links = system.processes.map(() => []);
-    this.#profile = network;
-    this.#calmProfile = { ...network, loss: 0, duplicate: 0, reorder: 0 };
+    // Written out, so that the profiles of all runs have one shape.
+    const { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder } = network;
+    this.#profile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder };
+    this.#calmProfile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss: 0, duplicate: 0, reorder: 0 };
   }
 
   /** The directed link between two processes. */
   link(from: Process<T>, to: Process<T>): Link {
-    const links = this.#links[from.index]!;
-    const known = links[to.index];
-    if (known !== undefined) return known;
+    return this.#links[from.index]![to.index] ?? this.#addLink(from, to);
+  }
+
+  #addLink(from: Process<T>, to: Process<T>): Link {
     const connected = this.#system.connected?.(from.id, to.id) ?? false;
     const retransmits = this.#system.retransmits?.(from.id, to.id) ?? false;
     const link = new Link(this.#seed, from.id, to.id, connected, from !== to && from.host === to.host, retransmits);
-    links[to.index] = link;
+    this.#links[from.index]![to.index] = link;
     return link;
   }
 
@@ -91,8 +94,8 @@ export class Network<T extends MachineTypes> {
     this.#seed = seed;
     for (const link of this.#links.flat()) {
       if (link === undefined) continue;
-      link.key = linkKey(seed, link.from, link.to);
-      if (link.datagrams !== null) link.datagrams.key = linkKey(`${seed}/datagrams`, link.from, link.to);
+      link.reseed(seed);
+      link.datagrams?.reseed(`${seed}/datagrams`);
     }
   }
 
@@ -116,7 +119,7 @@ export class Network<T extends MachineTypes> {
 
   /** Sends the messages of a link that no fault holds back any more. */
   release(link: Link): void {
-    if (link.retransmits && link.cuts > 0) return;
+    if (this.#held.length === 0 || (link.retransmits && link.cuts > 0)) return;
     const free = this.#held.filter((held) => held.link === link && !isHeldBack(link, held.event.payload, this.#system));
     if (free.length === 0) return;
     const gone = new Set(free);

@@ -15,18 +15,18 @@ export const EVENT = { deliver: 0, timer: 1, resume: 2, request: 3, action: 4 } 
 /** The trace hash takes these numbers, in place of an event's kind, when a process starts or ends. */
 export const MARK = { start: 6, end: 7 } as const;
 
-/** An item on the agenda of a world. */
+/** An item on the agenda of a world. Its fields are only declared, which makes it faster to construct. */
 export class WorldEvent<T extends MachineTypes> implements Pending {
   /** One of {@link EVENT}. */
-  readonly kind: number;
-  readonly lane: number;
+  declare readonly kind: number;
+  declare readonly lane: number;
   /** The process that it happens to; null for an action of the scenario. */
-  readonly process: Process<T> | null;
+  declare readonly process: Process<T> | null;
   /** The incarnation it is meant for, or {@link ANY_INCARNATION}. */
-  readonly incarnation: number;
-  readonly from: ProcessId;
+  declare readonly incarnation: number;
+  declare readonly from: ProcessId;
   /** In the order of {@link EVENT}: a message, a {@link Timer}, the stall that ends, a request, an action. */
-  readonly payload: unknown;
+  declare readonly payload: unknown;
 
   constructor(
     kind: number,
@@ -51,16 +51,16 @@ export const ANY_INCARNATION = -1;
 /** A timer of a process. While its event is on the agenda at `queuedUs`, setting it to a later time costs no push. */
 export class Timer<T extends MachineTypes> {
   readonly name: TimerName;
-  key: StreamKey;
+  /** The key of its random draws; null until the first one. Most timers have a fixed duration. */
+  key: StreamKey | null = null;
   readonly event: WorldEvent<T>;
   armings = 0;
   set = false;
   dueUs: Micros = 0;
   queuedUs: Micros = Number.POSITIVE_INFINITY;
 
-  constructor(name: TimerName, key: StreamKey, lane: number, process: Process<T>) {
+  constructor(name: TimerName, lane: number, process: Process<T>) {
     this.name = name;
-    this.key = key;
     this.event = new WorldEvent(EVENT.timer, lane, process, process.incarnation, "", this);
   }
 }
@@ -114,20 +114,22 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   timer(name: TimerName, lane: number): Timer<T> {
     const timers = this.timers;
     for (let i = 0; i < timers.length; i++) if (timers[i]!.name === name) return timers[i]!;
-    const timer = new Timer<T>(name, this.#keyOf(name), lane, this);
+    const timer = new Timer<T>(name, lane, this);
     timer.armings = this.#timerArmings.get(name) ?? 0;
     timers.push(timer);
     return timer;
   }
 
-  #keyOf(name: TimerName): StreamKey {
-    return streamKey(this.#seed, `timer/${this.id}/${name}`);
+  /** The key of the random draws of one of its timers. */
+  keyOf(timer: Timer<T>): StreamKey {
+    timer.key ??= streamKey(this.#seed, `timer/${this.id}/${timer.name}`);
+    return timer.key;
   }
 
   /** Lets all later random draws follow another seed. */
   reseed(seed: string | number): void {
     this.#seed = seed;
-    for (const timer of this.timers) timer.key = this.#keyOf(timer.name);
+    for (const timer of this.timers) timer.key = null;
     this.disk.reseed(streamKey(seed, `disk/${this.id}`));
   }
 

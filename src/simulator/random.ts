@@ -39,7 +39,7 @@ export function heavyTail(key: StreamKey, address: number, salt: number, scale: 
   if (scale <= 0) return 0;
   const h = bits(key, address, salt);
   const doublings = Math.min(Math.clz32(h), doublingsMax);
-  const floor = doublings === 0 ? 0 : scale * 2 ** (doublings - 1);
+  const floor = doublings === 0 ? 0 : scale * ((1 << (doublings - 1)) >>> 0);
   const width = doublings === 0 ? scale : floor;
   return floor + Math.floor(((h & 0xffff) / 0x10000) * width);
 }

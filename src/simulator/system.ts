@@ -112,6 +112,8 @@ export interface ProcessView<T extends MachineTypes> {
 export interface Concerns {
   /** `onStep` is called only if one of these {@link System.fields} has changed, compared by identity. */
   readonly changes?: readonly string[];
+  /** Beside `changes`: `onStep` is also called when a process receives a message of one of these kinds. */
+  readonly received?: readonly string[];
   /** `onSend` is called only for messages of these kinds. */
   readonly messages?: readonly string[];
   /** `onNote` is called only for these notes. */

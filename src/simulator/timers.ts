@@ -16,7 +16,8 @@ export class Timers<T extends MachineTypes> {
 
   set(process: Process<T>, { name, minUs, maxUs }: SetTimer): void {
     const timer = process.timer(name, this.#lanes.timers(process.index));
-    const duration = between(timer.key, timer.armings++, 0, minUs, maxUs);
+    const arming = timer.armings++;
+    const duration = minUs === maxUs ? minUs : between(process.keyOf(timer), arming, 0, minUs, maxUs);
     timer.dueUs = this.#agenda.now + process.clock.toTrue(duration);
     timer.set = true;
     if (process.inbox.length > 0) process.forgetFiring(timer);

@@ -1,0 +1,36 @@
+const SLOTS = 64;
+
+/**
+ * A value for each of a few names that are looked up at every event, such as the kinds of messages. In front of a Map, it keeps
+ * the last name of each length: V8 compiles that comparison into its caller, while a Map costs a call and a hash.
+ */
+export class NameTable<V> {
+  readonly #make: (name: string) => V;
+  readonly #entries = new Map<string, Entry<V>>();
+  readonly #last = new Array<Entry<V> | undefined>(SLOTS);
+
+  /** @param make gives the value of a name when it is first asked for */
+  constructor(make: (name: string) => V) {
+    this.#make = make;
+  }
+
+  get(name: string): V {
+    const last = this.#last[name.length % SLOTS];
+    return last !== undefined && last.name === name ? last.value : this.#find(name);
+  }
+
+  #find(name: string): V {
+    let entry = this.#entries.get(name);
+    if (entry === undefined) {
+      entry = { name, value: this.#make(name) };
+      this.#entries.set(name, entry);
+    }
+    this.#last[name.length % SLOTS] = entry;
+    return entry.value;
+  }
+}
+
+interface Entry<V> {
+  readonly name: string;
+  readonly value: V;
+}
