@@ -14,7 +14,7 @@ import type { ApiConfig, InformerSpec } from "../machinery/client/types.ts";
 import { EMPTY_QUEUE } from "../machinery/client/workqueue.ts";
 import type { Controller } from "./controller.ts";
 import { note } from "./notes.ts";
-import { ManagerTurn } from "./turn.ts";
+import { ManagerTurn, type Roster } from "./turn.ts";
 import type {
   ControllerManagerConfig,
   ControllerManagerState,
@@ -46,11 +46,11 @@ export const CONTROLLER_MANAGER_DEFAULTS: Pick<
  */
 export function controllerManager(controllers: readonly Controller[]): Machine<Types> {
   // Keyed by the names in a config, so that the controllers are not looked up in each step.
-  const enabled = new WeakMap<readonly string[], readonly Controller[]>();
-  const enabledIn = (config: ControllerManagerConfig): readonly Controller[] => {
+  const enabled = new WeakMap<readonly string[], Roster>();
+  const enabledIn = (config: ControllerManagerConfig): Roster => {
     let some = enabled.get(config.controllers);
     if (some === undefined) {
-      some = enabledOf(controllers, config);
+      some = rosterOf(enabledOf(controllers, config));
       enabled.set(config.controllers, some);
     }
     return some;
@@ -67,7 +67,8 @@ function nothingIsWritten(): never {
   throw new ModelBug("a controller manager keeps nothing on disk");
 }
 
-function boot(controllers: readonly Controller[], config: ControllerManagerConfig, reading: BootReading): Step<Types> {
+function boot(roster: Roster, config: ControllerManagerConfig, reading: BootReading): Step<Types> {
+  const { controllers } = roster;
   const apiConfig: ApiConfig = { informers: mergedInformers(controllers), ...config.api };
   const state: ControllerManagerState = {
     kind: "controllerManager",
@@ -79,15 +80,15 @@ function boot(controllers: readonly Controller[], config: ControllerManagerConfi
     slots: controllers.map((controller) => slotOf(controller, config)),
     wakeAt: 0,
   };
-  const turn = new ManagerTurn(reading, state, controllers);
+  const turn = new ManagerTurn(reading, state, roster);
   turn.election.start();
   return turn.end();
 }
 
-function step(controllers: readonly Controller[], state: ControllerManagerState, input: Input<Types>): Step<Types> {
+function step(roster: Roster, state: ControllerManagerState, input: Input<Types>): Step<Types> {
   if (state.phase === "exited")
-    return isTimer(input, RESTART_TIMER) ? restart(input, state, controllers) : { state, effects: NO_EFFECTS };
-  const turn = new ManagerTurn(input, state, controllers);
+    return isTimer(input, RESTART_TIMER) ? restart(input, state, roster) : { state, effects: NO_EFFECTS };
+  const turn = new ManagerTurn(input, state, roster);
   const news = turn.api.take(input);
   const answers = news === null ? [] : news.answers.filter((answer) => !turn.election.answered(answer));
   if (news === null && !turn.election.take(input) && isTimer(input, QUEUE_TIMER)) wakeQueues(turn);
@@ -124,9 +125,9 @@ function exit(turn: ManagerTurn): Step<Types> {
 }
 
 /** The new process is a candidate again, under another identity. */
-function restart(clock: ClockReading, state: ControllerManagerState, controllers: readonly Controller[]): Step<Types> {
+function restart(clock: ClockReading, state: ControllerManagerState, roster: Roster): Step<Types> {
   const election = bootElection(state.config.id, clock);
-  const turn = new ManagerTurn(clock, { ...state, phase: "standby", election }, controllers);
+  const turn = new ManagerTurn(clock, { ...state, phase: "standby", election }, roster);
   turn.note(note.restarted);
   turn.election.start();
   return turn.end();
@@ -142,6 +143,14 @@ function enabledOf(all: readonly Controller[], { controllers }: ControllerManage
   return all.filter(
     ({ name, isDisabledByDefault }) => controllers.includes(name) || (isAll && isDisabledByDefault !== true),
   );
+}
+
+function rosterOf(controllers: readonly Controller[]): Roster {
+  const watching = new Map<string, readonly number[]>();
+  for (const [at, { informers }] of controllers.entries())
+    for (const resource of new Set(informers.map((informer) => informer.resource)))
+      watching.set(resource, [...(watching.get(resource) ?? []), at]);
+  return { controllers, watching };
 }
 
 function slotOf(controller: Controller, { settings }: ControllerManagerConfig): ControllerSlot {

@@ -8,18 +8,29 @@ import type { KubeObject } from "../machinery/kinds/index.ts";
 import type { Controller, ControllerTurn } from "./controller.ts";
 import type { ControllerManagerState, ControllerManagerTypes, ControllerSlot } from "./types.ts";
 
+/** The controllers of a manager. */
+export interface Roster {
+  /** In the order of their slots. */
+  readonly controllers: readonly Controller[];
+  /** The positions of those that watch a resource. */
+  readonly watching: ReadonlyMap<ResourceName, readonly number[]>;
+}
+
 /** One step of a controller manager in progress, with its side of the API, its election, and the slots of its controllers. */
 export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
-  /** The controllers of the slots, in the same order. */
-  declare readonly controllers: readonly Controller[];
+  declare readonly roster: Roster;
   declare readonly election: Election<ControllerManagerTypes>;
   /** The slots that this step has opened; the others stay as they are. */
   readonly #open: (SlotTurn | undefined)[] = [];
 
-  constructor(clock: ClockReading, state: ControllerManagerState, controllers: readonly Controller[]) {
+  constructor(clock: ClockReading, state: ControllerManagerState, roster: Roster) {
     super(clock, copyOf(state), state.apiConfig);
-    this.controllers = controllers;
+    this.roster = roster;
     this.election = new Election<ControllerManagerTypes>(state.config.election, state.election, this.api, this);
+  }
+
+  get controllers(): readonly Controller[] {
+    return this.roster.controllers;
   }
 
   /** A slot to be changed. */

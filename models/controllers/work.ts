@@ -3,7 +3,6 @@
  * keys as it has workers (client-go util/workqueue; cmd/kube-controller-manager, StartControllers).
  */
 import { ModelBug, mapDelete, mapGet, mapHas, mapSet, unreachable } from "../kernel/index.ts";
-import type { ResourceName } from "../machinery/api.ts";
 import type { Answer, InformerEvent } from "../machinery/client/types.ts";
 import {
   queueAddAfter,
@@ -15,7 +14,7 @@ import {
   queueWake,
   type WorkQueue,
 } from "../machinery/client/workqueue.ts";
-import type { Controller, Outcome } from "./controller.ts";
+import type { Outcome } from "./controller.ts";
 import { note } from "./notes.ts";
 import type { ManagerTurn, SlotTurn } from "./turn.ts";
 
@@ -26,15 +25,7 @@ export const QUEUE_TIMER = "queues";
 type CallTag = { readonly slot: number; readonly key: string };
 
 export function observe(turn: ManagerTurn, event: InformerEvent): void {
-  for (let at = 0; at < turn.controllers.length; at++) {
-    const controller = turn.controllers[at]!;
-    if (watches(controller, event.resource)) controller.observe(turn.open(at), event);
-  }
-}
-
-function watches({ informers }: Controller, resource: ResourceName): boolean {
-  for (const informer of informers) if (informer.resource === resource) return true;
-  return false;
+  for (const at of turn.roster.watching.get(event.resource) ?? []) turn.controllers[at]!.observe(turn.open(at), event);
 }
 
 /** A controller starts when its informers have completed their first lists (cache.WaitForNamedCacheSync). */
@@ -127,8 +118,10 @@ function queueAfter(
 function setQueueTimer(turn: ManagerTurn): void {
   const { wakeAt } = turn.state;
   let due = Number.POSITIVE_INFINITY;
+  // While the timer is set, only a queue that this step has touched can be due earlier.
   for (let at = 0; at < turn.controllers.length; at++)
-    due = Math.min(due, queueNextDue(turn.slot(at).queue) ?? Number.POSITIVE_INFINITY);
+    if (wakeAt === 0 || turn.isOpen(at))
+      due = Math.min(due, queueNextDue(turn.slot(at).queue) ?? Number.POSITIVE_INFINITY);
   if (due === Number.POSITIVE_INFINITY || (wakeAt !== 0 && wakeAt <= due)) return;
   turn.state.wakeAt = due;
   turn.setTimer(QUEUE_TIMER, Math.max(0, due - turn.now));

@@ -10,6 +10,7 @@ import { create, imageKey, waits } from "./start.ts";
 import { stopAfterHook, stopContainers } from "./stop.ts";
 import { CALLS_DUE, type KubeletTurn } from "./turn.ts";
 import type { CriCall, PodWorker } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 /** When to list all pods of the runtime, although it reports each change (pleg/evented.go, genericPlegRelistPeriod). */
 export const RELIST_DUE = "relist";
@@ -214,7 +215,7 @@ function answered(turn: KubeletTurn, call: CriCall, result: CriResult): void {
   }
   const worker = turn.worker(call.podUid);
   if (worker === null || !worker.calls.includes(call.id)) return;
-  const free = copyWith(worker, { calls: worker.calls.filter((id) => id !== call.id) });
+  const free = workerWith(worker, { calls: worker.calls.filter((id) => id !== call.id) });
   turn.dirty.add(call.podUid);
   turn.keep(worker.phase === "sync" ? continueStart(turn, free, call, result) : free);
 }
@@ -246,7 +247,7 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
       return stopAfterHook(turn, worker, about);
     default:
       // Stopping or removing has failed: the next sync tries again.
-      return failure === null ? worker : copyWith(worker, { dueNow: retryNow });
+      return failure === null ? worker : workerWith(worker, { dueNow: retryNow });
   }
 }
 
@@ -266,7 +267,7 @@ function postStartOver(turn: KubeletTurn, worker: PodWorker, containerId: string
 
 function withoutWait(worker: PodWorker, container: string): PodWorker {
   if (!worker.waiting.some((one) => one.container === container)) return worker;
-  return copyWith(worker, { waiting: worker.waiting.filter((one) => one.container !== container) });
+  return workerWith(worker, { waiting: worker.waiting.filter((one) => one.container !== container) });
 }
 
 function imagePulled(turn: KubeletTurn, worker: PodWorker, name: string): PodWorker {
@@ -278,7 +279,7 @@ function imagePulled(turn: KubeletTurn, worker: PodWorker, name: string): PodWor
   const { images } = turn.state.runtime;
   if (!images.includes(image)) turn.editRuntime().images = [...images, image];
   const backoffs = worker.backoffs.filter(({ key }) => key !== imageKey(image));
-  return create(turn, copyWith(worker, { backoffs }), container);
+  return create(turn, workerWith(worker, { backoffs }), container);
 }
 
 /** Each failed pull doubles the wait before the next one (images/image_manager.go). */
@@ -290,5 +291,5 @@ function pullFailed(turn: KubeletTurn, worker: PodWorker, name: string, message:
   const { imageBackoffUs, imageBackoffMaxUs } = turn.config;
   const key = imageKey(container?.image ?? "");
   const backoffs = lengthened(worker.backoffs, key, turn.wall, turn.wall, imageBackoffUs, imageBackoffMaxUs);
-  return waits(copyWith(worker, { backoffs }), name, "ErrImagePull", message, turn.now);
+  return waits(workerWith(worker, { backoffs }), name, "ErrImagePull", message, turn.now);
 }

@@ -6,6 +6,7 @@ import { note } from "./notes.ts";
 import { latestOf } from "./probes.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -73,5 +74,5 @@ export function runPreStop(
   if (hook === undefined || graceUs <= 0) return null;
   turn.note(note.preStopRuns);
   const preStops = [...worker.preStops, { containerId: running.id, killNow: turn.now + graceUs }];
-  return run(turn, { ...worker, preStops }, running, "preStop", hook, graceUs);
+  return run(turn, workerWith(worker, { preStops }), running, "preStop", hook, graceUs);
 }

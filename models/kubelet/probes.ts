@@ -6,6 +6,7 @@ import type { PodSnapshot, RuntimeContainer } from "../runtime/types.ts";
 import { note } from "./notes.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { CriCall, PodWorker, Probing } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 type ProbeKind = Probing["probe"];
 
@@ -82,7 +83,7 @@ export function updatedProbes(turn: KubeletTurn, worker: PodWorker): PodWorker {
     }
   }
   const isSame = probes.length === worker.probes.length && probes.every((one, at) => one === worker.probes[at]);
-  return isSame ? worker : copyWith(worker, { probes });
+  return isSame ? worker : workerWith(worker, { probes });
 }
 
 function stopped(one: Probing): Probing {
@@ -195,7 +196,7 @@ export function runDueProbes(turn: KubeletTurn, worker: PodWorker): PodWorker {
     probes ??= worker.probes.slice();
     probes[at] = dueProbe(turn, worker, one);
   }
-  return probes === null ? worker : copyWith(worker, { probes });
+  return probes === null ? worker : workerWith(worker, { probes });
 }
 
 function dueProbe(turn: KubeletTurn, worker: PodWorker, one: Probing): Probing {
@@ -235,7 +236,7 @@ export function probeErred(turn: KubeletTurn, { podUid, id }: CriCall): void {
   if (worker === undefined) return;
   turn.note(note.probeErred);
   turn.keep(
-    copyWith(worker, { probes: worker.probes.map((one) => (one.call === id ? copyWith(one, { call: "" }) : one)) }),
+    workerWith(worker, { probes: worker.probes.map((one) => (one.call === id ? copyWith(one, { call: "" }) : one)) }),
   );
 }
 
@@ -257,6 +258,6 @@ export function probeAnswered(turn: KubeletTurn, call: CriCall, id: RequestId, s
   // The container is killed for this failure, so it is not probed again.
   after.onHold = decides && !success && one.probe !== "readiness";
   if (after.onHold || (one.probe === "startup" && after.result === "success")) after.dueNow = 0;
-  turn.keep(copyWith(worker, { probes: worker.probes.with(worker.probes.indexOf(one), after) }));
+  turn.keep(workerWith(worker, { probes: worker.probes.with(worker.probes.indexOf(one), after) }));
   if (after.result !== one.result) turn.dirty.add(worker.uid);
 }

@@ -11,6 +11,7 @@ import { removeDead } from "./stop.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker, WaitReason } from "./types.ts";
 import { ATTACHMENT_US, askForVolume, missingVolume } from "./volumes.ts";
+import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -33,7 +34,7 @@ function tryStart(turn: KubeletTurn, worker: PodWorker, container: Container): P
   const snapshot = turn.snapshot(worker.uid);
   const wait = waitOf(worker, container.name);
   if (wait !== null && wait.untilNow > turn.now && wait.reason !== "CrashLoopBackOff")
-    return { ...worker, dueNow: wait.untilNow };
+    return workerWith(worker, { dueNow: wait.untilNow });
   const latest = latestOf(snapshot, container.name);
   const left = latest?.state === "exited" ? crashBackoff(turn, worker, container, latest) : 0;
   if (latest !== null && left > 0) {
@@ -67,7 +68,7 @@ function countRestart(turn: KubeletTurn, worker: PodWorker, container: Container
   if (known !== undefined && hasExpired(known, latest.finishedAt, backoffMaxUs)) turn.note(note.backoffForgotten);
   turn.note(note.containerRestarts);
   const backoffs = lengthened(worker.backoffs, key, latest.finishedAt, turn.wall, backoffUs, backoffMaxUs);
-  return { ...worker, backoffs };
+  return workerWith(worker, { backoffs });
 }
 
 /** Pulls the image if the pull policy demands it, then creates the container (pkg/kubelet/images/image_manager.go). */
@@ -151,9 +152,9 @@ export function waits(
   untilNow: Micros,
 ): PodWorker {
   const old = waitOf(worker, container);
-  if (old?.reason === reason && old.untilNow === untilNow) return { ...worker, dueNow: untilNow };
+  if (old?.reason === reason && old.untilNow === untilNow) return workerWith(worker, { dueNow: untilNow });
   const waiting = [...worker.waiting.filter((one) => one !== old), { container, reason, message, untilNow }];
-  return { ...worker, waiting, dueNow: untilNow };
+  return workerWith(worker, { waiting, dueNow: untilNow });
 }
 
 function waitOf({ waiting }: PodWorker, container: string): WaitReason | null {
@@ -162,7 +163,7 @@ function waitOf({ waiting }: PodWorker, container: string): WaitReason | null {
 
 export function makeSandbox(turn: KubeletTurn, worker: PodWorker, attempt: number): PodWorker {
   const wait = waitOf(worker, "");
-  if (wait !== null && wait.untilNow > turn.now) return { ...worker, dueNow: wait.untilNow };
+  if (wait !== null && wait.untilNow > turn.now) return workerWith(worker, { dueNow: wait.untilNow });
   if (worker.pod.spec.hostNetwork !== true && turn.state.runtime.podCIDR === "") {
     // Without a network, only pods on the host's network start (kubelet.go, SyncPod); the next attempt follows after 1
     // s (pod_workers.go, backOffOnTransientErrorPeriod).

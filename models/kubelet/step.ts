@@ -14,6 +14,7 @@ import { cleanUp } from "./termination.ts";
 import { CALLS_DUE, KUBELET_TIMER, KubeletTurn } from "./turn.ts";
 import type { KubeletState, KubeletTypes, PodWorker } from "./types.ts";
 import { type VolumeTag, volumeAnswered } from "./volumes.ts";
+import { workerWith } from "./worker-with.ts";
 import { podEvents } from "./workers.ts";
 
 /** Takes one input, syncs the pods that it affects, and writes at most one pod status. */
@@ -138,5 +139,5 @@ function postponeProbes(turn: KubeletTurn, worker: PodWorker): PodWorker {
   const probes = worker.probes.map((one) =>
     one.dueNow > 0 && one.dueNow <= turn.now ? { ...one, dueNow: turn.now + 1_000_000 } : one,
   );
-  return { ...worker, probes };
+  return workerWith(worker, { probes });
 }

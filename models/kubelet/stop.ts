@@ -6,6 +6,7 @@ import { runPreStop } from "./hooks.ts";
 import { note } from "./notes.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -44,7 +45,7 @@ export function stopContainer(turn: KubeletTurn, worker: PodWorker, containerId:
 export function stopAfterHook(turn: KubeletTurn, worker: PodWorker, containerId: string): PodWorker {
   const { killNow } = worker.preStops.find((one) => one.containerId === containerId)!;
   const preStops = worker.preStops.filter((one) => one.containerId !== containerId);
-  return stopContainer(turn, { ...worker, preStops }, containerId, killNow - turn.now);
+  return stopContainer(turn, workerWith(worker, { preStops }), containerId, killNow - turn.now);
 }
 
 function probeGrace(kill: Kill | undefined): Micros | undefined {

@@ -12,6 +12,7 @@ import { stopContainers, stopSandboxes } from "./stop.ts";
 import { beginTermination, syncTerminated, syncTerminating } from "./termination.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -67,7 +68,7 @@ function withDeadline(turn: KubeletTurn, worker: PodWorker): PodWorker {
   if (turn.wall - wallOf(worker.startTime) < activeDeadlineSeconds * SECOND_US) return worker;
   turn.note(note.deadlineExceeded);
   const message = "Pod was active on the node longer than the specified deadline";
-  return copyWith(worker, { verdict: { reason: "DeadlineExceeded", message } });
+  return workerWith(worker, { verdict: { reason: "DeadlineExceeded", message } });
 }
 
 function deadlineOf(turn: KubeletTurn, { pod, startTime }: PodWorker): Micros {

@@ -10,6 +10,7 @@ import { generateStatus } from "./status.ts";
 import { requestedGrace, stopContainer, stopSandboxes } from "./stop.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker, TerminationCause } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -23,17 +24,18 @@ export function beginTermination(
 ): void {
   turn.note(note.podTerminating);
   cancelCalls(turn, worker);
-  turn.keep({
-    ...worker,
-    phase: "terminating",
-    cause,
-    verdict: worker.verdict ?? verdict,
-    graceUs: shorter(overrideUs, requestedGrace(worker.pod)),
-    killNow: turn.now,
-    preStops: [],
-    calls: [],
-    dueNow: 0,
-  });
+  turn.keep(
+    workerWith(worker, {
+      phase: "terminating",
+      cause,
+      verdict: worker.verdict ?? verdict,
+      graceUs: shorter(overrideUs, requestedGrace(worker.pod)),
+      killNow: turn.now,
+      preStops: [],
+      calls: [],
+      dueNow: 0,
+    }),
+  );
   turn.dirty.add(worker.uid);
 }
 
@@ -57,7 +59,7 @@ export function shortenGrace(turn: KubeletTurn, worker: PodWorker): void {
   if (worker.phase !== "terminating" || graceUs >= worker.graceUs) return;
   turn.note(note.graceShortened);
   cancelCalls(turn, worker);
-  turn.keep({ ...worker, graceUs, killNow: turn.now, preStops: [], calls: [] });
+  turn.keep(workerWith(worker, { graceUs, killNow: turn.now, preStops: [], calls: [] }));
   turn.dirty.add(worker.uid);
 }
 
@@ -104,7 +106,7 @@ function stopInOrder(turn: KubeletTurn, worker: PodWorker, running: readonly Run
 /** Nothing of the pod runs (pod_workers.go, completeTerminating). */
 function terminated(turn: KubeletTurn, worker: PodWorker): void {
   turn.note(note.podTerminated);
-  const after = turn.keep({ ...worker, phase: "terminated", waiting: [], probes: [], dueNow: 0 });
+  const after = turn.keep(workerWith(worker, { phase: "terminated", waiting: [], probes: [], dueNow: 0 }));
   if (worker.source === "api") report(turn, after, generateStatus(turn, after).status, true);
   if (worker.cause === "preempted")
     mapEach(turn.state.workers, "", null, ({ uid, waitsFor }) => {

@@ -1,6 +1,5 @@
 import {
   type ClockReading,
-  copyWith,
   type Draft,
   type Micros,
   mapDelete,
@@ -14,6 +13,7 @@ import type { Node, PodStatus, Uid } from "../machinery/kinds/index.ts";
 import type { CriRequest, PodSnapshot } from "../runtime/types.ts";
 import { dueOf, firstDue, withDue } from "./agenda.ts";
 import type { CriCall, KubeletConfig, KubeletState, KubeletTypes, PodWorker, RuntimeView } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 /** The timer for everything on the agenda. The API client has one of its own. */
 export const KUBELET_TIMER = "kubelet";
@@ -116,12 +116,12 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
 
   /** Sends a request that changes a pod. The worker is busy until the answer. */
   call(worker: PodWorker, about: string, request: CriRequest, timeoutUs?: Micros): PodWorker {
-    return copyWith(worker, { calls: [...worker.calls, this.ask(worker.uid, about, request, timeoutUs)] });
+    return workerWith(worker, { calls: [...worker.calls, this.ask(worker.uid, about, request, timeoutUs)] });
   }
 
   /** Waits for a hook that only sleeps. The worker is busy until then, as during a call. */
   sleep(worker: PodWorker, hook: "postStart" | "preStop", about: string, us: Micros): PodWorker {
-    return copyWith(worker, { calls: [...worker.calls, this.#expect(worker.uid, hook, about, us, true)] });
+    return workerWith(worker, { calls: [...worker.calls, this.#expect(worker.uid, hook, about, us, true)] });
   }
 
   /** Whether a call about a container of the worker is in progress. */

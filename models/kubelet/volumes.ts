@@ -9,6 +9,7 @@ import { objectOf } from "../machinery/status.ts";
 import { note } from "./notes.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
+import { workerWith } from "./worker-with.ts";
 
 export type VolumeTag = { readonly what: "claim" | "attachment"; readonly uid: Uid; readonly claim: string };
 
@@ -75,6 +76,6 @@ export function volumeAnswered(turn: KubeletTurn, tag: VolumeTag, response: ApiR
   if (worker.attached.includes(tag.claim) || (spec.attacher !== NO_ATTACHER && !isReported)) return;
   turn.note(note.volumeAttached);
   const waiting = worker.waiting.filter(({ container }) => container !== "");
-  turn.keep({ ...worker, attached: [...worker.attached, tag.claim], waiting });
+  turn.keep(workerWith(worker, { attached: [...worker.attached, tag.claim], waiting }));
   turn.dirty.add(tag.uid);
 }

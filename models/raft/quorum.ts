@@ -35,27 +35,22 @@ function majorityReached(
   own: number,
 ): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY;
-  // For a handful of voters, trying each one's value is faster than sorting, and allocates nothing.
-  const needed = majority(voters.length);
-  let reached = 0;
-  for (let i = 0; i < voters.length; i++) {
-    const value = reachedBy(voters[i]!, progress, field, self, own);
-    if (value > reached && countAtLeast(value, voters, progress, field, self, own) >= needed) reached = value;
+  const first = reachedBy(voters[0]!, progress, field, self, own);
+  if (voters.length === 3) {
+    // The usual cluster needs no list: the answer is the median.
+    const second = reachedBy(voters[1]!, progress, field, self, own);
+    const third = reachedBy(voters[2]!, progress, field, self, own);
+    return Math.max(Math.min(first, second), Math.min(Math.max(first, second), third));
   }
-  return reached;
-}
-
-function countAtLeast(
-  value: number,
-  voters: readonly MemberId[],
-  progress: readonly Progress[],
-  field: "matchIndex" | "ackedRound",
-  self: MemberId,
-  own: number,
-): number {
-  let count = 0;
-  for (let i = 0; i < voters.length; i++) if (reachedBy(voters[i]!, progress, field, self, own) >= value) count++;
-  return count;
+  const descending = new Array<number>(voters.length);
+  descending[0] = first;
+  for (let i = 1; i < voters.length; i++) {
+    const value = reachedBy(voters[i]!, progress, field, self, own);
+    let at = i;
+    for (; at > 0 && descending[at - 1]! < value; at--) descending[at] = descending[at - 1]!;
+    descending[at] = value;
+  }
+  return descending[majority(voters.length) - 1]!;
 }
 
 function reachedBy(

@@ -3,7 +3,7 @@ import { lastIndex, termAt } from "./log.ts";
 import { note } from "./notes.ts";
 import { quorumReached } from "./quorum.ts";
 import { startRound } from "./replication-leader.ts";
-import { committedInCurrentTerm, inForce, update, updateLeader } from "./state.ts";
+import { committedInCurrentTerm, inForce, update, updateLeader, withLeader, withRounds } from "./state.ts";
 import type {
   Application,
   Effects,
@@ -166,13 +166,8 @@ export function confirmRounds<App>(state: RaftState<App>, effects: Effects<App>)
   const left: PendingRead[] = [];
   const confirmed: PendingRead[] = [];
   for (const read of pendingReads) (isRunning(read) && read.round <= acked ? confirmed : left).push(read);
-  let next = update(state, {
-    leader: updateLeader(leader, {
-      roundSentAt: roundSentAt.slice(done),
-      leaseUntil: Math.max(leader.leaseUntil, leaseUntil),
-      pendingReads: left,
-    }),
-  });
+  const unanswered = done === roundSentAt.length ? [] : roundSentAt.slice(done);
+  let next = withLeader(state, withRounds(leader, round, unanswered, Math.max(leader.leaseUntil, leaseUntil), left));
   for (const read of confirmed) {
     effects.push(note.readConfirmed);
     next = answerOrHandBack(next, read, read.readIndex, effects);

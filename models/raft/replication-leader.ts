@@ -14,7 +14,7 @@ import {
   withProgress,
 } from "./progress.ts";
 import { confirmRounds } from "./read.ts";
-import { advanceLeader, updateLeader, withLeader } from "./state.ts";
+import { advanceLeader, withLeader, withRounds } from "./state.ts";
 import { heartbeatTimer } from "./timers.ts";
 import { sendTimeoutNowWhenCaughtUp } from "./transfer.ts";
 import type { Effects, Entry, Index, LeaderState, Log, MemberId, Progress, RaftMessage, RaftState } from "./types.ts";
@@ -161,6 +161,7 @@ export function heartbeatTimeout<App>(state: RaftState<App>, now: number, effect
 
 /** Only leases need to know when a round was sent. */
 function remembered(roundSentAt: readonly Micros[], now: Micros): readonly Micros[] {
+  if (roundSentAt.length === 0) return [now];
   return [...roundSentAt.slice(Math.max(0, roundSentAt.length + 1 - ROUNDS_REMEMBERED_MAX)), now];
 }
 
@@ -168,7 +169,7 @@ function remembered(roundSentAt: readonly Micros[], now: Micros): readonly Micro
 export function startRound<App>(state: RaftState<App>, now: number, effects: Effects<App>): RaftState<App> {
   const before = state.leader!;
   const roundSentAt = state.config.readMode === "lease" ? remembered(before.roundSentAt, now) : before.roundSentAt;
-  const leader = updateLeader(before, { round: before.round + 1, roundSentAt });
+  const leader = withRounds(before, before.round + 1, roundSentAt, before.leaseUntil, before.pendingReads);
   const { progress } = leader;
   let list: Progress[] | null = null;
   for (let position = 0; position < progress.length; position++) {

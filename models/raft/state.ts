@@ -20,24 +20,9 @@ type Changes<App> = Partial<Omit<RaftState<App>, "config">>;
 
 /** Changes any fields. For the rules off the steady path. */
 export function update<App>(state: RaftState<App>, changes: Changes<App>): RaftState<App> {
-  return {
-    config: state.config,
-    role: changes.role === undefined ? state.role : changes.role,
-    currentTerm: changes.currentTerm === undefined ? state.currentTerm : changes.currentTerm,
-    votedFor: changes.votedFor === undefined ? state.votedFor : changes.votedFor,
-    leaderId: changes.leaderId === undefined ? state.leaderId : changes.leaderId,
-    log: changes.log === undefined ? state.log : changes.log,
-    snapshot: changes.snapshot === undefined ? state.snapshot : changes.snapshot,
-    commitIndex: changes.commitIndex === undefined ? state.commitIndex : changes.commitIndex,
-    lastApplied: changes.lastApplied === undefined ? state.lastApplied : changes.lastApplied,
-    application: changes.application === undefined ? state.application : changes.application,
-    configurations: changes.configurations === undefined ? state.configurations : changes.configurations,
-    votes: changes.votes === undefined ? state.votes : changes.votes,
-    leader: changes.leader === undefined ? state.leader : changes.leader,
-    pendingProposals: changes.pendingProposals === undefined ? state.pendingProposals : changes.pendingProposals,
-    forwardedReads: changes.forwardedReads === undefined ? state.forwardedReads : changes.forwardedReads,
-    leaderContactAt: changes.leaderContactAt === undefined ? state.leaderContactAt : changes.leaderContactAt,
-  };
+  const { log, commitIndex, lastApplied, application, leader, pendingProposals, leaderContactAt } = state;
+  const copy = advance(state, log, commitIndex, lastApplied, application, leader, pendingProposals, leaderContactAt);
+  return Object.assign(copy, changes);
 }
 
 /** Changes the fields that the steady path changes by appending, committing and applying. */
@@ -82,15 +67,19 @@ export function advanceLeader<App>(state: RaftState<App>, leader: LeaderState, c
 }
 
 export function updateLeader(leader: LeaderState, changes: Partial<LeaderState>): LeaderState {
-  return {
-    progress: changes.progress === undefined ? leader.progress : changes.progress,
-    round: changes.round === undefined ? leader.round : changes.round,
-    roundSentAt: changes.roundSentAt === undefined ? leader.roundSentAt : changes.roundSentAt,
-    leaseUntil: changes.leaseUntil === undefined ? leader.leaseUntil : changes.leaseUntil,
-    pendingReads: changes.pendingReads === undefined ? leader.pendingReads : changes.pendingReads,
-    leadTransferee: changes.leadTransferee === undefined ? leader.leadTransferee : changes.leadTransferee,
-    leaseForfeited: changes.leaseForfeited === undefined ? leader.leaseForfeited : changes.leaseForfeited,
-  };
+  const { round, roundSentAt, leaseUntil, pendingReads } = leader;
+  return Object.assign(withRounds(leader, round, roundSentAt, leaseUntil, pendingReads), changes);
+}
+
+/** Changes the fields of a leader that rounds of heartbeats change. */
+export function withRounds(
+  { progress, leadTransferee, leaseForfeited }: LeaderState,
+  round: number,
+  roundSentAt: LeaderState["roundSentAt"],
+  leaseUntil: number,
+  pendingReads: LeaderState["pendingReads"],
+): LeaderState {
+  return { progress, round, roundSentAt, leaseUntil, pendingReads, leadTransferee, leaseForfeited };
 }
 
 export function isLeader<App>(state: RaftState<App>): boolean {

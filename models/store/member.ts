@@ -242,7 +242,8 @@ function followUp(turn: MemberTurn, { before, after, replies, outcomes, granted,
     leadershipChanged(turn);
     transfersEnded(turn);
   }
-  const [old, now] = [before.application, after.application];
+  const old = before.application;
+  const now = after.application;
   if (now !== old) {
     if (installed) stateInstalled(turn, old);
     else eventsApplied(turn, old, now);

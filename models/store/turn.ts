@@ -41,14 +41,15 @@ export type MemberDraft = Draft<Omit<MemberState, "server">> & { readonly server
 /** One step of a member. The state of Raft in it is not to be changed: rules put requests to Raft. */
 export class MemberTurn extends Turn<MemberTypes> {
   declare readonly state: MemberDraft;
-  readonly rules: MemberRules;
+  declare readonly rules: MemberRules;
   /** The steps of Raft in this turn, oldest first. `member.ts` runs the rules that follow from each. */
-  readonly raftSteps: RaftStep[] = [];
+  declare readonly raftSteps: RaftStep[];
   readonly #watchers: readonly Watcher[];
 
   constructor(rules: MemberRules, clock: ClockReading, before: MemberState) {
     super(clock, copyOf(before));
     this.rules = rules;
+    this.raftSteps = [];
     this.#watchers = before.server.watchers;
   }
 

@@ -58,9 +58,10 @@ function observe(turn: Turn, { resource, type, key, old, object }: InformerEvent
     if (type === "added" || !deepEqual(hard(old), hard(object))) turn.enqueue(key);
     return;
   }
-  if (type === "added" || type === "resync" || (type === "updated" && !isReleased(turn, resource, old!, object)))
-    return;
-  for (const quota of turn.view<ResourceQuota>(QUOTAS).list(object.metadata.namespace)) {
+  if (type === "added" || type === "resync") return;
+  const quotas = turn.view<ResourceQuota>(QUOTAS).list(object.metadata.namespace);
+  if (quotas.length === 0 || (type === "updated" && !isReleased(turn, resource, old!, object))) return;
+  for (const quota of quotas) {
     if (!Object.keys(quota.status?.hard ?? {}).some((name) => counts(resource, name))) continue;
     turn.note(note.released);
     turn.enqueue(keyOf(quota));

@@ -6,8 +6,14 @@
  * leader: what it sent before it lost the lease may still arrive.
  */
 
-import type { Input, MachineTypes, Micros, StepEffects } from "../../kernel/index.ts";
-import { copyWith } from "../../kernel/index.ts";
+import {
+  copyWith,
+  type Draft,
+  type Input,
+  type MachineTypes,
+  type Micros,
+  type StepEffects,
+} from "../../kernel/index.ts";
 import { deepEqual } from "../equality.ts";
 import { uidFrom } from "../hash.ts";
 import type { Lease } from "../kinds/index.ts";
@@ -116,6 +122,13 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
     return true;
   }
 
+  /** Replaces the state by a copy whose fields can be assigned. */
+  #draft(): Draft<ElectionState> {
+    const { identity, leading, phase, attempt, lease, observedAt, renewBy } = this.state;
+    this.state = { identity, leading, phase, attempt, lease, observedAt, renewBy };
+    return this.state;
+  }
+
   /**
    * A leader that cannot renew its lease in time gives up, even if the lease is still valid (leaderelection.go, renew).
    */
@@ -133,7 +146,7 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
    */
   #tryAcquireOrRenew(): void {
     const { lease, leading, identity } = this.state;
-    this.state = copyWith(this.state, { attempt: this.state.attempt + 1 });
+    this.#draft().attempt++;
     if (leading) this.#awaitDeadline();
     if (lease?.spec?.holderIdentity === identity && this.#isLeaseValid(lease)) this.#update(lease, "renewing");
     else this.#get();
@@ -180,7 +193,9 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
     const known = this.state.lease;
     const same = known !== null && known.metadata.uid === lease.metadata.uid && deepEqual(known.spec, lease.spec);
     const observedAt = same ? this.state.observedAt : this.turn.now;
-    this.state = copyWith(this.state, { lease, observedAt });
+    const state = this.#draft();
+    state.lease = lease;
+    state.observedAt = observedAt;
   }
 
   /** Whether the lease was seen to change within its duration (leaderelection.go, isLeaseValid). */
@@ -232,7 +247,7 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
   #call(request: Parameters<Api["call"]>[0], phase: ElectionState["phase"]): void {
     const tag: ElectionTag = { election: this.state.attempt };
     this.api.call(request, { ...tag }, Math.ceil(this.config.renewDeadlineUs / 2));
-    this.state = copyWith(this.state, { phase });
+    this.#draft().phase = phase;
   }
 
   /**
@@ -244,7 +259,12 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
     const { retryPeriodUs, renewDeadlineUs } = this.config;
     if (!this.state.leading) this.#acquired(lease);
     const renewBy = now + retryPeriodUs + renewDeadlineUs;
-    this.state = copyWith(this.state, { leading: true, lease, observedAt: now, renewBy, phase: "waiting" });
+    const state = this.#draft();
+    state.leading = true;
+    state.lease = lease;
+    state.observedAt = now;
+    state.renewBy = renewBy;
+    state.phase = "waiting";
     this.turn.setTimer(ELECTION_TIMER, retryPeriodUs);
   }
 
@@ -256,7 +276,7 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
 
   #fail(): void {
     const { retryPeriodUs } = this.config;
-    this.state = copyWith(this.state, { phase: "waiting" });
+    this.#draft().phase = "waiting";
     if (!this.state.leading) {
       // The real one waits with wait.JitterUntil and a factor of 1.2.
       this.turn.setTimer(ELECTION_TIMER, retryPeriodUs, Math.round(retryPeriodUs * 2.2));
@@ -269,6 +289,10 @@ export class Election<T extends ApiClientTypes = ApiClientTypes> {
   #lose(): void {
     this.change = "lost";
     this.turn.note(note.electionLost);
-    this.state = copyWith(this.state, { leading: false, phase: "idle", attempt: this.state.attempt + 1, renewBy: 0 });
+    const state = this.#draft();
+    state.leading = false;
+    state.phase = "idle";
+    state.attempt++;
+    state.renewBy = 0;
   }
 }

@@ -5,7 +5,6 @@
  * that is done, so two workers never process the same key. All operations take logarithmic time.
  */
 import {
-  copyWith,
   emptyOrderedMap,
   type Micros,
   mapDelete,
@@ -55,7 +54,7 @@ export const EMPTY_QUEUE: WorkQueue = Object.freeze({
 export function queueAdd(queue: WorkQueue, key: string): WorkQueue {
   if (mapHas(queue.dirty, key)) return queue;
   const dirty = mapSet(queue.dirty, key, true);
-  return mapHas(queue.processing, key) ? copyWith(queue, { dirty }) : inLine(copyWith(queue, { dirty }), key);
+  return mapHas(queue.processing, key) ? changed(queue, { dirty }) : inLine(changed(queue, { dirty }), key);
 }
 
 /**
@@ -80,7 +79,7 @@ export function queueTake(queue: WorkQueue): readonly [queue: WorkQueue, key: st
 
 /** The key is no longer being processed. If it was added meanwhile, it gets into the line (queue.go, Done). */
 export function queueDone(queue: WorkQueue, key: string): WorkQueue {
-  const done = copyWith(queue, { processing: mapDelete(queue.processing, key) });
+  const done = changed(queue, { processing: mapDelete(queue.processing, key) });
   return mapHas(queue.dirty, key) ? inLine(done, key) : done;
 }
 
@@ -93,7 +92,7 @@ export function queueAddAfter(queue: WorkQueue, key: string, now: Micros, afterU
   const before = mapGet(queue.dueOf, key);
   if (before !== undefined && before <= due) return queue;
   const delayed = before === undefined ? queue.delayed : mapDelete(queue.delayed, dueKey(before, key));
-  return copyWith(queue, { delayed: mapSet(delayed, dueKey(due, key), key), dueOf: mapSet(queue.dueOf, key, due) });
+  return changed(queue, { delayed: mapSet(delayed, dueKey(due, key), key), dueOf: mapSet(queue.dueOf, key, due) });
 }
 
 /** Adds a key after a time that grows with each of its failures (rate_limiting_queue.go, AddRateLimited). */
@@ -104,14 +103,14 @@ export function queueAddRateLimited(
   limits: RateLimits = CONTROLLER_RATE_LIMITS,
 ): WorkQueue {
   const failures = mapGet(queue.failures, key) ?? 0;
-  const counted = copyWith(queue, { failures: mapSet(queue.failures, key, failures + 1) });
+  const counted = changed(queue, { failures: mapSet(queue.failures, key, failures + 1) });
   return queueAddAfter(counted, key, now, exponentialBackoff(limits.baseUs, limits.maxUs, failures));
 }
 
 /** Forgets the failures of a key (rate_limiting_queue.go, Forget). */
 export function queueForget(queue: WorkQueue, key: string): WorkQueue {
   const failures = mapDelete(queue.failures, key);
-  return failures === queue.failures ? queue : copyWith(queue, { failures });
+  return failures === queue.failures ? queue : changed(queue, { failures });
 }
 
 /** How often the key has failed in a row (rate_limiting_queue.go, NumRequeues). */
@@ -124,7 +123,7 @@ export function queueWake(queue: WorkQueue, now: Micros): WorkQueue {
   let woken = queue;
   for (let first = firstDelayed(woken); first !== null && first.due <= now; first = firstDelayed(woken)) {
     const { due, key } = first;
-    woken = copyWith(woken, {
+    woken = changed(woken, {
       delayed: mapDelete(woken.delayed, dueKey(due, key)),
       dueOf: mapDelete(woken.dueOf, key),
     });
@@ -143,14 +142,21 @@ export function queueLength(queue: WorkQueue): number {
   return queue.line.size;
 }
 
+/** The copy is one object literal, so that all queues have the same shape. */
+function changed(queue: WorkQueue, changes: Partial<WorkQueue>): WorkQueue {
+  const { line, places, dirty, processing, delayed, dueOf, failures } = queue;
+  return Object.assign({ line, places, dirty, processing, delayed, dueOf, failures }, changes);
+}
+
 function firstDelayed(queue: WorkQueue): { readonly due: Micros; readonly key: string } | null {
+  if (queue.delayed.size === 0) return null;
   const first = mapFirst(queue.delayed, "");
   return first === undefined ? null : { due: mapGet(queue.dueOf, first[1])!, key: first[1] };
 }
 
 function inLine(queue: WorkQueue, key: string): WorkQueue {
   const places = queue.places + 1;
-  return copyWith(queue, { line: mapSet(queue.line, ordered(places), key), places });
+  return changed(queue, { line: mapSet(queue.line, ordered(places), key), places });
 }
 
 function dueKey(due: Micros, key: string): string {

@@ -1,0 +1,31 @@
+import type { PodWorker } from "./types.ts";
+
+/** A copy of a worker with some fields changed. Every probe makes two, and a literal is much faster than a spread. */
+export function workerWith(worker: PodWorker, changes: Partial<PodWorker>): PodWorker {
+  const copy: PodWorker = {
+    uid: worker.uid,
+    namespace: worker.namespace,
+    name: worker.name,
+    pod: worker.pod,
+    source: worker.source,
+    phase: worker.phase,
+    isRemoved: worker.isRemoved,
+    cause: worker.cause,
+    verdict: worker.verdict,
+    startTime: worker.startTime,
+    addedNow: worker.addedNow,
+    requests: worker.requests,
+    waitsFor: worker.waitsFor,
+    graceUs: worker.graceUs,
+    killNow: worker.killNow,
+    preStops: worker.preStops,
+    attached: worker.attached,
+    calls: worker.calls,
+    isMidway: worker.isMidway,
+    probes: worker.probes,
+    backoffs: worker.backoffs,
+    waiting: worker.waiting,
+    dueNow: worker.dueNow,
+  };
+  return Object.assign(copy, changes);
+}
