@@ -18,12 +18,13 @@ export const informersCatchUp: ClusterProperty = {
     "kubernetes client-go tools/cache/reflector.go, ListAndWatch: a relist after every failure, and after 410 from the store itself; kubernetes#91073",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
+    const complete: Complete = new WeakMap();
     return ledger.with({
       pending() {
         const until = context.now() - GRACE_US;
         for (const process of context.processes) {
           if (process.status !== "up") continue;
-          const behind = firstBehind(ledger, process, until);
+          const behind = firstBehind(ledger, complete, process, until);
           if (behind !== null) return behind;
         }
         return null;
@@ -32,14 +33,33 @@ export const informersCatchUp: ClusterProperty = {
   },
 };
 
-function firstBehind(ledger: ClusterLedger, { id, state }: ClusterProcess, until: Micros): string | null {
+/** The last cache of each informer that lacked nothing, and the last revision of its resource at that time. */
+type Complete = WeakMap<Informer["spec"], { readonly objects: Informer["objects"]; readonly revision: number }>;
+
+/** Whether an informer has even the newest changes. It is not compared again until its cache or the resource changes. */
+function isComplete(ledger: ClusterLedger, complete: Complete, informer: Informer): boolean {
+  const { spec, objects } = informer;
+  const revision = ledger.lastRevision(spec.resource);
+  const known = complete.get(spec);
+  if (known?.objects === objects && known.revision === revision) return true;
+  if (behindIn(ledger, informer, Number.POSITIVE_INFINITY) !== null) return false;
+  complete.set(spec, { objects, revision });
+  return true;
+}
+
+function firstBehind(
+  ledger: ClusterLedger,
+  complete: Complete,
+  { id, state }: ClusterProcess,
+  until: Micros,
+): string | null {
   for (const informer of apiOf(state)?.informers ?? []) {
     if (informer.phase === "idle") continue;
     const { resource } = informer.spec;
     if (!informer.synced) return `the informer of ${id} for ${resource} has not completed its first list`;
     if (informer.failures > FAILURES_MAX)
       return `the informer of ${id} for ${resource} has failed to list and watch ${informer.failures} times since it watched last`;
-    const key = behindIn(ledger, informer, until);
+    const key = isComplete(ledger, complete, informer) ? null : behindIn(ledger, informer, until);
     if (key !== null)
       return `the informer of ${id} for ${resource}, ${informer.phase} at version ${informer.resourceVersion}, has not seen the last change of ${key}`;
   }

@@ -18,10 +18,12 @@ export const informersGoForward: ClusterProperty = {
     return ledger.with({
       concerns: { changes: ["informers"], messages: [], notes: [] },
       onStep({ id }, before, after) {
-        const [old, now] = [apiOf(before), apiOf(after)];
+        const old = apiOf(before);
+        const now = apiOf(after);
         if (old === null || now === null || old.informers === now.informers || old.bootedAt !== now.bootedAt) return;
         for (let i = 0; i < now.informers.length; i++) {
-          const [earlier, informer] = [old.informers[i], now.informers[i]!];
+          const earlier = old.informers[i];
+          const informer = now.informers[i]!;
           if (earlier !== undefined && earlier !== informer) compare(context, ledger, id, earlier, informer);
         }
       },
@@ -50,7 +52,7 @@ function compare(context: ClusterContext, ledger: ClusterLedger, id: ProcessId, 
   }
   if (!now.synced) return;
   const keys = old.synced && old.phase === "watching" ? changedKeys(ledger, old, now, from, to) : allKeys(ledger, now);
-  if (keys !== null) compareKeys(context, ledger, id, now, to, keys);
+  if (keys !== null && keys.size > 0) compareKeys(context, ledger, id, now, to, keys);
 }
 
 /** Keys that have changed in the store or in the cache. Null: the ledger has forgotten some of the changes. */
@@ -63,9 +65,7 @@ function changedKeys(
 ): Set<string> | null {
   const keys = new Set<string>();
   if (from < ledger.knownFrom - 1) return null;
-  const last = Math.min(to, ledger.lastRevision(now.spec.resource));
-  for (let revision = from + 1; revision <= last; revision++)
-    for (const { resource, key } of ledger.changesAt(revision) ?? []) if (resource === now.spec.resource) keys.add(key);
+  for (const { key } of ledger.changesBetween(now.spec.resource, from, to)) keys.add(key);
   mapDifference(old.objects, now.objects, (key) => {
     keys.add(key);
   });

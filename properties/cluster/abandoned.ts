@@ -16,6 +16,7 @@ export class Abandoned {
     const calls = callLedgerOf(context);
     const { ledger } = calls;
     calls.listen({
+      resources: ["pods"],
       called: ({ request }, process) => {
         if (request.resource !== "pods" || process.config.kind !== "kubectl") return;
         if (request.verb === "delete" && request.options.gracePeriodSeconds === 0)

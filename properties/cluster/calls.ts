@@ -1,6 +1,6 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
-import type { ApiRequest, ApiResponse, UserName } from "../../models/machinery/api.ts";
+import type { ApiRequest, ApiResponse, ResourceName, UserName } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { Monitor } from "../../src/checkers/property.ts";
@@ -26,8 +26,16 @@ export interface ApiCall {
 
 /** Told of calls as they are sent, and as servers answer them. */
 export interface CallListener {
+  /** It is told only of calls about these resources. Left out: of all, and most are renewals of leases. */
+  readonly resources?: readonly ResourceName[];
   called?(call: ApiCall, process: ClusterProcess): void;
   answered?(call: ApiCall, response: ApiResponse): void;
+}
+
+/** The hooks of the listeners that a resource concerns, in their order. */
+interface Hooks {
+  readonly called: readonly NonNullable<CallListener["called"]>[];
+  readonly answered: readonly NonNullable<CallListener["answered"]>[];
 }
 
 /** The calls of a run, without `get` and `list`. */
@@ -35,6 +43,7 @@ export class CallLedger {
   readonly ledger: ClusterLedger;
   readonly #calls = new Map<RequestId, ApiCall>();
   readonly #listeners: CallListener[] = [];
+  readonly #hooks = new Map<ResourceName, Hooks>();
   readonly #feed: FedOnce;
 
   constructor(context: ClusterContext) {
@@ -51,6 +60,7 @@ export class CallLedger {
 
   listen(listener: CallListener): void {
     this.#listeners.push(listener);
+    this.#hooks.clear();
   }
 
   /** Calls that were sent and not answered, oldest first. */
@@ -65,13 +75,25 @@ export class CallLedger {
       const call = { id, user, from: process.id, server: to, request, sentAtUs: now, sentAt: this.ledger.revision };
       this.#calls.set(id, call);
       if (this.#calls.size > CALLS_MAX) this.#calls.delete(this.#calls.keys().next().value!);
-      for (const { called } of this.#listeners) called?.(call, process);
+      for (const called of this.#hooksFor(request.resource).called) called(call, process);
     } else if (message.kind === "apiAnswer") {
       const call = this.#calls.get(message.id);
       if (call === undefined || call.server !== process.id) return;
       this.#calls.delete(message.id);
-      for (const { answered } of this.#listeners) answered?.(call, message.response);
+      for (const answered of this.#hooksFor(call.request.resource).answered) answered(call, message.response);
     }
+  }
+
+  #hooksFor(resource: ResourceName): Hooks {
+    const known = this.#hooks.get(resource);
+    if (known !== undefined) return known;
+    const listeners = this.#listeners.filter(({ resources }) => resources?.includes(resource) ?? true);
+    const hooks = {
+      called: listeners.flatMap(({ called }) => called ?? []),
+      answered: listeners.flatMap(({ answered }) => answered ?? []),
+    };
+    this.#hooks.set(resource, hooks);
+    return hooks;
   }
 }
 

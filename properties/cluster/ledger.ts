@@ -57,9 +57,11 @@ export class ClusterLedger {
   readonly #podsByNode = new Map<string, Map<string, Stored<Pod>>>();
   /** By the owner's UID, and then by resource and key. */
   readonly #byOwner = new Map<Uid, Map<string, Stored>>();
+  readonly #podsByController = new Map<Uid, readonly Stored<Pod>[]>();
   readonly #uids = new Map<Uid, Stored>();
   readonly #places = new Map<string, Place | null>();
-  readonly #lastRevisions = new Map<ResourceName, Revision>();
+  /** The changes of each resource, oldest first: at least those since {@link knownFrom}, and the last one. */
+  readonly #changes = new Map<ResourceName, Change[]>();
   /** By resource and key: the last change, deletions included. */
   readonly #last = new Map<ResourceName, Map<string, Change>>();
   readonly #recent: (readonly Change[])[] = [];
@@ -133,6 +135,15 @@ export class ClusterLedger {
       if (stored.resource === resource && controllerOf(stored.object)?.uid === uid) yield stored as Stored<O>;
   }
 
+  /** The pods that this UID controls, by their names. Properties ask at every poll, so the list is kept until a pod changes. */
+  podsOf(uid: Uid): readonly Stored<Pod>[] {
+    const known = this.#podsByController.get(uid);
+    if (known !== undefined) return known;
+    const pods = [...this.controlledBy<Pod>(uid, "pods")].sort((one, two) => (one.key < two.key ? -1 : 1));
+    this.#podsByController.set(uid, pods);
+    return pods;
+  }
+
   /** The changes of a revision; undefined: they are forgotten, or still to come. */
   changesAt(revision: Revision): readonly Change[] | undefined {
     return this.#recent[revision % REVISIONS_MAX]?.[0]?.revision === revision
@@ -149,7 +160,17 @@ export class ClusterLedger {
 
   /** The revision of the last change of any object of a resource; 0: there was none. */
   lastRevision(resource: ResourceName): Revision {
-    return this.#lastRevisions.get(resource) ?? 0;
+    return this.#changes.get(resource)?.at(-1)?.revision ?? 0;
+  }
+
+  /** The changes of a resource after one revision and up to another. Those before {@link knownFrom} may be missing. */
+  changesBetween(resource: ResourceName, after: Revision, upTo: Revision): readonly Change[] {
+    const changes = this.#changes.get(resource) ?? [];
+    let end = changes.length;
+    while (end > 0 && changes[end - 1]!.revision > upTo) end--;
+    let start = end;
+    while (start > 0 && changes[start - 1]!.revision > after) start--;
+    return changes.slice(start, end);
   }
 
   /** The last change of each key of a resource, deletions included. */
@@ -205,6 +226,7 @@ export class ClusterLedger {
     const known = this.#objects.get(resource)?.get(key);
     const after = kv.version === 0 ? null : storedObject(kv.value);
     if (known === undefined && after === null) return null;
+    if (resource === "pods" && this.#podsByController.size > 0) this.#podsByController.clear();
     if (known !== undefined) this.#remove(known);
     if (after !== null) this.#add({ resource, key, object: after, revision, atUs });
     const last = subMap(this.#last, resource);
@@ -219,8 +241,18 @@ export class ClusterLedger {
       atUs,
     };
     last.set(key, change);
-    this.#lastRevisions.set(resource, revision);
+    this.#remember(change);
     return change;
+  }
+
+  #remember(change: Change): void {
+    const changes = this.#changes.get(change.resource);
+    if (changes === undefined) {
+      this.#changes.set(change.resource, [change]);
+      return;
+    }
+    changes.push(change);
+    while (changes[0]!.revision < this.knownFrom) changes.shift();
   }
 
   #add(stored: Stored): void {

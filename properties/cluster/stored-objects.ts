@@ -25,8 +25,9 @@ function remembered(text: string, bare: KubeObject): Read {
  */
 export const STORED_OBJECTS = {
   encode(object: KubeObject): string {
-    const text = encode(object);
-    remembered(text, withoutVersion(object));
+    const bare = withoutVersion(object);
+    const text = encode(bare);
+    remembered(text, bare);
     return text;
   },
   decode(kv: KeyValue): KubeObject {

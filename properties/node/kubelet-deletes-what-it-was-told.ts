@@ -17,6 +17,7 @@ export const kubeletDeletesWhatItWasTold: ClusterProperty = {
       if (node !== undefined && after?.metadata.uid !== undefined) nodes.set(after.metadata.uid, node);
     });
     calls.listen({
+      resources: ["pods"],
       called({ request }, { id, config }) {
         if (config.kind !== "kubelet" || request.resource !== "pods") return;
         if (request.verb !== "delete" && request.verb !== "deletecollection") return;

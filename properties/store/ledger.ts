@@ -2,12 +2,13 @@ import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { Entry, Index, Term } from "../../models/raft/types.ts";
 import type { Command, Revision } from "../../models/store/types.ts";
-import { type CallListener, HistoryRecorder } from "../../src/checkers/history-recorder.ts";
+import { type CallListener, HistoryRecorder, type RecordedCall } from "../../src/checkers/history-recorder.ts";
 import { type StoreModelState, type StoreOp, storeModel } from "../../src/checkers/models/store.ts";
 import type { Monitor } from "../../src/checkers/property.ts";
 import { Witness } from "../../src/checkers/witness.ts";
 import { entryAt } from "../raft/log.ts";
 import { STORE_CALLS } from "./calls.ts";
+import { COMMANDS } from "./commands.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
 import type { Member, MemberState, StoreContext, StoreProcess } from "./store-property.ts";
 
@@ -45,20 +46,21 @@ export class StoreLedger {
   /** By index: the revision after it. */
   readonly #revisions: Revision[] = [1];
   readonly #places = new Map<RequestId, AppliedCommand>();
-  readonly #listeners: LedgerListener[] = [];
+  readonly #listeners = {
+    invoked: new Listeners<RecordedCall<StoreOp>>(),
+    returned: new Listeners<RecordedCall<StoreOp>>(),
+    never: new Listeners<RecordedCall<StoreOp>>(),
+    unknown: new Listeners<RecordedCall<StoreOp>>(),
+    applied: new Listeners<AppliedCommand>(),
+  };
   readonly #fed: FedOnce;
 
   constructor() {
-    const tell =
-      <K extends keyof CallListener<StoreOp>>(what: K) =>
-      (call: Parameters<NonNullable<CallListener<StoreOp>[K]>>[0]) => {
-        for (const listener of this.#listeners) listener[what]?.(call);
-      };
     this.recorder = new HistoryRecorder<StoreWorldTypes, StoreOp>(STORE_CALLS, {
-      invoked: tell("invoked"),
-      returned: tell("returned"),
-      never: tell("never"),
-      unknown: tell("unknown"),
+      invoked: (call) => this.#listeners.invoked.tell(call),
+      returned: (call) => this.#listeners.returned.tell(call),
+      never: (call) => this.#listeners.never.tell(call),
+      unknown: (call) => this.#listeners.unknown.tell(call),
     });
     this.#fed = new FedOnce({
       concerns: { changes: ["lastApplied", "sessions"], messages: STORE_CALLS.messages, notes: [] },
@@ -75,7 +77,11 @@ export class StoreLedger {
 
   /** A monitor that feeds the ledger and listens to it. Its own hooks run after the ledger has seen the event. */
   monitor(listener: LedgerListener, own: Monitor<StoreWorldTypes> = {}): Monitor<StoreWorldTypes> {
-    this.#listeners.push(listener);
+    this.#listeners.invoked.add(listener.invoked?.bind(listener));
+    this.#listeners.returned.add(listener.returned?.bind(listener));
+    this.#listeners.never.add(listener.never?.bind(listener));
+    this.#listeners.unknown.add(listener.unknown?.bind(listener));
+    this.#listeners.applied.add(listener.applied?.bind(listener));
     return this.#fed.with(own);
   }
 
@@ -120,7 +126,20 @@ export class StoreLedger {
     const applied = { index, term: entry.term, command, member, memberTerm: raft.currentTerm, revision };
     this.#commands[index] = applied;
     if (!this.#places.has(command.id)) this.#places.set(command.id, applied);
-    for (const listener of this.#listeners) listener.applied?.(applied);
+    this.#listeners.applied.tell(applied);
+  }
+}
+
+/** The functions that listen to one kind of news. */
+class Listeners<News> {
+  readonly #all: ((news: News) => void)[] = [];
+
+  add(listener: ((news: News) => void) | undefined): void {
+    if (listener !== undefined) this.#all.push(listener);
+  }
+
+  tell(news: News): void {
+    for (const listener of this.#all) listener(news);
   }
 }
 
@@ -129,5 +148,5 @@ export const storeLedgerOf: (context: StoreContext) => StoreLedger = sharedByRun
 
 /** The command of an entry, or null if it has none. */
 export function commandOf(entry: Entry): Command | null {
-  return entry.kind === "command" ? (JSON.parse(entry.command) as Command) : null;
+  return entry.kind === "command" ? COMMANDS.read(entry.command) : null;
 }

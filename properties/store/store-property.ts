@@ -54,7 +54,9 @@ const RAFT_MESSAGES = {
 
 /** Whether a message is one of Raft's. */
 export function isRaftMessage(message: StoreMessage): message is Extract<StoreMessage, RaftMessage<unknown>> {
-  return message.kind in RAFT_MESSAGES;
+  const { kind } = message;
+  // Most are of these two kinds, and a comparison is faster than a look-up.
+  return kind === "appendEntries" || kind === "appendEntriesReply" || kind in RAFT_MESSAGES;
 }
 
 /** A member of a store, as properties of Raft see a member. */
@@ -124,15 +126,17 @@ export function onMembers(property: RaftProperty): StoreProperty {
 function lifted(views: readonly (RaftView | undefined)[], monitor: Monitor<RaftTypes<unknown>>) {
   const result: { -readonly [K in keyof Monitor<StoreWorldTypes>]: Monitor<StoreWorldTypes>[K] } = {};
   if (monitor.concerns !== undefined) result.concerns = monitor.concerns;
+  // The hooks that run at every event are looked up once: monitors have too many shapes for V8 to do that fast.
+  const { onStep, onSend } = monitor;
   if (monitor.onBoot !== undefined)
     result.onBoot = ({ index }) => {
       const view = views[index];
       if (view !== undefined) monitor.onBoot!(view);
     };
-  if (monitor.onStep !== undefined)
+  if (onStep !== undefined)
     result.onStep = ({ index }, before, after, input) => {
       if (before.kind !== "member" || after.kind !== "member" || before.raft === after.raft) return;
-      monitor.onStep!(views[index]!, before.raft, after.raft, input as Input<RaftTypes<unknown>>);
+      onStep.call(monitor, views[index]!, before.raft, after.raft, input as Input<RaftTypes<unknown>>);
     };
   if (monitor.onCrash !== undefined)
     result.onCrash = ({ index }) => {
@@ -144,9 +148,9 @@ function lifted(views: readonly (RaftView | undefined)[], monitor: Monitor<RaftT
       const view = views[index];
       if (view !== undefined) monitor.onNote!(view, name);
     };
-  if (monitor.onSend !== undefined)
+  if (onSend !== undefined)
     result.onSend = ({ index }, to, message) => {
-      if (isRaftMessage(message)) monitor.onSend!(views[index]!, to, message);
+      if (isRaftMessage(message)) onSend.call(monitor, views[index]!, to, message);
     };
   if (monitor.onFault !== undefined) result.onFault = (kind) => monitor.onFault!(kind);
   if (monitor.pending !== undefined) result.pending = () => monitor.pending!();

@@ -16,6 +16,7 @@ export const budgetsCountReadyPods: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     calls.listen({
+      resources: ["poddisruptionbudgets"],
       called({ request }, { id, config, state }) {
         if (request.verb !== "update" || request.resource !== "poddisruptionbudgets") return;
         if (config.kind !== "controllerManager" || request.subresource !== "status") return;

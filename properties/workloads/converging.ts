@@ -18,7 +18,7 @@ export function whyNotReady({ key, object: pod }: Stored<Pod>): string {
 
 /** The pods that an owner controls, by their names. */
 export function podsOf(ledger: ClusterLedger, uid: string): readonly Stored<Pod>[] {
-  return [...ledger.controlledBy<Pod>(uid, "pods")].sort((one, two) => (one.key < two.key ? -1 : 1));
+  return ledger.podsOf(uid);
 }
 
 /** Why these pods are not exactly the wanted number, all ready; null: they are. */

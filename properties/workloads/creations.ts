@@ -54,6 +54,7 @@ export class Creations {
   constructor(context: ClusterContext) {
     this.#context = context;
     callLedgerOf(context).listen({
+      resources: ["pods"],
       called: ({ id, request }, process) => {
         if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "") return;
         if (process.config.kind !== "controllerManager") return;

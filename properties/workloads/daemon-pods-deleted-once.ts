@@ -22,6 +22,7 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
     const asked = new Map<RequestId, string>();
     const toldAt = new Map<string, Micros>();
     calls.listen({
+      resources: ["pods"],
       called({ id, request }, process) {
         if (request.verb !== "delete" || request.resource !== "pods") return;
         const leader = leaderOf(process, id);

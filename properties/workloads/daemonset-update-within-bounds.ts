@@ -27,6 +27,7 @@ export const daemonSetUpdateWithinBounds: ClusterProperty = {
     // By process and DaemonSet: the view that was checked last. All deletions of one step share their view.
     const judged = new Map<string, UpdateStep["sight"]>();
     calls.listen({
+      resources: ["pods"],
       called({ request }, process) {
         if (request.verb !== "delete" || request.resource !== "pods" || process.config.kind !== "controllerManager")
           return;

@@ -35,6 +35,7 @@ export const evictionRespectsBudget: ClusterProperty = {
       else if (before?.metadata.uid !== after.metadata.uid) created.set(key, revision);
     });
     calls.listen({
+      resources: ["pods"],
       answered({ from, request, sentAt }, response) {
         if (request.verb !== "create" || request.subresource !== "eviction" || request.dryRun) return;
         if (response.kind === "status" && response.status.status !== "Success") return;

@@ -18,6 +18,7 @@ export const evictionsByTaintAreDue: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     calls.listen({
+      resources: ["pods"],
       called({ request }, process) {
         if (request.verb !== "patch" || request.resource !== "pods" || !isMark(request.patch)) return;
         const pod = cachedObject(process.state, "pods", keyOfRequest(request)) as Pod | null;

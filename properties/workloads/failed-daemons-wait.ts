@@ -21,6 +21,7 @@ export const failedDaemonsWait: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     calls.listen({
+      resources: ["pods"],
       called({ request }, process) {
         if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "") return;
         const owner = controllerOf(request.object);

@@ -54,6 +54,7 @@ export const jobCountsOnce: ClusterProperty = {
       checkCounts(context, change, pods.get(uid) ?? new Map(), late.of(uid));
     });
     calls.listen({
+      resources: ["jobs"],
       called({ request }, { id, incarnation }) {
         if (request.verb !== "update" || request.resource !== "jobs" || request.subresource !== "status") return;
         if (hasEnded(request.object as Job)) ended.set(request.object.metadata.uid ?? "", `${id} ${incarnation}`);

@@ -19,6 +19,7 @@ export class LateCreations {
   constructor(calls: CallLedger) {
     this.#calls = calls;
     calls.listen({
+      resources: ["pods"],
       called: ({ id, request }, process) => {
         if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "") return;
         const uid = controllerOf(request.object)?.uid ?? "";

@@ -33,6 +33,7 @@ export const refusedTaintsAreTriedAgain: ClusterProperty = {
     const refusals = new Map<string, Refusal>();
     const conflicts = new Map<string, number>();
     calls.listen({
+      resources: ["nodes"],
       called({ id, request }, { config }) {
         if (config.kind !== "controllerManager" || request.verb !== "patch" || request.resource !== "nodes") return;
         if ((request.patch as Partial<Node> | null)?.spec?.taints !== undefined) asked.set(id, request.name);

@@ -28,6 +28,7 @@ export const slicesAreMadeOnce: ClusterProperty = {
     const starts = new Map<RequestId, string>();
     const made = new Map<RequestId, Made>();
     calls.listen({
+      resources: ["endpointslices"],
       called({ id, request }, process) {
         if (request.verb !== "create" || request.resource !== "endpointslices") return;
         const by = `${process.id} ${process.incarnation} ${apiOf(process.state)?.bootedAt}`;

@@ -42,6 +42,7 @@ export const statefulSetOrdered: ClusterProperty = {
       );
     };
     calls.listen({
+      resources: ["pods"],
       called({ request }, process) {
         if (request.resource !== "pods" || process.config.kind !== "controllerManager") return;
         if (request.verb === "create" && request.subresource === "") {

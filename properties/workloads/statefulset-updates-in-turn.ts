@@ -21,6 +21,7 @@ export const statefulSetUpdatesInTurn: ClusterProperty = {
     const calls = callLedgerOf(context);
     let excused = false;
     calls.listen({
+      resources: ["pods"],
       called({ id, request }, process) {
         if (excused || request.verb !== "delete" || request.resource !== "pods") return;
         if (controllerCalling(process, id) !== "statefulset") return;

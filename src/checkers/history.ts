@@ -28,6 +28,8 @@ export interface SequentialModel<State, Op> {
   step(state: State, op: Op): State | undefined;
   /** A key for a Map: the same for equal states, and different for all others. */
   identity(state: State): string | number;
+  /** Whether two states have the same identity, for a model that can tell without building it. */
+  equals?(one: State, two: State): boolean;
   /**
    * The key that an operation is about, if operations with different keys do not affect each other. Then each key can
    * be checked alone (Herlihy and Wing 1990, locality). Left out: there is only one object.

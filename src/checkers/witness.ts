@@ -99,7 +99,8 @@ export class Witness<State, Op> {
   }
 
   #same(left: State, right: State): boolean {
-    return left === right || this.#model.identity(left) === this.#model.identity(right);
+    const model = this.#model;
+    return left === right || (model.equals?.(left, right) ?? model.identity(left) === model.identity(right));
   }
 
   #stateAt(position: number): State {

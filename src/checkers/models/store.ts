@@ -1,6 +1,7 @@
 import {
   append,
   at,
+  copyWith,
   emptyOrderedMap,
   emptyVector,
   mapDelete,
@@ -113,6 +114,12 @@ export const storeModel: SequentialModel<StoreModelState, StoreOp> = {
   },
   identity: ({ revision, compactRevision, changesSum, changesSumOther, leasesSum }) =>
     `${revision} ${compactRevision} ${changesSum} ${changesSumOther} ${leasesSum}`,
+  equals: (one, two) =>
+    one.revision === two.revision &&
+    one.compactRevision === two.compactRevision &&
+    one.changesSum === two.changesSum &&
+    one.changesSumOther === two.changesSumOther &&
+    one.leasesSum === two.leasesSum,
   effect({ request, response }) {
     if (isReadRequest(request)) return "reads";
     if (response === null) return "total";
@@ -158,7 +165,7 @@ export function carryOut(
       const { revision } = state;
       if (request.revision <= state.compactRevision) return refuse(state, "compacted");
       if (request.revision > revision) return refuse(state, "futureRevision");
-      return { state: { ...state, compactRevision: request.revision }, response: { kind: "compact", revision } };
+      return { state: copyWith(state, { compactRevision: request.revision }), response: { kind: "compact", revision } };
     }
     case "leaseGrant": {
       const { id, ttlUs } = request;
@@ -166,7 +173,7 @@ export function carryOut(
       if (ttlUs > LEASE_TTL_MAX_US) return refuse(state, "leaseTtlTooLarge");
       if (mapHas(state.leases, key)) return refuse(state, "leaseExists");
       const leases = mapSet<true>(state.leases, key, true);
-      const after = { ...state, leases, leasesSum: state.leasesSum ^ hashText(0, key) };
+      const after = copyWith(state, { leases, leasesSum: state.leasesSum ^ hashText(0, key) });
       return { state: after, response: { kind: "leaseGrant", revision: state.revision, id, ttlUs } };
     }
     case "leaseRevoke":
@@ -249,7 +256,7 @@ function revokeLease(state: StoreModelState, id: number): { state: StoreModelSta
   const after = withKvs(state, kvs);
   const leases = mapDelete(state.leases, lease);
   return {
-    state: { ...after, leases, leasesSum: state.leasesSum ^ hashText(0, lease) },
+    state: copyWith(after, { leases, leasesSum: state.leasesSum ^ hashText(0, lease) }),
     response: { kind: "leaseRevoke", revision: after.revision },
   };
 }
@@ -258,13 +265,15 @@ function revokeLease(state: StoreModelState, id: number): { state: StoreModelSta
 function withKvs(state: StoreModelState, kvs: OrderedMap<KeyValue>): StoreModelState {
   if (kvs === state.kvs) return state;
   const revision = state.revision + 1;
+  const { changesSum, changesSumOther } = sumsAfter(state, kvs);
   return {
     revision,
     compactRevision: state.compactRevision,
     kvs,
     history: append(state.history, kvs),
     leases: state.leases,
-    ...sumsAfter(state, kvs),
+    changesSum,
+    changesSumOther,
     leasesSum: state.leasesSum,
   };
 }
@@ -323,7 +332,7 @@ function readRange(
 /** The store at an earlier revision, as if nothing had been compacted since; undefined: there was no such revision. */
 export function stateAt(state: StoreModelState, revision: Revision): StoreModelState | undefined {
   const kvs = at(state.history, revision - 1);
-  return kvs === undefined ? undefined : { ...state, revision, kvs, compactRevision: 0 };
+  return kvs === undefined ? undefined : copyWith(state, { revision, kvs, compactRevision: 0 });
 }
 
 function kvsIn(kvs: OrderedMap<KeyValue>, { key, rangeEnd }: KeyRange): readonly KeyValue[] {

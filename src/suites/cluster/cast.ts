@@ -1,6 +1,5 @@
+import { numberedIds } from "../../../models/kernel/index.ts";
 import type { ClusterSpec } from "./schema.ts";
-
-const numbered = (prefix: string, count: number) => Array.from({ length: count }, (_, i) => `${prefix}${i + 1}`);
 
 /** The names of all processes and hosts of a cluster. */
 export interface Cast {
@@ -30,17 +29,17 @@ export function castOf({
   Partial<Pick<ClusterSpec, "nodeNames">> & { readonly traffic?: unknown }): Cast {
   const members = etcd === "external" && etcdMembers > 0 ? etcdMembers : masters;
   return {
-    members: numbered("m", members),
-    apiServers: numbered("api-", masters),
-    managers: numbered("controller-manager-", masters),
-    schedulers: numbered("scheduler-", masters),
-    kubelets: numbered("kubelet-", nodes),
-    runtimes: numbered("runtime-", nodes),
-    nodes: numbered("node-", nodes).map((name, i) => nodeNames[i] ?? name),
-    masters: numbered("master-", masters),
-    memberHosts: numbered(etcd === "external" ? "etcd-" : "master-", members),
-    proxies: traffic === undefined ? [] : numbered("proxy-", nodes),
-    clients: traffic === undefined ? [] : numbered("client-", nodes),
+    members: numberedIds("m", members),
+    apiServers: numberedIds("api-", masters),
+    managers: numberedIds("controller-manager-", masters),
+    schedulers: numberedIds("scheduler-", masters),
+    kubelets: numberedIds("kubelet-", nodes),
+    runtimes: numberedIds("runtime-", nodes),
+    nodes: numberedIds("node-", nodes).map((name, i) => nodeNames[i] ?? name),
+    masters: numberedIds("master-", masters),
+    memberHosts: numberedIds(etcd === "external" ? "etcd-" : "master-", members),
+    proxies: traffic === undefined ? [] : numberedIds("proxy-", nodes),
+    clients: traffic === undefined ? [] : numberedIds("client-", nodes),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import { type ConnectionMessage, unreachable } from "../../../models/kernel/index.ts";
+import { type ConnectionMessage, interned, unreachable } from "../../../models/kernel/index.ts";
 import type { ApiMessage, ApiResponse } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
@@ -7,6 +7,7 @@ import type { DnsMessage, NetworkMessage } from "../../../models/network/types.t
 import type { CriMessage } from "../../../models/runtime/types.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
 import { hashText } from "../../simulator/hash.ts";
+import { NameTable } from "../../simulator/name-table.ts";
 import { mix } from "../shared/raft-members.ts";
 import { digestMessage as digestStoreMessage, digestState as digestStoreState } from "../shared/store-digest.ts";
 
@@ -45,6 +46,10 @@ const KINDS = {
 /** A 32-bit hash of the parts that distinguish a message from others on its link, such as ids and versions. */
 export function digestMessage(message: Message): number {
   switch (message.kind) {
+    // Most messages are of these two kinds, and a switch tries its cases in order.
+    case "appendEntries":
+    case "appendEntriesReply":
+      return digestStoreMessage(message);
     case "apiCall": {
       const { verb, resource } = message.request;
       return KINDS.apiCall ^ mix(hashText(message.id), verb.length * 31 + resource.length);
@@ -149,40 +154,30 @@ export function digestState(state: State): number {
 
 /** The name of a message in coverage tables and in `on.detail`: its kind, and for API calls and events also verb and resource. */
 export function messageDetail(message: Message): string {
-  if (message.kind === "apiCall") {
+  const { kind } = message;
+  if (kind === "apiCall") {
     const { verb, resource } = message.request;
     const subresource = "subresource" in message.request ? message.request.subresource : "";
     return callName(verb, resource, subresource);
   }
-  if (message.kind === "apiWatch") return callName("watch", message.request.resource, "");
-  if (message.kind === "apiWatchEvents") {
+  if (kind === "apiWatch") return callName("watch", message.request.resource, "");
+  if (kind === "apiWatchEvents") {
     const [event] = message.events;
-    if (event === undefined) return message.kind;
+    if (event === undefined) return kind;
     const { name } = resourceOfKind(event.object.apiVersion, event.object.kind);
     return callName(event.type === "BOOKMARK" ? "bookmark" : "events", name, "");
   }
-  if (message.kind === "criCall") return callName("cri", message.request.kind, "");
-  return message.kind;
+  if (kind === "criCall") return callName("cri", message.request.kind, "");
+  return kind;
 }
 
 /** Names by verb, resource and subresource, so that each one is only built once. */
-const NAMES = new Map<string, Map<string, Map<string, string>>>();
+const NAMES = new NameTable(
+  (verb) => new NameTable((resource) => new NameTable((subresource) => interned(nameOf(verb, resource, subresource)))),
+);
 
 function callName(verb: string, resource: string, subresource: string): string {
-  const names = inner(inner(NAMES, verb), resource);
-  const known = names.get(subresource);
-  if (known !== undefined) return known;
-  const name = nameOf(verb, resource, subresource);
-  names.set(subresource, name);
-  return name;
-}
-
-function inner<V>(map: Map<string, Map<string, V>>, key: string): Map<string, V> {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const made = new Map<string, V>();
-  map.set(key, made);
-  return made;
+  return NAMES.get(verb).get(resource).get(subresource);
 }
 
 /** `apiCall create pods/binding`, `apiWatch pods`, `apiWatchEvents pods`, `criCall startContainer`. */

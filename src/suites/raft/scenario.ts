@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { numberedIds } from "../../../models/kernel/index.ts";
 import { PointSchema, phasesWithStayApart, scenarioFields } from "../../harness/scenario.ts";
 import { defaulting, Milliseconds, whole } from "../../harness/schema.ts";
 import { raftConfigFields } from "../shared/raft-config.ts";
@@ -75,5 +76,5 @@ export function memberIdsOf({
   learners,
   spares,
 }: Pick<RaftSystemSpec, "voters" | "learners" | "spares">): string[] {
-  return Array.from({ length: voters + learners + spares }, (_, i) => `m${i + 1}`);
+  return numberedIds("m", voters + learners + spares);
 }

@@ -47,7 +47,7 @@ export function raftSystem(scenario: RaftScenario): System<Types> {
 }
 
 function configOf({ system }: RaftScenario, id: string, initialConfiguration: Configuration): RaftConfig {
-  return { ...raftConfigOf(system.config, id, initialConfiguration), ...system.overrides[id] };
+  return Object.assign(raftConfigOf(system.config, id, initialConfiguration), system.overrides[id]);
 }
 
 /** The hash tells the whole state. */

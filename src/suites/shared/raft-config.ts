@@ -32,10 +32,24 @@ export function us(ms: number): Micros {
   return Math.round(ms * 1000);
 }
 
+/** Names every field, so that all configurations have one shape: members read theirs at every step. */
 export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfiguration: Configuration): RaftConfig {
-  const { heartbeatIntervalMs, electionTimeoutMs, electionTimeoutMaxMs, ...rest } = spec;
+  const { heartbeatIntervalMs, electionTimeoutMs, electionTimeoutMaxMs } = spec;
   return {
-    ...rest,
+    preVote: spec.preVote,
+    checkQuorum: spec.checkQuorum,
+    readMode: spec.readMode,
+    clockDriftBound: spec.clockDriftBound,
+    pipelining: spec.pipelining,
+    inflightAppendsMax: spec.inflightAppendsMax,
+    entriesPerAppendMax: spec.entriesPerAppendMax,
+    fastBackup: spec.fastBackup,
+    snapshotEntries: spec.snapshotEntries,
+    snapshotCatchUpEntries: spec.snapshotCatchUpEntries,
+    pendingProposalsMax: spec.pendingProposalsMax,
+    promotionLagMax: spec.promotionLagMax,
+    forwardReads: spec.forwardReads,
+    autoLeave: spec.autoLeave,
     id,
     initialConfiguration,
     heartbeatIntervalUs: us(heartbeatIntervalMs),

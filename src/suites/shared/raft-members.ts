@@ -79,23 +79,29 @@ const KIND_DIGESTS = {
 
 /** @param digestOf 32 bits of the content of an application's state */
 export function digestRaftMessage<App>(message: RaftMessage<App>, digestOf: (application: App) => number): number {
-  const head = KIND_DIGESTS[message.kind] ^ Math.imul(message.term, 0x9e3779b1);
-  switch (message.kind) {
+  // Nearly all messages are of these two kinds. V8 reads a field faster when only one kind of message gets there.
+  const { kind } = message;
+  if (kind === "appendEntries")
+    return (
+      headOf(KIND_DIGESTS.appendEntries, message.term) ^
+      mix(message.prevLogIndex, message.prevLogTerm) ^
+      mix(message.leaderCommit, message.entries.length) ^
+      message.round
+    );
+  if (kind === "appendEntriesReply")
+    return (
+      headOf(KIND_DIGESTS.appendEntriesReply, message.term) ^
+      mix(message.matchIndex, message.success ? 1 : 2) ^
+      mix(message.hintIndex, message.hintTerm)
+    );
+  const head = headOf(KIND_DIGESTS[kind], message.term);
+  switch (kind) {
     case "requestPreVote":
     case "requestVote":
       return head ^ mix(message.lastLogIndex, message.lastLogTerm);
     case "requestPreVoteReply":
     case "requestVoteReply":
       return head ^ mix(message.voteGranted ? 1 : 2, 0);
-    case "appendEntries":
-      return (
-        head ^
-        mix(message.prevLogIndex, message.prevLogTerm) ^
-        mix(message.leaderCommit, message.entries.length) ^
-        message.round
-      );
-    case "appendEntriesReply":
-      return head ^ mix(message.matchIndex, message.success ? 1 : 2) ^ mix(message.hintIndex, message.hintTerm);
     case "installSnapshot":
       return head ^ mix(message.snapshot.index, digestOf(message.snapshot.application));
     case "installSnapshotReply":
@@ -109,14 +115,29 @@ export function digestRaftMessage<App>(message: RaftMessage<App>, digestOf: (app
   }
 }
 
-const ROLES = { follower: 1, preCandidate: 2, candidate: 3, leader: 4 } as const;
+function headOf(kindDigest: number, term: number): number {
+  return kindDigest ^ Math.imul(term, 0x9e3779b1);
+}
+
+function digestRole(role: RaftState<unknown>["role"]): number {
+  switch (role) {
+    case "follower":
+      return 1;
+    case "preCandidate":
+      return 2;
+    case "candidate":
+      return 3;
+    case "leader":
+      return 4;
+  }
+}
 
 /** @param digestOf 32 bits of the content of an application's state */
 export function digestRaftState<App>(state: RaftState<App>, digestOf: (application: App) => number): number {
   return (
     mix(state.currentTerm, state.commitIndex) ^
     mix(state.lastApplied, state.log.prevIndex + state.log.entries.length) ^
-    mix(ROLES[state.role], digestOf(state.application))
+    mix(digestRole(state.role), digestOf(state.application))
   );
 }
 

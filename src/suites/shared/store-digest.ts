@@ -38,6 +38,10 @@ const REQUEST_DIGESTS = {
 /** A 32-bit hash of a message's content. */
 export function digestMessage(message: StoreMessage): number {
   switch (message.kind) {
+    // Most messages are of these two kinds, and a switch tries its cases in order.
+    case "appendEntries":
+    case "appendEntriesReply":
+      return digestRaftMessage(message, digestStore);
     case "forward":
       return KIND_DIGESTS.forward ^ mix(message.term, hashText(message.id));
     case "leaseCall":

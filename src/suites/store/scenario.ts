@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { numberedIds } from "../../../models/kernel/index.ts";
 import { PointSchema, phasesWithStayApart, scenarioFields } from "../../harness/scenario.ts";
 import { defaulting, Milliseconds, whole, within } from "../../harness/schema.ts";
 import { raftConfigFields } from "../shared/raft-config.ts";
@@ -201,11 +202,11 @@ export type TxnOpSpec = typeof TxnOpSchema.Type;
 export type RevisionSpec = typeof RevisionSchema.Type;
 
 export function memberIdsOf({ members }: Pick<StoreSystemSpec, "members">): string[] {
-  return Array.from({ length: members }, (_, i) => `m${i + 1}`);
+  return numberedIds("m", members);
 }
 
 export function clientIdsOf({ clients }: Pick<StoreSystemSpec, "clients">): string[] {
-  return Array.from({ length: clients }, (_, i) => `c${i + 1}`);
+  return numberedIds("c", clients);
 }
 
 export function isClientId(id: string): boolean {

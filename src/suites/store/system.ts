@@ -4,8 +4,8 @@ import type { Machine } from "../../../models/kernel/index.ts";
 import { type Configuration, raftRules } from "../../../models/raft/index.ts";
 import { storeMember } from "../../../models/store/index.ts";
 import type { MemberConfig, MemberState } from "../../../models/store/types.ts";
+import { COMMANDS } from "../../../properties/store/commands.ts";
 import { fieldBits, type ProcessView, type System } from "../../simulator/system.ts";
-import { COMMANDS } from "../shared/commands.ts";
 import { CONNECTION_RESET, storeRefusal } from "../shared/connections.ts";
 import { passesDisk } from "../shared/past-disk.ts";
 import { raftConfigOf, us } from "../shared/raft-config.ts";
@@ -144,7 +144,8 @@ function changed(before: StoreWorldTypes["state"], after: StoreWorldTypes["state
 
 function memberChanged(before: MemberState, after: MemberState): number {
   const raft = raftChanged(before.raft, after.raft);
-  const [old, server] = [before.server, after.server];
+  const old = before.server;
+  const { server } = after;
   if (old === server) return raft;
   return (
     raft |
