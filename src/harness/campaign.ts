@@ -1,8 +1,8 @@
-import { hashTexts } from "../simulator/hash.ts";
 import { merge } from "./bugs.ts";
 import { causeOf, gistOf } from "./cause.ts";
 import { generate, seedOf } from "./fast-check.ts";
 import { type RunResult, runScenario, type Violation } from "./run.ts";
+import { RunHashes } from "./run-hashes.ts";
 import type { Scenario } from "./scenario.ts";
 import { check } from "./schema.ts";
 import type { AnySuite, Profile } from "./suite.ts";
@@ -178,10 +178,10 @@ export class Tally {
   readonly known = new Map<string, KnownRuns>();
   readonly unknown: { readonly run: number; readonly reason: string }[] = [];
   readonly faults: { readonly run: number; readonly message: string }[] = [];
-  readonly #hashes = new Map<number, string>();
+  readonly #hashes = new RunHashes();
 
   add(batch: BatchResult): void {
-    for (const { run, hash } of batch.hashes) this.#hashes.set(run, hash);
+    for (const { run, hash } of batch.hashes) this.#hashes.add(run, hash);
     this.violations.push(...batch.violations);
     this.violations.sort((a, b) => a.run - b.run);
     for (const found of batch.known) for (const id of found.findings) this.#addKnown(id, found);
@@ -203,12 +203,12 @@ export class Tally {
 
   /** A hash of the trace hashes of all runs, in the order of the runs. */
   hash(): string {
-    return hashOfRuns(this.#hashes);
+    return this.#hashes.digest();
   }
 
   /** The trace hash of each run, as `run:hash` with spaces between. */
   runHashes(): string {
-    return [...this.#hashes].map(([run, hash]) => `${run}:${hash}`).join(" ");
+    return this.#hashes.text();
   }
 
   /**
@@ -233,12 +233,6 @@ export class Tally {
     }
     return [...causes.values()];
   }
-}
-
-/** A hash of the trace hashes of some runs, in the order of the runs. */
-export function hashOfRuns(hashes: ReadonlyMap<number, string>): string {
-  const runs = [...hashes.keys()].sort((a, b) => a - b);
-  return hashTexts(runs.map((run) => hashes.get(run)!));
 }
 
 /** How many causes are told apart for the violations of one property. */

@@ -1,5 +1,4 @@
 import { hashTexts } from "../simulator/hash.ts";
-import { hashOfRuns } from "./campaign.ts";
 import { causeOf } from "./cause.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "./result.ts";
 
@@ -75,8 +74,13 @@ function suiteOf(parts: readonly SuiteResult[]): SuiteResult {
     excuses: added(({ excuses }) => excuses),
     faults: added(({ faults }) => faults),
     coverage: addedCoverage(parts.map(({ coverage }) => coverage)),
-    hash: hashOfRuns(new Map(parts.flatMap(({ runHashes = "" }) => runHashes.split(" ").flatMap(hashIn)))),
+    hash: hashOfRuns(parts),
   };
+}
+
+function hashOfRuns(parts: readonly SuiteResult[]): string {
+  const runs = parts.flatMap(({ runHashes = "" }) => runHashes.split(" ").flatMap(hashIn));
+  return hashTexts(runs.sort(([one], [two]) => one - two).map(([, hash]) => hash));
 }
 
 function hashIn(text: string): readonly [run: number, hash: string][] {
