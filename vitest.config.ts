@@ -1,8 +1,11 @@
 import process from "node:process";
 import { defineConfig } from "vitest/config";
 
-/** Tests that put something in the place of a module: what another file has loaded of it must not be there. */
-const ALONE = ["src/cli/bugs.test.ts"];
+/**
+ * Tests that must not find what another file has loaded: one replaces a module, and a queue sends its workers every program that
+ * the process has bundled.
+ */
+const ALONE = ["src/cli/bugs.test.ts", "src/cli/queue/queue.test.ts"];
 const TESTS = "{src,models,properties,scenarios,upstream}/**/*.test.ts";
 
 export default defineConfig({

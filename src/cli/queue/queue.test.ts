@@ -17,6 +17,8 @@ import { HAS_REDIS, TestRedis } from "./testing.ts";
 
 const COMMON = ["run", "counter", "--suites", "suites.ts", "--seed", "3", "--workers", "1", "--no-corpus"];
 
+if (!HAS_REDIS) console.log("There is no redis-server on this machine: the tests of queues are skipped.");
+
 let reports: Reports;
 
 beforeEach(() => {

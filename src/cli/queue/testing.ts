@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export const HAS_REDIS = spawnSync("redis-server", ["--version"]).status === 0;
-if (!HAS_REDIS) console.log("There is no redis-server on this machine: the tests of queues are skipped.");
 
 export class TestRedis {
   readonly url: string;
