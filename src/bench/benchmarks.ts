@@ -17,7 +17,7 @@ interface Benchmark {
 }
 
 /** The young generation has its full size from the start, so that memory grows only by objects that live long. */
-const SIMULATION_FLAGS = ["--min-semi-space-size=16"];
+const SIMULATION_FLAGS = ["--min-semi-space-size=16", "--expose-gc"];
 
 export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   "raft-commit": {
@@ -106,6 +106,13 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       return besidePeers();
     },
   },
+  queue: {
+    flags: [],
+    async measure() {
+      const { queueFigures } = await import("./queue.ts");
+      return queueFigures();
+    },
+  },
   schedule: {
     // Every pod that is placed makes a few new values, and most of them soon die.
     flags: ["--max-semi-space-size=64"],
@@ -180,17 +187,17 @@ function simulationFigures(
   eventsMax: number,
   simulate: (events: number) => SimulateFigures,
 ): readonly Omit<Figure, "ratio">[] {
-  const { events, seconds, virtualSeconds, runs, residentEarly, residentLate } = simulate(eventsMax);
-  const growth = (residentLate / residentEarly - 1) * 100;
+  const { events, seconds, virtualSeconds, runs, early, late } = simulate(eventsMax);
+  const memory = (kind: keyof typeof late) => {
+    const growth = (late[kind] / early[kind] - 1) * 100;
+    const note = `after ${eventsMax / 1e6} M events; after a tenth: ${Math.round(early[kind] / 2 ** 20)} MiB (${growth.toFixed(1)} %)`;
+    return { value: late[kind] / 2 ** 20, unit: "MiB", note };
+  };
   return [
     { name, value: events / seconds, unit: "events/s", note: `${runs} runs, all properties on` },
     { name: `${name} acceleration`, value: virtualSeconds / seconds, unit: "virtual s/s", note: "the same runs" },
-    {
-      name: `${name} memory`,
-      value: residentLate / 2 ** 20,
-      unit: "MiB",
-      note: `after ${eventsMax / 1e6} M events; after a tenth: ${Math.round(residentEarly / 2 ** 20)} MiB (${growth.toFixed(1)} %)`,
-    },
+    { name: `${name} memory`, ...memory("resident") },
+    { name: `${name} live heap`, ...memory("live") },
   ];
 }
 
@@ -208,5 +215,5 @@ export async function measure(name: string): Promise<readonly Figure[]> {
 
 /** Only rates, such as events a second, can be compared with the floor. */
 function isRate(unit: string): boolean {
-  return unit.endsWith("/s") && !unit.startsWith("virtual");
+  return unit.endsWith("/s") && !/^(virtual|runs)/.test(unit);
 }

@@ -3,8 +3,6 @@ import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { mapEach } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../models/machinery/pods.ts";
-import { addRun, noSums, scenarioOf } from "../harness/campaign.ts";
-import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { World } from "../simulator/world.ts";
@@ -15,7 +13,7 @@ import type { ManifestSpec } from "../suites/cluster/schema.ts";
 import { settingsWith } from "../suites/cluster/settings.ts";
 import { clusterSystem } from "../suites/cluster/system.ts";
 import { controlPlaneSuite } from "../suites/control-plane/suite.ts";
-import type { SimulateFigures } from "./simulate.ts";
+import { type SimulateFigures, simulate } from "./simulate.ts";
 
 const MASTERS = 3;
 const WORKERS = 10;
@@ -33,22 +31,8 @@ const TROUBLE_MS = 600_000;
  */
 export function controlPlaneSimulate(pace: Pace, events: number): SimulateFigures {
   const quick = controlPlaneSuite.profiles["quick"]!;
-  const plan = { seed: 1, profile: pace === REAL ? { ...quick, chaosMsMax: TROUBLE_MS } : quick };
-  const sums = noSums();
-  const from = performance.now();
-  let residentEarly = 0;
-  for (let run = 0; sums.events < events; run++) {
-    addRun(sums, runScenario(controlPlaneSuite, enlarged(scenarioOf(controlPlaneSuite, plan, run), pace)));
-    if (residentEarly === 0 && sums.events >= events / 10) residentEarly = process.memoryUsage.rss();
-  }
-  return {
-    events: sums.events,
-    runs: sums.runs,
-    seconds: (performance.now() - from) / 1000,
-    virtualSeconds: sums.virtualUs / 1e6,
-    residentEarly,
-    residentLate: process.memoryUsage.rss(),
-  };
+  const profile = pace === REAL ? { ...quick, chaosMsMax: TROUBLE_MS } : quick;
+  return simulate(controlPlaneSuite, events, (scenario) => enlarged(scenario, pace), profile);
 }
 
 /** Gives a generated scenario the size of the benchmark. More workloads follow its own, up to twenty. */

@@ -13,9 +13,25 @@ export interface SimulateFigures {
   readonly runs: number;
   readonly seconds: number;
   readonly virtualSeconds: number;
-  /** Resident bytes after a tenth of the events and after all. */
-  readonly residentEarly: number;
-  readonly residentLate: number;
+  /** After a tenth of the events, and after all. */
+  readonly early: Memory;
+  readonly late: Memory;
+}
+
+/** In bytes. */
+interface Memory {
+  /** What objects take after a full collection. */
+  readonly live: number;
+  /** This also depends on how long V8 puts off its collections. */
+  readonly resident: number;
+}
+
+/** Needs `node --expose-gc`. */
+function memoryNow(): Memory {
+  const resident = process.memoryUsage.rss();
+  globalThis.gc!();
+  const { heapUsed, external } = process.memoryUsage();
+  return { live: heapUsed + external, resident };
 }
 
 /** Runs generated scenarios with 5 members of Raft. */
@@ -37,25 +53,30 @@ export function storeSimulate(events: number): SimulateFigures {
 }
 
 /**
- * Runs generated scenarios of the quick profile, with all properties, up to a number of events. The time includes generating
+ * Runs generated scenarios with all properties, up to a number of events. The time includes generating
  * the scenarios and setting up the worlds.
  */
-function simulate(suite: AnySuite, events: number, adapt: (scenario: Scenario) => object): SimulateFigures {
-  const plan = { seed: 1, profile: suite.profiles["quick"]! };
+export function simulate(
+  suite: AnySuite,
+  events: number,
+  adapt: (scenario: Scenario) => object,
+  profile = suite.profiles["quick"]!,
+): SimulateFigures {
+  const plan = { seed: 1, profile };
   const sums = noSums();
   const from = performance.now();
-  let residentEarly = 0;
+  let early: Memory | undefined;
   for (let run = 0; sums.events < events; run++) {
     addRun(sums, runScenario(suite, adapt(scenarioOf(suite, plan, run)) as Scenario));
-    if (residentEarly === 0 && sums.events >= events / 10) residentEarly = process.memoryUsage.rss();
+    if (sums.events >= events / 10) early ??= memoryNow();
   }
   return {
     events: sums.events,
     runs: sums.runs,
     seconds: (performance.now() - from) / 1000,
     virtualSeconds: sums.virtualUs / 1e6,
-    residentEarly,
-    residentLate: process.memoryUsage.rss(),
+    early: early!,
+    late: memoryNow(),
   };
 }
 
