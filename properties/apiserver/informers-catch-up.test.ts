@@ -28,3 +28,15 @@ test("pending while an informer lacks a change, or fails again and again", () =>
   expect(drill(["a"], { phase: "listing", failures: 7 }).pending).toMatch(/has failed to list and watch 7 times/);
   expect(drill([], { phase: "listing", synced: false }).pending).toMatch(/has not completed its first list/);
 });
+
+test("an informer that was complete is compared again when the store or its cache changes", () => {
+  const spec = { resource: "pods", labelSelector: "", fieldSelector: "" };
+  const [stale, forgetful] = [drill(["a"]).after(60), drill(["a"], { spec }).after(60)];
+  expect([stale.pending, forgetful.pending]).toEqual([null, null]);
+  expect(stale.put(podOf("b")).pending).toBeNull();
+  expect(stale.after(60).pending).toMatch(/last change of default\/b/);
+  const informers = [{ spec, phase: "watching", objects: emptyOrderedMap(), synced: true, resourceVersion: "2" }];
+  expect(forgetful.step("scheduler-1", { api: { bootedAt: 0, informers } }).pending).toMatch(
+    /last change of default\/a/,
+  );
+});

@@ -91,3 +91,10 @@ test("keys of the store are those of Kubernetes", () => {
   });
   expect(placeOf("compact_rev_key")).toBeNull();
 });
+
+test("the changes of a resource between two revisions", () => {
+  const { drill, ledger } = followed();
+  drill.put(podOf("a")).put(podOf("b")).put(set).remove(podOf("a")).put(podOf("c"));
+  expect(ledger.changesBetween("pods", 2, 5).map(({ revision }) => revision)).toEqual([3, 5]);
+  expect(ledger.changesBetween("nodes", 0, 6)).toEqual([]);
+});

@@ -46,6 +46,11 @@ describe("a monitor that several properties share", () => {
     expect(calls).toEqual([`shared ${hook} ${args}`, `own ${hook} ${args}`]);
   });
 
+  test("hears of the received messages that either has asked for", () => {
+    const asking = (kind: string) => ({ concerns: { changes: [], received: [kind] }, onStep() {} });
+    expect(new FedOnce<ToyTypes>(asking("a")).with(asking("b")).concerns?.received).toEqual(["a", "b"]);
+  });
+
   test("is not fed by the monitors that come after", () => {
     const shared = new FedOnce<ToyTypes>({});
     shared.with();

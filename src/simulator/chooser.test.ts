@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ChoiceError, ChosenAgenda, ExhaustiveChooser, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
 
@@ -24,6 +25,39 @@ function drain(agenda: ChosenAgenda<Item>): string {
 }
 
 describe("ChosenAgenda", () => {
+  test("offers and takes what one sorted list would", () => {
+    const action = fc.tuple(fc.constantFrom("push", "push", "take", "remove"), fc.nat(4), fc.nat(9));
+    const agrees = fc.property(fc.array(action, { size: "large" }), fc.nat(5), (actions, windowUs) => {
+      let offered: readonly number[] = [];
+      const choose = (lanes: readonly number[]) => {
+        offered = lanes;
+        return lanes.length >> 1;
+      };
+      const agenda = new ChosenAgenda<{ lane: number; due: number }>({ choose }, windowUs);
+      const list: { lane: number; due: number }[] = [];
+      for (const [what, lane, number] of actions) {
+        if (what === "push" || list.length === 0) {
+          const item = { lane, due: agenda.now + number };
+          agenda.push(item.due, item);
+          list.push(item);
+          list.sort((a, b) => a.due - b.due);
+        } else if (what === "remove") agenda.remove(list.splice(number % list.length, 1)[0]!);
+        else {
+          const open = [
+            ...new Set(list.filter(({ due }) => due <= list[0]!.due + windowUs).map((item) => item.lane)),
+          ].sort();
+          const at = list.findIndex((item) => item.lane === open[open.length >> 1]);
+          expect(agenda.take(Infinity)).toBe(list.splice(at, 1)[0]);
+          expect(offered).toEqual(open);
+        }
+      }
+      expect(agenda.size).toBe(list.length);
+      agenda.chooseByTime();
+      for (const item of list) expect(agenda.take(Infinity)).toBe(item);
+    });
+    fc.assert(agrees, { seed: 1 });
+  });
+
   test("keeps the order within a lane, whatever the chooser decides", () => {
     for (const chooser of [randomChooser(7), pctChooser(7, 3, 6)]) {
       const order = drain(filled(chooser));

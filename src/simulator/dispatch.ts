@@ -17,11 +17,33 @@ interface Hook<T extends MachineTypes, Name extends "onStep" | "onSend" | "onNot
 }
 
 /** Who hears of the steps that one kind of input causes. */
-interface Audience {
-  /** For each `onStep`, the bits of the fields that concern it. */
-  readonly masks: readonly number[];
-  /** The positions of those that have {@link ALWAYS}. */
-  readonly always: readonly number[];
+class Audience<T extends MachineTypes> {
+  readonly #hooks: readonly Hook<T, "onStep">[];
+  readonly #masks: readonly number[];
+  readonly #byChanged = new Map<number, readonly Hook<T, "onStep">[]>();
+
+  /** @param masks for each hook, the bits of the fields that concern it */
+  constructor(hooks: readonly Hook<T, "onStep">[], masks: readonly number[]) {
+    this.#hooks = hooks;
+    this.#masks = masks;
+  }
+
+  /** @param changed the bits of the fields that a step has changed */
+  of(changed: number): readonly Hook<T, "onStep">[] {
+    return this.#byChanged.get(changed) ?? this.#select(changed);
+  }
+
+  /** The audience of steps that receive a message of this kind. */
+  receiving(kind: string): Audience<T> {
+    const masks = this.#hooks.map(({ names }, i) => (names?.includes(kind) ? ALWAYS : this.#masks[i]!));
+    return masks.every((mask, i) => mask === this.#masks[i]) ? this : new Audience(this.#hooks, masks);
+  }
+
+  #select(changed: number): readonly Hook<T, "onStep">[] {
+    const hooks = this.#hooks.filter((_, i) => (this.#masks[i]! & (changed | ALWAYS)) !== 0);
+    this.#byChanged.set(changed, hooks);
+    return hooks;
+  }
 }
 
 /** Calls the observers that an event concerns, by their hooks and {@link Observer.concerns}, in their order. */
@@ -33,14 +55,14 @@ export class Dispatch<T extends MachineTypes> {
   readonly replies: Observer<T>[] = [];
   readonly faults: Observer<T>[] = [];
   readonly #changed: System<T>["changed"];
-  readonly #steps: Hook<T, "onStep">[] = [];
-  readonly #audience: Audience;
+  readonly #audience: Audience<T>;
   /** By the kind of the message that was received; null: no observer asks for one. */
-  readonly #audiences: NameTable<Audience> | null;
+  readonly #audiences: NameTable<Audience<T>> | null;
   readonly #sends: NameTable<readonly Hook<T, "onSend">[]>;
   readonly #notes: NameTable<readonly Hook<T, "onNote">[]>;
 
   constructor(system: System<T>, observers: readonly Observer<T>[]) {
+    const steps: Hook<T, "onStep">[] = [];
     const sends: Hook<T, "onSend">[] = [];
     const notes: Hook<T, "onNote">[] = [];
     const masks: number[] = [];
@@ -55,15 +77,13 @@ export class Dispatch<T extends MachineTypes> {
       if (onSend !== undefined) sends.push({ observer, method: onSend, names: concerns?.messages });
       if (onNote !== undefined) notes.push({ observer, method: onNote, names: concerns?.notes });
       if (onStep === undefined) continue;
-      this.#steps.push({ observer, method: onStep, names: concerns?.received });
+      steps.push({ observer, method: onStep, names: concerns?.received });
       masks.push(maskOf(system, concerns?.changes));
     }
     this.#changed = system.changed;
-    this.#audience = audienceOf(masks);
-    this.#audiences = this.#steps.some(({ names }) => names !== undefined)
-      ? new NameTable((kind) =>
-          audienceOf(this.#steps.map(({ names }, i) => (names?.includes(kind) ? ALWAYS : masks[i]!))),
-        )
+    this.#audience = new Audience(steps, masks);
+    this.#audiences = steps.some(({ names }) => names !== undefined)
+      ? new NameTable((kind) => this.#audience.receiving(kind))
       : null;
     this.#sends = new NameTable((kind) => sends.filter(({ names }) => names?.includes(kind) ?? true));
     this.#notes = new NameTable((name) => notes.filter(({ names }) => names?.includes(name) ?? true));
@@ -72,22 +92,9 @@ export class Dispatch<T extends MachineTypes> {
   /** @param received the kind of the message that the process took; null: its input was no message */
   step(process: ProcessView<T>, before: T["state"], input: Input<T>, received: string | null): void {
     const after = process.state;
-    const { masks, always } =
-      received === null || this.#audiences === null ? this.#audience : this.#audiences.get(received);
-    const changed = this.#changed?.(before, after) ?? 0;
-    const hooks = this.#steps;
-    if (changed === 0) {
-      for (let i = 0; i < always.length; i++) {
-        const { observer, method } = hooks[always[i]!]!;
-        method.call(observer, process, before, after, input);
-      }
-      return;
-    }
-    for (let i = 0; i < masks.length; i++) {
-      if ((masks[i]! & (changed | ALWAYS)) === 0) continue;
-      const { observer, method } = hooks[i]!;
-      method.call(observer, process, before, after, input);
-    }
+    const audience = received === null || this.#audiences === null ? this.#audience : this.#audiences.get(received);
+    const hooks = audience.of(this.#changed?.(before, after) ?? 0);
+    for (let i = 0; i < hooks.length; i++) hooks[i]!.method.call(hooks[i]!.observer, process, before, after, input);
   }
 
   send(process: ProcessView<T>, to: ProcessId, message: T["message"], kind: string): void {
@@ -113,10 +120,4 @@ function maskOf<T extends MachineTypes>(
     mask |= bit < 0 ? ALWAYS : 1 << bit;
   }
   return mask;
-}
-
-function audienceOf(masks: readonly number[]): Audience {
-  const always: number[] = [];
-  for (let i = 0; i < masks.length; i++) if ((masks[i]! & ALWAYS) !== 0) always.push(i);
-  return { masks, always };
 }

@@ -1,4 +1,4 @@
-import { assert } from "../../kernel/index.ts";
+import { assert, interned } from "../../kernel/index.ts";
 import { base64Flaw } from "../base64.ts";
 import { CORE } from "./core.ts";
 import { GROUPS } from "./groups.ts";
@@ -137,12 +137,12 @@ export function structNamed(key: string): Struct {
     }
     const field = fieldOf(rest, section);
     numbers.set(last, field);
-    fields.set(field.name, field);
+    fields.set(interned(field.name), field);
     const isList = field.type.kind === "list" || field.type.kind === "map";
     if (isList && field.isRequired) solid.push(field.name);
     if (field.type.kind !== "struct" || field.isPointer) continue;
     solid.push(field.name);
-    if (RELIED_ON.includes(field.name) && !BARE.includes(name)) always.push(field.name);
+    if (RELIED_ON.includes(field.name) && !BARE.includes(name)) always.push(interned(field.name));
   }
   return struct;
 }
