@@ -170,20 +170,20 @@ export async function openForeman(
 const SHARE = 1 / 200;
 const SECONDS_MIN = 0.5;
 const SECONDS_MAX = 5;
-/** What is measured takes at least this long. */
-const MEASURED_SECONDS = 0.1;
 
-/** How many runs a batch should have. Makes the first runs to find out. */
+/**
+ * How many runs a batch should have. Makes the first runs, more each time, until they take half as long as a batch should. A
+ * shorter trial would measure code that V8 has not compiled yet, and batches would be ten times too small.
+ */
 async function fittingRuns(crew: Crew, plan: CampaignPlan, { secondsMax, signal }: CampaignOptions): Promise<number> {
   const total = runCount(plan);
-  for (let runs = 1; ; runs *= 4) {
+  for (let runs = 1; ; runs *= 2) {
     const some = runsOf(plan, 0, Math.min(runs, total));
     const started = performance.now();
     if ((await crew.make(some, signal)) === null) return 1;
     const seconds = (performance.now() - started) / 1000;
-    if (seconds < MEASURED_SECONDS && runs < total) continue;
     const each = seconds / some.length;
     const wanted = Math.min(Math.max(SECONDS_MIN, each * total * SHARE), SECONDS_MAX, secondsMax * SHARE * 4);
-    return Math.max(1, Math.round(wanted / each));
+    if (seconds >= wanted / 2 || runs >= total) return Math.max(1, Math.round(wanted / each));
   }
 }
