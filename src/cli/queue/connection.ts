@@ -1,5 +1,6 @@
 import type { Redis } from "ioredis";
 import { UsageError } from "../exit.ts";
+import { unlessAborted } from "../interrupt.ts";
 
 /** The start of all keys in Redis. */
 export const PREFIX = "seatrial";
@@ -61,6 +62,19 @@ export async function connect(address: string, say: (line: string) => void): Pro
     isAway = false;
   });
   return { redis, bullmq, shown };
+}
+
+/** Waits for something that needs Redis, but only while Redis is there. For tidying up, which must not keep a process alive. */
+export async function unlessAway(redis: Redis, work: Promise<unknown>): Promise<void> {
+  const away = new AbortController();
+  const onClose = () => away.abort();
+  if (redis.status !== "ready") away.abort();
+  redis.on("close", onClose);
+  try {
+    await unlessAborted(work, away.signal);
+  } finally {
+    redis.off("close", onClose);
+  }
 }
 
 async function installed(): Promise<{ readonly Client: typeof Redis; readonly bullmq: typeof import("bullmq") }> {

@@ -1,8 +1,9 @@
 import { performance } from "node:perf_hooks";
-import { type CampaignPlan, runCount, runsOf, scenarioOf } from "../../harness/campaign.ts";
+import { type CampaignPlan, runCount, runsOf, scenarioOf, Tally } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { type CampaignOptions, type CampaignOutcome, runCampaign, type Work } from "../campaign.ts";
 import { type Crew, type Making, PoolCrew } from "../crew.ts";
+import { unlessAborted } from "../interrupt.ts";
 import type { Pool } from "../pool.ts";
 import { programsOf } from "../recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks.ts";
@@ -45,7 +46,8 @@ export class Foreman implements Work {
     const { bail, selfCheck, runSecondsMax } = options;
     const making = { bail, selfCheck, runSecondsMax };
     const campaign = nameOf({ plan, making, own: this.#own, needs: this.#needs });
-    const order = await this.#orderOf(campaign, plan, making, options);
+    const order = await unlessAborted(this.#orderOf(campaign, plan, making, options), options.signal);
+    if (order === null) return { tally: new Tally(), stoppedBy: "interrupt" };
     this.#campaigns.push(campaign);
     const { batchRuns } = order;
     const keep = () => this.#keep(campaign, order);
@@ -170,6 +172,8 @@ export async function openForeman(
 const SHARE = 1 / 200;
 const SECONDS_MIN = 0.5;
 const SECONDS_MAX = 5;
+/** Workers wait for the trial, so one of this length is always enough. */
+const TRIAL_SECONDS = 1;
 
 /**
  * How many runs a batch should have. Makes the first runs, more each time, until they take half as long as a batch should. A
@@ -184,6 +188,6 @@ async function fittingRuns(crew: Crew, plan: CampaignPlan, { secondsMax, signal 
     const seconds = (performance.now() - started) / 1000;
     const each = seconds / some.length;
     const wanted = Math.min(Math.max(SECONDS_MIN, each * total * SHARE), SECONDS_MAX, secondsMax * SHARE * 4);
-    if (seconds >= wanted / 2 || runs >= total) return Math.max(1, Math.round(wanted / each));
+    if (seconds >= Math.min(wanted / 2, TRIAL_SECONDS) || runs >= total) return Math.max(1, Math.round(wanted / each));
   }
 }

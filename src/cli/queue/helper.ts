@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { hostname } from "node:os";
 import process from "node:process";
 import type { Worker } from "bullmq";
@@ -7,7 +8,7 @@ import { PoolCrew } from "../crew.ts";
 import { UsageError } from "../exit.ts";
 import { Pool } from "../pool.ts";
 import { Channel } from "./channel.ts";
-import { type Connection, PREFIX } from "./connection.ts";
+import { type Connection, PREFIX, unlessAway } from "./connection.ts";
 import { misfit } from "./needs.ts";
 import { type Batch, compressed, KEYS, type Order } from "./order.ts";
 import { unpacked } from "./own-code.ts";
@@ -104,13 +105,21 @@ export class Helper {
       const pool = await whileBusy(() => this.#poolFor(order));
       const crew = new PoolCrew(pool, order.plan, order.making);
       const { index, of } = order.plan.shard;
-      const make = ({ first, count }: Batch) =>
-        crew.make(runsOf(order.plan, (first - index) / of, count), new AbortController().signal);
-      const worker = this.#workerOf(campaign, async (batch) => compressed((await whileBusy(() => make(batch)))!));
+      const left = new AbortController();
+      setMaxListeners(0, left.signal);
+      const make = ({ first, count }: Batch) => crew.make(runsOf(order.plan, (first - index) / of, count), left.signal);
+      const worker = this.#workerOf(campaign, async (batch) => {
+        const made = await whileBusy(() => make(batch));
+        if (made === null) throw new Error("its worker has left");
+        return compressed(made);
+      });
       const { suite, seed } = order.plan;
       this.#say(`${suite}, seed ${seed}: helping with ${counted(this.#threads, "thread")}`);
       await attendance.over;
-      await worker.close();
+      // Without Redis, no batch can be handed in. Others make them when it is back.
+      const { redis } = this.#connection;
+      await unlessAway(redis, worker.close(redis.status !== "ready"));
+      left.abort();
       await pool.close();
       this.#say(`${suite}: done`);
     } catch (error) {
@@ -148,6 +157,8 @@ export class Helper {
     });
     const told = new Set<string>();
     worker.on("error", ({ message }) => {
+      // The connection itself tells people when Redis is away.
+      if (redis.status !== "ready") return;
       // Another worker has taken over, because Redis was away, or the campaign has ended.
       if (/^(Missing (lock|key)|could not renew lock)/.test(message) || told.has(message)) return;
       told.add(message);

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { Redis } from "ioredis";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { suitesIn } from "../suites.ts";
 import { inProcess, Reports, seatrial } from "../testing.ts";
@@ -82,6 +82,28 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     client.disconnect();
     connection.redis.disconnect();
   }, 120_000);
+
+  test("an interrupt ends the command and its worker while Redis is away, and the runs so far are reported", async () => {
+    const doomed = await TestRedis.start();
+    const said = new Map<ChildProcess, string>();
+    const start = (...args: string[]) => seatrial(args, (child, text) => said.set(child, text));
+    const worker = start("worker", doomed.url, "--workers", "1");
+    const command = start(...COMMON, "--time", "40s", "--reports", reports.path, "--queue", doomed.url);
+    onTestFinished(() => {
+      for (const child of said.keys()) child.kill("SIGKILL");
+    });
+    const client = new Redis(doomed.url);
+    await until(async () => {
+      const [campaign] = await client.zrange(`${PREFIX}:campaigns`, 0, -1);
+      return (await client.zcard(`${PREFIX}:${campaign}:completed`)) > 1;
+    });
+    client.disconnect();
+    await doomed.remove();
+    await until(async () => [...said.values()].every((text) => text.includes("does not answer")));
+    for (const child of said.keys()) child.kill("SIGTERM");
+    expect([(await command).status, (await worker).status]).toEqual([130, 0]);
+    expect(resultOf().runs).toBeGreaterThan(0);
+  });
 
   test("refuses workers of another version", async () => {
     const connection = await connect(redis.url, () => {});

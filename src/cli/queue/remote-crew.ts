@@ -2,8 +2,9 @@ import type { Queue, QueueEvents } from "bullmq";
 import type { BatchResult } from "../../harness/campaign.ts";
 import { counted } from "../../reporters/format.ts";
 import { type Crew, faultOf } from "../crew.ts";
+import { unlessAborted } from "../interrupt.ts";
 import type { Channel, Message } from "./channel.ts";
-import { type Connection, PREFIX } from "./connection.ts";
+import { type Connection, PREFIX, unlessAway } from "./connection.ts";
 import type { Needs } from "./needs.ts";
 import { type Batch, decompressed } from "./order.ts";
 
@@ -81,7 +82,12 @@ export class RemoteCrew implements Crew {
     return 4 + 2 * this.threads;
   }
 
-  async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
+  make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
+    // While Redis is away, its commands wait without a limit.
+    return unlessAborted(this.#make(runs, giveUp), giveUp);
+  }
+
+  async #make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     const [first, count] = [runs[0]!, runs.length];
     const id = `runs-${first}`;
     while (!giveUp.aborted) {
@@ -99,9 +105,10 @@ export class RemoteCrew implements Crew {
   async dismiss(): Promise<void> {
     clearInterval(this.#timer);
     this.#deafen();
-    if (this.#connection.redis.status === "ready") await this.#queue.drain();
+    const { redis } = this.#connection;
+    if (redis.status === "ready") await unlessAway(redis, this.#queue.drain());
     this.#channel.say({ kind: "over", campaign: this.#campaign });
-    await Promise.all([this.#events.close(), this.#queue.close()]);
+    await unlessAway(redis, Promise.all([this.#events.close(), this.#queue.close()]));
   }
 
   /** Waits until there may be something new about a batch. */
