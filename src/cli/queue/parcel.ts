@@ -123,6 +123,8 @@ async function importsOf(entries: readonly string[]): Promise<{
   const { build } = await import("esbuild");
   const { metafile } = await build({
     entryPoints: [...entries],
+    // Paths in the result are relative to this. The default is the directory in which esbuild was first loaded.
+    absWorkingDir: process.cwd(),
     bundle: true,
     write: false,
     outdir: "none",
