@@ -26,7 +26,7 @@ export interface ApiCall {
 
 /** Told of calls as they are sent, and as servers answer them. */
 export interface CallListener {
-  /** It is told only of calls about these resources. Left out: of all, and most are renewals of leases. */
+  /** Limits the listener to calls about these resources, which spares it the many renewals of leases. */
   readonly resources?: readonly ResourceName[];
   called?(call: ApiCall, process: ClusterProcess): void;
   answered?(call: ApiCall, response: ApiResponse): void;

@@ -38,7 +38,7 @@ export class RuleCoverage {
     this.#mask = mask.length === 0 ? [0] : mask;
   }
 
-  /** Has what another table has. This one must be new. */
+  /** Copies another table into this one, which must be empty. */
   takeOver(other: RuleCoverage): void {
     for (const { name, counts, recent } of other.#rows)
       Object.assign(this.#byName.get(name), { counts: counts.slice(), recent });

@@ -16,7 +16,7 @@ interface Hook<T extends MachineTypes, Name extends "onStep" | "onSend" | "onNot
   readonly names: readonly string[] | undefined;
 }
 
-/** Who hears of the steps that one kind of input causes. */
+/** The observers of the steps that one kind of input causes. */
 class Audience<T extends MachineTypes> {
   readonly #hooks: readonly Hook<T, "onStep">[];
   readonly #masks: readonly number[];

@@ -73,7 +73,7 @@ export class Link {
   }
 }
 
-/** Has what another link has, between the same processes of another world with the same seed. */
+/** Copies the state of the same link in another world. Both worlds must have the same seed. */
 export function takeOverLink(link: Link, other: Link): void {
   const { sent, cuts, refusals, lastDueUs } = other;
   Object.assign(link, { sent, cuts, refusals, lastDueUs });
