@@ -1,11 +1,10 @@
 import process from "node:process";
 import { defineConfig } from "vitest/config";
 
-/**
- * Tests that must not find what another file has loaded: one replaces a module, and a queue sends its workers every program that
- * the process has bundled.
- */
-const ALONE = ["src/cli/bugs.test.ts", "src/cli/queue/queue.test.ts"];
+/** Tests that must not find what another file has loaded, because they replace a module. */
+const ALONE = ["src/cli/bugs.test.ts"];
+/** Slow tests that start processes, browsers or servers. */
+const END_TO_END = "src/**/*.e2e.test.ts";
 const TESTS = "{src,models,properties,scenarios,upstream}/**/*.test.ts";
 
 export default defineConfig({
@@ -18,8 +17,9 @@ export default defineConfig({
     maxWorkers: "100%",
     projects: [
       // Files share the modules that they load: nothing has state of its own, and loading takes longer than most tests.
-      { extends: true, test: { name: "all", include: [TESTS], exclude: ALONE, isolate: false } },
+      { extends: true, test: { name: "all", include: [TESTS], exclude: [...ALONE, END_TO_END], isolate: false } },
       { extends: true, test: { name: "alone", include: ALONE } },
+      { extends: true, test: { name: "e2e", include: [END_TO_END] } },
     ],
     coverage: {
       provider: "v8",
