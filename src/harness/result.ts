@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { FileCoverageSchema } from "./code-coverage.ts";
 import { defaulting, described } from "./schema.ts";
 
 const Count = Schema.Int;
@@ -25,6 +26,9 @@ export const ViolationSchema = Schema.Struct({
   shrinkSeconds: Schema.Number,
   replay: described(Schema.NullOr(Schema.String), "The command that replays the failure."),
   page: Schema.optionalKey(described(Schema.String, "The page about the failure, if `--html` asked for one.")),
+  story: Schema.optionalKey(
+    described(Schema.Array(Schema.String), "The events that led to the violation, as `replay` prints them."),
+  ),
 });
 
 /** A known finding that runs have shown. Such runs do not count as violations. */
@@ -53,6 +57,12 @@ export const SuiteResultSchema = Schema.Struct({
         id: Schema.String,
         kind: Schema.Literals(["always", "eventually", "sometimes"]),
         source: Schema.String,
+        required: Schema.optionalKey(
+          described(
+            Schema.Boolean,
+            "A `sometimes` property that a campaign of default size must reach in order to pass.",
+          ),
+        ),
       }),
     ),
     "The properties that were checked in each run.",
@@ -75,6 +85,9 @@ export const SuiteResultSchema = Schema.Struct({
     Schema.Record(Schema.String, Count),
     "How many runs reached each `sometimes` property. 0 is a gap in the campaign.",
   ),
+  firstReached: Schema.optionalKey(
+    described(Schema.Record(Schema.String, Count), "The first generated run that reached each `sometimes` property."),
+  ),
   excused: described(
     Count,
     "How many runs did not have to meet liveness properties, because their faults explain why the system did not come to rest.",
@@ -90,8 +103,20 @@ export const SuiteResultSchema = Schema.Struct({
       columns: Schema.Array(Schema.String),
       rows: Schema.Record(Schema.String, Schema.Array(Count)),
       neverTaken: described(Schema.Array(Schema.String), "Rules that no run took."),
+      firstRuns: Schema.optionalKey(
+        described(
+          Schema.Record(Schema.String, Schema.Array(Count)),
+          "For each cell of `rows`, the first generated run that counted there; -1 if none did.",
+        ),
+      ),
     }),
     "How often each kind of message arrived and each rule was taken, by the kinds of fault that were active; `none` comes first.",
+  ),
+  code: Schema.optionalKey(
+    described(
+      Schema.Array(FileCoverageSchema),
+      "With `--coverage`: the files that the suite tests, and which parts of them its runs executed.",
+    ),
   ),
   hash: described(Schema.String, "A hash of the trace hashes of all generated runs, in order."),
   runHashes: Schema.optionalKey(
@@ -133,6 +158,18 @@ export const CampaignResultSchema = Schema.Struct({
     "A hash of the hashes of the suites, in order; with one suite, the hash of that suite.",
   ),
   suites: Schema.Array(SuiteResultSchema),
+  unusedCode: Schema.optionalKey(
+    described(
+      Schema.Array(FileCoverageSchema),
+      "With `--coverage`: files that no suite of the campaign loads. They count as not covered.",
+    ),
+  ),
+  reasons: Schema.optionalKey(
+    described(
+      Schema.Array(Schema.String),
+      "Why the campaign does not pass, beside its violations: one sentence for each reason.",
+    ),
+  ),
   faults: described(
     Schema.Array(
       Schema.Struct({

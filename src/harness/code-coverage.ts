@@ -1,0 +1,53 @@
+import * as Schema from "effect/Schema";
+import { described } from "./schema.ts";
+
+const Count = Schema.Int;
+
+/** Which parts of one source file ran. Lines are numbered from 1. */
+export const FileCoverageSchema = Schema.Struct({
+  origin: described(
+    Schema.Literals(["seatrial", "project"]),
+    "Whether the file is one of seatrial's models or belongs to the user's project.",
+  ),
+  path: described(Schema.String, "With slashes, from the top of seatrial or from the directory of the command."),
+  sourceHash: described(Schema.String, "The first 16 hexadecimal digits of the SHA-256 of the source."),
+  lines: described(Schema.Array(Schema.Tuple([Count, Count])), "Each executable line: its number and its hits."),
+  branches: described(
+    Schema.Array(Schema.Tuple([Count, Schema.Array(Count)])),
+    "Each decision: its line, and the hits of each of its branches.",
+  ),
+  functions: described(
+    Schema.Array(Schema.Tuple([Count, Schema.String, Count])),
+    "Each function: its first line, its name and its calls.",
+  ),
+});
+
+export type FileCoverage = typeof FileCoverageSchema.Type;
+
+/** Adds up the hits of each file. The result is sorted by origin and path. */
+export function mergeCodeCoverage(parts: readonly (readonly FileCoverage[])[]): readonly FileCoverage[] {
+  const byFile = new Map<string, FileCoverage>();
+  for (const file of parts.flat()) {
+    const key = `${file.origin}:${file.path}`;
+    const before = byFile.get(key);
+    byFile.set(key, before === undefined ? file : mergeFile(before, file));
+  }
+  return [...byFile].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, file]) => file);
+}
+
+/** Two counts of a file cannot be added, because they are of different sources. */
+export class SourceMismatchError extends Error {
+  override readonly name = "SourceMismatchError";
+}
+
+function mergeFile(a: FileCoverage, b: FileCoverage): FileCoverage {
+  const isSameShape = (["lines", "branches", "functions"] as const).every((part) => a[part].length === b[part].length);
+  if (a.sourceHash !== b.sourceHash || !isSameShape)
+    throw new SourceMismatchError(`${a.path}: coverage was measured on two different versions of this file`);
+  return {
+    ...a,
+    lines: a.lines.map(([line, hits], i) => [line, hits + b.lines[i]![1]]),
+    branches: a.branches.map(([line, arms], i) => [line, arms.map((hits, arm) => hits + b.branches[i]![1][arm]!)]),
+    functions: a.functions.map(([line, name, calls], i) => [line, name, calls + b.functions[i]![2]]),
+  };
+}
