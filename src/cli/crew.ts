@@ -18,6 +18,8 @@ export interface Making {
   /** Stop at the first violation. Only the runs up to the lowest one with a violation then count. */
   readonly bail: boolean;
   readonly selfCheck: boolean;
+  /** Count which lines and branches run. */
+  readonly coverage?: boolean;
   /** The seeded bug to look for. Only violations that need it count and stop the campaign. */
   readonly bug?: PatchedBug;
   /** A run that takes longer is stopped, together with its worker. */

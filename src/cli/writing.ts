@@ -1,5 +1,5 @@
-import { mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { appendFileSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import process from "node:process";
 import { reasonOf } from "../host/user-files.ts";
 import { UsageError } from "./exit.ts";
@@ -21,8 +21,18 @@ export function makeDirectory(directory: string): void {
   }
 }
 
-/** Writes a complete file or nothing. To a terminal or a pipe, it writes directly. */
-export function writeWhole(file: string, text: string): void {
+/**
+ * Writes a complete file or nothing. To a terminal or a pipe, it writes directly. To the job summary of GitHub Actions, it
+ * appends, because other commands of the same step write there too.
+ *
+ * @param options.mode the permissions of a new file
+ */
+export function writeWhole(file: string, text: string, options: { readonly mode?: number } = {}): void {
+  if (isJobSummary(file)) {
+    const isEmpty = (statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0;
+    appendFileSync(file, isEmpty ? text : `\n${text}`);
+    return;
+  }
   if (!isReplaceable(file)) {
     writeFileSync(file, text);
     return;
@@ -30,12 +40,17 @@ export function writeWhole(file: string, text: string): void {
   const part = partOf(file);
   makeDirectory(dirname(file));
   try {
-    writeFileSync(part, text);
+    writeFileSync(part, text, options);
     renameSync(part, file);
   } catch (error) {
     rmSync(part, { force: true });
     throw error;
   }
+}
+
+function isJobSummary(file: string): boolean {
+  const { GITHUB_STEP_SUMMARY: summary = "" } = process.env;
+  return summary !== "" && resolve(summary) === resolve(file);
 }
 
 /** The temporary name of a file that is not yet complete. */
