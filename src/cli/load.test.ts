@@ -162,7 +162,7 @@ describe("a scenario file", () => {
 
   test("must name an existing suite", () => {
     expect(complaints("suite.yaml", "# a comment\nsuite: countr\n")).toEqual([
-      'suite.yaml:2:8: suite: no suite "countr" (did you mean counter?): expected one of counter',
+      'suite.yaml:2:8: suite: no suite "countr" (did you mean counter?): expected one of counter; if it is a simulation of your own, add --suites FILE',
     ]);
     expect(complaints("none.yaml", "system: {}\n")).toEqual([
       "none.yaml:1:1: suite: the name of the suite is missing: expected one of counter",

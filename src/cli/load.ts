@@ -94,7 +94,9 @@ function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuit
       },
     ]);
   const suite = suites.find((candidate) => candidate.name === name);
-  return suite ?? document.reject([{ path: ["suite"], message: unknownSuite(suites, name) }]);
+  if (suite !== undefined) return suite;
+  const hint = "if it is a simulation of your own, add --suites FILE";
+  return document.reject([{ path: ["suite"], message: `${unknownSuite(suites, name)}; ${hint}` }]);
 }
 
 function checkScenario(suite: AnySuite, document: SourceDocument, under: readonly string[], warn: Warn): Scenario {
