@@ -1,4 +1,4 @@
-import { closeSync, createWriteStream, openSync, readSync, type WriteStream } from "node:fs";
+import { closeSync, createWriteStream, fchmodSync, fstatSync, openSync, readSync, type WriteStream } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { ServedEvent, ServedScenario } from "../../serve/index.ts";
@@ -25,6 +25,9 @@ export function isRecording(file: string): boolean {
 /** How many characters are written at a time. */
 const TEXT_MAX = 65_536;
 
+/** A recording has the values of Secrets. */
+const OWNER_ONLY = 0o600;
+
 /** Writes what happens to a served cluster as a scenario, event by event. */
 export class Recording {
   readonly #stream: WriteStream;
@@ -35,7 +38,10 @@ export class Recording {
 
   constructor(file: string, { suite, workload: _, phases: __, ...scenario }: ServedScenario) {
     makeDirectory(dirname(file));
-    this.#stream = createWriteStream(file);
+    const fd = openSync(file, "w", OWNER_ONLY);
+    // A file that exists keeps its mode when it is opened.
+    if (fstatSync(fd).isFile()) fchmodSync(fd, OWNER_ONLY);
+    this.#stream = createWriteStream(file, { fd });
     this.#stream.write(`${JSON.stringify({ suite, ...scenario }).slice(0, -1)},"workload":[\n`);
   }
 
