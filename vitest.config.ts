@@ -1,16 +1,18 @@
 import process from "node:process";
 import { defineConfig } from "vitest/config";
+import { SkipReporter } from "./test/skip-reporter.ts";
 
 /** Tests that must not find what another file has loaded, because they replace a module. */
 const ALONE = ["src/cli/bugs.test.ts"];
 /** Slow tests that start processes, browsers or servers. */
 const END_TO_END = "src/**/*.e2e.test.ts";
-const TESTS = "{src,models,properties,scenarios,upstream}/**/*.test.ts";
+const TESTS = "{src,models,properties,scenarios,test,upstream}/**/*.test.ts";
 
 export default defineConfig({
   // Examples import seatrial by its name.
   resolve: { tsconfigPaths: true },
   test: {
+    reporters: ["default", new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1")],
     testTimeout: 60_000,
     provide: { isCounting: process.argv.includes("--coverage") },
     // By default, one processor is left to others: with two, only one would work.

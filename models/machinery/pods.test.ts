@@ -1,6 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import { describeWithData } from "../../test/data.ts";
 import type { Pod } from "./kinds/index.ts";
 import {
   isPodActive,
@@ -14,17 +13,10 @@ import {
 } from "./pods.ts";
 import { timeOf } from "./time.ts";
 
-const TABLES = fileURLToPath(new URL("../../../shared/data/kubernetes/", import.meta.url));
-
 interface Case<E> {
   readonly name: string;
   readonly pod: Pod;
   readonly expect: E;
-}
-
-/** Kubernetes' own cases, if the collection is available. */
-function casesOf<E>(file: string): readonly Case<E>[] {
-  return existsSync(TABLES) ? (JSON.parse(readFileSync(`${TABLES}${file}`, "utf8")) as { cases: Case<E>[] }).cases : [];
 }
 
 function podOf(spec: Partial<Pod["spec"]>, status: Pod["status"] = {}): Pod {
@@ -33,7 +25,9 @@ function podOf(spec: Partial<Pod["spec"]>, status: Pod["status"] = {}): Pod {
 
 const requesting = (name: string, cpu: string, memory = "0") => ({ name, resources: { requests: { cpu, memory } } });
 
-describe.skipIf(!existsSync(TABLES))("Kubernetes' own tables", () => {
+describeWithData("Kubernetes' own tables", "kubernetes", (data) => {
+  const casesOf = <E>(file: string) => data.json<{ cases: readonly Case<E>[] }>(file).cases;
+
   test("quality of service", () => {
     const cases = casesOf<{ qosClass: string }>("qos_class.json");
     expect(cases.map(({ name, pod }) => `${name} ${qosClass(pod)}`)).toEqual(

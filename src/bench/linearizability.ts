@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { readdirSync, readFileSync } from "node:fs";
+import { dataFolder } from "../../test/data-folder.ts";
 import { type ReadHistory, readHistory, type SearchModelName } from "../checkers/formats/read.ts";
 import type { Call, SequentialModel } from "../checkers/history.ts";
 import { checkLinearizability } from "../checkers/linearizability.ts";
@@ -9,14 +9,14 @@ import { type RegisterOp, registerModel } from "../checkers/models/register.ts";
 import { between, streamKey, uniform } from "../simulator/random.ts";
 import type { Figure } from "./benchmarks.ts";
 
-const HISTORIES = fileURLToPath(new URL("../../../shared/data/histories/", import.meta.url));
+const { path: HISTORIES, missing: MISSING } = dataFolder("histories");
 
 type Measured = Omit<Figure, "ratio">;
 
 /** Measures the checking of recorded histories, if their folder exists, and of long generated ones. */
 export function linearizability(): Measured[] {
   // This comes first, while no code is compiled. Memory comes next, because the peak of a process never falls.
-  const cold = existsSync(HISTORIES) ? [coldStart()] : [];
+  const cold = MISSING === null ? [coldStart()] : [];
   const history = registerHistory(20_000, 10, 0);
   const before = process.resourceUsage().maxRSS;
   const first = cpuMs(registerModel, history, 1).ms;
@@ -29,7 +29,7 @@ export function linearizability(): Measured[] {
   const lost = lossy.filter(({ returnedAt }) => returnedAt === Number.POSITIVE_INFINITY).length;
   return [
     ...cold,
-    ...(existsSync(HISTORIES) ? recorded() : [missing()]),
+    ...(MISSING === null ? recorded() : [missing()]),
     ...long,
     {
       name: "20,000, memory",
@@ -43,7 +43,7 @@ export function linearizability(): Measured[] {
 }
 
 function missing(): Measured {
-  return { name: "linearizability", value: 0, unit: "files", note: `skipped: no recorded histories in ${HISTORIES}` };
+  return { name: "linearizability", value: 0, unit: "files", note: `skipped: ${MISSING}` };
 }
 
 function coldStart(): Measured {

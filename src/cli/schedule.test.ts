@@ -1,10 +1,8 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
+import { describeWithData } from "../../test/data.ts";
 import type { PodResult, ScheduleResult } from "./scheduling/result.ts";
 import { inProcess, Reports, seatrial } from "./testing.ts";
-
-const TABLES = fileURLToPath(new URL("../../../shared/data/kubernetes/", import.meta.url));
 
 const reports = new Reports();
 afterAll(() => reports.remove());
@@ -363,10 +361,10 @@ interface Row {
   };
 }
 
-describe.skipIf(!existsSync(TABLES))("Kubernetes' own tables", () => {
-  const files = existsSync(TABLES) ? readdirSync(TABLES).filter((name) => name.endsWith(".json")) : [];
+describeWithData("Kubernetes' own tables", "kubernetes", (data) => {
+  const files = readdirSync(data.folder).filter((name) => name.endsWith(".json"));
   for (const file of files) {
-    const { plugin, cases, config } = JSON.parse(readFileSync(`${TABLES}${file}`, "utf8")) as {
+    const { plugin, cases, config } = JSON.parse(readFileSync(`${data.folder}${file}`, "utf8")) as {
       readonly plugin?: string;
       readonly cases: readonly Row[];
       readonly config?: object;

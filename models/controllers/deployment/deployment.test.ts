@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { describeWithData } from "../../../test/data.ts";
 import type { Deployment, IntOrString, Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
 import { controllerReference, keyOf, withMeta } from "../../machinery/meta.ts";
 import { failure, forbidden, statusResponse } from "../../machinery/status.ts";
@@ -454,11 +454,8 @@ describe("sets of the same name, orphans, and deletion", () => {
 
 // ---- Kubernetes' own tables
 
-const data = new URL("../../../../shared/data/kubernetes/", import.meta.url);
-const table = (name: string): { readonly cases: readonly Record<string, never>[] } =>
-  existsSync(new URL(name, data)) ? JSON.parse(readFileSync(new URL(name, data), "utf8")) : { cases: [] };
-
-describe.skipIf(!existsSync(data))("Kubernetes' tables", () => {
+describeWithData("Kubernetes' tables", "kubernetes", (data) => {
+  const table = (name: string) => data.json<{ readonly cases: readonly Record<string, never>[] }>(name);
   const fenceposts = table("deployment_resolve_fenceposts.json").cases as unknown as readonly {
     readonly name: string;
     readonly maxSurge: IntOrString | null;

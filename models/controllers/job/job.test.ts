@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { describeWithData } from "../../../test/data.ts";
 import type { Job, JobSpec, Pod, PodFailurePolicyRule, PodPhase } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { timeOf } from "../../machinery/time.ts";
@@ -385,7 +385,6 @@ describe("indexes", () => {
   });
 });
 
-const FILE = "../shared/data/kubernetes/job_backoff_record.json";
 interface Row {
   readonly name: string;
   readonly priorFailures: number;
@@ -393,9 +392,9 @@ interface Row {
   readonly failedMs: readonly number[];
   readonly expect: { readonly failuresAfterLastSuccess: number; readonly lastFailureMs: number | null };
 }
-const rows: readonly Row[] = existsSync(FILE) ? (JSON.parse(readFileSync(FILE, "utf8")) as { cases: Row[] }).cases : [];
 
-describe.skipIf(rows.length === 0)("Kubernetes' table of backoff records", () => {
+describeWithData("Kubernetes' table of backoff records", "kubernetes", (data) => {
+  const rows = data.json<{ cases: Row[] }>("job_backoff_record.json").cases;
   test.each(rows.map((row) => [row.name, row] as const))("%s", (_, row) => {
     const prior = { failuresAfterLastSuccess: row.priorFailures, lastFailureAt: null };
     const us = (ms: number) => ms * 1000;
@@ -405,7 +404,9 @@ describe.skipIf(rows.length === 0)("Kubernetes' table of backoff records", () =>
       lastFailureAt: row.expect.lastFailureMs === null ? null : us(row.expect.lastFailureMs),
     });
   });
+});
 
+describe("backoff", () => {
   test("10 s, doubling to 10 min", () => {
     const left = (failures: number) =>
       remainingBackoff({ failuresAfterLastSuccess: failures, lastFailureAt: 0 }, 0, 10 * SECOND, 600 * SECOND) / SECOND;

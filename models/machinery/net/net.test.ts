@@ -1,6 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import { describeWithData } from "../../../test/data.ts";
 import { deepFreeze } from "../../kernel/contract.ts";
 import {
   addressPlus,
@@ -194,8 +193,6 @@ describe("sets of blocks (cidr_set_test.go)", () => {
   });
 });
 
-const FILE = fileURLToPath(new URL("../../../../shared/data/kubernetes/cidr_index_to_block.json", import.meta.url));
-
 interface Row {
   readonly name: string;
   readonly clusterCIDR: string;
@@ -204,8 +201,8 @@ interface Row {
   readonly expect: { readonly cidr: string };
 }
 
-describe.skipIf(!existsSync(FILE))("Kubernetes' own table (TestIndexToCIDRBlock), if it is available", () => {
-  const rows = existsSync(FILE) ? (JSON.parse(readFileSync(FILE, "utf8")) as { cases: readonly Row[] }).cases : [];
+describeWithData("Kubernetes' own table (TestIndexToCIDRBlock)", "kubernetes", (data) => {
+  const rows = data.json<{ cases: readonly Row[] }>("cidr_index_to_block.json").cases;
   test.each(rows)("$name", ({ clusterCIDR, maskSize, index, expect: { cidr } }) => {
     expect(formatCidr(blockAt(cidrOf(clusterCIDR), maskSize, index))).toBe(cidr);
   });

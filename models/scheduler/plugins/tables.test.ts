@@ -1,6 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { describeWithData } from "../../../test/data.ts";
 import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
 import { podNonzeroRequests, qosClass } from "../../machinery/pods.ts";
 import { schedulePod, USUAL } from "../framework/cycle.ts";
@@ -11,8 +10,6 @@ import { codeOf } from "../framework/status.ts";
 import { insufficientResources } from "./node-resources-fit.ts";
 import { profileOf } from "./profiles.ts";
 import { DEFAULT_ARGS, type PluginArgs } from "./registry.ts";
-
-const TABLES = fileURLToPath(new URL("../../../../shared/data/kubernetes/", import.meta.url));
 
 interface Expected {
   readonly filter?: Readonly<Record<string, string>>;
@@ -44,12 +41,6 @@ interface Table {
   readonly config?: object;
   readonly count: number;
   readonly cases: readonly Row[];
-}
-
-function tableOf(file: string): Table {
-  // The cases of a skipped suite are collected all the same.
-  if (!existsSync(TABLES)) return { plugin: "", count: 0, cases: [] };
-  return JSON.parse(readFileSync(`${TABLES}${file}.json`, "utf8")) as Table;
 }
 
 function argsOf(plugin: string, ...configs: readonly (object | undefined)[]): PluginArgs {
@@ -87,7 +78,9 @@ const FILTERS = [
   "volume_zone",
 ];
 
-describe.skipIf(!existsSync(TABLES))("Kubernetes' own tables", () => {
+describeWithData("Kubernetes' own tables", "kubernetes", (data) => {
+  const tableOf = (file: string) => data.json<Table>(`${file}.json`);
+
   for (const file of FILTERS) {
     const table = tableOf(file);
     test.each(table.cases.map((row) => [row.name, row] as const))(`${file}: %s`, (_, row) => {

@@ -1,10 +1,7 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { describe, expect, test } from "vitest";
+import { readdirSync } from "node:fs";
+import { expect, test } from "vitest";
+import { describeWithData } from "../../../../test/data.ts";
 import { type Fields, type Row, scheduled } from "./rows.ts";
-
-/** The tables of Kubernetes that come with the reference, as far as they are there. */
-const TABLES = fileURLToPath(new URL("../../../../../shared/data/kubernetes/", import.meta.url));
 
 interface Case {
   readonly name: string;
@@ -69,10 +66,10 @@ function compare(table: Table, one: Case): void {
   if (nominatedNodeAnyOf.length > 0) expect(nominatedNodeAnyOf).toContain(result.nominatedNode);
 }
 
-describe.skipIf(!existsSync(TABLES))("Kubernetes' own tables", () => {
-  const files = existsSync(TABLES) ? readdirSync(TABLES).filter((name) => name.endsWith(".json")) : [];
+describeWithData("Kubernetes' own tables", "kubernetes", (data) => {
+  const files = readdirSync(data.folder).filter((name) => name.endsWith(".json"));
   for (const file of files) {
-    const table = JSON.parse(readFileSync(`${TABLES}${file}`, "utf8")) as Table;
+    const table = data.json<Table>(file);
     if (table.plugin === undefined) continue;
     const cases = table.cases.filter(({ invalidManifest }) => invalidManifest !== true);
     test.each(cases.map((one) => [one.name, one] as const))(`${file}: %s`, (_, one) => compare(table, one));
