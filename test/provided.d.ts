@@ -1,0 +1,10 @@
+import "vitest";
+
+declare module "vitest" {
+  interface ProvidedContext {
+    /** Whether this run measures coverage. */
+    isCounting: boolean;
+    /** Holds the shared build and the projects that install it. Only end-to-end tests have it. */
+    packageFolder?: string;
+  }
+}
