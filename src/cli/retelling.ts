@@ -6,9 +6,11 @@ import { FirstChange } from "../harness/failure.ts";
 import { type RunResult, runScenario } from "../harness/run.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { reasonOf } from "../host/user-files.ts";
+import type { Redactor } from "../narration/redactor.ts";
 import { type Line, Story } from "../narration/story.ts";
 import { type LineFormat, linesIn, narrationOf } from "../narration/trace-lines.ts";
 import type { TraceEntry, TraceLine } from "../simulator/trace.ts";
+import { redactorFor } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 import { isReplaceable, makeDirectory, partOf } from "./writing.ts";
 
@@ -48,12 +50,13 @@ export function retell(suite: AnySuite, { scenario, recorded, format, tail, file
   const change = new FirstChange(recorded);
   const story = new Story();
   const last = new Tail(tail);
-  const { concealed } = suite.system(scenario);
+  const redactor = redactorFor(suite, scenario);
+  const concealed = redactor.after(suite.system(scenario).concealed);
   const shown = linesIn(format, concealed, (line) => last.add(line));
   const output = file === null ? null : new TraceFile(file);
   const whole =
     output === null ? null : linesIn({ ...format, all: true, width: 0 }, concealed, (line) => output.write(line));
-  const narrate = narrationOf(suite.narrator?.());
+  const narrate = narrationOf(suite.narrator?.(), redactor);
   const trace = {
     tell(entry: TraceEntry) {
       change.tell(entry);
@@ -63,7 +66,10 @@ export function retell(suite: AnySuite, { scenario, recorded, format, tail, file
       whole?.take(entry, told);
     },
   };
-  const outcome = outcomeOf(() => runScenario(suite, scenario, { trace }));
+  const outcome = redacted(
+    outcomeOf(() => runScenario(suite, scenario, { trace })),
+    redactor,
+  );
   shown.end();
   whole?.end();
   const violation =
@@ -74,7 +80,7 @@ export function retell(suite: AnySuite, { scenario, recorded, format, tail, file
     tail: last.lines(),
     lines: shown.count,
     leftOut: shown.leftOut,
-    changed: change.end(),
+    changed: redactor.data(change.end()),
     fileFault: output?.close() ?? null,
   };
 }
@@ -85,6 +91,16 @@ function outcomeOf(run: () => RunResult): Outcome {
   } catch (error) {
     return { kind: "fault", message: describeError(error) };
   }
+}
+
+/** An error, or the user's own explanation of a violation, may quote a secret. */
+function redacted(outcome: Outcome, redactor: Redactor): Outcome {
+  if (outcome.kind === "fault") return { ...outcome, message: redactor.text(outcome.message) };
+  const { result } = outcome;
+  if (result.verdict.kind !== "violated") return outcome;
+  const { violation } = result.verdict;
+  const words = { explanation: redactor.text(violation.explanation), evidence: redactor.data(violation.evidence) };
+  return { ...outcome, result: { ...result, verdict: { kind: "violated", violation: { ...violation, ...words } } } };
 }
 
 /** Keeps the last lines of a long trace. */
@@ -190,11 +206,12 @@ export function stream(suite: AnySuite, { scenario, format, port, taken }: Strea
     for (let seen = Atomics.load(acknowledged, 0); chunks - seen >= CHUNKS_MAX; seen = Atomics.load(acknowledged, 0))
       Atomics.wait(acknowledged, 0, seen);
   };
-  const lines = linesIn(format, suite.system(scenario).concealed, (line) => {
+  const redactor = redactorFor(suite, scenario);
+  const lines = linesIn(format, redactor.after(suite.system(scenario).concealed), (line) => {
     chunk += `${line}\n`;
     if (chunk.length >= CHUNK) flush();
   });
-  const narrate = narrationOf(suite.narrator?.());
+  const narrate = narrationOf(suite.narrator?.(), redactor);
   const trace = { tell: (entry: TraceEntry) => lines.take(entry, narrate(entry)) };
   outcomeOf(() => runScenario(suite, scenario, { trace }));
   lines.end();

@@ -4,6 +4,7 @@ import type { TraceEntry } from "../simulator/trace.ts";
 import { isEnd, tellOfWorld } from "./faults.ts";
 import { type Narrator, type Told, WEIGHT } from "./narrator.ts";
 import { PlainNarrator } from "./plain.ts";
+import type { Redactor } from "./redactor.ts";
 import { actorsOf, Columns, timeText } from "./render.ts";
 import { span } from "./text.ts";
 
@@ -16,10 +17,19 @@ export interface LineFormat {
   readonly width: number;
 }
 
-/** Describes the entries of a run: those of the simulator in its own words, those of processes in the narrator's. */
+/**
+ * Describes the entries of a run: those of the simulator in its own words, those of processes in the narrator's.
+ *
+ * @param redactor the secret values that no line may have
+ */
 export function narrationOf(
   narrator: Narrator<MachineTypes> = new PlainNarrator(),
+  redactor?: Redactor,
 ): (entry: TraceEntry) => readonly Told[] {
+  if (redactor !== undefined && !redactor.isEmpty) {
+    const narrate = narrationOf(narrator);
+    return (entry) => narrate(entry).map((line) => redactor.line(line));
+  }
   const sentAt = new WeakMap<object, Micros>();
   return (entry) => {
     const ofWorld = tellOfWorld(entry);

@@ -9,7 +9,8 @@ import { type TraceEntry, TraceRecorder } from "../../simulator/trace.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { ClusterNarrator } from "./narration/narrator.ts";
 import { scenarioWith } from "./scenario.ts";
-import { withoutSecrets } from "./secrets.ts";
+import { withoutSecretValues } from "./scenario-secrets.ts";
+import { concealed, withoutSecrets } from "./secrets.ts";
 
 const secret = {
   apiVersion: "v1",
@@ -56,5 +57,26 @@ test("a Secret from the user's manifests enters a scenario without its values", 
   expect(plain).toMatchObject({
     metadata: { name: "keys", annotations: { note: "a" } },
     stringData: { password: "***" },
+  });
+});
+
+test("a reference to a Secret keeps its name, and the items of a list lose their values", () => {
+  const reference = { kind: "Secret", name: "keys", namespace: "default" };
+  const list = { kind: "SecretList", items: [{ metadata: { name: "keys" }, data: { a: "aHVudGVyMg==" } }] };
+  expect(JSON.parse(JSON.stringify([reference, list], concealed))).toEqual([
+    reference,
+    { kind: "SecretList", items: [{ metadata: { name: "keys" }, data: { a: "***" } }] },
+  ]);
+});
+
+test("a recording loses the values that a webhook has added to a Secret or has quoted, and keeps those of other objects", () => {
+  const patchOf = (value: string) => btoa(JSON.stringify([{ op: "add", path: "/stringData", value: { a: value } }]));
+  const asked = (resource: string) => ({ body: { request: { resource } } });
+  const reviewed = (flight: string, value: string, message: string) => ({
+    body: { flight, outcome: { review: { response: { patch: patchOf(value), status: { message } } } } },
+  });
+  const others = [asked("secrets"), asked("configmaps"), reviewed("op1", "public", "fine")];
+  expect(withoutSecretValues({ workload: [...others, reviewed("op0", "hunter2", "hunter2 is weak")] })).toEqual({
+    workload: [...others, reviewed("op0", "***hidden-1", "*** is weak")],
   });
 });

@@ -1,0 +1,73 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { afterAll, describe, expect, test } from "vitest";
+import { runScenario } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import { fitting } from "../harness/schema.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { servedSuite } from "../serve/suite.ts";
+import { holdsSecretValues, withoutSecretValues } from "../suites/cluster/scenario-secrets.ts";
+import { controlPlaneSuite } from "../suites/control-plane/suite.ts";
+import { retell } from "./retelling.ts";
+import {
+  canariesIn,
+  KUBECTL_WITH_SECRETS,
+  OPERATED_WITH_SECRETS,
+  PROGRAM_WITH_SECRETS,
+  servedWithSecrets,
+  suiteWithSecrets,
+} from "./secret-testing.ts";
+import { Reports } from "./testing.ts";
+
+const reports = new Reports();
+afterAll(() => reports.remove());
+
+const served = servedWithSecrets();
+writeFileSync(reports.at("program.mjs"), PROGRAM_WITH_SECRETS);
+const operated = suiteWithSecrets(reports.at("program.mjs"));
+const kubectl = fitting(controlPlaneSuite.schema, KUBECTL_WITH_SECRETS, "a scenario");
+
+describe("a scenario without the values of its Secrets", () => {
+  test("the server has taken most writes, and refused the wrong ones", () => {
+    expect(served.codes).toEqual([...Array(11).fill(200), 422, 400, 400, 400, 200, 200, 200]);
+  });
+
+  test.each<[string, AnySuite, Scenario, number]>([
+    ["a served cluster", servedSuite, served.scenario, 18],
+    ["kubectl", controlPlaneSuite, kubectl, 6],
+  ])("has the same run: %s", (_, suite, scenario, values) => {
+    const redacted = withoutSecretValues(scenario);
+    expect(canariesIn(JSON.stringify(scenario))).toHaveLength(values);
+    expect(canariesIn(JSON.stringify(redacted))).toEqual([]);
+    expect([holdsSecretValues(scenario), holdsSecretValues(redacted)]).toEqual([true, false]);
+    expect(runScenario(suite, redacted)).toEqual(runScenario(suite, scenario));
+  });
+});
+
+describe.each([
+  ["served", servedSuite, served.scenario, "holds"],
+  ["kubectl", controlPlaneSuite, kubectl, "holds"],
+  [
+    "program",
+    operated,
+    fitting(operated.schema, OPERATED_WITH_SECRETS, "a scenario"),
+    "answers 201,201,409,200,200,200,400,200, values ***",
+  ],
+] as [string, AnySuite, Scenario, string][])(
+  "no value of a Secret, written by %s",
+  (name, suite, scenario, verdict) => {
+    test.each(["text", "JSON"])(
+      "is in the verdict, the story or the trace as %s",
+      (form) => {
+        const file = reports.at(`${name}-${form}.trace`);
+        const format = { json: form === "JSON", all: true, width: 120 };
+        const retold = retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1e6, file });
+        expect(JSON.stringify(retold.outcome)).toContain(verdict);
+        for (const text of [JSON.stringify(retold), readFileSync(file, "utf8")]) {
+          expect(/secrets\/default\/|Secret default\//.test(text)).toBe(true);
+          expect(canariesIn(text)).toEqual([]);
+        }
+      },
+      60_000,
+    );
+  },
+);

@@ -1,0 +1,117 @@
+import type { Told } from "./narrator.ts";
+
+/** What stands in place of a secret value. */
+export const HIDDEN = "***";
+
+/** A shorter value may as well be an ordinary word or number. It is only hidden between quotation marks. */
+const LENGTH_MIN = 6;
+
+/** Hides known secret values in any text: as they are, escaped for JSON or a URL, in base64, in hex, and line by line. */
+export class Redactor {
+  /** The spellings of the values, by their first characters. */
+  readonly #spellings = new Map<string, Set<string>>();
+  readonly #short = new Set<string>();
+  readonly #known = new Set<string>();
+
+  get isEmpty(): boolean {
+    return this.#known.size === 0;
+  }
+
+  /** @param bytes a value; each character stands for one byte */
+  add(bytes: string): void {
+    if (bytes === "" || this.#known.has(bytes)) return;
+    this.#known.add(bytes);
+    const text = textOf(bytes);
+    const encoded = btoa(bytes);
+    const escapes = [bytes, text].flatMap((one) => [escaped(one), escaped(escaped(one))]);
+    for (const whole of [bytes, text, text.trim(), encoded, ...escapes])
+      if (whole.length >= LENGTH_MIN) this.#addSpelling(whole);
+      else if (whole !== "") this.#short.add(whole);
+    if (bytes.length < LENGTH_MIN) return;
+    const hex = Array.from(bytes, (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0"));
+    const lines = text.split(/[\r\n]+/).map((line) => line.trim());
+    const others = [encodeURIComponent(text), text.replace(/\s+/g, " ").trim(), hex.join(""), hex.join(" ")];
+    for (const spelling of [...lines, ...others, ...withinBase64(bytes), ...withinBase64(encoded)])
+      if (spelling.length >= LENGTH_MIN) this.#addSpelling(spelling);
+  }
+
+  /** The text without the values. The beginning of a value that `…` cuts off is hidden, too. */
+  text(text: string): string {
+    if (this.isEmpty) return text;
+    let result = "";
+    let copied = 0;
+    for (let at = 0; at + LENGTH_MIN <= text.length; at++) {
+      const end = at + this.#lengthAt(text, at);
+      if (end === at || end <= copied) continue;
+      // Values may overlap.
+      if (at >= copied) result += text.slice(copied, at) + HIDDEN;
+      copied = end;
+    }
+    result += text.slice(copied);
+    if (this.#short.size === 0) return result;
+    return result.replace(/(?<=["'])[^"']{1,5}?(?=\\*["'])/g, (quoted) => (this.#short.has(quoted) ? HIDDEN : quoted));
+  }
+
+  /** A line of a trace without the values. */
+  line<T extends Told>(line: T): T {
+    if (this.isEmpty) return line;
+    const alike = line.alike === undefined ? {} : { alike: this.text(line.alike) };
+    return { ...line, what: this.text(line.what), about: line.about.map((name) => this.text(name)), ...alike };
+  }
+
+  /** A replacer for JSON.stringify that hides the values in texts and keys, after another replacer. */
+  after(first: Replacer = (_, value) => value): Replacer {
+    if (this.isEmpty) return first;
+    return (key, raw) => {
+      const value = first(key, raw);
+      if (typeof value === "string") return this.text(value);
+      if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+      if (Object.keys(value).every((name) => this.text(name) === name)) return value;
+      return Object.fromEntries(Object.entries(value).map(([name, field]) => [this.text(name), field]));
+    };
+  }
+
+  /** Plain data without the values. */
+  data<T>(data: T): T {
+    return this.isEmpty ? data : (JSON.parse(JSON.stringify(data, this.after())) as T);
+  }
+
+  #addSpelling(spelling: string): void {
+    const start = spelling.slice(0, LENGTH_MIN);
+    this.#spellings.set(start, (this.#spellings.get(start) ?? new Set<string>()).add(spelling));
+  }
+
+  /** The length of the longest value that begins here; 0 if none does. */
+  #lengthAt(text: string, at: number): number {
+    let longest = 0;
+    for (const spelling of this.#spellings.get(text.slice(at, at + LENGTH_MIN)) ?? []) {
+      let length = LENGTH_MIN;
+      while (length < spelling.length && text[at + length] === spelling[length]) length++;
+      if (length === spelling.length || text[at + length] === "…") longest = Math.max(longest, length);
+    }
+    return longest;
+  }
+}
+
+export type Replacer = (key: string, value: unknown) => unknown;
+
+/** A text in UTF-8, with one character for each byte. */
+export function bytesOf(text: string): string {
+  return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
+}
+
+/** The reverse of {@link bytesOf}. */
+export function textOf(bytes: string): string {
+  return new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
+}
+
+function escaped(text: string): string {
+  return JSON.stringify(text).slice(1, -1);
+}
+
+/** The digits that depend only on these bytes if they are part of a longer text in base64, for each of the three offsets. */
+function withinBase64(bytes: string): string[] {
+  return [0, 1, 2].map((offset) =>
+    btoa("\0".repeat(offset) + bytes).slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),
+  );
+}
