@@ -1,27 +1,89 @@
+import type { FileCoverage } from "../harness/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { short, table } from "./format.ts";
+import { printable, shortened } from "../narration/text.ts";
+import { compareText, groupBy, isTaken, MESSAGES, type RuleRow, ruleRowsOf, usedColumns } from "./coverage/rules.ts";
+import { codeShares, fraction, missedOf, percent } from "./coverage/share.ts";
+import { allFiles, ruleShare } from "./coverage/totals.ts";
+import { count, table, wrapped } from "./format.ts";
 
-/**
- * One table per suite: how often each message was delivered and each rule ran, under each kind of fault. A dot means
- * never.
- */
-export function renderCoverage({ suites }: CampaignResult): string {
-  return suites.map(suiteCoverage).join("\n");
+const WIDTH = 100;
+const NAME_WIDTH_MAX = 56;
+
+/** All of a campaign's coverage as text: each situation, each rule under each kind of fault, and each file with a gap. */
+export function renderCoverage(result: CampaignResult): string {
+  const blocks = result.suites.flatMap((suite) => [...situationBlocks(suite), ...ruleBlocks(suite)]);
+  return `${[...blocks, ...codeBlocks(allFiles(result))].join("\n\n")}\n`;
 }
 
-function suiteCoverage({ suite, coverage, reached }: SuiteResult): string {
-  const { columns, rows, neverTaken } = coverage;
-  const used = columns.map((_, column) => Object.values(rows).some((counts) => (counts[column] ?? 0) > 0));
-  const shown = columns.flatMap((name, column) => (used[column] ? [{ name, column }] : []));
-  const cells = Object.entries(rows).map(([row, counts]) => [
-    row,
-    ...shown.map(({ column }) => ((counts[column] ?? 0) === 0 ? "·" : short(counts[column]!))),
+function situationBlocks({ suite, reached }: SuiteResult): readonly string[] {
+  const lines = Object.entries(reached)
+    .sort(([a, runsOfA], [b, runsOfB]) => runsOfA - runsOfB || compareText(a, b))
+    .map(([id, runs]) => `${(runs === 0 ? "never" : count(runs)).padStart(9)}  ${printable(id)}`);
+  return lines.length === 0 ? [] : [[`${printable(suite)}: runs that reached each situation`, ...lines].join("\n")];
+}
+
+function ruleBlocks(suite: SuiteResult): readonly string[] {
+  const rows = ruleRowsOf(suite);
+  const title = `${printable(suite.suite)}: rules and messages by active fault`;
+  if (rows.length === 0) return [`${title}\n  (nothing ran)`];
+  const columns = usedColumns(suite.coverage.columns, rows);
+  const letters = columns.map((_, i) => String.fromCharCode(97 + i));
+  const legend = columns.map((column, i) => `${letters[i]}=${printable(suite.coverage.columns[column]!)}`);
+  const head = [
+    title,
+    "  A cell has the number of digits of its count: 1 is 1 to 9, 3 is 100 to 999. A dot means never.",
+    wrapped(legend.join(" "), WIDTH, "  "),
+  ];
+  const groups = [...groupBy(rows, ({ component }) => component)].sort(
+    ([a], [b]) => Number(a === MESSAGES) - Number(b === MESSAGES) || compareText(a, b),
+  );
+  return [head.join("\n"), ...groups.map(([component, group]) => componentBlock(component, group, columns, letters))];
+}
+
+/** The rules of a component. Those that were never taken come first. */
+function componentBlock(
+  component: string,
+  rows: readonly RuleRow[],
+  columns: readonly number[],
+  letters: readonly string[],
+): string {
+  const share = ruleShare(rows);
+  const title = printable(component) + (share.total === 0 ? "" : `: ${fraction(share)} rules, ${percent(share)}`);
+  const line = (name: string, cells: readonly string[]): string =>
+    `  ${shortened(name, NAME_WIDTH_MAX).padEnd(NAME_WIDTH_MAX)}  ${cells.join(" ")}`.trimEnd();
+  const label = ({ name }: RuleRow): string =>
+    `  ${printable(name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name)}`;
+  const digits = (hits: number): string => (hits === 0 ? "·" : String(Math.min(String(hits).length, 9)));
+  const cellsOf = ({ counts }: RuleRow): readonly string[] => columns.map((column) => digits(counts[column] ?? 0));
+  return [
+    line(title, rows.some(isTaken) ? letters : []),
+    ...rows.filter((row) => !isTaken(row)).map((row) => line(label(row), ["never"])),
+    ...rows.filter(isTaken).map((row) => line(label(row), cellsOf(row))),
+  ].join("\n");
+}
+
+function codeBlocks(files: readonly FileCoverage[]): readonly string[] {
+  const incomplete = files
+    .map((file) => ({ file, ...codeShares([file]) }))
+    .filter(({ lines, branches }) => missedOf(lines) + missedOf(branches) > 0)
+    .sort((a, b) => missedOf(b.lines) - missedOf(a.lines));
+  if (incomplete.length === 0) return [];
+  const rows = incomplete.map(({ file, lines, branches }) => [
+    printable(file.path),
+    percent(lines).padStart(5),
+    percent(branches).padStart(8),
+    lines.covered === 0 ? "all" : shortened(missedRanges(file).join(" "), 40),
   ]);
-  const lines = [`${suite}: how often each message was delivered and each rule ran, under each kind of fault`, ""];
-  if (cells.length === 0) lines.push("  (nothing ran)");
-  else lines.push(table([["", ...shown.map(({ name }) => name)], ...cells]));
-  lines.push("", `Rules that never ran: ${neverTaken.length === 0 ? "none" : neverTaken.join(", ")}`);
-  const missed = Object.keys(reached).filter((id) => reached[id] === 0);
-  lines.push(`Situations never reached: ${missed.length === 0 ? "none" : missed.join(", ")}`, "");
-  return lines.join("\n");
+  return [table([["files with gaps", "lines", "branches", "lines that never ran"], ...rows])];
+}
+
+/** The lines that never ran, such as `12-15`. Only a line that ran ends a range. */
+function missedRanges({ lines }: FileCoverage): readonly string[] {
+  const ranges: [first: number, last: number][] = [];
+  for (const [i, [line, hits]] of lines.entries()) {
+    if (hits > 0) continue;
+    if (lines[i - 1]?.[1] === 0) ranges.at(-1)![1] = line;
+    else ranges.push([line, line]);
+  }
+  return ranges.map(([first, last]) => (first === last ? String(first) : `${first}-${last}`));
 }

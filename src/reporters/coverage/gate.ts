@@ -1,0 +1,66 @@
+import type { CampaignResult } from "../../harness/result.ts";
+import { listed, printable } from "../../narration/text.ts";
+import { count } from "../format.ts";
+import { regressionsOf } from "./regressions.ts";
+import { MEASURES, type Measure, percent } from "./share.ts";
+import { campaignTotals, type Totals, testedFiles } from "./totals.ts";
+
+/** The least coverage that passes, in percent. */
+export type Thresholds = Partial<Record<Measure, number>>;
+
+/** Reads `80`, which means lines, or `lines=80,rules=95`. Throws an Error that says what was expected. */
+export function parseThresholds(text: string): Thresholds {
+  const thresholds: Thresholds = {};
+  for (const part of text.split(",")) {
+    const [, name = "lines", value = ""] = /^(?:([^=]*)=)?(.*)$/s.exec(part)!;
+    const measure = MEASURES.find((each) => each === name.trim());
+    if (measure === undefined)
+      throw new Error(`expected one of ${MEASURES.join(", ")} before "=", not "${printable(name.trim())}"`);
+    const number = Number(/^\s*(\d+(?:\.\d+)?)\s*%?\s*$/.exec(value)?.[1]);
+    if (!(number <= 100))
+      throw new Error(
+        `expected a percentage from 0 to 100, as in 80 or lines=80,rules=95, not "${printable(part.trim())}"`,
+      );
+    if (measure in thresholds) throw new Error(`expected one threshold for ${measure}, not two`);
+    thresholds[measure] = number;
+  }
+  return thresholds;
+}
+
+export interface GateOptions {
+  readonly thresholds?: Thresholds | undefined;
+  readonly baseline?: CampaignResult | undefined;
+}
+
+/** One sentence for each unmet threshold and each regression against the baseline. Empty if the coverage passes. */
+export function coverageFailures(result: CampaignResult, { thresholds, baseline }: GateOptions): readonly string[] {
+  return [
+    ...(thresholds === undefined ? [] : unmetThresholds(result, thresholds)),
+    ...(baseline === undefined ? [] : regressionsOf(result, baseline)),
+  ];
+}
+
+function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readonly string[] {
+  const unusedOfUser = (result.unusedCode ?? []).filter(({ origin }) => origin === "project");
+  const totals = campaignTotals("", result, [...testedFiles(result), ...unusedOfUser]);
+  return MEASURES.flatMap((measure) => {
+    const least = thresholds[measure];
+    if (least === undefined) return [];
+    const obstacle = whyUnmeasured(result, totals, measure);
+    if (obstacle !== null) return [`The threshold of ${least} % for ${measure} cannot be checked: ${obstacle}.`];
+    const share = totals[measure];
+    // The tolerance is for rounding: 64.4 * 250 is a little more than 16,100.
+    if (share.covered * 100 >= least * share.total - 1e-6) return [];
+    const figures = `${percent(share, 1)} (${count(share.covered)} of ${count(share.total)})`;
+    return [`Coverage of ${measure} is ${figures}, below the threshold of ${least} %.`];
+  });
+}
+
+function whyUnmeasured({ suites }: CampaignResult, totals: Totals, measure: Measure): string | null {
+  if (measure === "situations") return totals.situations.total > 0 ? null : "no suite has a `sometimes` property";
+  if (measure === "rules") return totals.rules.total > 0 ? null : "no suite lists its rules";
+  const without = suites.filter(({ code }) => code === undefined).map(({ suite }) => printable(suite));
+  if (without.length > 0) return `${listed(without)} ran without --coverage`;
+  // Measured code may have no branch or function at all, and then misses none.
+  return totals.lines.total > 0 ? null : "no executable line was measured";
+}

@@ -1,0 +1,41 @@
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { ruleRowsOf } from "./rules.ts";
+
+/** When the generated runs of a suite first showed each behaviour. */
+export interface Growth {
+  /** How many generated runs the curve spans. */
+  readonly runs: number;
+  /** For each behaviour, after how many runs it had appeared, in ascending order. */
+  readonly situations: readonly number[];
+  readonly rules: readonly number[];
+  /** Pairs of a rule and a kind of fault. */
+  readonly cells: readonly number[];
+  /** How many runs came after the last one that showed anything new. */
+  readonly runsSinceNew: number;
+}
+
+/** Null if the suite made no generated run, or if the result does not record first runs. */
+export function growthOf(suite: SuiteResult, shard: CampaignResult["shard"]): Growth | null {
+  const { firstReached, coverage } = suite;
+  if (suite.runs === 0 || firstReached === undefined || coverage.firstRuns === undefined) return null;
+  const firstRunsOf = new Map(Object.entries(coverage.firstRuns));
+  // A shard makes every n-th run of its campaign.
+  const positions = (runs: readonly number[]): readonly number[] =>
+    runs
+      .filter((run) => run >= 0)
+      .map((run) => Math.floor(run / shard.of) + 1)
+      .sort(ascending);
+  const byRule = ruleRowsOf(suite)
+    .filter(({ kind }) => kind !== "message")
+    .map(({ name }) => positions(firstRunsOf.get(name) ?? []));
+  const situations = positions(Object.values(firstReached));
+  const cells = byRule.flat().sort(ascending);
+  const last = Math.max(situations.at(-1) ?? 0, cells.at(-1) ?? 0);
+  const runs = Math.max(suite.runs, last);
+  const rules = byRule.flatMap((firsts) => firsts.slice(0, 1)).sort(ascending);
+  return { runs, situations, rules, cells, runsSinceNew: runs - last };
+}
+
+function ascending(a: number, b: number): number {
+  return a - b;
+}

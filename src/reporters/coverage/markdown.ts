@@ -1,0 +1,71 @@
+import type { CampaignResult } from "../../harness/result.ts";
+import { printable, shortened } from "../../narration/text.ts";
+import { cell } from "../markdown.ts";
+import { describeRest, type NameList, overviewOf } from "./overview.ts";
+import { fraction, type Measure, percent } from "./share.ts";
+import type { Totals } from "./totals.ts";
+
+/** The most bytes of a table and of a list. They keep the whole below 8 kB. */
+const TABLE_BYTES_MAX = 2000;
+const LIST_BYTES_MAX = 700;
+const COMPONENTS_MAX = 15;
+const NAME_LENGTH_MAX = 80;
+
+/** The coverage of a campaign for the summary of a CI job, under a heading of level 3. It ends with a line break. */
+export function renderCoverageMarkdown(
+  result: CampaignResult,
+  { baseline }: { readonly baseline?: CampaignResult | undefined } = {},
+): string {
+  const overview = overviewOf(result, baseline);
+  const { measures, suites, totals, components, lists, unused, comparison, hasCode } = overview;
+  const blocks = ["### Coverage"];
+  if (measures.length === 0) blocks.push("No suite has situations or rules.");
+  else {
+    const rows = firstWithin(TABLE_BYTES_MAX, renderRows(suites, measures));
+    const more = rows.length < suites.length ? [`| and ${suites.length - rows.length} more |`] : [];
+    blocks.push([renderHead("suite", measures), ...rows, ...more, ...renderRows(totals, measures, "**")].join("\n"));
+  }
+  if (comparison !== null) blocks.push(comparison);
+  blocks.push(...lists.map(renderList));
+  if (components.length > 0) {
+    const columns = measures.filter((measure) => measure !== "situations");
+    const rows = firstWithin(TABLE_BYTES_MAX, renderRows(components.slice(0, COMPONENTS_MAX), columns));
+    const rest = describeRest(overview, rows.length);
+    blocks.push([renderHead("largest gaps", columns), ...rows, ...(rest === null ? [] : [`| ${rest} |`])].join("\n"));
+  }
+  if (unused !== null) blocks.push(renderList(unused));
+  if (!hasCode) blocks.push("Lines and branches were not measured: add `--coverage`.");
+  return `${blocks.join("\n\n")}\n`;
+}
+
+function renderHead(title: string, measures: readonly Measure[]): string {
+  return `| ${[title, ...measures].join(" | ")} |\n|---|${"--:|".repeat(measures.length)}`;
+}
+
+function renderRows(rows: readonly Totals[], measures: readonly Measure[], emphasis = ""): readonly string[] {
+  return rows.map((row) => {
+    const shares = measures.map((measure) =>
+      row[measure].total === 0 ? "-" : `${percent(row[measure])} (${fraction(row[measure])})`,
+    );
+    return `| ${[emphasis + escapeName(row.name) + emphasis, ...shares].join(" | ")} |`;
+  });
+}
+
+function renderList({ label, names }: NameList): string {
+  const shown = firstWithin(LIST_BYTES_MAX, names.map(escapeName));
+  return `**${label}:** ${shown.join(", ")}${shown.length < names.length ? ` and ${names.length - shown.length} more` : ""}`;
+}
+
+function escapeName(name: string): string {
+  return cell(shortened(printable(name), NAME_LENGTH_MAX));
+}
+
+/** The first texts that fit into some bytes, with two bytes between them. */
+function firstWithin(bytesMax: number, texts: readonly string[]): readonly string[] {
+  const encoder = new TextEncoder();
+  let bytes = 0;
+  return texts.filter((text) => {
+    bytes += encoder.encode(text).length + 2;
+    return bytes <= bytesMax;
+  });
+}

@@ -1,0 +1,81 @@
+import type { CampaignResult } from "../../harness/result.ts";
+import { counted } from "../format.ts";
+import { describeChanges, findSuite, type Gap, gapsOf, isRequired } from "./gaps.ts";
+import { hitsOf, type Measure, missedOf } from "./share.ts";
+import {
+  allFiles,
+  campaignTotals,
+  componentTotals,
+  suiteTotals,
+  type Totals,
+  testedFiles,
+  unusedNames,
+} from "./totals.ts";
+
+/** A list of names under a label. A summary shows as many as fit. */
+export interface NameList {
+  readonly label: string;
+  readonly names: readonly string[];
+}
+
+/** What the summaries for the terminal and for Markdown show. Texts are not escaped yet. */
+export interface Overview {
+  /** The columns that have any figure. */
+  readonly measures: readonly Measure[];
+  readonly suites: readonly Totals[];
+  /** The rows below the suites: none for a single suite without unused code. */
+  readonly totals: readonly Totals[];
+  /** The components with a gap, largest first. */
+  readonly components: readonly Totals[];
+  readonly completeComponents: number;
+  /** Lists of gaps, most urgent first. None is empty. */
+  readonly lists: readonly NameList[];
+  readonly unused: NameList | null;
+  /** The comparison with the baseline, in a sentence. */
+  readonly comparison: string | null;
+  readonly hasCode: boolean;
+}
+
+export function overviewOf(result: CampaignResult, baseline: CampaignResult | undefined): Overview {
+  const unusedLines = hitsOf(result.unusedCode ?? [], "lines").length;
+  const total = campaignTotals("total", result, allFiles(result));
+  const tested = unusedLines > 0 ? campaignTotals("all suites", result, testedFiles(result)) : total;
+  const measures = (["situations", "rules", "lines", "branches"] as const).filter((each) => total[each].total > 0);
+  const components = componentTotals(result);
+  const incomplete = components.filter((component) => measures.some((each) => missedOf(component[each]) > 0));
+  const gaps = gapsOf(result, baseline);
+  return {
+    measures,
+    suites: result.suites.map(suiteTotals),
+    totals: [...(result.suites.length > 1 ? [tested] : []), ...(unusedLines > 0 ? [total] : [])],
+    components: incomplete,
+    completeComponents: components.length - incomplete.length,
+    lists: listsOf(result, gaps).filter(({ names }) => names.length > 0),
+    unused:
+      unusedLines > 0
+        ? { label: `Unused, ${counted(unusedLines, "line")} at 0 % in the total`, names: unusedNames(result) }
+        : null,
+    comparison: baseline === undefined ? null : describeChanges(gaps),
+    hasCode: result.suites.some(({ code }) => code !== undefined),
+  };
+}
+
+function listsOf(result: CampaignResult, gaps: readonly Gap[]): readonly NameList[] {
+  const missed = gaps.filter(({ kind, change }) => kind === "situation" && change !== "resolved");
+  const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
+  const namesOf = (some: readonly Gap[]): readonly string[] => [...new Set(some.map(({ name }) => name))];
+  return [
+    { label: "Required situations never reached", names: namesOf(required) },
+    { label: "Situations never reached", names: namesOf(missed.filter((gap) => !required.includes(gap))) },
+    { label: "New gaps", names: namesOf(gaps.filter(({ change }) => change === "new")) },
+  ];
+}
+
+/** What a table of the first `shown` components leaves out; null if nothing. */
+export function describeRest({ components, completeComponents }: Overview, shown: number): string | null {
+  const parts = [
+    ...(components.length > shown ? [`${components.length - shown} more with gaps`] : []),
+    ...(completeComponents > 0 ? [`${completeComponents} fully covered`] : []),
+  ];
+  return parts.length === 0 || components.length === 0 ? null : `and ${parts.join(", ")}`;
+}

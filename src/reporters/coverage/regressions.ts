@@ -1,0 +1,119 @@
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { printable } from "../../narration/text.ts";
+import { count, counted } from "../format.ts";
+import { findSuite, type Gap, reachedIn } from "./gaps.ts";
+import { hitsOf, percent, shareOf } from "./share.ts";
+
+/** The most that a comparison of unchanged code may risk to report any situation or rule as lost. */
+const FALSE_ALARM_RATE = 0.001;
+/** On another seed, a line or branch is expected again only if the baseline hit it this often. */
+const RELIABLE_HITS = 20;
+/** On another seed, a share of code may be this far below what is expected. */
+const SHARE_MARGIN = 0.01;
+
+/** A suite in this campaign and in the baseline. */
+interface Comparison {
+  readonly now: SuiteResult;
+  readonly before: SuiteResult;
+  /** Whether this campaign repeats every run of the baseline, so that no difference is due to chance. */
+  readonly isExact: boolean;
+  /** A loss is a regression if its probability under unchanged code is at most this. */
+  readonly chanceMax: number;
+}
+
+/** One sentence for each loss of coverage against the baseline that chance does not explain. */
+export function regressionsOf(result: CampaignResult, baseline: CampaignResult): readonly string[] {
+  // Bonferroni's correction: each situation and rule is one more opportunity for a false alarm.
+  const compared = baseline.suites.reduce(
+    (sum, suite) => sum + reachedIn(suite, "situation").size + reachedIn(suite, "rule").size,
+    0,
+  );
+  const chanceMax = FALSE_ALARM_RATE / Math.max(compared, 1);
+  const isSamePlan =
+    result.seed === baseline.seed &&
+    result.profile === baseline.profile &&
+    result.shard.index === baseline.shard.index &&
+    result.shard.of === baseline.shard.of;
+  return baseline.suites
+    .filter((before) => sizeOf(before) > 0)
+    .flatMap((before) => {
+      const now = findSuite(result, before.suite);
+      if (now === undefined || sizeOf(now) === 0)
+        return [`The baseline has the suite ${before.suite}, which this campaign did not run.`];
+      const isExact = isSamePlan && now.runs >= before.runs && now.corpus >= before.corpus;
+      const comparison: Comparison = { now, before, isExact, chanceMax };
+      return [...lostSituations(comparison), ...lostRules(comparison), ...lostCode(comparison)];
+    })
+    .map(printable);
+}
+
+function sizeOf({ runs, corpus }: SuiteResult): number {
+  return runs + corpus;
+}
+
+function lost({ now, before }: Comparison, kind: Gap["kind"]): readonly string[] {
+  const reached = reachedIn(now, kind);
+  return [...reachedIn(before, kind)].flatMap(([name, was]) => (was && reached.get(name) !== true ? [name] : []));
+}
+
+/**
+ * Fisher's exact test, as an upper bound: the probability that `hits` runs all fall among the baseline's `runsBefore`
+ * and none among the `runsNow` others, if every run is as likely to hit.
+ */
+function chanceOfLoss(hits: number, runsBefore: number, runsNow: number): number {
+  return (runsBefore / (runsBefore + runsNow)) ** hits;
+}
+
+function lostSituations(comparison: Comparison): readonly string[] {
+  const { now, before, isExact, chanceMax } = comparison;
+  // Corpus files count in `reached`, but they are no random sample: they do not add to this campaign's evidence.
+  return lost(comparison, "situation")
+    .filter((id) => isExact || chanceOfLoss(before.reached[id]!, sizeOf(before), now.runs) <= chanceMax)
+    .map(
+      (id) =>
+        `${now.suite} no longer reaches ${id}: 0 of ${counted(sizeOf(now), "run")}, ` +
+        `against ${count(before.reached[id]!)} of ${count(sizeOf(before))} in the baseline.`,
+    );
+}
+
+function lostRules(comparison: Comparison): readonly string[] {
+  const { now, before, isExact, chanceMax } = comparison;
+  const { firstRuns } = before.coverage;
+  const names = lost(comparison, "rule");
+  if (!isExact && firstRuns === undefined && names.length > 0)
+    return [
+      `${now.suite} misses ${counted(names.length, "rule")} that the baseline took, and the baseline is too old to ` +
+        "tell whether by chance: record a new one.",
+    ];
+  return names
+    .filter((name) => isExact || chanceOfRuleLoss(firstRuns?.[name] ?? [], now.runs) <= chanceMax)
+    .map(
+      (name) => `${now.suite} no longer takes the rule ${name} in ${counted(sizeOf(now), "run")}; the baseline did.`,
+    );
+}
+
+/**
+ * Hits of a rule say little, because one run may have thousands. The first runs of its cells are better evidence: the
+ * n-th of them shows that at least n runs up to it took the rule. The best n is chosen, at the price of one test each.
+ */
+function chanceOfRuleLoss(firstRuns: readonly number[], runsNow: number): number {
+  const distinct = [...new Set(firstRuns)].filter((run) => run >= 0).sort((a, b) => a - b);
+  return Math.min(1, ...distinct.map((run, i) => chanceOfLoss(i + 1, run + 1, runsNow) * firstRuns.length));
+}
+
+function lostCode({ now, before, isExact }: Comparison): readonly string[] {
+  const [code, codeBefore] = [now.code, before.code];
+  if (codeBefore === undefined) return [];
+  if (code === undefined)
+    return [`The baseline has the code coverage of ${now.suite}, which this campaign did not measure: add --coverage.`];
+  return (["lines", "branches"] as const).flatMap((measure) => {
+    const hitsBefore = hitsOf(codeBefore, measure);
+    const [share, shareBefore] = [shareOf(hitsOf(code, measure)), shareOf(hitsBefore)];
+    if (shareBefore.total === 0) return [];
+    const hitsMin = isExact ? 1 : RELIABLE_HITS * Math.max(1, sizeOf(before) / sizeOf(now));
+    const expected = hitsBefore.filter((hits) => hits >= hitsMin).length / shareBefore.total;
+    if (share.covered / Math.max(share.total, 1) >= expected - (isExact ? 0 : SHARE_MARGIN)) return [];
+    const covered = share.total === 0 ? "none" : percent(share, 2);
+    return [`${now.suite} covers ${covered} of its ${measure}, against ${percent(shareBefore, 2)} in the baseline.`];
+  });
+}

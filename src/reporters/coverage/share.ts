@@ -1,0 +1,55 @@
+import type { FileCoverage } from "../../harness/code-coverage.ts";
+import { count } from "../format.ts";
+
+/** How many of some items were covered. A total of 0 means that there is nothing to measure. */
+export interface Share {
+  readonly covered: number;
+  readonly total: number;
+}
+
+export const CODE_MEASURES = ["lines", "branches", "functions"] as const;
+export const MEASURES = ["situations", "rules", ...CODE_MEASURES] as const;
+
+export type CodeMeasure = (typeof CODE_MEASURES)[number];
+export type Measure = (typeof MEASURES)[number];
+
+/** The share of counters that are above 0. */
+export function shareOf(hits: readonly number[]): Share {
+  return { covered: hits.filter((each) => each > 0).length, total: hits.length };
+}
+
+/** The counter of each line, branch or function of some files. */
+export function hitsOf(files: readonly FileCoverage[], measure: CodeMeasure): readonly number[] {
+  switch (measure) {
+    case "lines":
+      return files.flatMap(({ lines }) => lines.map(([, hits]) => hits));
+    case "branches":
+      return files.flatMap(({ branches }) => branches.flatMap(([, arms]) => arms));
+    case "functions":
+      return files.flatMap(({ functions }) => functions.map(([, , calls]) => calls));
+  }
+}
+
+export function codeShares(files: readonly FileCoverage[]): Readonly<Record<CodeMeasure, Share>> {
+  return {
+    lines: shareOf(hitsOf(files, "lines")),
+    branches: shareOf(hitsOf(files, "branches")),
+    functions: shareOf(hitsOf(files, "functions")),
+  };
+}
+
+export function missedOf({ covered, total }: Share): number {
+  return total - covered;
+}
+
+/** `87 %`. It rounds down, so that only complete coverage gives 100 %. */
+export function percent({ covered, total }: Share, decimals = 0): string {
+  if (total === 0) return "-";
+  const scale = 10 ** decimals;
+  return `${(Math.floor((covered * 100 * scale) / total) / scale).toFixed(decimals)} %`;
+}
+
+/** `1,204/1,380`. */
+export function fraction({ covered, total }: Share): string {
+  return `${count(covered)}/${count(total)}`;
+}

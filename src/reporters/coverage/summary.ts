@@ -1,0 +1,102 @@
+import type { CampaignResult } from "../../harness/result.ts";
+import { printable, shortened } from "../../narration/text.ts";
+import { wrapped } from "../format.ts";
+import type { Paint } from "../text.ts";
+import { describeRest, type NameList, overviewOf } from "./overview.ts";
+import { fraction, type Measure, missedOf, percent, type Share } from "./share.ts";
+import type { Totals } from "./totals.ts";
+
+export interface SummaryOptions {
+  readonly paint: Paint;
+  /** The columns of the terminal. */
+  readonly width: number;
+  readonly baseline?: CampaignResult | undefined;
+}
+
+const COMPONENTS_MAX = 10;
+const LIST_LINES_MAX = 4;
+const NAME_WIDTH_MIN = 14;
+
+/** The coverage of a campaign on one screen: by suite, then the gaps. It ends with a line break. */
+export function renderCoverageSummary(result: CampaignResult, { paint, width, baseline }: SummaryOptions): string {
+  const overview = overviewOf(result, baseline);
+  const { measures, suites, totals, components, lists, unused, comparison, hasCode } = overview;
+  const layout = { paint, width };
+  const rest = describeRest(overview, COMPONENTS_MAX);
+  const ofComponents = measures.filter((measure) => measure !== "situations");
+  const notes = [
+    ...(measures.length === 0 ? ["Coverage: no suite has situations or rules."] : []),
+    ...(comparison === null ? [] : [comparison]),
+    ...(hasCode ? [] : ["Lines and branches were not measured: add --coverage."]),
+  ];
+  const blocks = [
+    measures.length === 0 ? [] : renderTable("Coverage", [...suites, ...totals], measures, layout),
+    lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX).map(paint.doubtful)),
+    [
+      ...renderTable("Largest gaps", components.slice(0, COMPONENTS_MAX), ofComponents, layout),
+      ...(rest === null ? [] : [paint.faint(`  ${rest}`)]),
+    ],
+    [
+      ...(unused === null ? [] : renderList(unused, width, 1)),
+      ...notes.map((note) => paint.faint(wrapped(note, width, ""))),
+    ],
+  ];
+  return `${blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join("\n"))
+    .join("\n\n")}\n`;
+}
+
+/** A table of shares. If it is too wide, the last columns lose their fractions, and then names are cut. */
+export function renderTable(
+  title: string,
+  rows: readonly Totals[],
+  measures: readonly Measure[],
+  { paint, width }: Pick<SummaryOptions, "paint" | "width">,
+): readonly string[] {
+  if (rows.length === 0) return [];
+  const names = [title, ...rows.map(({ name }) => `  ${printable(name)}`)];
+  const longest = Math.max(...names.map(({ length }) => length));
+  const columnsWith = (fractions: number): readonly (readonly string[])[] =>
+    measures.map((measure, i) => {
+      const cells = [measure, ...rows.map((row) => formatShare(row[measure], i < fractions))];
+      const columnWidth = Math.max(...cells.map(({ length }) => length)) + 3;
+      return cells.map((cell) => cell.padStart(columnWidth));
+    });
+  const roomBeside = (columns: readonly (readonly string[])[]): number =>
+    columns.reduce((room, [heading]) => room - heading!.length, width);
+  let fractions = measures.length;
+  while (fractions > 0 && roomBeside(columnsWith(fractions)) < Math.min(longest, width / 2)) fractions--;
+  const columns = columnsWith(fractions);
+  const nameWidth = Math.min(longest, Math.max(roomBeside(columns), NAME_WIDTH_MIN));
+  return names.map((name, line) => {
+    const cells = columns.map((column, i) =>
+      line === 0 ? column[0]! : painterOf(rows[line - 1]![measures[i]!], paint)(column[line]!),
+    );
+    return shortened(name, nameWidth).padEnd(nameWidth) + cells.join("");
+  });
+}
+
+function formatShare(share: Share, hasFraction: boolean): string {
+  return hasFraction && share.total > 0 ? `${fraction(share)} ${percent(share).padStart(5)}` : percent(share);
+}
+
+function painterOf(share: Share, paint: Paint): (text: string) => string {
+  if (share.total === 0) return paint.faint;
+  if (missedOf(share) === 0) return paint.good;
+  if (share.covered < share.total * 0.5) return paint.bad;
+  return share.covered < share.total * 0.8 ? paint.doubtful : (text) => text;
+}
+
+/** The label with as many names as fit into some lines, and the number of the others. */
+function renderList({ label, names }: NameList, width: number, linesMax: number): readonly string[] {
+  const linesWith = (shown: number): readonly string[] => {
+    const some = names.slice(0, shown).map((name) => shortened(printable(name), width - 4));
+    const more = shown < names.length ? ` and ${names.length - shown} more` : "";
+    const text = `${label}: ${some.join(", ")}${more}`;
+    return text.length <= width ? [text] : wrapped(text, width, "  ").trimStart().split("\n");
+  };
+  let shown = Math.min(names.length, 40);
+  while (shown > 1 && linesWith(shown).length > linesMax) shown--;
+  return linesWith(shown);
+}

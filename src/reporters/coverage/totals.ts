@@ -1,0 +1,97 @@
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { compareText, groupBy, isTaken, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
+import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";
+
+/** The coverage of a suite, a component or a whole campaign. */
+export interface Totals extends Readonly<Record<Measure, Share>> {
+  readonly name: string;
+}
+
+/** With more files than this, the components of a user's project are its folders. */
+const PROJECT_FILES_MAX = 12;
+
+/** The share of the listed rules among some rows that were taken. */
+export function ruleShare(rows: readonly RuleRow[]): Share {
+  return shareOf(rows.filter(({ kind }) => kind === "rule").map((row) => Number(isTaken(row))));
+}
+
+export function suiteTotals(suite: SuiteResult): Totals {
+  return {
+    name: suite.suite,
+    situations: shareOf(Object.values(suite.reached)),
+    rules: ruleShare(ruleRowsOf(suite)),
+    ...codeShares(suite.code ?? []),
+  };
+}
+
+export function keyOfFile({ origin, path }: FileCoverage): string {
+  return `${origin}:${path}`;
+}
+
+/** The files that the suites test, each once, with the hits of all suites. */
+export function testedFiles({ suites }: CampaignResult): readonly FileCoverage[] {
+  return mergeCodeCoverage(suites.map(({ code }) => code ?? []));
+}
+
+/** The tested files and the unused ones. */
+export function allFiles(result: CampaignResult): readonly FileCoverage[] {
+  return mergeCodeCoverage([testedFiles(result), result.unusedCode ?? []]);
+}
+
+/** The totals of a campaign over the given files. A rule that several suites share counts once. */
+export function campaignTotals(name: string, { suites }: CampaignResult, files: readonly FileCoverage[]): Totals {
+  return {
+    name,
+    situations: shareOf(suites.flatMap(({ reached }) => Object.values(reached))),
+    rules: ruleShare(mergeRuleRows(suites).rows),
+    ...codeShares(files),
+  };
+}
+
+/** Groups files by component: a model's folder, a controller's folder, or a folder or file of the user's project. */
+export function filesByComponent(files: readonly FileCoverage[]): ReadonlyMap<string, readonly FileCoverage[]> {
+  const isSmallProject = files.filter(({ origin }) => origin === "project").length <= PROJECT_FILES_MAX;
+  return groupBy(files, ({ origin, path }) => {
+    const folders = path.split("/").slice(0, -1);
+    if (origin === "project") return isSmallProject || folders.length === 0 ? path : `${folders.join("/")}/`;
+    const [top, model = path, controller = "manager"] = folders;
+    if (top !== "models") return folders.join("/") || path;
+    return model === "controllers" ? `controllers/${controller}` : model;
+  });
+}
+
+/** Rules and code of each component that the suites test. The component with the most uncovered items comes first. */
+export function componentTotals(result: CampaignResult): readonly Totals[] {
+  const rules = groupBy(mergeRuleRows(result.suites).rows, ({ component }) => component);
+  const files = filesByComponent(testedFiles(result));
+  return [...new Set([...rules.keys(), ...files.keys()])]
+    .map((name) => ({
+      name,
+      situations: shareOf([]),
+      rules: ruleShare(rules.get(name) ?? []),
+      ...codeShares(files.get(name) ?? []),
+    }))
+    .sort(compareGaps);
+}
+
+/** Puts the larger gap first: by lines, then by rules, then by branches. */
+export function compareGaps(a: Totals, b: Totals): number {
+  const by = (measure: Measure): number => missedOf(b[measure]) - missedOf(a[measure]);
+  return by("lines") || by("rules") || by("branches") || compareText(a.name, b.name);
+}
+
+/** The unused code by name: a whole component if none of its files is tested, or else its unused files. */
+export function unusedNames(result: CampaignResult): readonly string[] {
+  const unused = new Set((result.unusedCode ?? []).map(keyOfFile));
+  const whole: string[] = [];
+  const single: string[] = [];
+  for (const [name, files] of filesByComponent(allFiles(result))) {
+    const paths = files.filter((file) => unused.has(keyOfFile(file))).map(({ path }) => path);
+    if (paths.length === files.length) whole.push(name);
+    else single.push(...paths);
+  }
+  const hasTestedController = testedFiles(result).some(({ path }) => path.startsWith("models/controllers/"));
+  const folded = hasTestedController ? whole : whole.map((name) => name.replace(/^controllers\/.*/, "controllers"));
+  return [...new Set(folded), ...single];
+}
