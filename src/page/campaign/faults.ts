@@ -1,0 +1,57 @@
+import type { CampaignResult } from "../../harness/result.ts";
+import { count, counted } from "../../reporters/format.ts";
+import { FaultSchema } from "../../simulator/fault-kinds.ts";
+import { html } from "./html.ts";
+import type { Section } from "./widgets.ts";
+
+const DESCRIPTIONS: ReadonlyMap<string, string | undefined> = new Map([
+  ["none", "No fault is active."],
+  ...FaultSchema.members.map(
+    ({ fields, ast }) => [fields.kind.literal, ast.annotations?.description as string] as const,
+  ),
+]);
+
+/** What a kind of fault does, in a sentence or two. */
+export function describeFault(kind: string): string {
+  return DESCRIPTIONS.get(kind) ?? "";
+}
+
+export function faultsSection({ suites }: CampaignResult): Section {
+  const totalOf = (kind: string): number => suites.reduce((sum, { faults }) => sum + (faults[kind] ?? 0), 0);
+  const kinds = [...new Set(suites.flatMap(({ faults }) => Object.keys(faults)))].sort(
+    (a, b) => totalOf(b) - totalOf(a),
+  );
+  const rows = kinds.map(
+    (kind) =>
+      html`<tr><th scope="row">${kind}</th>${suites.map(({ faults }) => html`<td class="number">${faults[kind] ? count(faults[kind]) : html`<span class="faint">–</span>`}</td>`)}<td class="wide prose">${describeFault(kind)}</td></tr>`,
+  );
+  const head = html`<tr><th>Fault</th>${suites.map(({ suite }) => html`<th class="number">${suite}</th>`)}<th class="wide">Effect</th></tr>`;
+  return {
+    id: "faults",
+    label: "Faults",
+    title: "Faults injected",
+    body:
+      kinds.length === 0
+        ? html`<p class="part">No fault was injected.</p>`
+        : html`<div class="card scroll"><table class="list dense"><thead>${head}</thead><tbody>${rows}</tbody></table></div>`,
+  };
+}
+
+/** Runs whose faults kept the system from converging, so that `eventually` properties were not checked. */
+export function exemptionsSection({ suites }: CampaignResult): Section | null {
+  const items = suites
+    .filter(({ excused }) => excused > 0)
+    .map(({ suite, excused, excuses, runs, corpus }) => {
+      const reasons = Object.entries(excuses)
+        .sort((a, b) => b[1] - a[1])
+        .map(([excuse, times]) => html`<p class="note">${counted(times, "run")}: ${excuse}</p>`);
+      return html`<div class="item"><b>${suite}</b>: ${count(excused)} of ${counted(runs + corpus, "run")}${reasons}</div>`;
+    });
+  if (items.length === 0) return null;
+  return {
+    id: "exemptions",
+    title: "Liveness exemptions",
+    note: "Liveness was not checked in these runs, because their faults keep the system from converging.",
+    body: html`<div class="card">${items}</div>`,
+  };
+}

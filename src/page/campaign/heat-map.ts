@@ -1,0 +1,145 @@
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { type Change, changeOf } from "../../reporters/coverage/gaps.ts";
+import {
+  compareText,
+  groupBy,
+  isTaken,
+  MESSAGES,
+  mergeRuleRows,
+  type RuleRow,
+  ruleRowsOf,
+  usedColumns,
+} from "../../reporters/coverage/rules.ts";
+import { fraction, missedOf } from "../../reporters/coverage/share.ts";
+import { ruleShare } from "../../reporters/coverage/totals.ts";
+import { count } from "../../reporters/format.ts";
+import { describeFault } from "./faults.ts";
+import { type Content, html, Markup } from "./html.ts";
+import { renderBadge, renderBar, renderChange, type Section, toneOf } from "./widgets.ts";
+
+/** The table of one suite, or of all together. */
+interface HeatMap {
+  readonly name: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly RuleRow[];
+  /** The same rows in the baseline; undefined without one. */
+  readonly before: readonly RuleRow[] | undefined;
+}
+
+/** The most rows of a component, because a user's messages may have names without limit. */
+const ROWS_MAX = 400;
+/** With at most this many rows, all components begin unfolded. */
+const UNFOLDED_ROWS_MAX = 30;
+const LEVELS = 5;
+
+export function rulesSection({ suites }: CampaignResult, baseline: CampaignResult | undefined): Section | null {
+  const earlier = (some: readonly SuiteResult[]): readonly SuiteResult[] | undefined =>
+    baseline?.suites.filter((before) => some.some(({ suite }) => suite === before.suite));
+  const maps: HeatMap[] = suites.map((suite) => ({
+    name: suite.suite,
+    columns: suite.coverage.columns,
+    rows: ruleRowsOf(suite),
+    before: earlier([suite])?.flatMap(ruleRowsOf),
+  }));
+  if (suites.length > 1) {
+    const before = earlier(suites);
+    maps.unshift({ name: "All suites", ...mergeRuleRows(suites), before: before && mergeRuleRows(before).rows });
+  }
+  const shown = maps.filter(({ rows }) => rows.length > 0);
+  if (shown.length === 0) return null;
+  const tabs = shown.map(
+    ({ name }, i) => html`<button type="button" data-tab="${i}" aria-pressed="${String(i === 0)}">${name}</button>`,
+  );
+  return {
+    id: "rules",
+    label: "Rules",
+    title: "Rules by fault",
+    note: "How many rules of a component ran during each kind of fault. Open it for the hits of each rule.",
+    body: html`<div class="card"><div class="tools"><div class="tabs">${tabs}</div>
+<input type="search" placeholder="Search rules" aria-label="Search rules"></div>
+${shown.map(renderHeatMap)}<p class="note item nothing" hidden>No rule matches.</p></div>`,
+  };
+}
+
+function renderHeatMap({ name, columns, rows, before }: HeatMap, index: number): Markup {
+  const used = usedColumns(columns, rows);
+  const wasTaken = new Map(before?.map((row) => [`${row.component} ${row.name}`, isTaken(row)]));
+  const changeOfRow = (row: RuleRow): Change | null =>
+    before === undefined || row.kind !== "rule"
+      ? null
+      : changeOf(isTaken(row), wasTaken.get(`${row.component} ${row.name}`));
+  const groups = [...groupBy(rows, ({ component }) => component)]
+    .map(([component, group]) => ({ component, group, share: ruleShare(group) }))
+    .sort(
+      (a, b) =>
+        Number(a.component === MESSAGES) - Number(b.component === MESSAGES) ||
+        Number(a.share.total === 0) - Number(b.share.total === 0) ||
+        missedOf(b.share) - missedOf(a.share) ||
+        compareText(a.component, b.component),
+    );
+  const isOpen = rows.length <= UNFOLDED_ROWS_MAX;
+  const heads = used.map(
+    (column) => html`<th title="${describeFault(columns[column]!)}"><span>${columns[column]}</span></th>`,
+  );
+  return html`<div class="scroll${index === 0 ? "" : " inactive"}" data-panel="${index}"><table class="heat" aria-label="${name}">
+<thead><tr><th>Component</th><th>Rules taken</th>${heads}</tr></thead>
+${groups.map(
+  ({ component, group }) =>
+    html`<tbody${isOpen && html` class="open"`}>${renderComponent(component, group, used, group.map(changeOfRow), isOpen)}${renderRules(group, used, changeOfRow)}</tbody>\n`,
+)}</table></div>`;
+}
+
+function renderComponent(
+  component: string,
+  rows: readonly RuleRow[],
+  columns: readonly number[],
+  changes: readonly (Change | null)[],
+  isOpen: boolean,
+): Markup {
+  const share = ruleShare(rows);
+  const counted = share.total === 0 ? rows : rows.filter(({ kind }) => kind === "rule");
+  const cells = columns.map((column) => {
+    const taken = counted.filter(({ counts }) => (counts[column] ?? 0) > 0).length;
+    return renderCell(taken, Math.ceil((taken / counted.length) * LEVELS));
+  });
+  const badges = (["new", "resolved"] as const).map((change) => {
+    const number = changes.filter((each) => each === change).length;
+    return number > 0 && html` ${renderBadge(`${number} ${change}`, change === "new" ? "bad" : "good")}`;
+  });
+  const taken =
+    share.total === 0
+      ? html`<small title="The suite does not list these as its rules">not counted</small>`
+      : html`<span class="share">${renderBar(share.covered / share.total, toneOf(share))}<small>${fraction(share)}</small></span>`;
+  const [, folder, name] = /^(controllers\/)?(.*)$/s.exec(component)!;
+  return html`<tr class="component"><th><button type="button" aria-expanded="${String(isOpen)}">${folder !== undefined && html`<small>${folder}</small>`}${name}</button>${badges}</th><td>${taken}</td>${new Markup(cells.join(""))}</tr>`;
+}
+
+/** Rules that were never taken come first. End tags are left out, because these rows are most of the page. */
+function renderRules(
+  rows: readonly RuleRow[],
+  columns: readonly number[],
+  changeOfRow: (row: RuleRow) => Change | null,
+): Content {
+  const sorted = [...rows.filter((row) => !isTaken(row)), ...rows.filter(isTaken)];
+  const rendered = sorted.slice(0, ROWS_MAX).map((row) => {
+    const { name, component, counts } = row;
+    const label = name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name;
+    const hits = columns.map((column) => counts[column] ?? 0);
+    const cells = isTaken(row)
+      ? new Markup(hits.map((each) => renderCell(each, Math.min(String(each).length, LEVELS))).join(""))
+      : html`<td class="never" colspan="${Math.max(columns.length, 1)}">never taken`;
+    return html`<tr data-name="${name}"><th colspan="2">${label}${renderChange(changeOfRow(row))}${cells}`;
+  });
+  const rest = sorted.length - ROWS_MAX;
+  return [rendered, rest > 0 && html`<tr data-name=""><th colspan="2">${count(rest)} more are in the JSON result`];
+}
+
+function renderCell(value: number, level: number): string {
+  return value === 0 ? "<td>" : `<td class=h${level}>${abbreviate(value)}`;
+}
+
+/** At most four characters: `950`, `12k`, `4M`. */
+function abbreviate(value: number): string {
+  const power = Math.min(Math.floor((String(value).length - 1) / 3), 4);
+  return `${Math.floor(value / 1000 ** power)}${["", "k", "M", "G", "T"][power]}`;
+}

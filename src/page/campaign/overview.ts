@@ -1,0 +1,98 @@
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { describeChanges, gapsOf } from "../../reporters/coverage/gaps.ts";
+import { growthOf } from "../../reporters/coverage/growth.ts";
+import { percent, type Share } from "../../reporters/coverage/share.ts";
+import { suiteTotals, type Totals } from "../../reporters/coverage/totals.ts";
+import { count, counted, duration, short } from "../../reporters/format.ts";
+import { renderSparkline } from "./curves.ts";
+import { type Content, html, type Markup } from "./html.ts";
+import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";
+
+const STOPS = {
+  interrupt: "interrupted",
+  time: "stopped when the time was up",
+  bail: "stopped at the first violation",
+} as const;
+
+/** The verdict with its reasons, and the main figures. */
+export function renderHeader(result: CampaignResult, totals: Totals, baseline: CampaignResult | undefined): Markup {
+  const { word, mark, tone } = VERDICTS[result.verdict];
+  const reasons = (result.reasons ?? []).map((reason) => html`<p>${reason}</p>`);
+  return html`<header>
+<div class="verdict"><span class="mark ${tone}" aria-hidden="true">${mark}</span><div>
+<h1 class="${tone}">${word}</h1><p>${describeOutcome(result)}</p></div></div>
+${renderFigures(result, totals)}
+</header>
+${reasons.length > 0 && html`<div class="reasons">${renderFolded(reasons, 6)}</div>`}
+${baseline !== undefined && html`<p class="note">Baseline: profile ${baseline.profile}, seed ${baseline.seed}, ${counted(baseline.runs, "run")}. ${describeChanges(gapsOf(result, baseline))}</p>`}`;
+}
+
+function describeOutcome({ suites, violations, knownFindings, faults }: CampaignResult): Content {
+  const checked = suites.filter(({ runs, corpus }) => runs + corpus > 0).flatMap(({ properties }) => properties);
+  const properties = new Set(checked.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
+  const undecided = suites.reduce((sum, { unknown }) => sum + unknown.length, 0);
+  const findings = new Set(knownFindings.map(({ id }) => id)).size;
+  const link = (number: number, noun: string, id: string): Content =>
+    number > 0 && html`, <a href="#${id}">${counted(number, noun)}</a>`;
+  return [
+    `${counted(properties.size, "property", "properties")} checked`,
+    link(violations.length, "failure", "failures"),
+    link(undecided, "undecided run", "undecided"),
+    link(faults.length, "internal error", "errors"),
+    link(findings, "known finding", "findings"),
+  ];
+}
+
+function renderFigures({ runs, virtualSeconds, suites }: CampaignResult, totals: Totals): Markup {
+  const faults = suites.flatMap((suite) => Object.values(suite.faults)).reduce((sum, each) => sum + each, 0);
+  const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
+  const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
+  return html`<dl class="figures">${[
+    figure(count(runs), runs === 1 ? "run" : "runs"),
+    figure(duration(virtualSeconds), "simulated"),
+    figure(count(faults), "faults injected"),
+    share(totals.situations, "of situations"),
+    share(totals.rules, "of rules"),
+    share(totals.lines, "of lines"),
+  ]}</dl>`;
+}
+
+/** The settings that identify the campaign. */
+export function describeSettings({ profile, seed, shard, wallSeconds, stoppedBy }: CampaignResult): string {
+  return [
+    `profile ${profile}`,
+    `seed ${seed}`,
+    ...(shard.of > 1 ? [`part ${shard.index + 1} of ${shard.of}`] : []),
+    duration(wallSeconds),
+    ...(stoppedBy === null ? [] : [STOPS[stoppedBy]]),
+  ].join(" · ");
+}
+
+export function suitesSection({ suites, shard }: CampaignResult, totals: Totals): Section {
+  const measures = (["situations", "rules", "lines"] as const).filter((measure) => totals[measure].total > 0);
+  const growths = suites.map((suite) => growthOf(suite, shard));
+  const hasCurves = growths.some((growth) => growth !== null);
+  const row = (suite: SuiteResult, i: number): Markup => {
+    const { word, tone } = VERDICTS[suite.verdict];
+    const shares = suiteTotals(suite);
+    const growth = growths[i] ?? null;
+    const curve =
+      growth !== null &&
+      html`<a class="trend" href="#growth">${renderSparkline(growth)}<small>${describeLastNew(growth.runsSinceNew)}</small></a>`;
+    return html`<tr><th scope="row">${suite.suite}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
+<td class="number">${count(suite.runs)}</td><td class="number wide">${count(suite.corpus)}</td><td class="number wide">${short(suite.events)}</td>
+${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${hasCurves && html`<td class="wide">${curve}</td>`}</tr>`;
+  };
+  const head = html`<tr><th>Suite</th><th>Verdict</th><th class="number">Runs</th>
+<th class="number wide" title="Named scenarios and earlier failures, tried before the generated runs">Corpus</th><th class="number wide">Events</th>
+${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurves && html`<th class="wide">New behaviours</th>`}</tr>`;
+  return {
+    id: "suites",
+    title: "Suites",
+    body: html`<div class="card scroll"><table class="list"><thead>${head}</thead><tbody>${suites.map(row)}</tbody></table></div>`,
+  };
+}
+
+function describeLastNew(runsSinceNew: number): string {
+  return runsSinceNew === 0 ? "in the last run" : `${counted(runsSinceNew, "run")} ago`;
+}
