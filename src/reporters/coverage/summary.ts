@@ -14,6 +14,8 @@ export interface SummaryOptions {
 }
 
 const COMPONENTS_MAX = 10;
+/** The lines that the lists of gaps and the components share. */
+const GAP_LINES_MAX = 16;
 const LIST_LINES_MAX = 4;
 const NAME_WIDTH_MIN = 14;
 
@@ -22,7 +24,9 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
   const overview = overviewOf(result, baseline);
   const { measures, suites, totals, components, lists, unused, comparison, hasCode } = overview;
   const layout = { paint, width };
-  const rest = describeRest(overview, COMPONENTS_MAX);
+  const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
+  const shown = Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length);
+  const rest = describeRest(overview, shown);
   const ofComponents = measures.filter((measure) => measure !== "situations");
   const notes = [
     ...(measures.length === 0 ? ["Coverage: no suite has situations or rules."] : []),
@@ -31,9 +35,9 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
   ];
   const blocks = [
     measures.length === 0 ? [] : renderTable("Coverage", [...suites, ...totals], measures, layout),
-    lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX).map(paint.doubtful)),
+    listLines.map((line) => paint.doubtful(line)),
     [
-      ...renderTable("Largest gaps", components.slice(0, COMPONENTS_MAX), ofComponents, layout),
+      ...renderTable("Largest gaps", components.slice(0, shown), ofComponents, layout),
       ...(rest === null ? [] : [paint.faint(`  ${rest}`)]),
     ],
     [
@@ -48,7 +52,7 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
 }
 
 /** A table of shares. If it is too wide, the last columns lose their fractions, and then names are cut. */
-export function renderTable(
+function renderTable(
   title: string,
   rows: readonly Totals[],
   measures: readonly Measure[],
