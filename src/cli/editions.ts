@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { applyEdits, type Patch } from "../harness/bugs.ts";
 import type { AnySuite } from "../harness/suite.ts";
+import { compileForPackage } from "./compile.ts";
 import { prepareEdition, unusedEdits } from "./edits.mjs";
 import { moduleOf } from "./project.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
@@ -54,16 +55,9 @@ async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<strin
   const modules = new Map<string, string>();
   for (const [file, source] of sourcesWith(patches)) {
     const url = moduleOf(file);
-    modules.set(url, url === file ? source : await compiled(source));
+    modules.set(url, url === file ? source : await compileForPackage(source));
   }
   return modules;
-}
-
-/** A source of seatrial as the package has it in `dist`. */
-async function compiled(source: string): Promise<string> {
-  const { transform } = await import("esbuild");
-  const { code } = await transform(source, { loader: "ts", format: "esm" });
-  return code.replace(/((?:from|import) "\.[^"]*)\.ts"/g, '$1.js"');
 }
 
 /**

@@ -23,6 +23,13 @@ export function moduleOf(source: string): string {
   return `${top}dist/${source.slice(top.length).replace(/\.ts$/, ".js")}`;
 }
 
+/** The inverse of {@link moduleOf}: the URL of the source of a module. */
+export function sourceOfModule(module: string): string {
+  const top = `${pathToFileURL(PROJECT_ROOT).href}/`;
+  if (!IS_COMPILED || !module.startsWith(`${top}dist/`)) return module;
+  return top + module.slice(`${top}dist/`.length).replace(/\.js$/, ".ts");
+}
+
 /** seatrial's own version. */
 export const VERSION: string = JSON.parse(readFileSync(resolve(PROJECT_ROOT, "package.json"), "utf8")).version;
 

@@ -12,17 +12,24 @@ const CACHE = fileURLToPath(new URL("node_modules/.cache/seatrial/", TOP));
 const require = createRequire(import.meta.url);
 const COMPILER = require("esbuild/package.json").version;
 
+let transform = (_file, source) => source;
+
+/** From now on, each source that belongs to no edition passes through a function before it is compiled. */
+export function transformOwnSources(change) {
+  transform = change;
+}
+
 export async function load(url, context, nextLoad) {
   if (!isOwnSource(url)) return nextLoad(url, context);
   const file = fileURLToPath(url);
   // With a query, it belongs to an edition, and other hooks may have an edited source.
   const source = url.includes("?")
     ? String((await nextLoad(url, { ...context, format: "module" })).source)
-    : readFileSync(file, "utf8");
+    : transform(file, readFileSync(file, "utf8"));
   return { format: "module", source: await compiled(source, file), shortCircuit: true };
 }
 
-function isOwnSource(url) {
+export function isOwnSource(url) {
   return url.startsWith(TOP) && /^(?:models|properties|src)\/[^?#]*\.ts(?:[?#]|$)/.test(url.slice(TOP.length));
 }
 

@@ -1,13 +1,20 @@
 // The start of a worker thread. It returns errors as values: if the pool throws, the thread itself has died.
+import { workerData } from "node:worker_threads";
 import "./packages.mjs";
 import "./edits.mjs";
 import { acceptOwnSources } from "./typescript.mjs";
 
 acceptOwnSources();
 
+let meter;
+
 export default async function run({ kind, input }) {
   try {
-    const { performInWorker } = await import("./worker.ts");
+    // Before worker.ts, which imports models.
+    if (workerData.coverage !== undefined)
+      meter ??= new (await import("./coverage/meter.ts")).Meter(workerData.coverage);
+    const { performInWorker, performAndMeasure } = await import("./worker.ts");
+    if (meter !== undefined) return await performAndMeasure(kind, input, meter);
     return { output: await performInWorker(kind, input) };
   } catch (error) {
     return { error: describe(error) };

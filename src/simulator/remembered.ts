@@ -1,8 +1,17 @@
+/** How often all caches were emptied. */
+let epoch = 0;
+
+/** Empties all caches of this thread. */
+export function forgetAllRemembered(): void {
+  epoch++;
+}
+
 /** A cache by text that keeps the entries used last. Values are shared, so nobody may change them. */
 export class Remembered<V> {
   readonly #keep: number;
   #recent = new Map<string, V>();
   #older = new Map<string, V>();
+  #epoch = epoch;
 
   /** @param keep how many entries it keeps at least; it keeps at most twice as many */
   constructor(keep: number) {
@@ -10,6 +19,7 @@ export class Remembered<V> {
   }
 
   get(text: string): V | undefined {
+    if (this.#epoch !== epoch) this.#clear();
     const recent = this.#recent.get(text);
     if (recent !== undefined) return recent;
     const older = this.#older.get(text);
@@ -18,10 +28,17 @@ export class Remembered<V> {
   }
 
   set(text: string, value: V): void {
+    if (this.#epoch !== epoch) this.#clear();
     if (this.#recent.size >= this.#keep) {
       this.#older = this.#recent;
       this.#recent = new Map();
     }
     this.#recent.set(text, value);
+  }
+
+  #clear(): void {
+    this.#recent.clear();
+    this.#older.clear();
+    this.#epoch = epoch;
   }
 }

@@ -1,0 +1,121 @@
+/** Line, branch and function coverage of `run --coverage`. */
+import { readFileSync } from "node:fs";
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import type { Pool } from "../pool.ts";
+import { findModule, listImports, listModelsOf, listProgramFiles } from "./files.ts";
+import { fillLayout, toCoverage } from "./hits.ts";
+import { layoutOf } from "./instrument.ts";
+import { listModels, Selection } from "./selection.ts";
+import { readSettings } from "./settings.ts";
+import { hashSource, locateSource, type SourceFile } from "./sources.ts";
+
+export { writeCoverageFiles } from "./formats.ts";
+export { readSource } from "./sources.ts";
+
+/**
+ * What the runs in a pool have executed since the last call, in the files that a suite tests: the models that a built-in suite
+ * imports, or the files of the project that a user's suite has loaded.
+ *
+ * Only runs of the corpus and of batches count. Shrinking does not, nor do runs with seeded bugs or fixes of known findings.
+ *
+ * @param modules the user's own modules of suites
+ * @throws SourceMismatchError when a file was edited during the runs, and workers have loaded both versions
+ */
+export function collectCoverage(
+  pool: Pool,
+  suite: AnySuite,
+  modules: readonly string[],
+): Promise<readonly FileCoverage[]> {
+  return coverageOfSuite(toCoverage(pool.takeHits()), suite, modules);
+}
+
+/** Forgets what has run since the last call of {@link collectCoverage}. */
+export function discardCoverage(pool: Pool): void {
+  pool.takeHits();
+}
+
+/** Of all files that were hit, those that a suite tests. Adds the models that a built-in suite imports, but has not hit. */
+export async function coverageOfSuite(
+  hit: readonly FileCoverage[],
+  suite: AnySuite,
+  modules: readonly string[],
+): Promise<readonly FileCoverage[]> {
+  const module = await findModule(suite, modules);
+  if (module === null) {
+    const models = hit.filter(({ origin }) => origin === "seatrial");
+    return mergeCodeCoverage([models, uncovered(await listModelsOf(suite), models)]);
+  }
+  const foreign = await listForeignFiles(suite, module, modules);
+  return hit.filter((file) => file.origin === "project" && !foreign.has(locateSource(file)));
+}
+
+/** Workers load all modules of a campaign. These are the files that only the other ones import. */
+async function listForeignFiles(
+  suite: AnySuite,
+  module: string,
+  modules: readonly string[],
+): Promise<ReadonlySet<string>> {
+  if (modules.length === 1) return new Set();
+  try {
+    const own = new Set([...(await listImports([module])), ...listProgramFiles(suite)]);
+    return new Set((await listImports(modules)).filter((file) => !own.has(file)));
+  } catch {
+    // Node can load what a bundler cannot follow. More files can only lower the coverage.
+    return new Set();
+  }
+}
+
+/**
+ * Entries without hits for the code that a campaign has not measured: if a built-in suite ran, all other models; if a user's
+ * suite ran, the files of its programs that were never loaded, and with c8's setting `all`, all other files of the project.
+ *
+ * @param suites those that ran
+ * @param measured the coverage of all of them
+ */
+export async function unusedCode(
+  suites: readonly AnySuite[],
+  measured: readonly FileCoverage[],
+  modules: readonly string[],
+): Promise<readonly FileCoverage[]> {
+  const own: AnySuite[] = [];
+  for (const suite of suites) if ((await findModule(suite, modules)) !== null) own.push(suite);
+  const files = own.length < suites.length ? [...listModels()] : [];
+  if (own.length > 0) {
+    const selection = new Selection(readSettings());
+    const paths = new Set([...own.flatMap(listProgramFilesIfAny), ...selection.listAll()]);
+    for (const file of [...paths].map((path) => selection.select(path)))
+      if (file?.origin === "project") files.push(file);
+  }
+  return mergeCodeCoverage([uncovered(files, measured)]);
+}
+
+function listProgramFilesIfAny(suite: AnySuite): readonly string[] {
+  try {
+    return listProgramFiles(suite);
+  } catch {
+    // The runs of the suite have reported the same error.
+    return [];
+  }
+}
+
+/** Entries without hits for those of some files that have executable code, and were not measured. */
+function uncovered(files: readonly SourceFile[], measured: readonly FileCoverage[]): readonly FileCoverage[] {
+  const known = new Set(measured.map(({ origin, path }) => `${origin}:${path}`));
+  return files
+    .filter(({ origin, path }) => !known.has(`${origin}:${path}`))
+    .map(withoutHits)
+    .filter(({ lines, branches, functions }) => lines.length + branches.length + functions.length > 0);
+}
+
+function withoutHits(file: SourceFile): FileCoverage {
+  const source = readFileSync(file.file, "utf8");
+  try {
+    return fillLayout(layoutOf(file, source));
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    // Nothing has loaded this file, so it may be broken. Each line with text counts as not covered.
+    const lines = source.split("\n").flatMap((text, i) => (text.trim() === "" ? [] : [[i + 1, 0] as const]));
+    return { origin: file.origin, path: file.path, sourceHash: hashSource(source), lines, branches: [], functions: [] };
+  }
+}

@@ -1,0 +1,240 @@
+import type { FileCoverage } from "../../harness/code-coverage.ts";
+import { childrenOf, type Node } from "./syntax.ts";
+
+/** Text that goes into a source before the character at an offset. It has no line break. */
+export interface Insertion {
+  readonly offset: number;
+  readonly text: string;
+}
+
+/** What is counted in a file. Each number of hits is the index of a counter. */
+export type Layout = Pick<FileCoverage, "lines" | "branches" | "functions">;
+
+export interface Probes {
+  readonly layout: Layout;
+  readonly counters: number;
+  /** In the order of the source. */
+  readonly insertions: readonly Insertion[];
+}
+
+export interface ProbeOptions {
+  /** The expression that gives the array of counters. */
+  readonly counters: string;
+  /** Whether code outside functions counts. */
+  readonly countsModuleLevel: boolean;
+  /** Nothing that starts on these lines counts. */
+  readonly ignoredLines: ReadonlySet<number>;
+}
+
+/**
+ * Decides where a program increments counters.
+ *
+ * A line has the hits of the first statement that starts on it. Istanbul takes the maximum of all of them, but maxima of
+ * shards do not add up.
+ */
+export function placeProbes(program: Node, options: ProbeOptions): Probes {
+  return new ProbePlacer(options).place(program);
+}
+
+const FUNCTIONS = new Set([
+  "FunctionDeclaration",
+  "FunctionExpression",
+  "ArrowFunctionExpression",
+  "ObjectMethod",
+  "ClassMethod",
+  "ClassPrivateMethod",
+]);
+
+/** Methods of arrays that have called their callback when they return. */
+const ITERATORS = new Set("every filter find flatMap forEach from map reduce some sort toSorted".split(" "));
+
+class ProbePlacer {
+  readonly #options: ProbeOptions;
+  readonly #insertions: Insertion[] = [];
+  readonly #lines = new Map<number, number>();
+  readonly #branches: [number, number[]][] = [];
+  readonly #functions: [number, string, number][] = [];
+  #counters = 0;
+  #isCounting: boolean;
+
+  constructor(options: ProbeOptions) {
+    this.#options = options;
+    this.#isCounting = options.countsModuleLevel;
+  }
+
+  place(program: Node): Probes {
+    this.#visit(program, program);
+    const byFirst = (a: readonly [number, ...unknown[]], b: readonly [number, ...unknown[]]) => a[0] - b[0];
+    return {
+      layout: {
+        lines: [...this.#lines].sort(byFirst),
+        branches: this.#branches.sort(byFirst),
+        functions: this.#functions.sort(byFirst),
+      },
+      counters: this.#counters,
+      // The sort is stable: at one offset, what was opened last is closed first.
+      insertions: this.#insertions.sort((a, b) => a.offset - b.offset),
+    };
+  }
+
+  #visit(node: Node, parent: Node): void {
+    if (node.declare === true || node.type === "TSEnumDeclaration" || isModuleRequest(node)) return;
+    if (FUNCTIONS.has(node.type)) this.#visitFunction(node, parent);
+    else if (node.type === "IfStatement") this.#visitIf(node);
+    else if (node.type === "SwitchStatement") this.#visitSwitch(node);
+    else if (node.type === "ConditionalExpression") this.#visitConditional(node);
+    else if (node.type === "LogicalExpression") this.#visitArms(node, operandsOf(node));
+    else if (node.type === "AssignmentPattern" && !isAnonymous(node.right)) {
+      this.#visit(node.left, node);
+      this.#visitArms(node, [node.right]);
+    } else for (const child of childrenOf(node)) this.#visitChild(child, node);
+  }
+
+  #visitChild(child: Node, parent: Node): void {
+    if (/^(Program|BlockStatement|StaticBlock|TSModuleBlock|SwitchCase)$/.test(parent.type)) {
+      if (isExecutable(child)) this.#insert(child.start, this.#statementFor(this.#countLine(child)));
+      this.#visit(child, parent);
+    } else if (/^(For|ForIn|ForOf|While|DoWhile|With)Statement$/.test(parent.type) && child === parent.body)
+      this.#visitBody(child, parent, null);
+    else if (/^Class(Private)?Property$/.test(parent.type) && child === parent.value && !isAnonymous(child))
+      this.#visitExpression(child, parent, this.#countLine(child));
+    else this.#visit(child, parent);
+  }
+
+  #visitFunction(node: Node, parent: Node): void {
+    for (const child of childrenOf(node)) if (child !== node.body) this.#visit(child, node);
+    const wasCounting = this.#isCounting;
+    // The callback of `TABLE.map(…)` belongs to the code around it.
+    this.#isCounting ||= !isCalledAtOnce(node, parent);
+    const counter = this.#isCounted(node) ? this.#counters++ : null;
+    if (counter !== null) this.#functions.push([lineOf(node), nameOf(node, parent), counter]);
+    const { body } = node;
+    if (body.type === "BlockStatement") {
+      // "use strict" has to stay first, and may lack its semicolon.
+      const directive = body.directives.at(-1);
+      if (directive === undefined) this.#insert(body.start + 1, this.#statementFor(counter));
+      else this.#insert(directive.end, `;${this.#statementFor(counter)}`);
+      this.#visit(body, node);
+    } else {
+      if (counter !== null && this.#isNewLine(body)) this.#lines.set(lineOf(body), counter);
+      this.#visitExpression(body, node, counter);
+    }
+    this.#isCounting = wasCounting;
+  }
+
+  #visitIf(node: Node): void {
+    const [taken = null, skipped = null] = this.#countDecision(node, 2);
+    this.#visit(node.test, node);
+    this.#visitBody(node.consequent, node, taken);
+    if (node.alternate !== null) this.#visitBody(node.alternate, node, skipped);
+    else if (skipped !== null) this.#insert(node.end, `else{${this.#statementFor(skipped)}}`);
+  }
+
+  #visitSwitch(node: Node): void {
+    const arms = this.#countDecision(node, node.cases.length);
+    this.#visit(node.discriminant, node);
+    for (const [i, arm] of node.cases.entries()) {
+      const [first] = childrenOf(arm).filter((child) => child !== arm.test);
+      this.#insert(first?.start ?? arm.end, this.#statementFor(arms[i] ?? null));
+      this.#visit(arm, node);
+    }
+  }
+
+  #visitConditional(node: Node): void {
+    this.#visit(node.test, node);
+    this.#visitArms(node, [node.consequent, node.alternate!]);
+  }
+
+  #visitArms(decision: Node, arms: readonly Node[]): void {
+    const counters = this.#countDecision(decision, arms.length);
+    for (const [i, arm] of arms.entries()) this.#visitExpression(arm, decision, counters[i] ?? null);
+  }
+
+  /** A statement where there is room for only one. It becomes a block. */
+  #visitBody(body: Node, parent: Node, counter: number | null): void {
+    const line = isExecutable(body) ? this.#countLine(body) : null;
+    this.#insert(body.start, `{${this.#statementFor(counter)}${this.#statementFor(line)}`);
+    this.#visit(body, parent);
+    this.#insert(body.end, "}");
+  }
+
+  #visitExpression(node: Node, parent: Node, counter: number | null): void {
+    if (counter !== null) this.#insert(node.start, `(${this.#options.counters}[${counter}]++,`);
+    this.#visit(node, parent);
+    if (counter !== null) this.#insert(node.end, ")");
+  }
+
+  /** The counter of the line on which a node starts; null if the line has one, or does not count. */
+  #countLine(node: Node): number | null {
+    if (!this.#isNewLine(node)) return null;
+    this.#lines.set(lineOf(node), this.#counters);
+    return this.#counters++;
+  }
+
+  /** A counter for each arm; none if the decision does not count. */
+  #countDecision(node: Node, arms: number): readonly number[] {
+    if (!this.#isCounted(node) || arms === 0) return [];
+    const counters = Array.from({ length: arms }, () => this.#counters++);
+    this.#branches.push([lineOf(node), counters]);
+    return counters;
+  }
+
+  #isNewLine(node: Node): boolean {
+    return this.#isCounted(node) && !this.#lines.has(lineOf(node));
+  }
+
+  #isCounted(node: Node): boolean {
+    return this.#isCounting && !this.#options.ignoredLines.has(lineOf(node));
+  }
+
+  #statementFor(counter: number | null): string {
+    return counter === null ? "" : `${this.#options.counters}[${counter}]++;`;
+  }
+
+  #insert(offset: number, text: string): void {
+    if (text !== "") this.#insertions.push({ offset, text });
+  }
+}
+
+function lineOf(node: Node): number {
+  return node.loc.start.line;
+}
+
+/** Whether a node is a statement that does something when it is reached. Declarations of functions and types do not. */
+function isExecutable(node: Node): boolean {
+  if (node.declare === true) return false;
+  if (node.type === "VariableDeclaration") return node.declarations.some(({ init }) => init !== null);
+  if (node.type === "ExportNamedDeclaration") return node.declaration != null && isExecutable(node.declaration);
+  if (node.type === "ExportDefaultDeclaration") return !/Declaration$|^TSDeclare/.test(node.declaration!.type);
+  return node.type.endsWith("Statement") && node.type !== "BlockStatement" && node.type !== "EmptyStatement";
+}
+
+/** `a`, `b` and `c` of `a && (b || c)`. */
+function operandsOf(node: Node): readonly Node[] {
+  return node.type === "LogicalExpression" ? [...operandsOf(node.left), ...operandsOf(node.right)] : [node];
+}
+
+/** The bundler has to recognize the arguments of `require` and `import`. */
+function isModuleRequest({ type, callee }: Node): boolean {
+  return type === "CallExpression" && (callee.type === "Import" || callee.name === "require");
+}
+
+/** Such a value takes the name of its variable, but not if it is inside another expression. */
+function isAnonymous(node: Node): boolean {
+  if (/^TS(As|Satisfies|NonNull)Expression$/.test(node.type)) return isAnonymous(node.expression);
+  return /^(ArrowFunction|Function|Class)Expression$/.test(node.type) && node.id == null;
+}
+
+function isCalledAtOnce(node: Node, { type, callee }: Node): boolean {
+  return type === "CallExpression" && (callee === node || ITERATORS.has(callee.property?.name ?? ""));
+}
+
+/** The name of a function, or of the variable or property that it is assigned to. */
+function nameOf(node: Node, parent: Node): string {
+  const isAssigned = parent.init === node || parent.value === node || parent.right === node;
+  const target = node.id ?? node.key ?? (isAssigned ? (parent.id ?? parent.key ?? parent.left) : undefined);
+  const named = target?.property ?? target;
+  if (named?.type === "PrivateName") return `#${named.id!.name}`;
+  if (named?.type === "StringLiteral") return String(named.value);
+  return named?.name ?? "(anonymous)";
+}

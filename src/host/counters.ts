@@ -1,0 +1,54 @@
+/** The counters of instrumented code in this thread. They live outside realms, so that restarts of a program add up. */
+
+/** The global function that gives an instrumented file its counters. */
+export const COUNTERS_GLOBAL = "$seatrialCounters";
+
+/** The hits of one instrumented file. */
+export interface FileHits {
+  /** Its coverage as JSON, with the index of a counter in the place of each number of hits. */
+  readonly layout: string;
+  readonly counts: Float64Array;
+}
+
+/** Returns the instrumented source of a file, or null if the file is not measured. */
+export type Instrumenter = (file: string) => string | null;
+
+const counters = new Map<string, Float64Array>();
+let instrumenter: Instrumenter | null = null;
+
+function countersOf(layout: string, size: number): Float64Array {
+  let counts = counters.get(layout);
+  if (counts === undefined) {
+    counts = new Float64Array(size);
+    counters.set(layout, counts);
+  }
+  return counts;
+}
+
+/** From now on, instrumented code can run in this thread, and programs are bundled from instrumented sources. */
+export function startCounting(instrument: Instrumenter): void {
+  instrumenter = instrument;
+  shareCounters(globalThis);
+}
+
+/** Lets instrumented code run in the realm of a global object. Does nothing unless this thread counts. */
+export function shareCounters(global: object): void {
+  if (instrumenter !== null) Object.defineProperty(global, COUNTERS_GLOBAL, { value: countersOf });
+}
+
+/** The instrumented sources of the measured ones among some files, by path. Empty unless this thread counts. */
+export function instrumentedSources(files: readonly string[]): Readonly<Record<string, string>> {
+  const entries = files.map((file) => [file, instrumenter?.(file) ?? null] as const);
+  return Object.fromEntries(entries.filter((entry): entry is readonly [string, string] => entry[1] !== null));
+}
+
+/** The files that were hit since the last call. Sets their counters to zero. */
+export function takeHits(): readonly FileHits[] {
+  const hits: FileHits[] = [];
+  for (const [layout, counts] of counters) {
+    if (!counts.some((count) => count > 0)) continue;
+    hits.push({ layout, counts: counts.slice() });
+    counts.fill(0);
+  }
+  return hits;
+}
