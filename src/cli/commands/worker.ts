@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import process from "node:process";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
-import { connect } from "../queue/connection.ts";
+import { connect, toUsageError } from "../queue/connection.ts";
 import { Helper } from "../queue/helper.ts";
 
 /** The options of `worker`, as commander gives them. */
@@ -19,6 +19,8 @@ export async function worker(address: string, options: WorkerCommandOptions): Pr
   try {
     await Helper.work(connection, options.workers ?? availableParallelism(), { signal: interrupts.signal, say });
     return EXIT.holds;
+  } catch (error) {
+    throw toUsageError(error, connection.shown);
   } finally {
     interrupts.release();
     connection.redis.disconnect();

@@ -33,10 +33,18 @@ export class Channel {
     });
   }
 
+  /** @throws ReplyError when the user of Redis may not subscribe or publish */
   static async open(redis: Redis): Promise<Channel> {
     const channel = new Channel(redis);
-    await channel.#ear.subscribe(channel.#name);
-    return channel;
+    try {
+      await channel.#ear.subscribe(channel.#name);
+      // Later messages are sent without waiting for the answer. This one concerns nobody.
+      await redis.publish(channel.#name, JSON.stringify({ kind: "over", campaign: "" } satisfies Message));
+      return channel;
+    } catch (error) {
+      channel.close();
+      throw error;
+    }
   }
 
   /** Says something to all others, unless Redis is away. */

@@ -1,4 +1,5 @@
 import type { Redis } from "ioredis";
+import { printable } from "../../narration/text.ts";
 import { UsageError } from "../exit.ts";
 import { unlessAborted } from "../interrupt.ts";
 
@@ -23,6 +24,7 @@ const EXPECTED = "expected the address of a Redis, such as redis://queue:6379";
 export function shownAddress(address: string): string {
   const url = URL.canParse(address) ? new URL(address) : null;
   if (url === null || !/^rediss?:$/.test(url.protocol) || url.hostname === "") throw new UsageError(EXPECTED);
+  if (!/^\/?\d*$/.test(url.pathname)) throw new UsageError(`${EXPECTED}/0: a database is a number`);
   const user = url.username + url.password === "" ? "" : "***@";
   return `${url.protocol}//${user}${url.host}${url.pathname === "/" ? "" : url.pathname}`;
 }
@@ -48,6 +50,8 @@ export async function connect(address: string, say: (line: string) => void): Pro
   try {
     await redis.connect();
     await redis.ping();
+    // If there is no such database, ioredis goes on with database 0.
+    if (redis.options.db) await redis.select(redis.options.db);
   } catch (error) {
     redis.disconnect();
     throw new UsageError(`${shown}: cannot be used as a queue: ${problem || (error as Error).message}`);
@@ -62,6 +66,27 @@ export async function connect(address: string, say: (line: string) => void): Pro
     isAway = false;
   });
   return { redis, bullmq, shown };
+}
+
+/** Why Redis has refused a command, and what helps; null if the error is not an answer of Redis. */
+export function describeRefusal(error: unknown): string | null {
+  if (!(error instanceof Error) || error.name !== "ReplyError") return null;
+  const answer = printable(error.message.replace(/ script: .*/s, "").replace(/\.$/, ""));
+  if (/\bOOM\b/.test(answer)) return `it is full (${answer}): raise its maxmemory, or delete keys`;
+  if (!/\bNOPERM\b/.test(answer)) return `it has refused a command (${answer})`;
+  return `its user lacks a permission (${answer}): ACL SETUSER NAME '~${PREFIX}:*' '&${PREFIX}:*' +@all`;
+}
+
+/** For commands that a result does not depend on. Throws the error unless it is an answer of Redis. */
+export function ignoreRefusal(error: unknown): null {
+  if (describeRefusal(error) === null) throw error;
+  return null;
+}
+
+/** An answer of Redis becomes a UsageError. Every other error stays as it is. */
+export function toUsageError(error: unknown, shown: string): unknown {
+  const refusal = describeRefusal(error);
+  return refusal === null ? error : new UsageError(`${shown}: cannot be used as a queue: ${refusal}`);
 }
 
 /** Waits for something that needs Redis, but only while Redis is there. For tidying up, which must not keep a process alive. */

@@ -1,16 +1,23 @@
 import { performance } from "node:perf_hooks";
-import { type CampaignPlan, runCount, runsOf, scenarioOf, Tally } from "../../harness/campaign.ts";
+import { type CampaignPlan, joinBatches, runCount, runsOf, scenarioOf, Tally } from "../../harness/campaign.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import type { FileHits } from "../../host/counters.ts";
 import { type CampaignOptions, type CampaignOutcome, runCampaign, type Work } from "../campaign.ts";
-import { type Crew, type Making, PoolCrew } from "../crew.ts";
+import { toCoverage } from "../coverage/hits.ts";
+import { coverageOfSuite } from "../coverage/index.ts";
+import { readSettings } from "../coverage/settings.ts";
+import { type Crew, PoolCrew } from "../crew.ts";
 import { unlessAborted } from "../interrupt.ts";
 import type { Pool } from "../pool.ts";
+import { PROJECT_ROOT } from "../project.ts";
 import { programsOf } from "../recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks.ts";
+import { prepareLayouts } from "./batch-hits.ts";
 import { Channel } from "./channel.ts";
-import { type Connection, connect, PREFIX } from "./connection.ts";
+import { type Connection, connect, describeRefusal, ignoreRefusal, PREFIX, toUsageError } from "./connection.ts";
 import { type Needs, needsOf } from "./needs.ts";
-import { compressed, decompressed, KEPT_SECONDS, KEYS, nameOf, type Order } from "./order.ts";
+import { compressed, decompressed, KEPT_SECONDS, KEYS, nameOf, type Order, type OrderedCoverage } from "./order.ts";
 import { type OwnCode, type OwnFiles, packed } from "./own-code.ts";
 import type { Parcel } from "./parcel.ts";
 import { RemoteCrew } from "./remote-crew.ts";
@@ -25,6 +32,9 @@ export class Foreman implements Work {
   readonly #say: (line: string) => void;
   readonly #needs: Needs;
   readonly #campaigns: string[] = [];
+  readonly #suites: readonly AnySuite[];
+  readonly #modules: readonly string[];
+  readonly #coverage = new Map<string, readonly FileCoverage[]>();
   #threads = 0;
 
   constructor(connection: Connection, channel: Channel, setting: ForemanSetting) {
@@ -34,6 +44,8 @@ export class Foreman implements Work {
     this.#own = setting.own;
     this.#parcel = setting.parcel;
     this.#say = setting.say;
+    this.#suites = setting.suites ?? [];
+    this.#modules = setting.modules ?? [];
     this.#needs = needsOf(setting.own.modules.length > 0);
   }
 
@@ -42,60 +54,131 @@ export class Foreman implements Work {
     return this.#threads;
   }
 
+  /** If the queue cannot make the runs, the outcome has those that were made, and an undecided one that says why. */
   async campaign(plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome> {
-    const { bail, selfCheck, runSecondsMax } = options;
-    const making = { bail, selfCheck, runSecondsMax };
-    const campaign = nameOf({ plan, making, own: this.#own, needs: this.#needs });
-    const order = await unlessAborted(this.#orderOf(campaign, plan, making, options), options.signal);
+    const stop = new AbortController();
+    const signal = AbortSignal.any([options.signal, stop.signal]);
+    const outcome = await this.#campaign(plan, { ...options, signal }, (why) => stop.abort(why));
+    if (!stop.signal.aborted || options.signal.aborted) return outcome;
+    const reason = String(stop.signal.reason);
+    this.#say(`! ${plan.suite}: ${reason}`);
+    outcome.tally.add({ ...joinBatches([]), unknown: [{ run: runsOf(plan, outcome.tally.sums.runs, 1)[0]!, reason }] });
+    return { tally: outcome.tally, stoppedBy: null };
+  }
+
+  /** What workers have executed for a suite since the last call. Each run counts once, even if its batch was made twice. */
+  takeCoverage(suite: string): readonly FileCoverage[] {
+    const files = this.#coverage.get(suite) ?? [];
+    this.#coverage.delete(suite);
+    return files;
+  }
+
+  /** @param giveUp aborts the signal of the options */
+  async #campaign(
+    plan: CampaignPlan,
+    options: CampaignOptions,
+    giveUp: (why: string) => void,
+  ): Promise<CampaignOutcome> {
+    const { bail, selfCheck, runSecondsMax, secondsMax } = options;
+    const coverage = options.coverage === true ? this.#orderedCoverage() : undefined;
+    const restoreLayouts = coverage === undefined ? null : prepareLayouts();
+    const making = { bail, selfCheck, runSecondsMax, ...(coverage !== undefined && { coverage: true }) };
+    const campaign = nameOf({ plan, making, own: this.#own, needs: this.#needs, coverage });
+    const draft = { plan, making, own: this.#own, ...(coverage !== undefined && { coverage }) };
+    const order = await this.#place(campaign, draft, options, giveUp);
     if (order === null) return { tally: new Tally(), stoppedBy: "interrupt" };
-    this.#campaigns.push(campaign);
-    const { batchRuns } = order;
-    const keep = () => this.#keep(campaign, order);
-    await keep();
     const crew = new RemoteCrew(this.#connection, this.#channel, campaign, {
-      batchRuns,
-      keep,
+      batchRuns: order.batchRuns,
+      keep: () => this.#keep(campaign, order),
       needs: this.#needs,
       say: this.#say,
+      secondsMax,
+      bail,
+      onGiveUp: giveUp,
     });
     const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
       this.#threads = Math.max(this.#threads, crew.threads);
       options.onBatch?.(batch, tally);
     };
+    const outcome = await runCampaign(crew, plan, { ...options, onBatch }).finally(() => crew.dismiss());
+    if (restoreLayouts !== null) await this.#keepCoverage(plan.suite, restoreLayouts(crew.takeHits()));
+    return outcome;
+  }
+
+  /** Puts an order into the queue. Returns null after an interrupt, or after a call of `giveUp`. */
+  async #place(
+    campaign: string,
+    draft: Draft,
+    options: CampaignOptions,
+    giveUp: (why: string) => void,
+  ): Promise<Order | null> {
+    const { redis, shown } = this.#connection;
+    const started = performance.now();
+    // While Redis is away, its commands wait without a limit.
+    const timer = setInterval(() => {
+      const isOver = (performance.now() - started) / 1000 > options.secondsMax;
+      if (isOver && redis.status !== "ready") giveUp(`the time is over, and ${shown} does not answer`);
+    }, 1000);
+    const place = async () => {
+      const order = await this.#orderOf(campaign, draft, options);
+      this.#campaigns.push(campaign);
+      await this.#keep(campaign, order);
+      return order;
+    };
     try {
-      return await runCampaign(crew, plan, { ...options, onBatch });
+      return await unlessAborted(place(), options.signal);
+    } catch (error) {
+      const refusal = describeRefusal(error);
+      if (refusal === null) throw error;
+      giveUp(`${shown} cannot be used as a queue: ${refusal}`);
+      return null;
     } finally {
-      await crew.dismiss();
+      clearInterval(timer);
     }
+  }
+
+  #orderedCoverage(): OrderedCoverage {
+    const settings = this.#pool.coverage ?? readSettings();
+    return { settings, seatrial: PROJECT_ROOT, parcel: this.#parcel?.base ?? null };
+  }
+
+  async #keepCoverage(name: string, hits: readonly FileHits[]): Promise<void> {
+    const suite = this.#suites.find((one) => one.name === name);
+    const hit = toCoverage(hits);
+    const files = suite === undefined ? hit : await coverageOfSuite(hit, suite, this.#modules);
+    this.#coverage.set(name, mergeCodeCoverage([this.takeCoverage(name), files]));
   }
 
   /** Whoever finds the same violation again, in another campaign or after an interrupt, gets it shrunk. */
   async finish(task: FinishTask): Promise<FinishedViolation> {
     const { redis } = this.#connection;
     const key = KEYS.finished(nameOf({ task, own: this.#own, needs: this.#needs }));
-    const known = redis.status === "ready" ? await redis.get(key) : null;
+    const known = redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
     if (known !== null) return decompressed<FinishedViolation>(known);
     const finished = await this.#pool.run("finish", task);
-    if (redis.status === "ready") await redis.set(key, compressed(finished), "EX", KEPT_SECONDS);
+    if (redis.status === "ready") await redis.set(key, compressed(finished), "EX", KEPT_SECONDS).catch(ignoreRefusal);
     return finished;
   }
 
   /** @param isDone whether everything was reported. If not, the queue keeps what was made for the next start. */
   async close(isDone: boolean): Promise<void> {
     const { redis } = this.#connection;
-    if (isDone && redis.status === "ready") for (const campaign of this.#campaigns) await this.#forget(campaign);
+    if (isDone && redis.status === "ready")
+      for (const campaign of this.#campaigns) await this.#forget(campaign).catch(ignoreRefusal);
     this.#channel.close();
     redis.disconnect();
   }
 
   /** The order of a campaign that has begun before, or a new one. */
-  async #orderOf(campaign: string, plan: CampaignPlan, making: Making, options: CampaignOptions): Promise<Order> {
+  async #orderOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<Order> {
+    const { plan, making } = draft;
     const { redis } = this.#connection;
     const key = KEYS.order(campaign);
     const known = await redis.get(key);
     if (known !== null) return JSON.parse(known) as Order;
-    const batchRuns = await fittingRuns(new PoolCrew(this.#pool, plan, making), plan, options);
-    await redis.set(key, JSON.stringify({ plan, making, own: this.#own, batchRuns }), "EX", KEPT_SECONDS, "NX");
+    // Workers make the runs of the trial again, so its hits do not count.
+    const trial = await this.#pool.measure(() => fittingRuns(new PoolCrew(this.#pool, plan, making), plan, options));
+    await redis.set(key, JSON.stringify({ ...draft, batchRuns: trial.value }), "EX", KEPT_SECONDS, "NX");
     // Somebody else may have begun the same campaign at the same moment.
     return JSON.parse((await redis.get(key))!) as Order;
   }
@@ -124,8 +207,7 @@ export class Foreman implements Work {
   async #forget(campaign: string): Promise<void> {
     const { redis, bullmq } = this.#connection;
     const queue = new bullmq.Queue(campaign, { connection: redis, prefix: PREFIX });
-    await queue.obliterate({ force: true });
-    await queue.close();
+    await queue.obliterate({ force: true }).finally(() => queue.close());
     await redis.del(KEYS.order(campaign));
     await redis.zrem(KEYS.campaigns, campaign);
   }
@@ -136,7 +218,13 @@ interface ForemanSetting {
   readonly own: OwnCode;
   readonly parcel: Parcel | null;
   readonly say: (line: string) => void;
+  /** The suites and the user's modules, which decide whose files count as coverage. */
+  readonly suites?: readonly AnySuite[];
+  readonly modules?: readonly string[];
 }
+
+/** An order before the size of its batches is known. */
+type Draft = Omit<Order, "batchRuns">;
 
 /**
  * Connects to the queue at an address, and makes the user's own code ready to travel.
@@ -154,17 +242,24 @@ export async function openForeman(
   say: (line: string) => void,
 ): Promise<Foreman> {
   const connection = await connect(address, say);
+  let channel: Channel | null = null;
   try {
+    channel = await Channel.open(connection.redis);
     // Some suites bundle their programs only for their first run.
     if (modules.length > 0) for (const { suite, plan } of parts) programsOf(suite, scenarioOf(suite, plan, 0));
     const { own, parcel } = await packed({ modules, findings, results });
     if (parcel !== null) say(`Workers get ${parcel.summary}`);
-    const foreman = new Foreman(connection, await Channel.open(connection.redis), { pool, own, parcel, say });
+    const suites = parts.map(({ suite }) => suite);
+    const foreman = new Foreman(connection, channel, { pool, own, parcel, say, suites, modules });
     await foreman.forgetAbandoned();
+    // A Redis that is full, or a replica, still answers PING.
+    await connection.redis.set(KEYS.probe, "", "EX", 1);
+    await connection.redis.del(KEYS.probe);
     return foreman;
   } catch (error) {
+    channel?.close();
     connection.redis.disconnect();
-    throw error;
+    throw toUsageError(error, connection.shown);
   }
 }
 

@@ -1,16 +1,20 @@
 import { setMaxListeners } from "node:events";
+import { realpathSync } from "node:fs";
 import { hostname } from "node:os";
 import process from "node:process";
 import type { Worker } from "bullmq";
 import { runsOf } from "../../harness/campaign.ts";
 import { counted } from "../../reporters/format.ts";
+import type { CoverageSettings } from "../coverage/settings.ts";
 import { PoolCrew } from "../crew.ts";
 import { UsageError } from "../exit.ts";
 import { Pool } from "../pool.ts";
+import { PROJECT_ROOT } from "../project.ts";
+import { packHits } from "./batch-hits.ts";
 import { Channel } from "./channel.ts";
 import { type Connection, PREFIX, unlessAway } from "./connection.ts";
 import { misfit } from "./needs.ts";
-import { type Batch, compressed, KEYS, type Order } from "./order.ts";
+import { type Batch, compressed, type FinishedBatch, KEYS, type Order, type OrderedCoverage } from "./order.ts";
 import { unpacked } from "./own-code.ts";
 import { unpack } from "./parcel.ts";
 
@@ -19,8 +23,11 @@ const SECONDS_TO_FIND_ANOTHER = 3;
 /** A command that has not called for so long is gone. Its workers finish what is in the queue. */
 const SILENCE_SECONDS = 15;
 
-/** The batches of a worker that was killed go to others when their locks have expired. */
-const LOCK_MS = 4000;
+/**
+ * The batches of a worker that was killed go to others when their locks have expired. This is BullMQ's default: with a shorter
+ * one, a busy machine or a slow network makes batches run twice.
+ */
+const LOCK_MS = 30_000;
 const STALLED_CHECK_MS = 1000;
 /** How many workers may disappear with a batch before it counts as an error. */
 const LOSSES_MAX = 10;
@@ -109,9 +116,9 @@ export class Helper {
       setMaxListeners(0, left.signal);
       const make = ({ first, count }: Batch) => crew.make(runsOf(order.plan, (first - index) / of, count), left.signal);
       const worker = this.#workerOf(campaign, async (batch) => {
-        const made = await whileBusy(() => make(batch));
+        const { value: made, hits } = await whileBusy(() => pool.measure(() => make(batch)));
         if (made === null) throw new Error("its worker has left");
-        return compressed(made);
+        return compressed({ ...made, ...(hits.length > 0 && { hits: packHits(hits) }) } satisfies FinishedBatch);
       });
       const { suite, seed } = order.plan;
       this.#say(`${suite}, seed ${seed}: helping with ${counted(this.#threads, "thread")}`);
@@ -131,10 +138,14 @@ export class Helper {
   }
 
   /** Threads that have loaded the suite of an order. */
-  async #poolFor({ own, plan }: Order): Promise<Pool> {
+  async #poolFor({ own, plan, coverage }: Order): Promise<Pool> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(KEYS.parcel(own.parcel));
     const folder = bytes === null ? "" : unpack(own.parcel!, bytes);
-    const pool = new Pool({ workers: this.#threads, ...unpacked(own, folder) });
+    const pool = new Pool({
+      workers: this.#threads,
+      ...unpacked(own, folder),
+      coverage: coverage !== undefined && settingsOf(coverage, folder),
+    });
     try {
       await pool.load(plan.suite);
       return pool;
@@ -194,6 +205,12 @@ export class Helper {
     });
     return { over, end };
   }
+}
+
+/** @param folder where the parcel was unpacked */
+function settingsOf({ settings, seatrial, parcel }: OrderedCoverage, folder: string): CoverageSettings {
+  const ofParcel = parcel === null ? [] : [{ here: realpathSync(folder), there: parcel }];
+  return { ...settings, copies: [...ofParcel, { here: PROJECT_ROOT, there: seatrial }] };
 }
 
 export interface HelperSetting {

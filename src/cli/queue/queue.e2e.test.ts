@@ -65,6 +65,8 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     });
     for (const child of doomed) child.kill("SIGKILL");
     await Promise.all(deaths);
+    // Their locks would expire after half a minute.
+    for (const lock of await client.keys(`${PREFIX}:*:lock`)) await client.del(lock);
     await redis.restart();
     process.emit("SIGINT");
     expect((await interrupted).status).toBe(130);
