@@ -2,11 +2,11 @@ import process from "node:process";
 import { defineConfig } from "vitest/config";
 import { SkipReporter } from "./test/skip-reporter.ts";
 
-/** Tests that must not find what another file has loaded, because they replace a module. */
-const ALONE = ["src/cli/bugs.test.ts"];
-/** Slow tests that start processes, browsers or servers. */
-const END_TO_END = "{src,models,properties,scenarios,test,upstream}/**/*.e2e.test.ts";
-const TESTS = "{src,models,properties,scenarios,test,upstream}/**/*.test.ts";
+const FOLDERS = "{src,models,properties,scenarios,test,upstream}";
+/** Slow tests, and those that start processes, browsers or servers. */
+const END_TO_END = `${FOLDERS}/**/*.e2e.test.ts`;
+
+const isCounting = process.argv.includes("--coverage") || process.env["SEATRIAL_TEST_COVERAGE"] === "1";
 
 export default defineConfig({
   // Examples import seatrial by its name.
@@ -14,13 +14,15 @@ export default defineConfig({
   test: {
     reporters: ["default", new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1")],
     testTimeout: 60_000,
-    provide: { isCounting: process.argv.includes("--coverage") },
+    provide: { isCounting },
     // By default, one processor is left to others: with two, only one would work.
     maxWorkers: "100%",
     projects: [
-      // Files share the modules that they load: nothing has state of its own, and loading takes longer than most tests.
-      { extends: true, test: { name: "all", include: [TESTS], exclude: [...ALONE, END_TO_END], isolate: false } },
-      { extends: true, test: { name: "alone", include: ALONE } },
+      {
+        extends: true,
+        // Files share the modules that they load: nothing has state of its own, and loading takes longer than most tests.
+        test: { name: "quick", include: [`${FOLDERS}/**/*.test.ts`], exclude: [END_TO_END], isolate: false },
+      },
       {
         extends: true,
         test: {
@@ -33,6 +35,7 @@ export default defineConfig({
       },
     ],
     coverage: {
+      enabled: isCounting,
       provider: "v8",
       include: ["models/**/*.ts", "src/**/*.ts", "properties/**/*.ts"],
       exclude: ["**/*.test.ts", "src/bench/**"],

@@ -75,19 +75,15 @@ function checkEnd(store: NaiveStore, result: WalkResult): void {
 }
 
 describe("clients of one store, during faults and after them", () => {
-  const notes = new Set<string>();
-
-  it("lose no acknowledged write, hold the lock one at a time, see all events, and end all work", () => {
+  it("lose no acknowledged write, hold the lock one at a time, see all events, end all work, and reach all rules", () => {
+    const notes = new Set<string>();
     for (let seed = 1; seed <= WALKS; seed++) {
       const store = new NaiveStore();
       const result = walk(seed, store, checkLock);
       checkEnd(store, result);
       for (const name of result.notes) notes.add(name);
     }
-  });
-
-  it("reach all rules except those that need another writer", () => {
-    // lease-id-taken.txt, lock-key-gone.txt and watch-refused.txt show these.
+    // These need another writer: lease-id-taken.txt, lock-key-gone.txt and watch-refused.txt show them.
     const others = ["client/lease/id-taken", "client/lock/key-gone", "client/watch/refused"];
     expect(CLIENT_NOTES.filter((name) => !notes.has(name) && !others.includes(name))).toEqual([]);
   });

@@ -13,9 +13,8 @@ const walks: fc.Arbitrary<WalkSetup> = fc.record({
 });
 
 describe("safety on random walks", () => {
-  const reached = new Set<string>();
-
   it("one leader a term, which has all committed entries; members apply the same entries; no read is stale", () => {
+    const reached = new Set<string>();
     let committed = 0;
     let reads = 0;
     fc.assert(
@@ -29,9 +28,7 @@ describe("safety on random walks", () => {
     );
     expect(committed).toBeGreaterThan(1_000);
     expect(reads).toBeGreaterThan(100);
-  });
-
-  it("reaches nearly all rules", () => {
+    // The walks reach nearly all rules.
     const missed = RAFT_NOTES.filter((name) => !reached.has(name));
     expect(missed.filter((name) => !RARE.includes(name))).toEqual([]);
   });

@@ -15,9 +15,8 @@ function walks(length: number): fc.Arbitrary<WalkSetup> {
 }
 
 describe("members and clients on random walks", () => {
-  const reached = new Set<string>();
-
   it("members agree; no read is stale; streams have all events once and in order; leases last", () => {
+    const reached = new Set<string>();
     const sums = { revisions: 0, answers: 0, watched: 0 };
     fc.assert(
       fc.property(walks(1500), (setup) => {
@@ -32,10 +31,7 @@ describe("members and clients on random walks", () => {
     expect(sums.revisions).toBeGreaterThan(1_500);
     expect(sums.answers).toBeGreaterThan(4_000);
     expect(sums.watched).toBeGreaterThan(2_500);
-  });
-
-  it("reach all rules but one", () => {
-    // watch-snapshot.txt shows this one.
+    // The walks reach all rules but one, which watch-snapshot.txt shows.
     const rare = "store/watch/behind-by-installed-state";
     expect(STORE_NOTES.filter((name) => !reached.has(name) && name !== rare)).toEqual([]);
   });

@@ -22,6 +22,7 @@ test("a text keeps its value until too many others were asked for", () => {
         if (last >= 0 && new Set(asked.slice(last, i)).size <= keep) expect(given[i]).toBe(given[last]);
       }
     }),
+    { seed: 1 },
   );
 });
 

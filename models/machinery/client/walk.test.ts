@@ -186,26 +186,32 @@ class Walk {
   }
 }
 
+/** Checks that a walk ends with a correct cache, and returns the rules that it reached. */
+function checkWalk(seed: number): Iterable<string> {
+  const walk = new Walk(seed);
+  for (let i = 0; i < 300; i++) {
+    walk.step();
+    if (i % 20 === 0) walk.expectIndexes();
+  }
+  walk.settle();
+  const truth = walk.store
+    .at(walk.store.revision)
+    .map((object) => `${keyOf(object)}@${object.metadata.resourceVersion}`);
+  expect(walk.component.cached()).toEqual(truth);
+  walk.expectIndexes();
+  expect(JSON.parse(JSON.stringify(walk.component.state))).toEqual(walk.component.state);
+  return walk.component.notes;
+}
+
 describe("a client and its servers", () => {
-  const reached = new Set<string>();
-
-  test.each(Array.from({ length: 100 }, (_, seed) => seed))("walk %d ends with a correct cache", (seed) => {
-    const walk = new Walk(seed);
-    for (let i = 0; i < 300; i++) {
-      walk.step();
-      if (i % 20 === 0) walk.expectIndexes();
-    }
-    walk.settle();
-    const truth = walk.store
-      .at(walk.store.revision)
-      .map((object) => `${keyOf(object)}@${object.metadata.resourceVersion}`);
-    expect(walk.component.cached()).toEqual(truth);
-    walk.expectIndexes();
-    expect(JSON.parse(JSON.stringify(walk.component.state))).toEqual(walk.component.state);
-    for (const name of walk.component.notes) reached.add(name);
-  });
-
-  test("the walks reach every rule of an informer", () => {
+  test("walks end with a correct cache, and reach every rule of an informer", () => {
+    const reached = new Set<string>();
+    for (let seed = 0; seed < 100; seed++)
+      try {
+        for (const name of checkWalk(seed)) reached.add(name);
+      } catch (cause) {
+        throw new Error(`walk ${seed} failed`, { cause });
+      }
     const rules = CLIENT_NOTES.filter((name) => name.startsWith("client/informer/") || name === "client/failed-over");
     // The spec has no resync, and the servers keep every version that a list asks for. api.test.ts covers those rules.
     const elsewhere = ["resynced", "version-expired", "version-too-large", "listed-the-latest"];
