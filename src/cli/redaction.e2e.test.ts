@@ -7,7 +7,6 @@ import type { AnySuite } from "../harness/suite.ts";
 import { servedSuite } from "../serve/suite.ts";
 import { holdsSecretValues, withoutSecretValues } from "../suites/cluster/scenario-secrets.ts";
 import { controlPlaneSuite } from "../suites/control-plane/suite.ts";
-import { retell } from "./retelling.ts";
 import {
   canariesIn,
   KUBECTL_WITH_SECRETS,
@@ -15,7 +14,8 @@ import {
   PROGRAM_WITH_SECRETS,
   servedWithSecrets,
   suiteWithSecrets,
-} from "./secret-testing.ts";
+} from "./fixtures/secrets.ts";
+import { retell } from "./retelling.ts";
 import { Reports } from "./testing.ts";
 
 const reports = new Reports();

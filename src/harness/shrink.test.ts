@@ -261,3 +261,32 @@ describe("shrink", () => {
     expect(shrink(suite, scenario)).toEqual(shrink(suite, scenario));
   });
 });
+
+describe("a violation of liveness", () => {
+  /** The value 7 keeps the system from settling for good. With 5 alone, it takes 30 of the 100 seconds. */
+  const suite = toySuite([
+    property("toy/settles", "eventually", ({ now }) => {
+      const put = new Set<number>();
+      return {
+        onRequest: (_process, _id, { n }) => void put.add(n),
+        pending: () => (put.has(7) || (put.has(5) && now() < 30e6) ? "it is busy" : null),
+      };
+    }),
+  ]);
+  const phases = { chaosMs: 1000, settleMs: 100_000 };
+
+  test("is shrunk with few runs that take the whole time to settle", () => {
+    const shrunk = shrink(suite, toyScenario({ phases, workload: puts(...Array.from({ length: 31 }, () => 1), 7) }));
+    expect(values(shrunk.scenario)).toEqual([7]);
+    expect(shrunk.scenario.phases.settleMs).toBe(100_000);
+    expect(shrunk.result).toEqual(runScenario(suite, shrunk.scenario));
+    const whole = runScenario(suite, toyScenario({ phases, workload: puts(7) })).events;
+    expect(shrunk.events).toBeLessThan(4.5 * whole);
+  });
+
+  test("does not become a run that only settles late", () => {
+    const shrunk = shrink(suite, toyScenario({ phases, workload: puts(5, 1, 2, 3, 4, 6, 8, 7) }));
+    expect(values(shrunk.scenario)).toEqual([7]);
+    expect(shrunk.result).toEqual(runScenario(suite, shrunk.scenario));
+  });
+});

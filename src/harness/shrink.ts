@@ -1,7 +1,8 @@
 import type { Fault } from "../simulator/faults.ts";
+import { gistOf } from "./cause.ts";
 import { type RunResult, runScenario, type Violation } from "./run.ts";
 import type { Operation, Scenario } from "./scenario.ts";
-import type { AnySuite } from "./suite.ts";
+import { type AnySuite, SETTLE } from "./suite.ts";
 
 /** The result of shrinking, and its cost. */
 export interface Shrunk {
@@ -32,6 +33,9 @@ export type IsSameCause = (scenario: Scenario, run: (suite: AnySuite, scenario: 
 const EVENTS_MORE = 1.5;
 const EVENTS_MIN = 500;
 
+/** A candidate for a violation of liveness first gets only this share of the time to settle. */
+const SETTLE_SHARE = 0.1;
+
 export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 600, eventsMax: 30_000_000 };
 
 /**
@@ -39,6 +43,9 @@ export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 600, eventsMax: 30_0
  *
  * It removes what comes after the violation, then operations and faults, in chunks and one by one, then hosts and unusual
  * settings, and then makes times and values simple. It repeats all that as long as the scenario gets smaller.
+ *
+ * A violation of liveness shows only after the whole time to settle, which is most of its run. So candidates get a tenth of that
+ * time, and a whole run confirms the best one after each stage.
  *
  * @throws Error if the scenario violates nothing
  */
@@ -73,11 +80,17 @@ class Shrinker {
   readonly #tried = new Set<string>();
   readonly #property: string;
   #best: Scenario;
+  /** The last scenario that failed in a whole run. Result and violation are of that run. */
+  #proven: Scenario;
   #result: RunResult;
   #violation: Violation;
   #executions = 0;
   #events = 0;
   #exhausted = false;
+  /** The time to settle that candidates get first; null: they get all of it. */
+  #shortSettleMs: number | null = null;
+  /** The candidates that have only failed with that short time. The last one is the best scenario. */
+  #unconfirmed: Scenario[] = [];
 
   constructor(suite: AnySuite, scenario: Scenario, budget: ShrinkBudget, isSameCause: IsSameCause) {
     this.#suite = suite;
@@ -88,6 +101,7 @@ class Shrinker {
     this.#violation = this.#result.verdict.violation;
     this.#property = this.#violation.property;
     this.#best = scenario;
+    this.#proven = scenario;
     this.#tried.add(JSON.stringify(scenario));
   }
 
@@ -95,10 +109,12 @@ class Shrinker {
     this.#cut();
     for (let size = -1; size !== this.#size(); ) {
       size = this.#size();
-      this.#reduceActions();
-      this.#simplifySystem();
-      this.#simplifyProfiles();
-      this.#simplifyActions();
+      this.#confirmed(() => this.#reduceActions());
+      this.#confirmed(() => this.#simplifySystem());
+      this.#confirmed(() => {
+        this.#simplifyProfiles();
+        this.#simplifyActions();
+      });
       this.#cut();
     }
     return {
@@ -109,6 +125,39 @@ class Shrinker {
       events: this.#events,
       exhausted: this.#exhausted,
     };
+  }
+
+  /** Runs a stage with a short time to settle, until a whole run confirms its result. */
+  #confirmed(stage: () => void): void {
+    do {
+      this.#shortSettleMs = shortSettleMs(this.#suite, this.#best, this.#property);
+      stage();
+    } while (!this.#confirm());
+  }
+
+  /** Whether the best scenario fails in a whole run. If not, goes back to the last one before it that does, by bisection. */
+  #confirm(): boolean {
+    const chain = this.#unconfirmed;
+    this.#shortSettleMs = null;
+    if (chain.length === 0 || this.#accept(this.#best)) return true;
+    let [good, bad] = [-1, chain.length - 1];
+    while (bad - good > 1 && this.#hasBudget()) {
+      const middle = (good + bad) >> 1;
+      if (this.#accept(chain[middle]!)) good = middle;
+      else bad = middle;
+    }
+    for (const later of chain.slice(bad + 1)) this.#tried.delete(JSON.stringify(later));
+    this.#best = this.#proven;
+    this.#unconfirmed = [];
+    return false;
+  }
+
+  #hasBudget(): boolean {
+    // A candidate may take a short and a whole run, and one more may be needed to confirm the best scenario.
+    const reserved = this.#shortSettleMs === null ? 0 : 2;
+    if (this.#executions + reserved >= this.#budget.executionsMax || this.#events >= this.#budget.eventsMax)
+      this.#exhausted = true;
+    return !this.#exhausted;
   }
 
   #run(suite: AnySuite, scenario: Scenario, eventsMax?: number): RunResult {
@@ -126,18 +175,34 @@ class Shrinker {
   /** Whether the candidate violates the property for the same cause. If so, it becomes the best scenario. */
   #try(candidate: Scenario): boolean {
     const key = JSON.stringify(candidate);
-    if (this.#tried.has(key)) return false;
-    if (this.#executions >= this.#budget.executionsMax || this.#events >= this.#budget.eventsMax) {
-      this.#exhausted = true;
-      return false;
-    }
+    if (this.#tried.has(key) || !this.#hasBudget()) return false;
     this.#tried.add(key);
     if (this.#suite.contradiction(candidate) !== null) return false;
-    // A candidate that runs much longer than the best one hardly ever fails. Without a limit it would run to the end.
-    const result = this.#run(this.#suite, candidate, EVENTS_MORE * this.#result.events + EVENTS_MIN);
+    if (this.#shortSettleMs === null) return this.#accept(candidate);
+    const phases = { ...candidate.phases, settleMs: this.#shortSettleMs };
+    const { verdict } = this.#run(this.#suite, { ...candidate, phases }, this.#eventsMax());
+    if (verdict.kind !== "violated" || !isLiveness(this.#suite, verdict.violation.property)) return false;
+    // Something else is pending, which more time may end.
+    if (!isAlike(verdict.violation, this.#violation)) return this.#accept(candidate);
+    if (!this.#isSameCause(candidate, (suite, scenario) => this.#run(suite, scenario))) return false;
+    this.#best = candidate;
+    this.#unconfirmed.push(candidate);
+    return true;
+  }
+
+  /** A candidate that runs much longer than the best one hardly ever fails. Without a limit it would run to the end. */
+  #eventsMax(): number {
+    return EVENTS_MORE * this.#result.events + EVENTS_MIN;
+  }
+
+  /** Makes a whole run of a candidate. If that fails for the same cause, the candidate becomes the best scenario. */
+  #accept(candidate: Scenario): boolean {
+    const result = this.#run(this.#suite, candidate, this.#eventsMax());
     if (result.verdict.kind !== "violated" || result.verdict.violation.property !== this.#property) return false;
     if (!this.#isSameCause(candidate, (suite, scenario) => this.#run(suite, scenario))) return false;
     this.#best = candidate;
+    this.#proven = candidate;
+    this.#unconfirmed = [];
     this.#result = result;
     this.#violation = result.verdict.violation;
     return true;
@@ -218,6 +283,21 @@ class Shrinker {
     }
     return false;
   }
+}
+
+function isLiveness({ properties }: AnySuite, property: string): boolean {
+  return properties.some(({ id, kind }) => id === property && kind === "eventually");
+}
+
+function isAlike(one: Violation, other: Violation): boolean {
+  return one.property === other.property && gistOf(one.explanation) === gistOf(other.explanation);
+}
+
+/** A time to settle in which a sound system mostly comes to rest. Null if it would save little, or the property is about safety. */
+function shortSettleMs(suite: AnySuite, { phases }: Scenario, property: string): number | null {
+  const { pollMs, stayPolls } = suite.settle ?? SETTLE;
+  const ms = Math.ceil(Math.max(phases.settleMs * SETTLE_SHARE, 2 * pollMs * stayPolls));
+  return isLiveness(suite, property) && 3 * ms <= phases.settleMs ? ms : null;
 }
 
 /**
