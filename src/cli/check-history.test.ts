@@ -1,14 +1,13 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
+import { describeWithData } from "../../test/data.ts";
 import { type HistoriesResult, HistoriesResultSchema } from "../harness/histories.ts";
 import { check } from "../harness/schema.ts";
 import { sizeOption } from "./options.ts";
-import { inProcess, Reports, seatrial } from "./testing.ts";
+import { inProcess, Reports } from "./testing.ts";
 
 const TESTDATA = fileURLToPath(new URL("../checkers/testdata/", import.meta.url));
-/** More histories with known verdicts. Only some machines have them, beside the checkout. */
-const COLLECTION = fileURLToPath(new URL("../../../shared/data/histories/", import.meta.url));
 
 const reports = new Reports();
 afterAll(() => reports.remove());
@@ -211,6 +210,110 @@ describe("verdicts", () => {
   });
 });
 
+describe("transactions whose order of writes no read shows", () => {
+  const calls = ["[[:w :x 1] [:w :y 1]]", "[[:w :x 2] [:w :y 2]]"];
+  const file = (y: number) =>
+    written(
+      `halves${y}.log`,
+      ...[...calls, "[[:r :x nil] [:r :y nil]]"].map((value, i) => `${i} :invoke :txn ${value}`),
+      ...[...calls, `[[:r :x 1] [:r :y ${y}]]`].map((value, i) => `${i} :ok :txn ${value}`),
+    );
+
+  test.each([
+    ["strict-serializable", 1],
+    ["serializable", 1],
+    ["snapshot-isolation", 1],
+    ["read-committed", 0],
+  ])("a read of half of each write: %s exits with %i", async (level, expected) => {
+    const { status, stdout } = await checkHistory(file(2), "--model", "txn", "--isolation", level);
+    expect(status).toBe(expected);
+    expect(stdout).toContain("    The strongest level that holds is read-committed.\n    no-snapshot-order: ");
+    expect(stdout).toContain("\n      Suppose that T1 wrote 1 to :x before T2 wrote 2.\n        T2 comes before T3");
+    expect((await checkHistory(file(1), "--model", "txn", "--isolation", level)).status).toBe(0);
+  });
+
+  test("are undecided if the time ends before the search", async () => {
+    const limited = ["--model", "txn", "--time-limit", "0.001ms", "--json", "limited.json"];
+    const { status, stdout } = await checkHistory(file(2), ...limited);
+    expect(status).toBe(3);
+    expect(stdout).toContain("unknown: the search for an order of the writes did not end within the time");
+    expect(stdout).toContain(
+      "The level read-committed holds. Stronger ones, up to strict-serializable, are undecided.",
+    );
+    const [result] = reports.json<HistoriesResult>("limited.json").files;
+    expect(result).toMatchObject({ verdict: "unknown", isolation: "read-committed" });
+    expect((await checkHistory(file(2), ...limited, "--isolation", "read-committed")).status).toBe(0);
+  });
+});
+
+test.each([
+  ["a list gets the same element twice", ["[[:append :x 1]]", "[[:append :x 1]]", "[[:r :x [1 1]]]"], []],
+  ["a register is set to nil", ["[[:w :x 1]]", "[[:w :x nil] [:r :x nil]]", "[[:r :x nil]]"], []],
+  ["a register gets its first value again", ["[[:w :x 1]]", "[[:w :x 0]]", "[[:r :x 0]]"], ["--initial", "0"]],
+  [
+    "two updates read equal values",
+    ["[[:w :x 1]]", "[[:r :x 1] [:w :x 2]]", "[[:w :x 1]]", "[[:r :x 1] [:w :x 3]]"],
+    [],
+  ],
+])("serial transactions hold where %s", async (_what, values, options) => {
+  const file = written("serial.log", ...values.flatMap((value) => [`0 :invoke :txn ${value}`, `0 :ok :txn ${value}`]));
+  expect((await checkHistory(file, "--model", "txn", ...options)).status).toBe(0);
+});
+
+describe("a history in which no call succeeded is undecided", () => {
+  test.each([
+    ["register", ":write 1"],
+    ["cas-register", ":cas [1 2]"],
+    ["mutex", ":acquire nil"],
+    ["set", ":add 1"],
+    ["queue", ":enqueue 1"],
+    ["txn", ":txn [[:append :q 1]]"],
+  ])("%s", async (model, call) => {
+    const file = written("none.log", `0 :invoke ${call}`, `0 :info ${call}`, `1 :invoke ${call}`, `1 :fail ${call}`);
+    const { status, stdout } = await checkHistory(file, "--model", model, "--json", "none.json");
+    expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .*: unknown: no call succeeded/)]);
+    expect(reports.json<HistoriesResult>("none.json").files[0]).toMatchObject({ verdict: "unknown", isolation: null });
+  });
+
+  test.each([
+    ["kv", { client: 1, op: "put", key: "a", value: 1, start: 1 }],
+    ["etcd", { ClientId: 1, Input: { Type: "txn" }, Call: 1, Output: { Error: "timeout" }, Return: 2 }],
+  ])("%s", async (model, call) => {
+    expect((await checkHistory(written("none.jsonl", JSON.stringify(call)), "--model", model)).status).toBe(3);
+  });
+
+  test("unless its failures are a violation", async () => {
+    const file = written("refused.log", "0 :invoke :cas [4 1]", "0 :fail :cas [4 1]");
+    expect((await checkHistory(file, "--model", "cas-register", "--strict-cas", "--initial", "4")).status).toBe(1);
+  });
+});
+
+describe("control characters of a file are escaped", () => {
+  const name = "c\u001b[31m\u009b\u202e";
+  const call = (f: string, value: unknown, type = "ok") => [
+    JSON.stringify({ process: name, type: "invoke", f, value }),
+    JSON.stringify({ process: name, type, f, value }),
+  ];
+
+  test.each([
+    ["in evidence", call("read", name), ["--model", "register"], 1],
+    ["in an anomaly", call("txn", [["r", name, name]]), ["--model", "txn"], 1],
+    ["in a mistake", call(name, 1), ["--model", "register"], 2],
+    ["in a hint at the model", call(name, 1), [], 2],
+  ])("%s", async (_where, lines, options, expected) => {
+    const { status, stdout, stderr } = await checkHistory(written("escapes\u0007.jsonl", ...lines), ...options);
+    expect(status).toBe(expected);
+    expect(stdout + stderr).toContain("c\\u001b[31m\\u009b\\u202e");
+    expect((stdout + stderr).replaceAll("\n", "")).not.toMatch(/[\p{Cc}\u202e]/u);
+  });
+
+  test("in JSON, which still has the same data", async () => {
+    await checkHistory(written("escapes.jsonl", ...call("read", 1)), "--model", "register", "--json", "escapes.json");
+    expect(readFileSync(reports.at("escapes.json"), "utf8").replaceAll("\n", "")).not.toMatch(/[\p{Cc}\u202e]/u);
+    expect(reports.json<HistoriesResult>("escapes.json").files[0]!.evidence!.stuck[0]!.process).toBe(name);
+  });
+});
+
 test("a file with operations of another model names that model", async () => {
   const file = written("lock.log", "0 :invoke :acquire nil", "0 :ok :acquire nil");
   const { status, stderr } = await checkHistory(file, "--model", "register");
@@ -310,11 +413,6 @@ describe("usage", () => {
   });
 });
 
-test("runs as a child process", async () => {
-  const { status, stdout } = await seatrial(["check-history", `${TESTDATA}etcd_002.log`, "--model", "cas-register"]);
-  expect([status, stdout.slice(0, 2)]).toEqual([0, "✓ "]);
-});
-
 describe("recorded histories have their known verdicts", () => {
   const verdictsOf = async (model: string, files: readonly string[]) => {
     await checkHistory(...files, "--model", model, "--json", "known.json");
@@ -332,17 +430,15 @@ describe("recorded histories have their known verdicts", () => {
     expect(await verdictsOf(model, [TESTDATA + file])).toEqual([verdict(linearizable)]);
   });
 
-  // Skipped on machines without the collection.
-  test.skipIf(!existsSync(`${COLLECTION}verdicts.json`)).each([
-    ["jepsen-etcd", "cas-register"],
-    ["kv", "kv"],
-  ] as const)("the whole collection: %s", async (folder, model) => {
-    const known = JSON.parse(readFileSync(`${COLLECTION}verdicts.json`, "utf8")) as Record<
-      string,
-      Record<string, boolean>
-    >;
-    const entries = Object.entries(known[folder]!);
-    const files = entries.map(([name]) => `${COLLECTION}${folder}/${name}`);
-    expect(await verdictsOf(model, files)).toEqual(entries.map(([, linearizable]) => verdict(linearizable)));
+  describeWithData("the whole collection", "histories", (data) => {
+    test.each([
+      ["jepsen-etcd", "cas-register"],
+      ["kv", "kv"],
+    ] as const)("%s", async (folder, model) => {
+      const known = data.json<Record<string, Record<string, boolean>>>("verdicts.json");
+      const entries = Object.entries(known[folder]!);
+      const files = entries.map(([name]) => `${data.folder}${folder}/${name}`);
+      expect(await verdictsOf(model, files)).toEqual(entries.map(([, linearizable]) => verdict(linearizable)));
+    });
   });
 });

@@ -12,7 +12,7 @@ import { TransactionCalls } from "../checkers/formats/transactions.ts";
 import type { Call, LinearizabilityEvidence, LinearizabilityVerdict, SearchBounds } from "../checkers/history.ts";
 import { checkLinearizability } from "../checkers/linearizability.ts";
 import { nameOfKey } from "../checkers/models/cells.ts";
-import { type Anomaly, checkIsolation } from "../checkers/transactions/check.ts";
+import { type Anomaly, checkIsolation, type IsolationVerdict } from "../checkers/transactions/check.ts";
 import { ANOMALIES, type IsolationLevel, isAsStrong } from "../checkers/transactions/levels.ts";
 import type { TransactionLog } from "../checkers/transactions/log.ts";
 import { explain } from "../checkers/transactions/words.ts";
@@ -22,6 +22,7 @@ import type { HistoryEvidence, HistoryResult } from "../harness/histories.ts";
 export type Judgement = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;
 
 const TIED = "the verdict depends on the order of events that have the same time";
+const NO_SUCCESS = "no call succeeded, so the history shows nothing";
 const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 ** 20 };
 /** How many of the ordered calls the result keeps: the last ones. */
 const LAST_KEPT = 100;
@@ -34,9 +35,15 @@ export function judge(
   bounds: SearchBounds,
   isolation: IsolationLevel,
 ): Judgement | FlawedHistory {
-  if (model === "txn") return judgeTransactions(bytes, isolation, options, bounds);
-  if (model === "set" || model === "queue") return judgeCollection(bytes, model, options);
-  return judgeOrder(bytes, model, options, bounds);
+  const judged =
+    model === "txn"
+      ? judgeTransactions(bytes, isolation, options, bounds)
+      : model === "set" || model === "queue"
+        ? judgeCollection(bytes, model, options)
+        : judgeOrder(bytes, model, options, bounds);
+  if ("kind" in judged || judged.verdict !== "linearizable") return judged;
+  const succeeded = judged.operations - judged.failed - judged.unanswered;
+  return succeeded > 0 ? judged : { ...judged, verdict: "unknown", reason: NO_SUCCESS, isolation: null };
 }
 
 /** Whether elements of a set or a queue are lost, come twice, or come from nowhere. */
@@ -71,40 +78,38 @@ function judgeTransactions(
   );
   if (history.kind === "flawed") return history;
   const { log } = history.visitor;
-  const { level, anomalies } = checkIsolation(log);
+  const verdict = checkIsolation(log, demanded, bounds);
+  const { level, levelMax, reason, anomalies } = verdict;
   const facts = {
     ...factsOf(history),
     hint: initialHint(log, anomalies),
     claim: demanded,
     isolation: level,
-    explanation: explained(log, history.lines, level, anomalies),
+    explanation: explained(log, history.lines, verdict),
   };
-  if (level === null || !isAsStrong(level, demanded)) {
+  if (levelMax === null || !isAsStrong(levelMax, demanded)) {
     if (!history.tied || ties === "overlapping") return { ...facts, verdict: "notLinearizable" };
     const looser = judgeTransactions(bytes, demanded, { ...options, ties: "overlapping" }, bounds);
     return "kind" in looser || looser.verdict === "notLinearizable"
       ? { ...facts, verdict: "notLinearizable" }
       : { ...facts, verdict: "unknown", reason: TIED };
   }
-  if (!log.hasRepeatedWrites) return { ...facts, verdict: "linearizable" };
+  if (level !== null && isAsStrong(level, demanded)) return { ...facts, verdict: "linearizable" };
+  if (!log.hasRepeatedWrites) return { ...facts, verdict: "unknown", reason };
   // Reads do not tell whose write they found. Only the search for an order of all transactions can.
   const searched = judgeOrder(bytes, "txn", options, bounds);
-  if ("kind" in searched || searched.verdict === "linearizable") return { ...facts, verdict: "linearizable" };
+  if ("kind" in searched) return searched;
+  if (searched.verdict === "linearizable")
+    return { ...facts, verdict: "linearizable", isolation: "strict-serializable" };
   if (searched.verdict === "notLinearizable" && demanded === "strict-serializable")
     return { ...searched, claim: demanded, isolation: null };
-  const reason = "some values were written to the same key twice, so reads do not tell whose write they found";
   return { ...facts, verdict: "unknown", isolation: null, reason };
 }
 
 /** The strongest level that holds, and an example of each anomaly that keeps it from being a stronger one. */
-function explained(
-  log: TransactionLog,
-  lines: readonly number[],
-  level: IsolationLevel | null,
-  anomalies: readonly Anomaly[],
-): readonly string[] {
-  if (anomalies.length === 0) return [];
-  const holds = level === null ? "No level of isolation holds." : `The strongest level that holds is ${level}.`;
+function explained(log: TransactionLog, lines: readonly number[], verdict: IsolationVerdict): readonly string[] {
+  const { level, levelMax, anomalies } = verdict;
+  if (anomalies.length === 0 && (level === null || level === levelMax)) return [];
   const examples = anomalies.flatMap((anomaly) => [
     `${anomaly.kind}: ${ANOMALIES[anomaly.kind].name}`,
     ...anomaly.transactions.map((number, i) => {
@@ -113,9 +118,18 @@ function explained(
       const where = end === undefined ? `line ${lines[invokedAt]}, no answer` : `lines ${lines[invokedAt]} to ${end}`;
       return `  T${i + 1}: ${where}, process ${process}`;
     }),
-    `  ${explain(log, anomaly)}`,
+    ...explain(log, anomaly)
+      .split("\n")
+      .map((line) => `  ${line}`),
   ]);
-  return [holds, ...examples];
+  return [describeLevels(verdict), ...examples];
+}
+
+function describeLevels({ level, levelMax }: IsolationVerdict): string {
+  if (levelMax === null) return "No level of isolation holds.";
+  if (level === levelMax) return `The strongest level that holds is ${level}.`;
+  if (level === null) return `No level above ${levelMax} holds. The others are undecided.`;
+  return `The level ${level} holds. Stronger ones, up to ${levelMax}, are undecided.`;
 }
 
 /** Whether some order of the calls explains all answers. */
@@ -129,13 +143,19 @@ function judgeOrder(
   if (history.kind === "flawed") return history;
   const verdict = decide(bytes, history, model, options, bounds);
   const facts = { ...factsOf(history), claim: "linearizable", verdict: verdict.kind };
-  if (verdict.kind === "linearizable") return facts;
+  if (verdict.kind === "linearizable") return { ...facts, hint: history.unchecked };
   if (verdict.kind === "unknown") return { ...facts, reason: verdict.reason };
   const hint = options.initial === null ? firstValueHint(verdict.evidence, history) : null;
   return { ...facts, evidence: evidenceOf(verdict.evidence, history), hint };
 }
 
-function factsOf({ format, operations, failed, unanswered, warnings }: Omit<ReadHistory, "model" | "calls">) {
+function factsOf({
+  format,
+  operations,
+  failed,
+  unanswered,
+  warnings,
+}: Omit<ReadHistory, "model" | "calls" | "unchecked">) {
   return {
     format,
     operations,

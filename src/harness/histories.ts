@@ -53,9 +53,12 @@ const HistoryResultSchema = Schema.Struct({
   ),
   isolation: described(
     Schema.NullOr(Schema.String),
-    "For transactions: the strongest level of isolation that holds; null if none does.",
+    "For transactions: the strongest level of isolation that was shown to hold; null if there is none.",
   ),
-  hint: described(Schema.NullOr(Schema.String), "What may explain a violation, such as a first value."),
+  hint: described(
+    Schema.NullOr(Schema.String),
+    "What may explain a violation, such as a first value, or what a pass does not cover.",
+  ),
   warnings: described(
     Schema.Array(Schema.Struct({ line: Count, message: Schema.String })),
     "What is remarkable about a file that was checked all the same.",

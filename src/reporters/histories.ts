@@ -1,4 +1,5 @@
 import type { HistoryEvidence, HistoryResult } from "../harness/histories.ts";
+import { printable } from "../narration/text.ts";
 import { count, counted, table } from "./format.ts";
 import { type Paint, PLAIN } from "./text.ts";
 
@@ -8,9 +9,16 @@ const STUCK_SHOWN = 12;
 const OPERATION_WIDTH = 60;
 const STATE_WIDTH = 70;
 
+/** A result in which no text has control characters. Names, keys and values come from the user's file. */
+export function printableResult(result: HistoryResult): HistoryResult {
+  return JSON.parse(JSON.stringify(result), (_, value: unknown) =>
+    typeof value === "string" ? printable(value) : value,
+  );
+}
+
 /** The verdict on one history file, for a terminal: one line, with the evidence below it. */
 export function renderHistory(result: HistoryResult, paint: Paint = PLAIN): string {
-  const { file, verdict, claim, reason, evidence, explanation, hint } = result;
+  const { file, verdict, claim, reason, evidence, explanation, hint } = printableResult(result);
   const facts = paint.faint(`  ${size(result)}, ${milliseconds(result.milliseconds)}`);
   const below = [...explanation, ...(hint === null ? [] : [hint])].map((line) => `    ${line}\n`).join("");
   switch (verdict) {

@@ -1,9 +1,10 @@
 import type { Compare, TxnOp } from "../../../models/store/types.ts";
-import type { SequentialModel } from "../history.ts";
+import type { Call, SequentialModel } from "../history.ts";
 import { type EtcdOp, type EtcdResult, etcdModel } from "../models/etcd-report.ts";
 import type { StoreModelRequest, StoreModelState } from "../models/store.ts";
 import type { RecordedCall } from "./calls.ts";
 import type { Edn } from "./edn.ts";
+import { narrowOpenCalls, SeenValues } from "./etcd-open-calls.ts";
 import { flaw, type HistoryFlaw } from "./events.ts";
 
 /** An object of a report. Go writes null for an empty list, and may leave empty fields out. */
@@ -18,9 +19,19 @@ const TTL_US = 1_000_000;
  */
 export class EtcdReader {
   readonly flaws: HistoryFlaw[] = [];
+  readonly #seen = new SeenValues();
+  #pastReads = 0;
 
   model(): SequentialModel<StoreModelState, EtcdOp> {
     return etcdModel;
+  }
+
+  narrow(calls: readonly Call<EtcdOp>[]): readonly Call<EtcdOp>[] {
+    return narrowOpenCalls(calls, this.#seen);
+  }
+
+  unchecked(): string | null {
+    return this.#pastReads === 0 ? null : `reads of past revisions are not checked: the file has ${this.#pastReads}`;
   }
 
   read({ invocation, completion }: RecordedCall): EtcdOp | null {
@@ -30,11 +41,17 @@ export class EtcdReader {
       this.flaws.push(flaw(invocation.line, "value", "expected a request of etcd's robustness tests in Input"));
       return null;
     }
-    if (request === null) return null;
     const output = plain(completion.value) as Fields | null;
-    if (completion.type !== "ok" || output === null || output["Persisted"] === true) return { request, answer: null };
+    if (completion.type !== "ok" || output === null || output["Persisted"] === true)
+      return request === null ? null : { request, answer: null };
     const txn = object(output["Txn"]);
-    const range = object(output["Range"]);
+    const isRange = (input as Fields)["Type"] === "range";
+    const results = (isRange ? [object(output["Range"])] : list(txn["Results"])).map(resultOf);
+    for (const { kvs } of results) for (const kv of kvs) this.#seen.add(kv);
+    if (request === null) {
+      if (isRange) this.#pastReads++;
+      return null;
+    }
     const revision = number(output["Revision"]);
     return {
       request,
@@ -42,7 +59,7 @@ export class EtcdReader {
         revision: revision > 0 ? revision : null,
         isRefused: text(output["ClientError"]) !== "",
         succeeded: txn["Failure"] !== true,
-        results: request.kind === "range" ? [resultOf(range)] : list(txn["Results"]).map(resultOf),
+        results,
       },
     };
   }

@@ -11,30 +11,40 @@ import {
   typeExpected,
   type Warn,
 } from "./events.ts";
-import { otherFormat } from "./lines.ts";
+import { LOGGER, otherFormat } from "./lines.ts";
 import { cutLineOf, linesOf } from "./text.ts";
 
 const EXAMPLE = '"0 :invoke :write 3"';
 /** Process, type, operation, and the rest of the line: from its beginning, or after the prefix of a logger. */
 const BARE = /^\s*(\d+|:\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$/;
-const LOGGED = /^.*?\bjepsen\.util\b(?:\s+-|:)?\s+(\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$/;
+const LOGGED = new RegExp(String.raw`^.*?${LOGGER.source}(\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$`);
 
+/** The beginning of an operation after its logger, which also logs other things. */
+const LOGGED_OPERATION = new RegExp(String.raw`${LOGGER.source}(?:\d+\b|\S+\s+:)`);
+/** The beginning of an operation without a logger, even of one with a wrong process or type. */
+const BARE_OPERATION = /^(?:(?:\d+|:nemesis)\s+:|[^\s:{[(]\S*\s+:(?:invoke|ok|fail|info)\s+:)/;
 /** The first operation, and whether a logger wrote it. */
-const OPERATION = /^(.*\bjepsen\.util\b)|^\s*(?:\d+|:nemesis)\s+:/m;
+const OPERATION = new RegExp(
+  String.raw`(${LOGGER.source})|^[ \t]*(?:\d+|:nemesis)[ \t]+:(?:invoke|ok|fail|info)\b`,
+  "m",
+);
 
 /**
  * Reads the operations that Jepsen writes into its log (`INFO  jepsen.util - 0    :invoke :read   nil`) or into its
  * `history.txt` (`0     :invoke :read   nil`): process, type, operation, value, and perhaps an error.
  *
- * Lines of the nemesis are ignored. A whole `jepsen.log` has lines of other loggers, too, which are passed over; every
- * line of `jepsen.util` must be valid.
+ * Lines of the nemesis are ignored. A whole `jepsen.log` has other lines, too, which are passed over; every operation
+ * must be valid. An error may go on for several lines, up to the next operation.
  */
 export function* readJepsenLog(text: string, warn: Warn): EventStream {
   const isWholeLog = OPERATION.exec(text)?.[1] !== undefined;
   const cutLine = cutLineOf(text);
+  let isInError = false;
   for (const { line, content } of linesOf(text)) {
-    if (isWholeLog && !content.includes("jepsen.util")) continue;
+    if (isWholeLog ? !LOGGED_OPERATION.test(content) : isInError && !BARE_OPERATION.test(content)) continue;
     const event = readLine(content, line);
+    isInError =
+      event === null || (!isFlaw(event) && event.hasReason && (event.type === "fail" || event.type === "info"));
     if (event === null) continue;
     if (line !== cutLine) yield event;
     else if (isFlaw(event) || event.type === "invoke") warn(line, CUT_SHORT);

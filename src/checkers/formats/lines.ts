@@ -10,11 +10,17 @@ const NAMES: Readonly<Record<HistoryFormat, string>> = {
   csv: "a line of a table",
 };
 
+/**
+ * The logger of Jepsen's operations, up to its message: `jepsen.util`, and `jepsen.print` in newer versions. Settings and
+ * stack traces have these names too, as parts of longer ones.
+ */
+export const LOGGER = /\bjepsen\.(?:util|print)(?:[ \t]+-|:)?[ \t]+/;
+
 /** The format that a text seems to have by its beginning, or null. */
 export function formatOf(text: string): HistoryFormat | null {
   if (/^[\s[(]*\{/.test(text)) return /^[\s[]*\{\s*["}]/.test(text) ? "json-lines" : "edn";
   const line = /.*/.exec(text)![0];
-  if (/\bjepsen\.util\b|^\s*(\d+|:nemesis)\s+:/.test(line)) return "jepsen-log";
+  if (LOGGER.test(line) || /^\s*(\d+|:nemesis)\s+:/.test(line)) return "jepsen-log";
   if (/^\s*([[(;,]|#[_{A-Za-z])/.test(line)) return "edn";
   return isCsvHeader(line) ? "csv" : null;
 }

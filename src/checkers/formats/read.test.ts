@@ -159,6 +159,48 @@ java.io.IOException: closed
     expect(flawsOf(text.replace(":ok\t:write", ":okay\t:write"))[0]).toMatch(/^5: type: expected one of :invoke/);
   });
 
+  test.each(["jepsen.util", "jepsen.print"])("a whole log of %s, which other lines name too", (logger) => {
+    const text = `2026-05-02 10:11:12,101{GMT}\tINFO\t[main] jepsen.core: Running test:
+{:concurrency 2
+ :nemesis :partition
+ :generator #object[jepsen.util.Forgettable "0x1" nil]}
+2026-05-02 10:11:13,200{GMT}\tINFO\t[jepsen node n1] ${logger}: Waiting for port 2379 ...
+2026-05-02 10:11:13,201{GMT}\tINFO\t[jepsen worker 0] ${logger}: 0\t:invoke\t:write\t6
+\tat jepsen.util$real_pmap$fn__1.invoke(util.clj:71)
+INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
+`;
+    expect(callsOf(text)).toEqual(["0 write(6) 6-8"]);
+    expect(flawsOf(text.replace(":ok\t", "ok\t"))[0]).toMatch(/^8: expected an operation/);
+  });
+
+  test("an error of several lines ends at the next operation", () => {
+    const text = `0\t:invoke\t:write\t1
+0\t:info\t:write\t1\tthe node gave this answer:
+
+{:type :info
+ :code :timeout}
+1\t:invoke\t:read\tnil
+1\t:ok\t:read\t1
+`;
+    expect(callsOf(text)).toEqual(["0 write(1) 1-?", "1 read() = 1 6-7"]);
+    expect(flawsOf(text.replace("1\t:invoke", "1\t:invok"))[0]).toMatch(/^6: type: /);
+    expect(flawsOf(text.replace("1\t:invoke", "x\t:invoke"))[0]).toMatch(/^6: /);
+    expect(flawsOf(`${text}more text\n`)[0]).toMatch(/^8: expected an operation/);
+  });
+
+  test("bytes that are not UTF-8, with a warning", () => {
+    const lines = (value: string) => [`0 :invoke :write "${value}"`, `0 :info :write "${value}" Zeit\xfcberschreitung`];
+    const bytes = Buffer.from(`${["\xc3\xa4", "\xfe", "\xff"].flatMap(lines).join("\n")}\n`, "latin1");
+    const history = read(bytes);
+    if (history.kind === "flawed") throw new Error(JSON.stringify(history.flaws));
+    expect(history.calls.map(({ op }) => history.model.describe(op))).toEqual([
+      'write("ä")',
+      'write("þ")',
+      'write("ÿ")',
+    ]);
+    expect(history.warnings).toEqual([{ line: 2, message: expect.stringContaining("not UTF-8") }]);
+  });
+
   test("the nemesis in JSON, fields of the service, arrays and UTF-16", () => {
     const events = [
       { process: 0, type: "invoke", f: "write", value: 3, node: "n1" },

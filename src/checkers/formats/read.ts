@@ -34,6 +34,10 @@ export interface OperationReader<State, Op> {
   read(call: RecordedCall): Op | null;
   /** The model, which may depend on the operations that were read. */
   model(): SequentialModel<State, Op>;
+  /** The calls, with what the whole history shows about those without an answer. Left out: they stay as they are. */
+  narrow?(calls: readonly Call<Op>[]): readonly Call<Op>[];
+  /** Which answers were left out although they could be wrong; null: none. */
+  unchecked?(): string | null;
 }
 
 /** A history without flaws. */
@@ -41,6 +45,8 @@ export interface ReadHistory<State = unknown, Op = unknown> extends Omit<ReadCal
   readonly model: SequentialModel<State, Op>;
   /** The calls to be checked, in the order of their invocations. */
   readonly calls: readonly Call<Op>[];
+  /** Which answers the calls leave out although they could be wrong; null: none. */
+  readonly unchecked: string | null;
 }
 
 /** Reads a history whose calls are checked against a sequential model. */
@@ -62,7 +68,8 @@ export function readHistory(
   });
   if (read.kind === "flawed") return read;
   const { visitor, notation: _, ...rest } = read;
-  return { ...rest, model: { ...visitor.reader.model(), name: model }, calls: visitor.inOrder() };
+  const unchecked = visitor.reader.unchecked?.() ?? null;
+  return { ...rest, model: { ...visitor.reader.model(), name: model }, calls: visitor.inOrder(), unchecked };
 }
 
 /** Collects the calls that a reader understands. */
@@ -85,7 +92,8 @@ class Calls<State, Op> {
   }
 
   inOrder(): readonly Call<Op>[] {
-    return this.#calls.filter((call) => call !== null);
+    const calls = this.#calls.filter((call) => call !== null);
+    return this.reader.narrow?.(calls) ?? calls;
   }
 }
 

@@ -6,9 +6,9 @@ import { type EventStream, type HistoryFlaw, isFlaw, shortened, type Warn } from
 import { hasIndependentKeys, withKeys } from "./independent.ts";
 import { readJepsenLog } from "./jepsen-log.ts";
 import { readJsonLines } from "./json-lines.ts";
-import { formatOf, type HistoryFormat } from "./lines.ts";
+import { formatOf, type HistoryFormat, LOGGER } from "./lines.ts";
 import { byTime, type Ties, untilTimeGoesBack } from "./order.ts";
-import { decode } from "./text.ts";
+import { decode, decodeLeniently } from "./text.ts";
 
 /** How much of a file shows its format. */
 const BEGINNING = 2_000;
@@ -106,12 +106,26 @@ interface Source {
 /** The events of a file, which can be read again and again, or why there are none. */
 function sourceOf(bytes: Uint8Array): Source | HistoryFlaw {
   const text = decode(bytes);
-  if (typeof text !== "string") return text;
+  if (typeof text === "string") return sourceOfText(text);
+  const { line } = text;
+  const lenient = decodeLeniently(bytes);
+  const source = lenient === null ? text : sourceOfText(lenient);
+  if (line === null || "message" in source) return text;
+  return {
+    ...source,
+    events(warn) {
+      warn(line, "bytes that are not UTF-8 are read as Latin-1, here and on later lines");
+      return source.events(warn);
+    },
+  };
+}
+
+function sourceOfText(text: string): Source | HistoryFlaw {
   const first = /\S/.exec(text);
   if (first === null)
     return { line: null, field: null, message: "expected the operations of a history, not an empty file" };
   const beginning = text.slice(first.index, first.index + BEGINNING);
-  const format = formatOf(beginning) ?? (/\bjepsen\.util\b/.test(text) ? "jepsen-log" : null);
+  const format = formatOf(beginning) ?? (LOGGER.test(text) ? "jepsen-log" : null);
   if (format === null)
     return {
       line: text.slice(0, first.index).split("\n").length,

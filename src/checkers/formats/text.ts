@@ -9,8 +9,7 @@ export function decode(bytes: Uint8Array): string | HistoryFlaw {
     const text = decoder.decode(bytes);
     const nul = text.indexOf("\0");
     if (nul >= 0) return notText(text.slice(0, nul).split("\n").length);
-    // Some programs end lines with a carriage return only.
-    return text.includes("\n") ? text : text.replaceAll("\r", "\n");
+    return withLineFeeds(text);
   } catch {
     if (isUtf16) return notText(null);
     // In UTF-8, no other character contains the byte of a line feed, so each line can be checked alone.
@@ -25,6 +24,45 @@ export function decode(bytes: Uint8Array): string | HistoryFlaw {
       from = end + 1;
     }
   }
+}
+
+/**
+ * The text of a file that is UTF-8 except for some bytes, such as an error message in a code page of Windows. Each of
+ * these bytes becomes its character in Latin-1, so that different values stay different. Null: the file is binary.
+ */
+export function decodeLeniently(bytes: Uint8Array): string | null {
+  if (bytes.includes(0)) return null;
+  const decoder = new TextDecoder("utf-8", { fatal: true });
+  const decoded = (from: number, end: number): string | null => {
+    try {
+      return decoder.decode(bytes.subarray(from, end));
+    } catch {
+      return null;
+    }
+  };
+  const byCharacter = (from: number, end: number): string => {
+    let text = "";
+    for (let at = from; at < end; ) {
+      const byte = bytes[at]!;
+      const length = byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : 2;
+      const character = byte >= 0xc2 ? decoded(at, at + length) : null;
+      text += character ?? String.fromCharCode(byte);
+      at += character === null ? 1 : length;
+    }
+    return text;
+  };
+  const lines: string[] = [];
+  for (let from = 0; from < bytes.length; ) {
+    const end = bytes.indexOf(0x0a, from) + 1 || bytes.length;
+    lines.push(decoded(from, end) ?? byCharacter(from, end));
+    from = end;
+  }
+  return withLineFeeds(lines.join(""));
+}
+
+/** Some programs end lines with a carriage return only. */
+function withLineFeeds(text: string): string {
+  return text.includes("\n") ? text : text.replaceAll("\r", "\n");
 }
 
 function notText(line: number | null): HistoryFlaw {

@@ -36,7 +36,8 @@ export class TransactionCalls {
     const operations = operationsOf(call, this.#notation, this.flaws);
     this.log.begin({ process, outcome: OUTCOMES[completion.type]!, invokedAt, returnedAt });
     for (const { kind, key, value } of operations) {
-      if (kind === "write") this.log.write(key, this.#valueOf(value));
+      if (kind === "write" && this.#isInitial(value)) this.log.reset(key);
+      else if (kind === "write") this.log.write(key, this.#valueOf(value));
       else if (kind === "append") this.log.append(key, this.#valueOf(value));
       else if (completion.type !== "ok") continue;
       else if (value.kind === "vector" || value.kind === "list")
@@ -44,12 +45,16 @@ export class TransactionCalls {
           key,
           value.items.map((item) => this.#valueOf(item)),
         );
-      else if (value.kind === "nil" || this.#valueOf(value) === this.#initial) this.log.readNothing(key);
+      else if (this.#isInitial(value)) this.log.readNothing(key);
       else this.log.readValue(key, this.#valueOf(value));
       this.#hasRegisters ||= kind === "write";
     }
     if (this.#hasRegisters && this.log.hasLists)
       this.flaws.push(flaw(completion.line, "value", "expected registers or lists in a history, not both"));
+  }
+
+  #isInitial(value: Edn): boolean {
+    return value.kind === "nil" || (this.#initial !== null && this.#valueOf(value) === this.#initial);
   }
 
   /** Small numbers stand for themselves, because they need less memory than text. */
@@ -79,7 +84,7 @@ export class TransactionReader {
     const isAnswered = call.completion.type === "ok";
     return operations.map(({ kind, key, value }) => {
       const isNothing = value.kind === "nil" || (value.kind === "vector" && value.items.length === 0);
-      const text = kind === "read" && isNothing ? null : print(value, this.#notation);
+      const text = kind !== "append" && isNothing ? null : print(value, this.#notation);
       return { kind, key, value: kind === "read" && !isAnswered ? undefined : text };
     });
   }

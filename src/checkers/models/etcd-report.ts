@@ -19,25 +19,37 @@ export interface EtcdOp {
     readonly succeeded: boolean;
     readonly results: readonly EtcdResult[];
   } | null;
+  /** Without an answer: the revision that the call created, because a read found its value there. */
+  readonly createdRevision?: number;
+  /** Without an answer: revisions that other calls created. */
+  readonly takenRevisions?: ReadonlySet<number>;
 }
 
 /** {@link storeModel}, with the answers as etcd's robustness tests note them. */
 export const etcdModel: SequentialModel<StoreModelState, EtcdOp> = {
   name: "etcd",
   initial: storeModel.initial,
-  step(state, { request, answer }) {
+  step(state, { request, answer, createdRevision, takenRevisions }) {
+    if (createdRevision !== undefined) {
+      const after = createdRevision === state.revision + 1 ? carryOut(state, request).state : state;
+      return after.revision > state.revision ? after : undefined;
+    }
     // Most calls are not possible at most revisions.
     const revision = answer?.revision ?? null;
     if (revision !== null && revision !== state.revision && revision !== state.revision + 1) return undefined;
     const { state: after, response } = carryOut(state, request);
+    if (after.revision > state.revision && takenRevisions?.has(after.revision) === true) return undefined;
     return answer === null || isAnswered(response, after, answer) ? after : undefined;
   },
   identity: storeModel.identity,
-  effect({ request, answer }) {
+  effect({ request, answer, createdRevision, takenRevisions }) {
     if (isReadRequest(request)) return "reads";
-    return answer === null ? "total" : "other";
+    return answer === null && createdRevision === undefined && takenRevisions === undefined ? "total" : "other";
   },
-  describe: ({ request, answer }) => `${JSON.stringify(request)} = ${answer === null ? "?" : JSON.stringify(answer)}`,
+  describe({ request, answer, createdRevision }) {
+    const unknown = createdRevision === undefined ? "?" : `?, read at revision ${createdRevision}`;
+    return `${JSON.stringify(request)} = ${answer === null ? unknown : JSON.stringify(answer)}`;
+  },
   describeState: storeModel.describeState,
 };
 

@@ -31,20 +31,20 @@ function stateAfter<State, Op>(model: SequentialModel<State, Op>, ops: readonly 
 /** What a model says of its operations and states is so. */
 function contract<State, Op>(name: string, model: SequentialModel<State, Op>, op: fc.Arbitrary<Op>): void {
   const states = fc.array(op, { maxLength: 4 }).map((ops) => stateAfter(model, ops));
-  const numRuns = 3_000;
+  const runs = { numRuns: 3_000, seed: 1 };
 
   describe(`${name} says of itself what is so`, () => {
-    property.prop([states, states], { numRuns })("states have one identity", (a, b) => {
+    property.prop([states, states], runs)("states have one identity", (a, b) => {
       expect(model.identity(a) === model.identity(b)).toBe(JSON.stringify(a) === JSON.stringify(b));
     });
 
-    property.prop([op, op, states], { numRuns })("operations of one identity do the same", (a, b, state) => {
+    property.prop([op, op, states], runs)("operations of one identity do the same", (a, b, state) => {
       if (model.opIdentity!(a) !== model.opIdentity!(b)) return;
       expect(model.step(state, a)).toEqual(model.step(state, b));
       expect(model.describe(a)).toBe(model.describe(b));
     });
 
-    property.prop([op, states, states], { numRuns })("effects", (made, a, b) => {
+    property.prop([op, states, states], runs)("effects", (made, a, b) => {
       const effect = model.effect!(made);
       const [fromA, fromB] = [model.step(a, made), model.step(b, made)];
       if (effect === "reads" && fromA !== undefined) expect(fromA).toEqual(a);
@@ -52,7 +52,7 @@ function contract<State, Op>(name: string, model: SequentialModel<State, Op>, op
       if (effect === "overwrites") expect(fromA).toEqual(fromB);
     });
 
-    property.prop([op, states], { numRuns })("what an operation needs and makes", (made, state) => {
+    property.prop([op, states], runs)("what an operation needs and makes", (made, state) => {
       const next = model.step(state, made);
       const needed = model.needs!(made);
       if (needed !== undefined) expect(next !== undefined).toBe(model.identity(state) === model.identity(needed));
@@ -67,7 +67,7 @@ contract("register with cas", casRegisterModel, casRegisterOp);
 contract("a key", kvModel, kvOp(fc.constant("x")));
 
 describe("kv", () => {
-  property.prop([fc.array(kvOp(fc.constantFrom("x", "y", "10", "")), { maxLength: 12 })])(
+  property.prop([fc.array(kvOp(fc.constantFrom("x", "y", "10", "")), { maxLength: 12 })], { seed: 1 })(
     "is a map of strings",
     (ops) => {
       const naive = new Map<string, string>();

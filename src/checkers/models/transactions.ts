@@ -24,7 +24,7 @@ export function transactionModel(
     step(state, operations) {
       let after = state;
       for (const { kind, key, value } of operations) {
-        const held = after.get(key) ?? initial;
+        const held = after.has(key) ? (after.get(key) ?? null) : initial;
         if (kind === "read") {
           if (value !== undefined && value !== held) return undefined;
         } else after = new Map(after).set(key, kind === "write" ? value! : appended(held, value!, separator));

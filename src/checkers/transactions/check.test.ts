@@ -75,6 +75,35 @@ describe("anomalies, and the strongest level that allows them", () => {
       ["[[:append :x 1]]", "[[:append :x 2]]", "[[:r :x [1 2]]]", "[[:r :x [2]]]"],
     ],
     ["an element twice", "repeated-element", null, ["[[:append :x 1]]", "[[:r :x [1 1]]]"]],
+    ["a read of an own later append", "future-read", "read-uncommitted", ["[[:r :x [7]] [:append :x 7]]"]],
+    ["a read of an own later write", "future-read", "read-uncommitted", ["[[:r :x 7] [:w :x 7]]"]],
+    ["the same after an own write", "future-read", "read-uncommitted", ["[[:w :x 6] [:r :x 7] [:w :x 7]]"]],
+    ["an own element twice", "repeated-element", null, ["[[:append :x 1] [:r :x [1 1]]]"]],
+    [
+      "a list without an earlier append",
+      "reordered-appends",
+      null,
+      ["[[:append :x 1] [:append :x 2]]", "[[:r :x [2]]]"],
+    ],
+    ["a second read of a value from nowhere", "garbage-read", null, ["[[:r :x nil] [:r :x 2]]"]],
+    [
+      "a lost update that nobody reads",
+      "lost-update",
+      "read-committed",
+      ["[[:r :x []] [:append :x 1]]", "[[:r :x []] [:append :x 2]]"],
+    ],
+    [
+      "write skew of transactions that also append to one list",
+      "no-snapshot-order",
+      "read-committed",
+      ["[[:r :x []] [:append :y 1] [:append :z 1]]", "[[:r :y []] [:append :x 1] [:append :z 2]]"],
+    ],
+    [
+      "write skew after a first write",
+      "no-serial-order",
+      "snapshot-isolation",
+      ["[[:w :x 1] [:w :y 1]]", "[[:r :x 1] [:w :y 2]]", "[[:r :y 1] [:w :x 2]]"],
+    ],
     ["a value from nowhere", "garbage-read", null, ["[[:w :x 1]]", "[[:r :x 2]]"]],
   ])("%s: %s", (_what, kind, level, transactions) => {
     const found = check(...atOnce(...transactions));
@@ -172,8 +201,7 @@ describe("no false alarms", () => {
         const isExplained = checkLinearizability(history.model, history.calls).kind === "linearizable";
         const { level, kinds } = check(...lines);
         if (isExplained) expect(kinds).toEqual([]);
-        // The order of lists is known, so nothing can hide.
-        else if (isList) expect(level).not.toBe("strict-serializable");
+        else expect(level).not.toBe("strict-serializable");
       },
     );
 });

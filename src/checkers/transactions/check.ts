@@ -1,8 +1,12 @@
-import { findCycle, type Step } from "./cycles.ts";
+import type { SearchBounds } from "../history.ts";
+import { findCycle, fromEarliest, type Step } from "./cycles.ts";
 import { dependenciesOf } from "./dependencies.ts";
-import { type Graph, RW, RW_IN_TIME, TIME, WR, WW, WW_AFTER_READ, WW_IN_TIME } from "./graph.ts";
-import { type AnomalyKind, type IsolationLevel, strongestWith } from "./levels.ts";
-import { NOBODY, NOTHING, type TransactionLog } from "./log.ts";
+import { type Graph, RW, RW_IN_TIME, TIME, TIMED, UNTIMED, WR, WW, WW_AFTER_READ, WW_IN_TIME } from "./graph.ts";
+import { type AnomalyKind, type IsolationLevel, isAsStrong, LEVELS, strongestWith } from "./levels.ts";
+import { NOBODY, NOTHING, SEVERAL, type TransactionLog } from "./log.ts";
+import { type ProofLine, proofOf } from "./proof.ts";
+import type { SearchedLevel } from "./schedule.ts";
+import { searchWriteOrder } from "./write-order.ts";
 
 /** Something that went wrong: one example of its kind. */
 export interface Anomaly {
@@ -14,48 +18,102 @@ export interface Anomaly {
   readonly version: number | null;
   /** Each transaction comes before the next one, and the last before the first. */
   readonly cycle: readonly Step[];
+  /** For a result of the search: why each order of the writes fails. */
+  readonly proof?: readonly ProofLine[];
 }
 
 /** What a history says about isolation. */
 export interface IsolationVerdict {
-  /** The strongest level that the history satisfies; null: there is none. */
+  /** The strongest level that the history was shown to satisfy; null: there is none. */
   readonly level: IsolationLevel | null;
+  /** The strongest level that allows the anomalies. Levels above `level`, up to this one, are undecided. */
+  readonly levelMax: IsolationLevel | null;
+  /** Why the weakest of these levels is undecided; null: there is no such level. */
+  readonly reason: string | null;
   /** One example of each kind that was found. */
   readonly anomalies: readonly Anomaly[];
 }
 
-const INFORMATION = WW | WR;
-const ALL = INFORMATION | RW | WW_AFTER_READ;
-const IN_TIME = ALL | TIME | WW_IN_TIME | RW_IN_TIME;
-
 /** The rules from the weakest level to the strongest. */
 const RULES = [
   { kinds: WW, isAdjacentAllowed: true },
-  { kinds: INFORMATION, isAdjacentAllowed: true },
-  { kinds: ALL, isAdjacentAllowed: false },
-  { kinds: ALL, isAdjacentAllowed: true },
-  { kinds: IN_TIME, isAdjacentAllowed: true },
+  { kinds: WW | WR, isAdjacentAllowed: true },
+  { kinds: UNTIMED, isAdjacentAllowed: false },
+  { kinds: UNTIMED, isAdjacentAllowed: true },
+  { kinds: TIMED, isAdjacentAllowed: true },
 ] as const;
 
-/** Finds anomalies in a history of transactions, and the strongest isolation level that allows them. */
-export function checkIsolation(log: TransactionLog): IsolationVerdict {
+/** The levels that depend on the order of writes, the strongest first. Weaker ones allow any order that follows the reads. */
+const SEARCHED = [
+  ["strict-serializable", "no-realtime-order"],
+  ["serializable", "no-serial-order"],
+  ["snapshot-isolation", "no-snapshot-order"],
+] as const satisfies readonly (readonly [SearchedLevel, AnomalyKind])[];
+
+/** Steps of the search for a level that was not demanded: a base, and more for each transaction. */
+const SIDE_STEPS = 20_000_000;
+const SIDE_STEPS_EACH = 500;
+
+const REPEATED = "some values were written to the same key twice, so reads do not tell whose write they found";
+
+/**
+ * Finds anomalies in a history of transactions, and the strongest isolation level that allows them.
+ *
+ * @param demanded The level whose search may use all of `bounds`. Searches for other levels end sooner.
+ */
+export function checkIsolation(
+  log: TransactionLog,
+  demanded: IsolationLevel = "strict-serializable",
+  bounds: Pick<SearchBounds, "stepsMax" | "expired"> = { stepsMax: 500_000_000 },
+): IsolationVerdict {
+  const graph = dependenciesOf(log);
+  const certain = findAnomalies(log, graph);
+  let anomalies = certain;
+  let levelMax = strongestWith(certain.map(({ kind }) => kind));
+  if (levelMax === null) return { level: null, levelMax, reason: null, anomalies };
+  if (log.hasRepeatedWrites) return { level: null, levelMax, reason: REPEATED, anomalies };
+  const sideSteps = Math.min(bounds.stepsMax, SIDE_STEPS + SIDE_STEPS_EACH * log.transactions.length);
+  let reason: string | null = null;
+  for (const [level, kind] of SEARCHED) {
+    if (!isAsStrong(levelMax, level)) continue;
+    const stepsMax = level === demanded ? bounds.stepsMax : sideSteps;
+    const result = searchWriteOrder(log, graph, level, { stepsMax, expired: () => bounds.expired?.() === true });
+    if (result.kind === "found") return { level, levelMax, reason, anomalies };
+    if (result.kind === "unknown") {
+      if (reason === null || isAsStrong(level, demanded)) reason = result.reason;
+      continue;
+    }
+    // This proof also refutes the stronger levels, so it replaces theirs.
+    anomalies = [...certain, { kind, ...proofOf(result.conflict, log.versions), key: null, version: null, cycle: [] }];
+    levelMax = LEVELS[LEVELS.indexOf(level) - 1]!;
+    reason = null;
+  }
+  return { level: isAsStrong(levelMax, "read-committed") ? "read-committed" : levelMax, levelMax, reason, anomalies };
+}
+
+/** The anomalies that show without a search. */
+function findAnomalies(log: TransactionLog, graph: Graph): readonly Anomaly[] {
   const found = new Map<AnomalyKind, Anomaly>();
   const add = (anomaly: Anomaly) => {
     if (!found.has(anomaly.kind)) found.set(anomaly.kind, anomaly);
   };
-  for (const fault of log.faults)
-    add({ kind: FAULTS[fault.kind], transactions: [fault.transaction], key: fault.key, version: null, cycle: [] });
+  const repeating = new Set(log.versions.filter(({ writer }) => writer === SEVERAL).map(({ key }) => key));
+  for (const { kind, transaction, key } of log.faults)
+    if (kind !== "repeatedElement" || !repeating.has(key))
+      add({ kind: FAULTS[kind], transactions: [transaction], key, version: null, cycle: [] });
   for (const anomaly of wrongReads(log)) add(anomaly);
+  for (const anomaly of futureReads(log)) add(anomaly);
+  for (const anomaly of reorderedAppends(log)) add(anomaly);
   for (const anomaly of lostUpdates(log)) add(anomaly);
-  for (const cycle of cyclesOf(dependenciesOf(log)))
+  for (const cycle of cyclesOf(graph))
     add({
-      kind: kindOf(cycle, log.hasLists),
+      kind: kindOf(cycle, log),
       transactions: cycle.map(({ from }) => from),
       key: null,
       version: null,
       cycle,
     });
-  return { level: strongestWith([...found.keys()]), anomalies: [...found.values()] };
+  return [...found.values()];
 }
 
 const FAULTS = {
@@ -72,14 +130,7 @@ function cyclesOf(graph: Graph): readonly (readonly Step[])[] {
   return [...weaker, last].filter((cycle) => cycle !== null).map(fromEarliest);
 }
 
-/** The same cycle, from the transaction that was answered first. */
-function fromEarliest(cycle: readonly Step[]): readonly Step[] {
-  const first = Math.min(...cycle.map(({ from }) => from));
-  const start = cycle.findIndex(({ from }) => from === first);
-  return [...cycle.slice(start), ...cycle.slice(0, start)];
-}
-
-function kindOf(cycle: readonly Step[], hasLists: boolean): AnomalyKind {
+function kindOf(cycle: readonly Step[], { hasLists, versions }: TransactionLog): AnomalyKind {
   const count = (kinds: number) => cycle.filter(({ kind }) => (kind & kinds) !== 0).length;
   const antiDependencies = count(RW | RW_IN_TIME);
   const isAdjacent = cycle.some(
@@ -93,12 +144,18 @@ function kindOf(cycle: readonly Step[], hasLists: boolean): AnomalyKind {
   }
   if (antiDependencies === 1) return "G-single";
   if (antiDependencies > 1) return isAdjacent ? "G2" : "G-nonadjacent";
+  // Such a step rests on a read that missed a write, which read committed allows.
+  const missed = count(WW_AFTER_READ);
+  if (missed === cycle.length && new Set(cycle.map(({ version }) => versions[version]!.key)).size === 1)
+    return "lost-update";
+  if (missed > 0) return missed === 1 ? "G-single" : "G-nonadjacent";
   // The order of writes to registers is inferred from reads.
   return count(WR) > 0 || !hasLists ? "G1c" : "G0";
 }
 
 /** Reads of values that were never committed, or that nobody wrote. */
-function* wrongReads({ reads, versions, transactions, keys, hasLists }: TransactionLog): Generator<Anomaly> {
+function* wrongReads(log: TransactionLog): Generator<Anomaly> {
+  const { reads, inconsistentReads, versions, transactions, keys, hasLists } = log;
   /** By version: what is wrong with it, whoever reads it. */
   const wrongWith = (version: number): AnomalyKind | null => {
     const { writer } = versions[version]!;
@@ -108,7 +165,7 @@ function* wrongReads({ reads, versions, transactions, keys, hasLists }: Transact
   const wrongIn = hasLists
     ? keys.map(({ longest }) => longest.findIndex((version) => wrongWith(version) !== null))
     : [];
-  for (const { transaction, key, found } of reads) {
+  for (const { transaction, key, found } of reads.concat(inconsistentReads)) {
     const { longest } = keys[key]!;
     if (found === NOTHING) continue;
     const last = hasLists ? longest[found - 1]! : found;
@@ -120,18 +177,44 @@ function* wrongReads({ reads, versions, transactions, keys, hasLists }: Transact
     };
     const kind = wrong === null ? null : wrongWith(wrong);
     if (kind !== null) yield about(kind, wrong!);
-    else if (versions[last]!.isIntermediate && versions[last]!.writer !== transaction) yield about("G1b", last);
+    const { isIntermediate, writer } = versions[last]!;
+    if (kind === null && isIntermediate && writer >= 0 && writer !== transaction) yield about("G1b", last);
   }
 }
 
+/** Reads of a value that only the reader wrote, and only later. */
+function* futureReads({ futureReads, versions }: TransactionLog): Generator<Anomaly> {
+  for (const { transaction, version } of futureReads) {
+    const { writer, key } = versions[version]!;
+    if (writer === transaction) yield { kind: "future-read", transactions: [transaction], key, version, cycle: [] };
+  }
+}
+
+/** Reads of a list that has an element, but not before it the element that the same transaction appended earlier. */
+function* reorderedAppends({ keys, versions, reads, inconsistentReads }: TransactionLog): Generator<Anomaly> {
+  const isSeen = new Uint8Array(versions.length);
+  for (const [key, { longest }] of keys.entries())
+    for (const [position, version] of longest.entries()) {
+      isSeen[version] = 1;
+      const { writer, previous } = versions[version]!;
+      if (writer < 0 || previous === NOTHING || isSeen[previous] === 1) continue;
+      const read = reads.concat(inconsistentReads).find((read) => read.key === key && read.found > position)!;
+      const transactions = [...new Set([read.transaction, writer])];
+      yield { kind: "reordered-appends", transactions, key, version, cycle: [] };
+      return;
+    }
+}
+
 /** Two transactions that read the same version and both replaced it. */
-function* lostUpdates({ reads, versions, transactions, keys }: TransactionLog): Generator<Anomaly> {
+function* lostUpdates(log: TransactionLog): Generator<Anomaly> {
+  const { reads, versions, transactions, keys } = log;
   const writers: Set<number>[] = keys.map(() => new Set());
   for (const { key, writer } of versions)
     if (writer >= 0 && transactions[writer]!.outcome === "committed") writers[key]!.add(writer);
   const first: Map<number, number>[] = keys.map(() => new Map());
-  for (const { transaction, key, found } of reads) {
-    if (!writers[key]!.has(transaction)) continue;
+  for (const read of reads) {
+    const { transaction, key, found } = read;
+    if (!writers[key]!.has(transaction) || log.isAmbiguous(read)) continue;
     const other = first[key]!.get(found);
     if (other === undefined) first[key]!.set(found, transaction);
     else yield { kind: "lost-update", transactions: [other, transaction], key, version: null, cycle: [] };

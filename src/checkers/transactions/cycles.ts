@@ -91,6 +91,12 @@ function smallestComponent(graph: Graph, rule: CycleRule): readonly number[] | n
   return smallest;
 }
 
+/** The same cycle, from the transaction that was answered first. */
+export function fromEarliest<S extends Step>(cycle: readonly S[]): readonly S[] {
+  const start = cycle.reduce((first, { from }, i) => (from < cycle[first]!.from ? i : first), 0);
+  return [...cycle.slice(start), ...cycle.slice(0, start)];
+}
+
 /** The shortest way back to a place. Auxiliary nodes add nothing to its length. */
 function shortestFrom(
   graph: Graph,

@@ -13,7 +13,8 @@ import {
 } from "./graph.ts";
 import { type ExternalRead, NOBODY, NOTHING, type TransactionLog } from "./log.ts";
 
-interface Write {
+/** A version, and the transaction that wrote it. */
+export interface Write {
   readonly writer: number;
   readonly version: number;
 }
@@ -32,12 +33,35 @@ export function dependenciesOf(log: TransactionLog): Graph {
   const writes = finalWrites(log);
   if (log.hasLists) listOrder(log, graph, writes);
   else registerOrder(log, graph, writes);
+  for (const { transaction, key, found } of log.inconsistentReads) {
+    if (found === NOTHING) continue;
+    const version = log.hasLists ? log.keys[key]!.longest[found - 1]! : found;
+    const { writer } = log.versions[version]!;
+    if (writer >= 0) graph.edge(writer, transaction, WR, version);
+  }
   timeOrder(log, graph);
   return graph.build();
 }
 
+/** By key: the writes whose order no read shows. These are all writes of a register, and the unread appends of a list. */
+export function unorderedWrites(log: TransactionLog): readonly Write[][] {
+  return log.hasLists ? unreadAppends(log, finalWrites(log)) : finalWrites(log);
+}
+
+/** By key: the last append of each transaction, if nobody read it. */
+function unreadAppends({ keys, versions }: TransactionLog, writes: readonly Write[][]): readonly Write[][] {
+  const isRead = new Uint8Array(versions.length);
+  for (const { longest } of keys) for (const version of longest) isRead[version] = 1;
+  return writes.map((list) => {
+    const last = new Map<number, Write>();
+    for (const write of list) if (isRead[write.version] === 0) last.set(write.writer, write);
+    return [...last.values()];
+  });
+}
+
 /** By key: the last write of each transaction that certainly happened. */
-function finalWrites({ keys, versions, transactions, reads, hasLists }: TransactionLog): readonly Write[][] {
+function finalWrites(log: TransactionLog): readonly Write[][] {
+  const { keys, versions, transactions, reads, hasLists } = log;
   // Whoever has written what was read has also written everything else.
   const hasHappened = transactions.map(({ outcome }) => outcome === "committed");
   const happens = (version: number) => {
@@ -54,14 +78,12 @@ function finalWrites({ keys, versions, transactions, reads, hasLists }: Transact
   return writes;
 }
 
-function listOrder({ keys, reads, versions }: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
-  const positions = new Int32Array(versions.length).fill(-1);
-  for (const { longest } of keys) for (const [position, version] of longest.entries()) positions[version] = position;
+function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
+  const { keys, reads, versions } = log;
   // Whatever was appended and never read comes after everything that was.
-  const unread = keys.map(({ longest }, key) => {
-    const last = new Map<number, Write>();
-    for (const write of writes[key]!) if (positions[write.version]! < 0) last.set(write.writer, write);
-    const writers = new Writers(graph, [...last.values()]);
+  const unread = unreadAppends(log, writes).map((appends, key) => {
+    const { longest } = keys[key]!;
+    const writers = new Writers(graph, appends);
     const end = longest.length === 0 ? NOBODY : versions[longest.at(-1)!]!.writer;
     if (end >= 0) writers.follow(end, WW);
     return writers;
@@ -105,7 +127,9 @@ function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonl
     followers.set(version, writers);
     writers.follow(versions[version]!.writer, WW);
   }
-  for (const { transaction, key, found } of reads) {
+  for (const read of reads) {
+    const { transaction, key, found } = read;
+    if (log.isAmbiguous(read)) continue;
     if (found === NOTHING) all[key]!.follow(transaction, RW);
     else if (versions[found]!.writer >= 0) {
       graph.edge(versions[found]!.writer, transaction, WR, found);

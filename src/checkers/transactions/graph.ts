@@ -12,6 +12,10 @@
  */
 export const [WW, WR, RW, TIME, WW_IN_TIME, RW_IN_TIME, ON, WW_AFTER_READ] = [1, 2, 4, 8, 16, 32, 64, 128] as const;
 
+/** The reasons that do not depend on time, and all reasons. */
+export const UNTIMED = WW | WR | RW | WW_AFTER_READ;
+export const TIMED = UNTIMED | TIME | WW_IN_TIME | RW_IN_TIME;
+
 /** A growing list of numbers. */
 class Numbers {
   #values = new Int32Array(1024);

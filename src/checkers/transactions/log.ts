@@ -39,6 +39,10 @@ export interface Version {
   writer: number;
   /** Whether the writer wrote to the key again. */
   isIntermediate: boolean;
+  /** Lists: the version that the writer appended just before, or {@link NOTHING}. */
+  previous: number;
+  /** The last transaction so far that read it, or {@link NOBODY}. */
+  reader: number;
 }
 
 export const NOBODY = -1;
@@ -64,6 +68,10 @@ export class TransactionLog {
   readonly transactions: Transaction[] = [];
   readonly versions: Version[] = [];
   readonly reads: ExternalRead[] = [];
+  /** Reads that contradict earlier reads or writes of their own transaction. They only show that the writer came first. */
+  readonly inconsistentReads: ExternalRead[] = [];
+  /** Versions that a transaction read first and wrote afterwards. */
+  readonly futureReads: { readonly transaction: number; readonly version: number }[] = [];
   readonly faults: LocalFault[] = [];
   /** By key: its name, and the longest list that was read. */
   readonly keys: { readonly name: string; longest: readonly number[] }[] = [];
@@ -71,6 +79,8 @@ export class TransactionLog {
   hasLists = false;
   /** Whether several transactions wrote the same value to a key. */
   hasRepeatedWrites = false;
+  /** Registers to which a transaction wrote their initial value. */
+  readonly #resetKeys = new Set<number>();
   readonly #keyNumbers = new Map<string, number>();
   readonly #versionNumbers: Map<string | number, number>[] = [];
   #touched = new Map<number, Touched>();
@@ -89,11 +99,29 @@ export class TransactionLog {
     touched.value = version;
   }
 
+  /** Writes the initial value of a register. A read of that value then does not tell whether it came before or after. */
+  reset(keyName: string): void {
+    const key = this.#keyOf(keyName);
+    const touched = this.#touch(key);
+    const before = touched.own.pop();
+    if (before !== undefined) this.versions[before]!.isIntermediate = true;
+    touched.value = NOTHING;
+    this.#resetKeys.add(key);
+    this.hasRepeatedWrites = true;
+  }
+
+  /** Whether a read may have found any of several writes. */
+  isAmbiguous({ key, found }: ExternalRead): boolean {
+    if (found === NOTHING) return this.#resetKeys.has(key);
+    return !this.hasLists && this.versions[found]!.writer === SEVERAL;
+  }
+
   append(keyName: string, value: string | number): void {
     this.hasLists = true;
     const { version, touched } = this.#written(keyName, value);
     const before = touched.own.at(-1);
     if (before !== undefined) this.versions[before]!.isIntermediate = true;
+    this.versions[version]!.previous = before ?? NOTHING;
     touched.own.push(version);
   }
 
@@ -111,10 +139,14 @@ export class TransactionLog {
   /** A register was read. */
   readValue(keyName: string, value: string | number): void {
     const key = this.#keyOf(keyName);
-    const found = this.#versionOf(key, value);
+    const found = this.#read(key, value);
     const touched = this.#touch(key);
-    if (touched.value === null) this.reads.push({ transaction: this.transactions.length - 1, key, found });
-    else if (touched.value !== found) this.#fault("internal", key);
+    const read = { transaction: this.transactions.length - 1, key, found };
+    if (touched.value === null) this.reads.push(read);
+    else if (touched.value !== found) {
+      this.#fault("internal", key);
+      this.inconsistentReads.push(read);
+    }
     touched.value = found;
   }
 
@@ -126,28 +158,40 @@ export class TransactionLog {
     }
     this.hasLists = true;
     const key = this.#keyOf(keyName);
-    const found = values.map((value) => this.#versionOf(key, value));
+    const found = values.map((value) => this.#read(key, value));
     const touched = this.#touch(key);
     const { own } = touched;
-    const base = found.slice(0, Math.max(0, found.length - own.length));
-    if (own.some((version, i) => found[base.length + i] !== version)) {
+    let length = found.length - own.length;
+    const endsWithOwn = own.every((version, i) => found[length + i] === version);
+    if (!endsWithOwn) length = found.findLastIndex((version) => !own.includes(version)) + 1;
+    const base = found.slice(0, length);
+    const isOwnRepeated = own.some((version) => found.indexOf(version) !== found.lastIndexOf(version));
+    if (isOwnRepeated) this.#fault("repeatedElement", key);
+    else if (endsWithOwn && touched.base === null) {
+      touched.base = base;
+      this.#addListRead(key, base, this.reads);
+    } else if (!endsWithOwn || touched.base!.length !== length || !isPrefix(base, touched.base!)) {
       this.#fault("internal", key);
-      return;
+      this.#addListRead(key, base, this.inconsistentReads);
     }
-    if (touched.base !== null) {
-      if (touched.base.length !== base.length || !isPrefix(base, touched.base)) this.#fault("internal", key);
-      return;
-    }
-    touched.base = base;
+  }
+
+  /** Compares the elements that others appended with the longest list so far. */
+  #addListRead(key: number, base: readonly number[], reads: ExternalRead[]): void {
     const known = this.keys[key]!;
     const [short, long] = base.length > known.longest.length ? [known.longest, base] : [base, known.longest];
     if (long === base && new Set(base).size < base.length) this.#fault("repeatedElement", key);
     else if (!isPrefix(short, long)) this.#fault("incompatibleOrder", key);
     else {
       known.longest = long;
-      const length = base.length === 0 ? NOTHING : base.length;
-      this.reads.push({ transaction: this.transactions.length - 1, key, found: length });
+      reads.push({ transaction: this.transactions.length - 1, key, found: base.length === 0 ? NOTHING : base.length });
     }
+  }
+
+  #read(key: number, value: string | number): number {
+    const number = this.#versionOf(key, value);
+    this.versions[number]!.reader = this.transactions.length - 1;
+    return number;
   }
 
   #written(keyName: string, value: string | number): { readonly version: number; readonly touched: Touched } {
@@ -157,6 +201,7 @@ export class TransactionLog {
     const isFirst = version.writer === NOBODY;
     version.writer = isFirst ? this.transactions.length - 1 : SEVERAL;
     if (!isFirst) this.hasRepeatedWrites = true;
+    else if (version.reader === version.writer) this.futureReads.push({ transaction: version.writer, version: number });
     return { version: number, touched: this.#touch(key) };
   }
 
@@ -190,7 +235,7 @@ export class TransactionLog {
     if (number === undefined) {
       number = this.versions.length;
       numbers.set(value, number);
-      this.versions.push({ key, value, writer: NOBODY, isIntermediate: false });
+      this.versions.push({ key, value, writer: NOBODY, isIntermediate: false, previous: NOTHING, reader: NOBODY });
     }
     return number;
   }

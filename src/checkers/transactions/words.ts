@@ -1,19 +1,23 @@
 import type { Anomaly } from "./check.ts";
 import type { Step } from "./cycles.ts";
-import { RW, RW_IN_TIME, TIME, WR, WW_AFTER_READ } from "./graph.ts";
+import { RW, RW_IN_TIME, TIME, WR, WW_AFTER_READ, WW_IN_TIME } from "./graph.ts";
 import { ANOMALIES } from "./levels.ts";
 import type { TransactionLog } from "./log.ts";
+import type { ProofLine } from "./proof.ts";
 
 /**
  * An anomaly in sentences. Transactions are named T1, T2 and so on, in the order of `anomaly.transactions`.
  *
  * `T1 comes before T2, because T2 read x = 1, which T1 wrote. But T2 comes before T1, because …`
+ *
+ * A proof by cases has several lines.
  */
 export function explain(log: TransactionLog, anomaly: Anomaly): string {
   const { kind, transactions, key, version, cycle } = anomaly;
   const name = (transaction: number) => `T${transactions.indexOf(transaction) + 1}`;
+  if (anomaly.proof !== undefined) return anomaly.proof.map((line) => lineInWords(log, line, name)).join("\n");
   if (cycle.length > 0) return cycleInWords(log, cycle, name);
-  const where = key === null ? "" : log.keys[key]!.name;
+  const where = key === null ? "" : keyName(log, key);
   const value = version === null ? "" : String(log.versions[version]!.value);
   switch (kind) {
     case "G1a":
@@ -22,6 +26,12 @@ export function explain(log: TransactionLog, anomaly: Anomaly): string {
       return `T1 read ${value} from ${where}, which T2 wrote on its way to another value.`;
     case "garbage-read":
       return `T1 read ${value} from ${where}, and nobody wrote it there.`;
+    case "future-read":
+      return `T1 read ${value} from ${where} before it wrote that value itself.`;
+    case "reordered-appends": {
+      const earlier = log.versions[log.versions[version!]!.previous]!.value;
+      return `T${transactions.length} appended ${earlier} and then ${value} to ${where}, but T1 read a list that has ${value} without ${earlier} before it.`;
+    }
     case "lost-update":
       return `T1 and T2 both read the same state of ${where}, and then both wrote to it: one of them did not see the other.`;
     case "internal":
@@ -35,6 +45,16 @@ export function explain(log: TransactionLog, anomaly: Anomaly): string {
   }
 }
 
+function lineInWords(log: TransactionLog, line: ProofLine, name: (transaction: number) => string): string {
+  const indent = "  ".repeat(line.depth);
+  if (line.kind === "cycle") return `${indent}${cycleInWords(log, line.cycle, name)}`;
+  if (line.kind === "omitted") return `${indent}(The steps that rule this out are too many to list.)`;
+  const [earlier, later] = [log.versions[line.earlier]!, log.versions[line.later]!];
+  const wrote = log.hasLists ? "appended" : "wrote";
+  const order = `${name(earlier.writer)} ${wrote} ${earlier.value} to ${keyName(log, earlier.key)} before ${name(later.writer)} ${wrote} ${later.value}`;
+  return line.kind === "suppose" ? `${indent}Suppose that ${order}.` : `${indent}That is impossible, so ${order}.`;
+}
+
 function cycleInWords(log: TransactionLog, cycle: readonly Step[], name: (transaction: number) => string): string {
   return cycle
     .map((step, i) => {
@@ -44,19 +64,23 @@ function cycleInWords(log: TransactionLog, cycle: readonly Step[], name: (transa
     .join(" ");
 }
 
-function reason(
-  { versions, keys, hasLists }: TransactionLog,
-  { from, to, kind, version }: Step,
-  name: (transaction: number) => string,
-): string {
+function reason(log: TransactionLog, { from, to, kind, version }: Step, name: (transaction: number) => string): string {
+  const { versions, hasLists } = log;
   const [one, other] = [name(from), name(to)];
   if (kind === TIME) return `it ended before ${other} began`;
   const about = version < 0 ? null : versions[version]!;
   const value = about === null ? "its value" : String(about.value);
-  const key = about === null ? "a key" : keys[about.key]!.name;
+  const key = about === null ? "a key" : keyName(log, about.key);
   const wrote = hasLists ? "appended" : "wrote";
   if (kind === WR) return `${other} read the ${value} that ${one} ${wrote} to ${key}`;
   if (kind === RW || kind === RW_IN_TIME || kind === WW_AFTER_READ)
     return `it read ${key} without the ${value} that ${other} ${wrote}`;
+  if (kind === WW_IN_TIME) return `it wrote to ${key}, and a read after its end found the ${value} that ${other} wrote`;
   return `it ${wrote} to ${key} before ${other} ${wrote} ${value}`;
+}
+
+/** The name of a key. One that is a number could be taken for a value. */
+function keyName({ keys }: TransactionLog, key: number): string {
+  const { name } = keys[key]!;
+  return /^-?\d/.test(name) ? `key ${name}` : name;
 }

@@ -7,8 +7,9 @@ import { operationNames } from "../../checkers/formats/source.ts";
 import type { IsolationLevel } from "../../checkers/transactions/levels.ts";
 import type { HistoriesResult, HistoryResult } from "../../harness/histories.ts";
 import { reasonOf } from "../../host/user-files.ts";
+import { printable } from "../../narration/text.ts";
 import { counted } from "../../reporters/format.ts";
-import { renderHistory } from "../../reporters/histories.ts";
+import { printableResult, renderHistory } from "../../reporters/histories.ts";
 import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
 import { Output } from "../findings.ts";
 import { HeapWatch } from "../heap.ts";
@@ -47,17 +48,20 @@ export async function checkHistory(files: readonly string[], options: CheckHisto
   const progress = new Progress();
   const results: HistoryResult[] = [];
   for (const file of files) {
-    if (process.stderr.isTTY) progress.begin(file);
+    if (process.stderr.isTTY) progress.begin(printable(file));
     const result = checkFile(file, model, options);
     progress.clear();
-    for (const line of remarks(result)) process.stderr.write(`${line}\n`);
+    for (const line of remarks(result)) process.stderr.write(`${printable(line)}\n`);
     process.stdout.write(renderHistory(result, paint));
     results.push(result);
   }
   const output = new Output();
   const written: HistoriesResult = { format: 1, seatrial: VERSION, node: NODE_VERSION, model, files: results };
-  if (options.json !== undefined) output.write(options.json, `${JSON.stringify(written, null, 2)}\n`);
-  if (options.html !== undefined) output.write(options.html, await pageOfHistories(written));
+  // JSON.stringify leaves some control characters as they are. Their escapes stand for the same data.
+  if (options.json !== undefined)
+    output.write(options.json, `${JSON.stringify(written, null, 2).replace(/[^\n]+/g, printable)}\n`);
+  if (options.html !== undefined)
+    output.write(options.html, await pageOfHistories({ ...written, files: results.map(printableResult) }));
   return output.complete ? statusOf(results) : EXIT.fault;
 }
 
@@ -181,7 +185,7 @@ function modelHint(files: readonly string[], given?: ModelName): string | null {
   if (operations.size === 0) return null;
   const fitting = modelsWith(operations);
   if (given !== undefined && fitting.includes(given)) return null;
-  const found = [...operations].sort().slice(0, FLAWS_SHOWN).join(", ");
+  const found = [...operations].sort().slice(0, FLAWS_SHOWN).map(printable).join(", ");
   return fitting.length === 0
     ? `the files have operations that no single model has: ${found}`
     : `the files have the operations ${found}: use --model ${fitting.join(" or ")}`;

@@ -1,0 +1,52 @@
+import { fromEarliest, type Step } from "./cycles.ts";
+import type { Version } from "./log.ts";
+
+/** The order of two versions of one key: a guess of the search, or what follows from a conflict. */
+export interface Choice {
+  readonly earlier: number;
+  readonly later: number;
+  /** The conflict that the opposite order led to; null: this is a guess. */
+  readonly reason: Conflict | null;
+}
+
+/** A cycle, and the choices that its steps rest on. */
+export interface Conflict {
+  readonly cycle: readonly Step[];
+  readonly choices: readonly Choice[];
+}
+
+/** A line of a proof by cases. Lines between `suppose` and the `conclude` of the same depth are one level deeper. */
+export type ProofLine = { readonly depth: number } & (
+  | { readonly kind: "suppose" | "conclude"; readonly earlier: number; readonly later: number }
+  | { readonly kind: "cycle"; readonly cycle: readonly Step[] }
+  | { readonly kind: "omitted" }
+);
+
+/** After so many lines, a proof only states what further cases lead to. */
+const LINES_MAX = 60;
+
+/** Writes out a conflict that rests on no guess, and lists the transactions that the lines name. */
+export function proofOf(
+  root: Conflict,
+  versions: readonly Version[],
+): { readonly proof: readonly ProofLine[]; readonly transactions: number[] } {
+  const proof: ProofLine[] = [];
+  const transactions = new Set<number>();
+  const write = (conflict: Conflict, depth: number, outer: ReadonlySet<Choice>): void => {
+    const known = new Set(outer);
+    for (const choice of conflict.choices) {
+      if (choice.reason === null || known.has(choice)) continue;
+      const { earlier, later } = choice;
+      proof.push({ kind: "suppose", depth, earlier: later, later: earlier });
+      if (proof.length + 2 * depth > LINES_MAX) proof.push({ kind: "omitted", depth: depth + 1 });
+      else write(choice.reason, depth + 1, known);
+      proof.push({ kind: "conclude", depth, earlier, later });
+      known.add(choice);
+      transactions.add(versions[earlier]!.writer).add(versions[later]!.writer);
+    }
+    proof.push({ kind: "cycle", depth, cycle: fromEarliest(conflict.cycle) });
+    for (const { from } of conflict.cycle) transactions.add(from);
+  };
+  write(root, 0, new Set());
+  return { proof, transactions: [...transactions].sort((a, b) => a - b) };
+}

@@ -1,0 +1,214 @@
+import type { Step } from "./cycles.ts";
+import { unorderedWrites } from "./dependencies.ts";
+import { type Graph, GraphBuilder, ON, RW, TIMED, UNTIMED, WW } from "./graph.ts";
+import { Groups } from "./groups.ts";
+import type { TransactionLog } from "./log.ts";
+import type { Choice, Conflict } from "./proof.ts";
+import { type Edge, TopologicalOrder } from "./topological-order.ts";
+
+/** The levels that depend on the order of writes. */
+export type SearchedLevel = "snapshot-isolation" | "serializable" | "strict-serializable";
+
+/** Two versions of one key. */
+export type VersionPair = Pick<Choice, "earlier" | "later">;
+
+/**
+ * An order of the starts and commits of all transactions. It follows the known dependencies, and the orders of versions
+ * that were chosen so far. It satisfies its level when {@link takeViolations} finds nothing.
+ *
+ * With snapshot isolation, a transaction reads at its start and writes at its commit, and two writers of a key do not
+ * overlap (Berenson and others 1995). With the other levels, start and commit are the same node.
+ */
+export class Schedule {
+  readonly #log: TransactionLog;
+  /** Nodes for each transaction: 1 or 2. */
+  readonly #width: number;
+  readonly #order: TopologicalOrder<Choice>;
+  /** By key: the versions whose order is open, by the position of their commits at the last look. */
+  readonly #versions: readonly number[][];
+  /** By version: its reads. By transaction: its reads, and its versions. */
+  readonly #readsOfVersion: Groups;
+  readonly #readsOfTransaction: Groups;
+  readonly #versionsOfTransaction: Groups;
+  /** Keys whose readers or writers have moved since the last look. */
+  readonly #changed = new Set<number>();
+  #steps = 0;
+
+  /** @param graph The known dependencies. They have no cycle that the level forbids. */
+  constructor(log: TransactionLog, graph: Graph, level: SearchedLevel) {
+    const { transactions, versions, reads, hasLists } = log;
+    this.#log = log;
+    this.#width = level === "snapshot-isolation" ? 2 : 1;
+    // Transactions are numbered in the order of their answers, which is usually close to that of their commits.
+    this.#order = new TopologicalOrder(
+      this.#width === 2 ? splitTransactions(graph) : graph,
+      // The known order of a register's writes follows from reads, whose own edges make the clearer proof.
+      (level === "strict-serializable" ? TIMED : UNTIMED) & (hasLists ? TIMED : ~WW),
+      transactions.map((_, transaction) => this.#commit(transaction)),
+    );
+    this.#versions = unorderedWrites(log).map((writes) => writes.map(({ version }) => version));
+    const registerReads = hasLists ? 0 : reads.length;
+    this.#readsOfVersion = new Groups(versions.length, registerReads, (read) => reads[read]!.found);
+    this.#readsOfTransaction = new Groups(transactions.length, registerReads, (read) => reads[read]!.transaction);
+    this.#versionsOfTransaction = new Groups(transactions.length, versions.length, (i) => versions[i]!.writer);
+    for (const key of this.#versions.keys()) this.#changed.add(key);
+  }
+
+  /** A measure of the work so far. */
+  get steps(): number {
+    return this.#steps + this.#order.steps;
+  }
+
+  /** The violated pairs of neighbouring versions, of all keys that have changed since the last call. */
+  takeViolations(): VersionPair[] {
+    const { position } = this.#order;
+    const committedAt = (version: number) => position[this.#commit(this.#writer(version))]!;
+    const pairs: VersionPair[] = [];
+    for (const key of this.#changed) {
+      const versions = this.#versions[key]!.sort((a, b) => committedAt(a) - committedAt(b));
+      for (let i = 1; i < versions.length; i++) {
+        const pair = { earlier: versions[i - 1]!, later: versions[i]! };
+        if (this.isViolated(pair)) pairs.push(pair);
+      }
+    }
+    this.#changed.clear();
+    return pairs;
+  }
+
+  /** Whether the schedule fits neither order of two versions. */
+  isViolated({ earlier, later }: VersionPair): boolean {
+    return !this.#fits(earlier, later) && !this.#fits(later, earlier);
+  }
+
+  /** Makes the next {@link takeViolations} look at the key of a pair again. */
+  revisit({ earlier }: VersionPair): void {
+    this.#changed.add(this.#log.versions[earlier]!.key);
+  }
+
+  /** How many events lie between the end of the earlier writer and the start of the later one; 0 if there is no gap. */
+  gapOf({ earlier, later }: VersionPair): number {
+    const { transactions } = this.#log;
+    return Math.max(0, transactions[this.#writer(later)]!.invokedAt - transactions[this.#writer(earlier)]!.returnedAt);
+  }
+
+  /** Whether the times suggest this order of two versions: those of their writers, or else those of their readers. */
+  isLikely({ earlier, later }: VersionPair): boolean {
+    const { transactions, reads } = this.#log;
+    const writerOf = (version: number) => transactions[this.#writer(version)]!;
+    if (this.gapOf({ earlier, later }) > 0) return true;
+    if (this.gapOf({ earlier: later, later: earlier }) > 0) return false;
+    const middleOf = (version: number) => {
+      let { invokedAt: last, returnedAt: first } = writerOf(version);
+      for (const read of this.#readsOfVersion.of(version)) {
+        const { invokedAt, returnedAt } = transactions[reads[read]!.transaction]!;
+        last = Math.max(last, invokedAt);
+        first = Math.min(first, returnedAt);
+      }
+      return (first + last) / 2;
+    };
+    return middleOf(earlier) <= middleOf(later);
+  }
+
+  /** The conflict that a choice would cause; null: it can be added. */
+  conflictWith(choice: Choice): Conflict | null {
+    // A cycle with edges of both groups has a shortcut from the start to the commit, so each group is tried alone.
+    for (const edges of this.#edgesOf(choice)) {
+      const cycle = this.#order.cycleWith(edges);
+      if (cycle === null) continue;
+      const choices = new Set(cycle.map(({ cause }) => cause).filter((cause) => cause !== null));
+      return { cycle: this.#stepsOf(cycle), choices: [...choices] };
+    }
+    return null;
+  }
+
+  /** Adds a choice that causes no conflict, and moves transactions so that the schedule fits it. */
+  add(choice: Choice): void {
+    const { transactions, reads, versions } = this.#log;
+    for (const edges of this.#edgesOf(choice))
+      for (const node of this.#order.add(edges)) {
+        const transaction = this.#transactionOf(node);
+        if (transaction >= transactions.length) continue;
+        for (const read of this.#readsOfTransaction.of(transaction)) this.#changed.add(reads[read]!.key);
+        for (const version of this.#versionsOfTransaction.of(transaction)) this.#changed.add(versions[version]!.key);
+      }
+  }
+
+  /** Takes a choice back, if it was added. No transaction moves. */
+  remove(choice: Choice): void {
+    const writer = this.#writer(choice.later);
+    this.#order.remove(this.#start(writer), choice);
+    this.#order.remove(this.#commit(writer), choice);
+  }
+
+  /** The earlier writer commits before the later one starts. Readers of the earlier version start before it commits. */
+  #edgesOf(choice: Choice): readonly (readonly Edge<Choice>[])[] {
+    const writer = this.#writer(choice.later);
+    const edge = (from: number, to: number, kind: number) => ({ from, to, kind, version: choice.later, cause: choice });
+    const ofReaders: Edge<Choice>[] = [];
+    for (const read of this.#readsOfVersion.of(choice.earlier)) {
+      const reader = this.#log.reads[read]!.transaction;
+      if (reader !== writer) ofReaders.push(edge(this.#start(reader), this.#commit(writer), RW));
+    }
+    return [[edge(this.#commit(this.#writer(choice.earlier)), this.#start(writer), WW)], ofReaders];
+  }
+
+  /** Whether the schedule follows the edges of {@link #edgesOf} already. */
+  #fits(earlier: number, later: number): boolean {
+    const { position } = this.#order;
+    const { first, members } = this.#readsOfVersion;
+    const writer = this.#writer(later);
+    this.#steps++;
+    if (position[this.#commit(this.#writer(earlier))]! > position[this.#start(writer)]!) return false;
+    const committedAt = position[this.#commit(writer)]!;
+    this.#steps += first[earlier + 1]! - first[earlier]!;
+    for (let at = first[earlier]!; at < first[earlier + 1]!; at++)
+      if (position[this.#start(this.#log.reads[members[at]!]!.transaction)]! > committedAt) return false;
+    return true;
+  }
+
+  /** A cycle of nodes as one of transactions. Its first edge leaves a transaction. */
+  #stepsOf(cycle: readonly Edge<Choice>[]): readonly Step[] {
+    const steps: Step[] = [];
+    for (const { from, to, kind, version } of cycle) {
+      const end = this.#transactionOf(to);
+      if (kind !== ON) steps.push({ from: this.#transactionOf(from), to: end, kind, version });
+      else if (this.#transactionOf(from) >= this.#log.transactions.length)
+        steps.push({ ...steps.pop()!, to: end, version });
+    }
+    return steps;
+  }
+
+  #writer(version: number): number {
+    return this.#log.versions[version]!.writer;
+  }
+
+  #start(transaction: number): number {
+    return transaction * this.#width;
+  }
+
+  #commit(transaction: number): number {
+    return (transaction + 1) * this.#width - 1;
+  }
+
+  #transactionOf(node: number): number {
+    return Math.floor(node / this.#width);
+  }
+}
+
+/**
+ * The graph with two nodes for each: `2n` is the start, and `2n + 1` the commit. An anti-dependency leads from a start
+ * to a commit, and every other dependency from a commit to a start.
+ */
+function splitTransactions({ transactions, nodes, first, to, kind, version }: Graph): Graph {
+  const split = new GraphBuilder(2 * nodes);
+  for (let node = 0; node < nodes; node++) {
+    if (node < transactions) split.edge(2 * node, 2 * node + 1, ON);
+    for (let edge = first[node]!; edge < first[node + 1]!; edge++) {
+      const [why, target] = [kind[edge]!, 2 * to[edge]!];
+      if (why === ON) for (const half of [0, 1]) split.edge(2 * node + half, target + half, ON, version[edge]);
+      else if (why === RW) split.edge(2 * node, target + 1, why, version[edge]);
+      else if ((why & UNTIMED) !== 0) split.edge(2 * node + 1, target, why, version[edge]);
+    }
+  }
+  return split.build();
+}

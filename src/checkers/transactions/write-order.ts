@@ -1,0 +1,161 @@
+import type { SearchBounds } from "../history.ts";
+import type { Graph } from "./graph.ts";
+import type { TransactionLog } from "./log.ts";
+import type { Choice, Conflict } from "./proof.ts";
+import { Schedule, type SearchedLevel, type VersionPair } from "./schedule.ts";
+
+/** Whether some order of the writes satisfies a level. `refuted`: the conflict rests on no guess. */
+export type WriteOrderResult =
+  | { readonly kind: "found" }
+  | { readonly kind: "refuted"; readonly conflict: Conflict }
+  | { readonly kind: "unknown"; readonly reason: string };
+
+type Bounds = Pick<SearchBounds, "stepsMax" | "expired">;
+
+/** How many conflicts a search may meet, plus one for each write. This limits the memory that their proofs take. */
+const CONFLICTS_MAX = 500_000;
+/** Steps between two calls of `expired`. */
+const STEPS_UNASKED = 1 << 16;
+
+/**
+ * Searches for an order of the writes to each key under which a history satisfies a level.
+ *
+ * The problem is NP-complete (Papadimitriou 1979), but few pairs of writes matter in real histories. The search begins
+ * with a schedule that follows the known dependencies, and orders only the pairs that this schedule violates. Where one
+ * order closes a cycle, the other follows. Otherwise it guesses by the times. A conflict takes back only the weakest
+ * guess that it rests on (dynamic backtracking, Ginsberg 1993).
+ *
+ * @param graph The known dependencies. They have no cycle that the level forbids, and no value was written twice.
+ */
+export function searchWriteOrder(
+  log: TransactionLog,
+  graph: Graph,
+  level: SearchedLevel,
+  bounds: Bounds,
+): WriteOrderResult {
+  // Appends that nobody read fit into any serial order. Only snapshot isolation restricts them.
+  if (log.hasLists && level !== "snapshot-isolation") return { kind: "found" };
+  return new Search(new Schedule(log, graph, level), bounds, CONFLICTS_MAX + log.versions.length).run();
+}
+
+/** A choice while the search holds it. */
+class Assignment implements Choice {
+  readonly earlier: number;
+  readonly later: number;
+  readonly reason: Conflict | null;
+  /** Later assignments have higher numbers. */
+  readonly number: number;
+  /** The guesses that it rests on. A guess rests on itself. */
+  readonly guesses: readonly Assignment[];
+  /** For a guess: the assignments that rest on it. */
+  dependents: Set<Assignment> | null = null;
+  isRetracted = false;
+
+  constructor({ earlier, later }: VersionPair, number: number, reason: Conflict | null, guesses: Assignment[] | null) {
+    this.earlier = earlier;
+    this.later = later;
+    this.reason = reason;
+    this.number = number;
+    this.guesses = guesses ?? [this];
+    for (const guess of guesses ?? []) {
+      guess.dependents ??= new Set();
+      guess.dependents.add(this);
+    }
+  }
+}
+
+class Search {
+  readonly #schedule: Schedule;
+  readonly #bounds: Bounds;
+  readonly #conflictsMax: number;
+  #assignments = 0;
+  #conflicts = 0;
+  #steps = 0;
+  #stepsAsked = 0;
+
+  constructor(schedule: Schedule, bounds: Bounds, conflictsMax: number) {
+    this.#schedule = schedule;
+    this.#bounds = bounds;
+    this.#conflictsMax = conflictsMax;
+  }
+
+  run(): WriteOrderResult {
+    const schedule = this.#schedule;
+    // The first round only collects what follows without a guess, which keeps proofs short.
+    for (let mayGuess = false; ; mayGuess = true) {
+      const pairs = schedule.takeViolations();
+      if (pairs.length === 0) return { kind: "found" };
+      for (const pair of pairs) {
+        if (!schedule.isViolated(pair)) continue;
+        schedule.revisit(pair);
+        const result = this.#limitReached() ?? this.#order(pair, mayGuess);
+        if (result !== null) return result;
+      }
+    }
+  }
+
+  /** Orders a pair if one of its orders is impossible, or else by a guess that follows the times. */
+  #order(pair: VersionPair, mayGuess: boolean): WriteOrderResult | null {
+    const schedule = this.#schedule;
+    const guesses = [pair, opposite(pair)].map((order) => new Assignment(order, this.#assignments++, null, null));
+    // Assigning the impossible order leads to the other one, with the conflict as its reason.
+    const impossible = guesses.find((guess) => schedule.conflictWith(guess) !== null);
+    if (impossible !== undefined) return this.#assign(impossible);
+    if (!mayGuess) return null;
+    return this.#assign(guesses[schedule.isLikely(pair) ? 0 : 1]!);
+  }
+
+  /** Adds a guess to the schedule, and resolves all conflicts that follow. Null: the search goes on. */
+  #assign(guess: Assignment): WriteOrderResult | null {
+    const waiting = [guess];
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+      if (next.isRetracted) continue;
+      const conflict = this.#schedule.conflictWith(next);
+      if (conflict === null) {
+        this.#schedule.add(next);
+        continue;
+      }
+      this.#conflicts++;
+      const guesses = new Set((conflict.choices as readonly Assignment[]).flatMap((choice) => choice.guesses));
+      if (guesses.size === 0) return { kind: "refuted", conflict };
+      this.#steps += guesses.size;
+      const weakest = [...guesses].reduce((a, b) => this.#weaker(a, b));
+      for (const assignment of [weakest, ...(weakest.dependents ?? [])]) this.#retract(assignment);
+      guesses.delete(weakest);
+      waiting.push(next, new Assignment(opposite(weakest), this.#assignments++, conflict, [...guesses]));
+      const limit = this.#limitReached();
+      if (limit !== null) return limit;
+    }
+    return null;
+  }
+
+  /** The guess that the times support less, or else the later one. Two guesses never change places, so the search ends. */
+  #weaker(one: Assignment, other: Assignment): Assignment {
+    const difference = this.#schedule.gapOf(other) - this.#schedule.gapOf(one) || one.number - other.number;
+    return difference > 0 ? one : other;
+  }
+
+  #retract(assignment: Assignment): void {
+    assignment.isRetracted = true;
+    for (const guess of assignment.guesses) guess.dependents?.delete(assignment);
+    this.#schedule.remove(assignment);
+  }
+
+  #limitReached(): WriteOrderResult | null {
+    const { stepsMax, expired } = this.#bounds;
+    const steps = this.#steps + this.#schedule.steps;
+    const within = (limit: string): WriteOrderResult => ({
+      kind: "unknown",
+      reason: `the search for an order of the writes did not end within ${limit}`,
+    });
+    if (steps > stepsMax) return within(`${stepsMax} steps`);
+    if (this.#conflicts > this.#conflictsMax) return within(`${this.#conflictsMax} conflicts`);
+    if (steps < this.#stepsAsked) return null;
+    this.#stepsAsked = steps + STEPS_UNASKED;
+    return expired?.() === true ? within("the time") : null;
+  }
+}
+
+function opposite({ earlier, later }: VersionPair): VersionPair {
+  return { earlier: later, later: earlier };
+}
