@@ -18,6 +18,8 @@ export interface Property<T extends MachineTypes> {
   readonly summary?: string;
   /** The section of a paper or document that demands it, with a quotation. */
   readonly source: string;
+  /** For `sometimes`: a campaign of default size that never reaches it is undecided. Otherwise reports only name the gap. */
+  readonly required?: boolean;
   /** Makes a monitor for one run. Its cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }

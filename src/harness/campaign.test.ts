@@ -133,6 +133,25 @@ describe("a campaign", () => {
     expect(causes[0]!.first.run).toBeLessThan(causes[1]!.first.run);
   });
 
+  test("can keep only the first scenario of each cause, with the same causes and counts", () => {
+    const batches = [...runsOf(PLAN)].reverse().map((run) => runBatch(suite, PLAN, [run]));
+    const bounded = new Tally({ causesOnly: true });
+    for (const batch of batches) bounded.add(batch);
+    expect(bounded.violations).toHaveLength(2);
+    expect(bounded.violationCount).toBe(whole.violations.length);
+    expect(bounded.causes()).toEqual(tallyOf(batches).causes());
+  });
+
+  test("knows the first run that reached each situation and rule", () => {
+    const results = runsOf(PLAN).map((run) => runScenario(suite, scenarioOf(suite, PLAN, run)));
+    expect(whole.sums.firstReached).toEqual({ "toy/crashed": results.findIndex(({ reached }) => reached.length > 0) });
+    expect(whole.sums.firstRuns.beat).toEqual(
+      whole.sums.coverage.beat!.map((_, column) =>
+        results.findIndex(({ coverage }) => (coverage.beat?.[column] ?? 0) > 0),
+      ),
+    );
+  });
+
   test("separates up to five causes of a property, and counts further ones with the first", () => {
     const [found] = whole.violations;
     const reasons = ["lost", "late", "early", "twice", "torn", "odd", "late", "worn"];

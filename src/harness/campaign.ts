@@ -47,6 +47,10 @@ export interface Sums {
   struck: Record<string, number>;
   /** How often each rule was taken during each kind of fault; see RuleCoverage. */
   coverage: Record<string, number[]>;
+  /** The lowest generated run that reached each `sometimes` property. */
+  firstReached: Record<string, number>;
+  /** The lowest generated run that counted in each cell of `coverage`; -1 for none. */
+  firstRuns: Record<string, number[]>;
   /** How many runs had faults that explain why the system did not come to rest. */
   excused: number;
   /** The same runs by their excuse, without its names and numbers. */
@@ -124,7 +128,7 @@ export function runBatch(
       const result = runScenario(suite, scenario);
       const { verdict, hash, events } = result;
       hashes.push({ run, hash });
-      addRun(sums, result);
+      addRun(sums, result, run);
       if (verdict.kind === "violated") violations.push({ run, scenario, violation: verdict.violation, hash, events });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
     } catch (error) {
@@ -173,16 +177,29 @@ export interface KnownRuns {
 /** Collects the results of batches, which may come in any order. */
 export class Tally {
   readonly sums: Sums = noSums();
-  readonly violations: FoundViolation[] = [];
+  /** The first run of each cause, for up to {@link CAUSES_MAX} causes of a property, in the order of the runs. */
+  readonly #firsts: FoundViolation[] = [];
+  /** In the order of the runs. */
+  readonly violations: FoundViolation[];
+  /** How many runs violated a property. */
+  violationCount = 0;
   /** By the id of the finding. */
   readonly known = new Map<string, KnownRuns>();
   readonly unknown: { readonly run: number; readonly reason: string }[] = [];
   readonly faults: { readonly run: number; readonly message: string }[] = [];
   readonly #hashes = new RunHashes();
+  /** How many runs there are of each cause, by property. */
+  readonly #occurrences = new Map<string, Map<string, number>>();
+
+  /** @param options.causesOnly keep only the violations that reports show, so that memory does not grow with their number */
+  constructor({ causesOnly = false } = {}) {
+    this.violations = causesOnly ? this.#firsts : [];
+  }
 
   add(batch: BatchResult): void {
     for (const { run, hash } of batch.hashes) this.#hashes.add(run, hash);
-    this.violations.push(...batch.violations);
+    for (const found of batch.violations) this.#addViolation(found);
+    if (this.violations !== this.#firsts) this.violations.push(...batch.violations);
     this.violations.sort((a, b) => a.run - b.run);
     for (const found of batch.known) for (const id of found.findings) this.#addKnown(id, found);
     this.unknown.push(...batch.unknown);
@@ -190,6 +207,21 @@ export class Tally {
     this.faults.push(...batch.faults);
     this.faults.sort((a, b) => a.run - b.run);
     addSums(this.sums, batch.sums);
+  }
+
+  #addViolation(found: FoundViolation): void {
+    const violations = this.#firsts;
+    const { property } = found.violation;
+    const cause = causeOf(found.violation);
+    const counts = this.#occurrences.get(property) ?? new Map<string, number>();
+    this.#occurrences.set(property, counts.set(cause, (counts.get(cause) ?? 0) + 1));
+    this.violationCount++;
+    const same = violations.findIndex(({ violation }) => causeOf(violation) === cause);
+    if (same < 0) violations.push(found);
+    else if (found.run < violations[same]!.run) violations[same] = found;
+    violations.sort((a, b) => a.run - b.run);
+    const surplus = violations.filter(({ violation }) => violation.property === property)[CAUSES_MAX];
+    if (surplus !== undefined) violations.splice(violations.indexOf(surplus), 1);
   }
 
   #addKnown(id: string, found: KnownRun): void {
@@ -216,22 +248,15 @@ export class Tally {
    * {@link CAUSES_MAX} causes of one property, violations count towards its first.
    */
   causes(): readonly Cause[] {
-    const causes = new Map<string, { first: FoundViolation; occurrences: number }>();
-    const ofProperty = new Map<string, string[]>();
-    for (const found of this.violations) {
-      const { property } = found.violation;
-      const keys = ofProperty.get(property) ?? [];
-      ofProperty.set(property, keys);
-      const own = causeOf(found.violation);
-      const key = causes.has(own) || keys.length < CAUSES_MAX ? own : keys[0]!;
-      const cause = causes.get(key);
-      if (cause !== undefined) cause.occurrences++;
-      else {
-        causes.set(key, { first: found, occurrences: 1 });
-        keys.push(key);
-      }
-    }
-    return [...causes.values()];
+    return this.#firsts.map((first) => {
+      const { property } = first.violation;
+      const counts = this.#occurrences.get(property)!;
+      const countOf = ({ violation }: FoundViolation) => counts.get(causeOf(violation))!;
+      const [lowest, ...others] = this.#firsts.filter(({ violation }) => violation.property === property);
+      if (first !== lowest) return { first, occurrences: countOf(first) };
+      const sum = (numbers: readonly number[]) => numbers.reduce((total, number) => total + number, 0);
+      return { first, occurrences: sum([...counts.values()]) - sum(others.map(countOf)) };
+    });
   }
 }
 
@@ -245,16 +270,27 @@ export interface Cause {
 }
 
 export function noSums(): Sums {
-  return { runs: 0, events: 0, virtualUs: 0, reached: {}, struck: {}, coverage: {}, excused: 0, excuses: {} };
+  const tables = { reached: {}, struck: {}, coverage: {}, firstReached: {}, firstRuns: {}, excuses: {} };
+  return { runs: 0, events: 0, virtualUs: 0, excused: 0, ...tables };
 }
 
-export function addRun(sums: Sums, result: RunResult): void {
+/** @param run its number, if it is a generated run */
+export function addRun(sums: Sums, result: RunResult, run?: number): void {
   sums.runs++;
   sums.events += result.events;
   sums.virtualUs += result.virtualUs;
   for (const id of result.reached) sums.reached[id] = (sums.reached[id] ?? 0) + 1;
   for (const [kind, count] of Object.entries(result.struck)) sums.struck[kind] = (sums.struck[kind] ?? 0) + count;
   for (const [row, counts] of Object.entries(result.coverage)) addCounts(sums.coverage, row, counts);
+  if (run !== undefined) {
+    for (const id of result.reached) sums.firstReached[id] = Math.min(sums.firstReached[id] ?? run, run);
+    for (const [row, counts] of Object.entries(result.coverage))
+      keepFirstRuns(
+        sums.firstRuns,
+        row,
+        counts.map((count) => (count > 0 ? run : -1)),
+      );
+  }
   if (result.excuse === null) return;
   sums.excused++;
   const excuse = gistOf(result.excuse);
@@ -270,6 +306,29 @@ export function addSums(to: Sums, from: Sums): void {
   for (const [id, count] of Object.entries(from.reached)) to.reached[id] = (to.reached[id] ?? 0) + count;
   for (const [kind, count] of Object.entries(from.struck)) to.struck[kind] = (to.struck[kind] ?? 0) + count;
   for (const [row, counts] of Object.entries(from.coverage)) addCounts(to.coverage, row, counts);
+  addFirstRuns(to, from);
+}
+
+/** Keeps the lower run for each situation and for each cell of the coverage table. */
+export function addFirstRuns(
+  to: Pick<Sums, "firstReached" | "firstRuns">,
+  from: {
+    readonly firstReached?: Readonly<Record<string, number>> | undefined;
+    readonly firstRuns?: Readonly<Record<string, readonly number[]>> | undefined;
+  },
+): void {
+  for (const [id, run] of Object.entries(from.firstReached ?? {}))
+    to.firstReached[id] = Math.min(to.firstReached[id] ?? run, run);
+  for (const [row, runs] of Object.entries(from.firstRuns ?? {})) keepFirstRuns(to.firstRuns, row, runs);
+}
+
+function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: readonly number[]): void {
+  firstRuns[row] ??= runs.slice();
+  const first = firstRuns[row];
+  for (let column = 0; column < runs.length; column++) {
+    const run = runs[column]!;
+    if (run >= 0 && (first[column]! < 0 || run < first[column]!)) first[column] = run;
+  }
 }
 
 function addCounts(coverage: Record<string, number[]>, row: string, counts: readonly number[]): void {

@@ -14,6 +14,9 @@ export const FailureSchema = Schema.Struct({
   seatrial: Schema.String,
   node: Schema.String,
   suite: Schema.String,
+  modules: Schema.optionalKey(
+    described(Schema.Array(Schema.String), "The user's modules of suites that the campaign loaded."),
+  ),
   bug: described(Schema.NullOr(Schema.String), "The seeded bug that was in the model, or null."),
   property: Schema.String,
   explanation: Schema.String,

@@ -1,6 +1,10 @@
 import { hashTexts } from "../simulator/hash.ts";
+import { addFirstRuns } from "./campaign.ts";
 import { causeOf } from "./cause.ts";
+import { type FileCoverage, mergeCodeCoverage } from "./code-coverage.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "./result.ts";
+import { sortedByKey } from "./suite-result.ts";
+import { decide } from "./verdict.ts";
 
 type Verdict = CampaignResult["verdict"];
 
@@ -26,29 +30,38 @@ export function totalsOf(suites: readonly SuiteResult[]) {
 /**
  * The result of a whole campaign from those of its parts (`--shard`). It is what one machine would have found, hash included.
  *
- * @param parts in any order; all have the same suites, and `runHashes`
+ * @param parts in any order, each with `runHashes`. A part that ended early may lack suites
+ * @throws SourceMismatchError if their coverage was measured on different sources
  */
 export function addedUp(parts: readonly CampaignResult[]): CampaignResult {
   const sorted = [...parts].sort((a, b) => a.shard.index - b.shard.index);
   const first = sorted[0]!;
-  const suites = first.suites.map((_, i) => suiteOf(sorted.map((part) => part.suites[i]!)));
-  const totals = totalsOf(suites);
-  const isWhole = sorted.length === first.shard.of;
-  return {
+  const names = [...new Set(sorted.flatMap(({ suites }) => suites.map(({ suite }) => suite)))];
+  const suites = names.map((name) => {
+    const own = sorted.flatMap((part) => part.suites.filter(({ suite }) => suite === name));
+    return suiteOf(own, own.length < sorted.length);
+  });
+  const { of } = first.shard;
+  const missingParts = Array.from({ length: of }, (_, index) => ({ index, of })).filter(({ index }) =>
+    sorted.every(({ shard }) => shard.index !== index),
+  );
+  return decide({
     ...first,
-    ...totals,
-    // Nobody knows what the missing runs do.
-    verdict: isWhole || totals.verdict === "violated" ? totals.verdict : "unknown",
+    ...totalsOf(suites),
+    ...(missingParts.length > 0 && { missingParts }),
+    ...unusedIn(sorted, suites),
+    reasons: [],
     shard: { index: 0, of: 1 },
     workers: sorted.reduce((sum, { workers }) => sum + workers, 0),
     interrupted: sorted.some(({ interrupted }) => interrupted),
     stoppedBy: sorted.find(({ stoppedBy }) => stoppedBy !== null)?.stoppedBy ?? null,
     suites,
     faults: sorted.flatMap(({ faults }) => faults).sort(byRun),
-  };
+  });
 }
 
-function suiteOf(parts: readonly SuiteResult[]): SuiteResult {
+/** @param isLacking whether a part ended before this suite */
+function suiteOf(parts: readonly SuiteResult[], isLacking: boolean): SuiteResult {
   const { runHashes: _, ...first } = parts[0]!;
   const sum = (part: (suite: SuiteResult) => number) => parts.reduce((total, suite) => total + part(suite), 0);
   const added = (part: (suite: SuiteResult) => Readonly<Record<string, number>>) => addedRecords(parts.map(part));
@@ -56,9 +69,13 @@ function suiteOf(parts: readonly SuiteResult[]): SuiteResult {
   // The parts ran at the same time.
   const wallSeconds = Math.max(...parts.map((suite) => suite.wallSeconds));
   const violations = addedViolations(parts.flatMap((suite) => suite.violations));
+  const isIncomplete = isLacking || parts.some(({ interrupted }) => interrupted === true);
+  const firsts = { firstReached: {}, firstRuns: {} };
+  for (const { firstReached, coverage } of parts) addFirstRuns(firsts, { firstReached, firstRuns: coverage.firstRuns });
+  const code = addedCode(parts.map((suite) => suite.code));
   return {
     ...first,
-    verdict: violations.length > 0 ? "violated" : worst(parts.map(({ verdict }) => verdict)),
+    ...(isIncomplete && { interrupted: true }),
     runs: sum(({ runs }) => runs),
     corpus: sum(({ corpus }) => corpus),
     mended: parts.flatMap(({ mended }) => mended),
@@ -73,9 +90,27 @@ function suiteOf(parts: readonly SuiteResult[]): SuiteResult {
     excused: sum(({ excused }) => excused),
     excuses: added(({ excuses }) => excuses),
     faults: added(({ faults }) => faults),
-    coverage: addedCoverage(parts.map(({ coverage }) => coverage)),
+    firstReached: sortedByKey(firsts.firstReached),
+    coverage: { ...addedCoverage(parts.map(({ coverage }) => coverage)), firstRuns: sortedByKey(firsts.firstRuns) },
+    ...(code !== undefined && { code }),
     hash: hashOfRuns(parts),
   };
+}
+
+function addedCode(parts: readonly (readonly FileCoverage[] | undefined)[]): readonly FileCoverage[] | undefined {
+  const measured = parts.filter((files) => files !== undefined);
+  return measured.length === 0 ? undefined : mergeCodeCoverage(measured);
+}
+
+/** The files that no part has used. */
+function unusedIn(
+  parts: readonly CampaignResult[],
+  suites: readonly SuiteResult[],
+): Pick<CampaignResult, "unusedCode"> {
+  const keyOf = ({ origin, path }: FileCoverage) => `${origin}:${path}`;
+  const used = new Set(suites.flatMap(({ code = [] }) => code.map(keyOf)));
+  const unusedCode = addedCode(parts.map((part) => part.unusedCode))?.filter((file) => !used.has(keyOf(file)));
+  return unusedCode === undefined ? {} : { unusedCode };
 }
 
 function hashOfRuns(parts: readonly SuiteResult[]): string {
@@ -123,7 +158,7 @@ function addedCoverage(parts: readonly SuiteResult["coverage"][]): SuiteResult["
       rows[row] = counts.map((count, column) => count + (rows[row]?.[column] ?? 0));
   return {
     columns: parts[0]!.columns,
-    rows: Object.fromEntries(Object.entries(rows).sort(([a], [b]) => (a < b ? -1 : 1))),
+    rows: sortedByKey(rows),
     neverTaken: parts[0]!.neverTaken.filter((rule) => rows[rule] === undefined),
   };
 }

@@ -24,7 +24,10 @@ export const ViolationSchema = Schema.Struct({
   actionsAfter: Count,
   shrinkExecutions: described(Count, "How often shrinking executed a scenario; 0 if it was not shrunk."),
   shrinkSeconds: Schema.Number,
-  replay: described(Schema.NullOr(Schema.String), "The command that replays the failure."),
+  replay: described(
+    Schema.NullOr(Schema.String),
+    "The command that replays the failure. It needs no file that the campaign wrote.",
+  ),
   page: Schema.optionalKey(described(Schema.String, "The page about the failure, if `--html` asked for one.")),
   story: Schema.optionalKey(
     described(Schema.Array(Schema.String), "The events that led to the violation, as `replay` prints them."),
@@ -69,6 +72,13 @@ export const SuiteResultSchema = Schema.Struct({
   ),
   verdict: Schema.Literals(["holds", "violated", "unknown"]),
   runs: Count,
+  plannedRuns: Schema.optionalKey(
+    described(Schema.NullOr(Count), "The generated runs that all parts were to make; null if only time limits them."),
+  ),
+  runsToReach: Schema.optionalKey(
+    described(Count, "From this many generated runs on, every `required` property must have been reached."),
+  ),
+  interrupted: Schema.optionalKey(described(Schema.Boolean, "Whether an interrupt stopped this suite.")),
   corpus: described(
     Count,
     "How many files were tried before the generated runs: earlier failures and named scenarios.",
@@ -80,7 +90,13 @@ export const SuiteResultSchema = Schema.Struct({
   eventsPerSecond: Schema.Number,
   violations: Schema.Array(ViolationSchema),
   knownFindings: defaulting(Schema.Array(KnownFindingSchema), []),
-  unknown: Schema.Array(Schema.Struct({ run: Schema.NullOr(Count), reason: Schema.String })),
+  unknown: Schema.Array(
+    Schema.Struct({
+      run: Schema.NullOr(Count),
+      reason: Schema.String,
+      replay: Schema.optionalKey(described(Schema.String, "The command that replays the run. The first few have it.")),
+    }),
+  ),
   reached: described(
     Schema.Record(Schema.String, Count),
     "How many runs reached each `sometimes` property. 0 is a gap in the campaign.",
@@ -136,6 +152,23 @@ export const CampaignResultSchema = Schema.Struct({
   profile: Schema.String,
   seed: Count,
   shard: Schema.Struct({ index: Count, of: Count }),
+  schedule: Schema.optionalKey(described(Schema.String, "The value of `--schedule`.")),
+  manifests: Schema.optionalKey(described(Schema.String, "The value of `--manifests`.")),
+  plannedSuites: Schema.optionalKey(
+    described(Schema.Array(Schema.String), "The suites that the campaign was to run, including those that it did not."),
+  ),
+  missingParts: Schema.optionalKey(
+    described(
+      Schema.Array(Schema.Struct({ index: Count, of: Count })),
+      "The parts that `seatrial report` lacked when it added up the campaign.",
+    ),
+  ),
+  coverageFailures: Schema.optionalKey(
+    described(
+      Schema.Array(Schema.String),
+      "Unmet thresholds of `--min-coverage`, and regressions against `--baseline`.",
+    ),
+  ),
   workers: Count,
   interrupted: described(
     Schema.Boolean,

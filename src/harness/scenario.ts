@@ -53,6 +53,9 @@ export const ExpectationSchema = described(
         "The id of the known finding that explains the violation, where the verdict is `violated`.",
       ),
     ),
+    regressionOf: Schema.optionalKey(
+      described(Schema.String, "The id of the property that the scenario violated when `replay --save` wrote it."),
+    ),
     reached: defaulting(Schema.Array(Schema.String), [], "The ids of `sometimes` properties that the run reaches."),
     notReached: defaulting(
       Schema.Array(Schema.String),
@@ -112,6 +115,9 @@ export function phasesWithStayApart(settleMs: number) {
 export const scenarioFields = {
   suite: described(Schema.String, "The name of the suite that runs it."),
   title: Schema.optionalKey(described(Schema.String, "What the scenario shows, in a sentence.")),
+  module: Schema.optionalKey(
+    described(Schema.String, "The file that defines the suite, from the top of the project, if it is not built in."),
+  ),
   seed: defaulting(
     whole(-2_147_483_648, 4_294_967_295),
     1,

@@ -1,12 +1,4 @@
-/** A count with separated thousands: `12,345`. */
-export function count(value: number): string {
-  return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ",");
-}
-
-/** A count and its noun: `1 run`, `2 runs`. */
-export function counted(value: number, noun: string, plural = `${noun}s`): string {
-  return `${count(value)} ${value === 1 ? noun : plural}`;
-}
+export { count, counted } from "../narration/numbers.ts";
 
 /** A large number, short: `950`, `12.3 k`, `4.5 M`. */
 export function short(value: number): string {

@@ -1,6 +1,7 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
 import type { ProcessView } from "../simulator/system.ts";
+import { checkCondition, evaluate, FailedAssertion } from "./conditions.ts";
 
 /** A process that is running. A crashed process has no state that anybody could see. */
 export type Running<T extends MachineTypes> = Pick<ProcessView<T>, "id" | "host" | "state" | "config">;
@@ -19,7 +20,12 @@ export type Seen<T extends MachineTypes> = T extends { readonly view: infer View
   ? readonly [view: View]
   : readonly [processes: readonly Running<T>[], neighbours: Neighbours<T>];
 
+/** A synchronous function that says whether something holds. */
 export type Condition<T extends MachineTypes> = (...seen: Seen<T>) => Answer;
+
+/** A condition, or a function that only calls `expect` or `assert`. A failed assertion counts as `false`. */
+// biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would also accept a promise
+export type Check<T extends MachineTypes> = (...seen: Seen<T>) => Answer | void;
 
 /**
  * Something that must hold after every step of every process.
@@ -28,14 +34,15 @@ export type Condition<T extends MachineTypes> = (...seen: Seen<T>) => Answer;
  *
  * @param name a few words; `simulate` makes the property's id of them
  */
-export function always<T extends MachineTypes>(name: string, holds: Condition<T>): Property<T> {
+export function always<T extends MachineTypes>(name: string, holds: Check<T>): Property<T> {
+  checkCondition(name, holds);
   return {
     id: name,
     kind: "always",
     source: `${name} (always)`,
     monitor(context) {
       const look = () => {
-        const why = reasonOf(holds(...seenIn(context)), name);
+        const why = reasonOf(evaluate(name, holds, seenIn(context)), name);
         if (why !== null) context.violate(why);
       };
       return { ...concernsOf(context), onStep: look, onBoot: look };
@@ -48,33 +55,41 @@ export function always<T extends MachineTypes>(name: string, holds: Condition<T>
  *
  *     eventually("all agree", (nodes) => new Set(nodes.map(({ state }) => state.value)).size === 1)
  */
-export function eventually<T extends MachineTypes>(name: string, holds: Condition<T>): Property<T> {
+export function eventually<T extends MachineTypes>(name: string, holds: Check<T>): Property<T> {
+  checkCondition(name, holds);
   return {
     id: name,
     kind: "eventually",
     source: `${name} (eventually)`,
-    monitor: (context) => ({ pending: () => reasonOf(holds(...seenIn(context)), name) }),
+    monitor: (context) => ({ pending: () => reasonOf(evaluate(name, holds, seenIn(context)), name) }),
   };
 }
 
 /**
- * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test.
+ * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test, and a campaign
+ * of default size is undecided.
  *
  *     sometimes("a transaction aborts", (nodes) => nodes.some(({ state }) => state.aborted > 0))
  *
  * @param isReached returns `true` in that situation
  */
 export function sometimes<T extends MachineTypes>(name: string, isReached: (...seen: Seen<T>) => boolean): Property<T> {
+  checkCondition(name, isReached);
   return {
     id: name,
     kind: "sometimes",
     source: `${name} (sometimes)`,
+    required: true,
     monitor(context) {
       let isDone = false;
       const look = () => {
-        if (isDone || !isReached(...seenIn(context))) return;
-        isDone = true;
-        context.reach();
+        if (isDone) return;
+        const answer = evaluate(name, isReached, seenIn(context));
+        if (answer instanceof FailedAssertion) context.violate(answer.message);
+        else if (answer) {
+          isDone = true;
+          context.reach();
+        }
       };
       return { ...concernsOf(context), onStep: look, onBoot: look };
     },
@@ -103,7 +118,8 @@ export function running<T extends MachineTypes>(processes: readonly ProcessView<
   return processes.filter(({ status, state }) => status === "up" && state !== null);
 }
 
-function reasonOf(answer: Answer, name: string): string | null {
+function reasonOf(answer: unknown, name: string): string | null {
+  if (answer instanceof FailedAssertion) return answer.message;
   if (answer === false) return `does not hold: ${name}`;
   return typeof answer === "string" && answer !== "" ? answer : null;
 }

@@ -152,7 +152,11 @@ export function suiteOf<T extends MachineTypes>(name: string, simulation: Defini
     summary: name,
     schema: schema as unknown as SimulationSuite<T>["schema"],
     profiles: profilesOf(chaosMs, asked.length > 0),
-    properties: simulation.properties.map((property) => ({ ...property, id: `${id}/${idOf(property.id)}` })),
+    properties: simulation.properties.map((property) => ({
+      ...(property.kind === "sometimes" && { required: true }),
+      ...property,
+      id: `${id}/${idOf(property.id)}`,
+    })),
     rules: [],
     arbitrary(profile) {
       habits ??= habitsOf(suite, scenarioWith({ workload: requests([0.1, 0.2, 0.3, 0.4].map((x) => x * chaosMs)) }));

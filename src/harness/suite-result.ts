@@ -1,0 +1,65 @@
+import { FAULT_KINDS } from "../simulator/faults.ts";
+import { addSums, type CampaignPlan, noSums, type Sums, type Tally } from "./campaign.ts";
+import type { SuiteResult } from "./result.ts";
+import type { AnySuite } from "./suite.ts";
+
+/** Everything that the runs of one suite gave. */
+export interface SuiteFacts
+  extends Pick<SuiteResult, "violations" | "wallSeconds" | "plannedRuns">,
+    Partial<Pick<SuiteResult, "knownFindings" | "mended" | "unknown" | "interrupted" | "code">> {
+  /** The generated runs. */
+  readonly tally: Tally;
+  /** The runs of the corpus. `unknown` has those that are undecided. */
+  readonly corpus: Sums;
+}
+
+/** The result of a suite. Its verdict is `unknown` until it is decided; see verdict.ts. */
+export function suiteResultOf(
+  suite: AnySuite,
+  plan: Pick<CampaignPlan, "profile" | "shard">,
+  { tally, corpus, unknown = [], ...facts }: SuiteFacts,
+): SuiteResult {
+  const sums = noSums();
+  addSums(sums, corpus);
+  addSums(sums, tally.sums);
+  const { events, virtualUs, reached, struck, coverage, excused, excuses, firstReached, firstRuns } = sums;
+  const sometimes = suite.properties.filter(({ kind }) => kind === "sometimes");
+  return {
+    suite: suite.name,
+    properties: suite.properties.map(({ id, kind, source, required }) => ({
+      id,
+      kind,
+      source,
+      ...(required === true && { required }),
+    })),
+    verdict: "unknown",
+    runs: tally.sums.runs,
+    runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
+    corpus: corpus.runs,
+    mended: [],
+    knownFindings: [],
+    ...facts,
+    events,
+    virtualSeconds: virtualUs / 1e6,
+    eventsPerSecond: Math.round(events / Math.max(facts.wallSeconds, 0.001)),
+    unknown: [...unknown, ...tally.unknown],
+    reached: Object.fromEntries(sometimes.map(({ id }) => [id, reached[id] ?? 0])),
+    firstReached: sortedByKey(firstReached),
+    excused,
+    excuses,
+    faults: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
+    coverage: {
+      columns: ["none", ...FAULT_KINDS],
+      rows: sortedByKey(coverage),
+      neverTaken: suite.rules.filter((rule) => coverage[rule] === undefined),
+      firstRuns: sortedByKey(firstRuns),
+    },
+    hash: tally.hash(),
+    // `report` needs them for the hash of the whole campaign.
+    ...(plan.shard.of > 1 && { runHashes: tally.runHashes() }),
+  };
+}
+
+export function sortedByKey<T>(record: Readonly<Record<string, T>>): Record<string, T> {
+  return Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));
+}

@@ -1,0 +1,110 @@
+/** The verdict of a campaign. The command line, vitest, every report format and merged shards all take it from here. */
+import { counted } from "../narration/numbers.ts";
+import { listed } from "../narration/text.ts";
+import type { CampaignResult, SuiteResult } from "./result.ts";
+
+/** Something beside a violation that keeps a campaign from passing. */
+export interface Problem {
+  readonly kind:
+    | "interrupted"
+    | "missing-part"
+    | "missing-suite"
+    | "no-runs"
+    | "undecided-runs"
+    | "errors"
+    | "unreached"
+    | "coverage"
+    | "recorded";
+  /** The suite that it concerns; null for the whole campaign. */
+  readonly suite: string | null;
+  readonly message: string;
+}
+
+const RECORDED = "the result was recorded as undecided";
+
+/** A result with the verdicts that follow from its facts, and the reasons for them. */
+export function decide(result: CampaignResult): CampaignResult {
+  const problems = problemsOf(result);
+  const suites = result.suites.map((suite) => ({ ...suite, verdict: suiteVerdictOf(suite, result) }));
+  const isViolated = suites.some(({ verdict }) => verdict === "violated");
+  const reasons = problems.map(({ suite, message }) => (suite === null ? message : `${suite}: ${message}`));
+  return { ...result, verdict: verdictOf(isViolated, problems.length > 0), suites, reasons };
+}
+
+/** The verdict of one suite of a campaign. */
+export function suiteVerdictOf(
+  suite: SuiteResult,
+  campaign: Pick<CampaignResult, "faults" | "shard" | "missingParts">,
+): SuiteResult["verdict"] {
+  const isUndecided = suiteProblems(suite, campaign).length + (campaign.missingParts?.length ?? 0) > 0;
+  return verdictOf(suite.violations.length > 0, isUndecided);
+}
+
+function verdictOf(isViolated: boolean, isUndecided: boolean): CampaignResult["verdict"] {
+  if (isViolated) return "violated";
+  return isUndecided ? "unknown" : "holds";
+}
+
+/** Everything beside violations that keeps a campaign from passing. */
+export function problemsOf(result: CampaignResult): readonly Problem[] {
+  const { suites, plannedSuites = [], missingParts = [], coverageFailures = [] } = result;
+  const problems: Problem[] = [];
+  const add = (kind: Problem["kind"], suite: string | null, message: string) => problems.push({ kind, suite, message });
+  if (result.interrupted) add("interrupted", null, "the campaign was interrupted");
+  for (const { index, of } of missingParts) add("missing-part", null, `part ${index + 1} of ${of} is missing`);
+  for (const name of plannedSuites)
+    if (!suites.some(({ suite }) => suite === name)) add("missing-suite", name, "the suite did not run");
+  if (suites.length + plannedSuites.length === 0) add("no-runs", null, "no suite ran");
+  for (const suite of suites) problems.push(...suiteProblems(suite, result));
+  for (const message of coverageFailures) add("coverage", null, message);
+  // Older versions stored the verdict without all the facts behind it.
+  const isRecorded = result.reasons?.includes(RECORDED) ?? (result.verdict === "unknown" && problems.length === 0);
+  if (isRecorded) add("recorded", null, RECORDED);
+  return problems;
+}
+
+function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResult, "faults" | "shard">): Problem[] {
+  const problems: Problem[] = [];
+  const add = (kind: Problem["kind"], message: string) => problems.push({ kind, suite: suite.suite, message });
+  const errors = faults.filter((fault) => fault.suite === suite.suite).length;
+  if (suite.interrupted === true) add("interrupted", "the suite did not finish");
+  if (errors > 0) add("errors", `${counted(errors, "run")} ended with an error`);
+  if (suite.unknown.length > 0) add("undecided-runs", counted(suite.unknown.length, "undecided run"));
+  // Violations and errors end runs early, which explains what is missing.
+  if (suite.violations.length > 0 || errors > 0) return problems;
+  if (suite.runs + suite.corpus === 0) add("no-runs", "no run was made");
+  else if (suite.runs === 0 && suite.plannedRuns !== undefined && suite.plannedRuns !== 0)
+    add("no-runs", "none of the generated runs was made");
+  // Another part may reach what this one does not.
+  if (shard.of === 1 && suite.runs >= (suite.runsToReach ?? Number.POSITIVE_INFINITY))
+    for (const id of unreachedOf(suite)) add("unreached", `none of ${counted(suite.runs, "run")} reached ${id}`);
+  return problems;
+}
+
+/** Limits of a verdict that do not change it. Reports print them beside it. */
+export function caveatsOf(result: CampaignResult): readonly string[] {
+  const { shard, stoppedBy, suites } = result;
+  const failing = problemsOf(result).filter(({ kind }) => kind === "unreached");
+  const caveats: string[] = [];
+  if (shard.of > 1)
+    caveats.push(`This is part ${shard.index + 1} of ${shard.of}. Add up all parts with report --exit-code.`);
+  if (stoppedBy === "time") caveats.push("Stopped when the time was up. The number of runs depends on this machine.");
+  if (stoppedBy === "bail") caveats.push("Stopped at the first violation (--bail).");
+  for (const suite of suites) {
+    const unreached = unreachedOf(suite);
+    if (unreached.length > 0 && suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
+      caveats.push(`Not tested, because none of ${counted(suite.runs, "run")} reached it: ${listed(unreached)}.`);
+    if (isLivenessUnchecked(suite)) caveats.push(`${suite.suite}: no run had to meet the liveness properties.`);
+  }
+  return caveats;
+}
+
+/** Whether every run of a suite was exempt from its `eventually` properties. */
+export function isLivenessUnchecked({ excused, runs, corpus }: SuiteResult): boolean {
+  return excused > 0 && excused >= runs + corpus;
+}
+
+/** The required `sometimes` properties that no run reached. */
+function unreachedOf({ properties, reached }: SuiteResult): readonly string[] {
+  return properties.filter(({ id, required }) => required === true && (reached[id] ?? 0) === 0).map(({ id }) => id);
+}

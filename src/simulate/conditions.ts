@@ -1,0 +1,68 @@
+/** Calls the conditions of users, and tells their answers, their failed assertions and their mistakes apart. */
+import { ConditionError } from "../harness/condition-error.ts";
+import { shortened } from "../narration/text.ts";
+
+const SYNCHRONOUS = "a condition must answer at once, because the simulation stands still while it runs";
+const MESSAGE_LENGTH_MAX = 500;
+
+/** The answer of a condition in which `expect` or `assert` failed. */
+export class FailedAssertion {
+  readonly message: string;
+
+  constructor(error: Error) {
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: assertion libraries colour their messages on a terminal
+    const plain = error.message.replace(/\u001b\[[\d;]*m/g, "");
+    this.message = shortened(plain.replace(/\s+/g, " ").trim() || "an assertion failed", MESSAGE_LENGTH_MAX);
+  }
+}
+
+/** @throws ConditionError if the condition is not a synchronous function */
+export function checkCondition(name: string, condition: unknown): void {
+  if (typeof condition !== "function")
+    throw new ConditionError(`${JSON.stringify(name)}: expected a name and a function, such as (nodes) => true`);
+  const kind = condition.constructor.name;
+  if (/^Async|Generator/.test(kind))
+    throw new ConditionError(
+      `the condition ${JSON.stringify(name)} is ${kind === "GeneratorFunction" ? "a generator" : "async"}: ${SYNCHRONOUS}`,
+    );
+}
+
+/**
+ * The answer of a condition.
+ *
+ * @throws ConditionError if it returns a promise, or throws anything but a failed assertion
+ */
+export function evaluate<Seen extends readonly unknown[]>(
+  name: string,
+  condition: (...seen: Seen) => unknown,
+  seen: Seen,
+): unknown {
+  let answer: unknown;
+  try {
+    answer = condition(...seen);
+  } catch (error) {
+    if (isAssertionError(error)) return new FailedAssertion(error);
+    throw conditionError(name, error);
+  }
+  if (!isPromise(answer)) return answer;
+  // An unhandled rejection would end the process before it can name the mistake.
+  answer.then(undefined, () => {});
+  throw new ConditionError(`the condition ${JSON.stringify(name)} returns a promise: ${SYNCHRONOUS}`);
+}
+
+/** Node, Chai and Vitest name their errors so; Jest's `expect` attaches the result of its matcher. */
+function isAssertionError(error: unknown): error is Error {
+  if (typeof error !== "object" || error === null) return false;
+  return /Assertion/.test(String((error as Error).name)) || "matcherResult" in error;
+}
+
+function isPromise(value: unknown): value is PromiseLike<unknown> {
+  return typeof value === "object" && typeof (value as PromiseLike<unknown> | null)?.then === "function";
+}
+
+/** Keeps the stack of the original error, which leads to the line in the condition. */
+function conditionError(name: string, cause: unknown): ConditionError {
+  const error = new ConditionError(`the condition ${JSON.stringify(name)} throws ${String(cause)}`, { cause });
+  if (cause instanceof Error && cause.stack !== undefined) error.stack = cause.stack;
+  return error;
+}
