@@ -1,13 +1,18 @@
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import { caveatsOf, isLivenessUnchecked, type Problem, problemsOf } from "../harness/verdict.ts";
 import { nameOfFinding, sightings } from "./known.ts";
 
 /**
- * JUnit XML for a CI server, with one test case per property. Undecided runs and internal errors are errors. Skipped are
- * `sometimes` properties that no run has reached, and properties that only known findings violate: other tools report
+ * JUnit XML for a CI server, with one test case per property. Whatever leaves the campaign undecided is an error. Skipped are
+ * properties that no run has checked, `sometimes` properties that no run has reached, and properties that only known findings violate: other tools report
  * expected failures in the same way.
  */
 export function render(result: CampaignResult): string {
-  const suites = result.suites.map((suite) => suiteElement(suite, result));
+  const problems = problemsOf(result);
+  const own = (suite: string) => problems.filter((problem) => problem.suite === suite);
+  const suites = result.suites.map((suite) => suiteElement(suite, result, own(suite.suite)));
+  const others = problems.filter((problem) => result.suites.every(({ suite }) => suite !== problem.suite));
+  if (others.length > 0) suites.push(element("campaign", others.map(problemCase), 0, {}));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites name="seatrial">',
@@ -17,6 +22,9 @@ export function render(result: CampaignResult): string {
   ].join("\n");
 }
 
+/** One mistake can end every run with an error. */
+const FAULT_CASES_MAX = 100;
+
 interface Case {
   readonly name: string;
   /** The kind of element inside the test case; empty if it passed. */
@@ -24,27 +32,43 @@ interface Case {
   readonly element: string;
 }
 
-function suiteElement(suite: SuiteResult, { faults, seed, profile, hash }: CampaignResult): string {
+function suiteElement(suite: SuiteResult, result: CampaignResult, problems: readonly Problem[]): string {
+  const { faults, seed, profile, hash, schedule, manifests } = result;
   const known = new Set(suite.properties.map(({ id }) => id));
   const cases: Case[] = [
     ...suite.properties.map(({ id, kind }) => propertyCase(suite, id, kind)),
     ...suite.violations.filter(({ property }) => !known.has(property)).map((violation) => violationCase([violation])),
     ...undecidedCases(suite),
-    ...faults.filter((fault) => fault.suite === suite.suite).map(faultCase),
+    // Undecided runs and errors have cases of their own, with more details.
+    ...problems.filter(({ kind }) => kind !== "undecided-runs" && kind !== "errors").map(problemCase),
+    ...faults
+      .filter((fault) => fault.suite === suite.suite)
+      .slice(0, FAULT_CASES_MAX)
+      .map(faultCase),
   ];
+  const limits = caveatsOf({ ...result, suites: [suite] }).join(" ") || undefined;
+  const properties = { seed, profile, schedule, manifests, runs: suite.runs, hash, limits };
+  return element(suite.suite, cases, suite.wallSeconds, properties);
+}
+
+function element(
+  suite: string,
+  cases: readonly Case[],
+  seconds: number,
+  properties: Readonly<Record<string, string | number | undefined>>,
+): string {
   const number = (outcome: Case["outcome"]) => cases.filter((each) => each.outcome === outcome).length;
   const counts = `tests="${cases.length}" failures="${number("failure")}" errors="${number("error")}" skipped="${number("skipped")}"`;
-  const time = suite.wallSeconds.toFixed(3);
-  const properties = { seed, profile, runs: suite.runs, hash };
+  const time = seconds.toFixed(3);
   return [
-    `  <testsuite name="${escaped(suite.suite)}" ${counts} time="${time}">`,
+    `  <testsuite name="${escaped(suite)}" ${counts} time="${time}">`,
     "    <properties>",
-    ...Object.entries(properties).map(
-      ([name, value]) => `      <property name="${name}" value="${escaped(String(value))}"/>`,
-    ),
+    ...Object.entries(properties)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => `      <property name="${name}" value="${escaped(String(value))}"/>`),
     "    </properties>",
     ...cases.map(({ name, element }) => {
-      const head = `    <testcase classname="${escaped(suite.suite)}" name="${escaped(name)}" time="0"`;
+      const head = `    <testcase classname="${escaped(suite)}" name="${escaped(name)}" time="0"`;
       return element === "" ? `${head}/>` : `${head}>\n${element}\n    </testcase>`;
     }),
     "  </testsuite>",
@@ -56,9 +80,19 @@ function propertyCase(suite: SuiteResult, id: string, kind: string): Case {
   if (violations.length > 0) return violationCase(violations);
   const known = suite.knownFindings.filter(({ properties }) => properties.includes(id));
   if (known.length > 0) return knownCase(id, known);
-  if (kind === "sometimes" && (suite.reached[id] ?? 0) === 0)
-    return { name: id, outcome: "skipped", element: '      <skipped message="never reached by these runs"/>' };
+  if (suite.runs + suite.corpus === 0) return skippedCase(id, "no run has checked it");
+  if (kind === "sometimes" && (suite.reached[id] ?? 0) === 0) return skippedCase(id, "never reached by these runs");
+  if (kind === "eventually" && isLivenessUnchecked(suite)) return skippedCase(id, "no run had to meet it");
   return { name: id, outcome: "", element: "" };
+}
+
+function skippedCase(name: string, why: string): Case {
+  return { name, outcome: "skipped", element: `      <skipped message="${why}"/>` };
+}
+
+function problemCase({ kind, suite, message }: Problem): Case {
+  const name = suite === null ? message : `${suite}: ${message}`;
+  return { name, outcome: "error", element: `      <error message="${escaped(name)}" type="${kind}"/>` };
 }
 
 function knownCase(name: string, findings: SuiteResult["knownFindings"]): Case {
@@ -73,12 +107,13 @@ function knownCase(name: string, findings: SuiteResult["knownFindings"]): Case {
 /** All violations of one property; each has a different cause. */
 function violationCase(violations: SuiteResult["violations"]): Case {
   const [first] = violations;
-  const details = violations.map(({ explanation, run, occurrences, replay, scenarioFile }) =>
+  const details = violations.map(({ explanation, run, occurrences, replay, scenarioFile, story = [] }) =>
     [
       explanation,
       `runs that violate it: ${occurrences}${run === null ? "" : `, first ${run}`}`,
       ...(scenarioFile === null ? [] : [`failure file: ${scenarioFile}`]),
       ...(replay === null ? [] : [`replay: ${replay}`]),
+      ...story,
     ].join("\n"),
   );
   const { property, explanation } = first!;
@@ -89,15 +124,19 @@ function violationCase(violations: SuiteResult["violations"]): Case {
 function undecidedCases({ unknown }: SuiteResult): Case[] {
   if (unknown.length === 0) return [];
   const details = unknown
-    .map(({ run, reason }) => `${run === null ? "file of the corpus" : `run ${run}`}: ${reason}`)
+    .flatMap(({ run, reason, replay }) => [
+      `${run === null ? "file of the corpus" : `run ${run}`}: ${reason}`,
+      ...(replay === undefined ? [] : [`replay: ${replay}`]),
+    ])
     .join("\n");
   const element = `      <error message="${unknown.length} undecided" type="undecided">${escaped(details)}</error>`;
   return [{ name: "undecided runs", outcome: "error", element }];
 }
 
-function faultCase({ run, seed, message }: CampaignResult["faults"][number]): Case {
+function faultCase({ run, seed, message, replay }: CampaignResult["faults"][number]): Case {
   const name = run === null ? "fault in the corpus" : `fault in run ${run}`;
-  const details = run === null ? message : `run ${run}, scenario seed ${seed}\n${message}`;
+  const where = run === null ? [] : [`run ${run}, scenario seed ${seed}`];
+  const details = [...where, message, ...(replay === null ? [] : [`replay: ${replay}`])].join("\n");
   const element = `      <error message="${escaped(message.split("\n")[0]!)}" type="fault">${escaped(details)}</error>`;
   return { name, outcome: "error", element };
 }

@@ -1,67 +1,99 @@
-import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import { isConditionError } from "../harness/condition-error.ts";
+import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/result.ts";
+import { caveatsOf, decide } from "../harness/verdict.ts";
+import { printable, shortened } from "../narration/text.ts";
 import { count, counted, duration, short } from "./format.ts";
 import { nameOfFinding, sightings } from "./known.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
 
-/** A summary for the page of a CI job. */
-export function render(result: CampaignResult): string {
-  const lines = [`## seatrial: ${MARKS[result.verdict]}`, "", setting(result), ""];
-  lines.push("| suite | verdict | runs | virtual time | events | events/s | violated | never reached |");
-  lines.push("|---|---|--:|--:|--:|--:|--:|--:|");
-  for (const suite of result.suites) lines.push(suiteRow(suite));
-  for (const suite of result.suites) {
-    for (const violation of suite.violations) lines.push("", ...violationPart(violation));
-    for (const finding of suite.knownFindings)
-      lines.push(
-        "",
-        `**Known finding ${cell(nameOfFinding(finding))}**, ${sightings(finding)}: ${cell(`${finding.title} (${finding.affects})`)}`,
-      );
-    const missed = Object.keys(suite.reached).filter((id) => suite.reached[id] === 0);
-    if (missed.length > 0 && suite.runs > 0)
-      lines.push("", `**${suite.suite}: never reached:** ${missed.map(code).join(", ")}`);
-    if (suite.unknown.length > 0)
-      lines.push(
-        "",
-        `**${suite.suite}: ${suite.unknown.length} undecided**, for example: ${cell(suite.unknown[0]!.reason)}`,
-      );
-  }
-  for (const { suite, run, seed, message } of result.faults)
-    lines.push(
-      "",
-      `**Internal error** in ${suite}, ${run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`}:`,
-      ...fenced(message),
-    );
-  return `${lines.join("\n")}\n`;
+/** GitHub refuses a comment above 65,536 characters, and drops a job summary above 1 MiB. */
+const BYTES_MAX = 60_000;
+const TEXT_LENGTH_MAX = 1000;
+const STORY_LINES_MAX = 60;
+/** Undecided runs of a suite, and errors of a campaign, that are shown one by one. */
+const EXAMPLES_MAX = 3;
+
+export interface MarkdownOptions {
+  /** A section about coverage, to stand below the failures. */
+  readonly coverage?: string | undefined;
 }
 
-function setting({
-  profile,
-  seed,
-  shard,
-  workers,
-  wallSeconds,
-  stoppedBy,
-  suites,
-  hash,
-  seatrial,
-  node,
-}: CampaignResult): string {
+/** A part of the summary. If not all parts fit, those with the lowest rank stay. */
+interface Section {
+  readonly rank: number;
+  readonly text: string;
+}
+
+const RANK = { verdict: 0, failure: 1, story: 2, detail: 3 } as const;
+
+/** A summary for the page of a CI job, or for a comment on a pull request. */
+export function render(given: CampaignResult, { coverage }: MarkdownOptions = {}): string {
+  const result = decide(given);
+  const sections: Section[] = [];
+  const add = (rank: number, lines: readonly string[]) => {
+    if (lines.length > 0) sections.push({ rank, text: lines.join("\n") });
+  };
+  add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]}`]);
+  for (const reason of result.reasons ?? []) add(RANK.failure, [`> ❓ ${text(reason)}`]);
+  for (const caveat of caveatsOf(result)) add(RANK.failure, [`> ${text(caveat)}`]);
+  add(RANK.verdict, [setting(result)]);
+  add(RANK.failure, suiteTable(result));
+  for (const suite of result.suites)
+    for (const violation of suite.violations) {
+      add(RANK.failure, violationPart(violation));
+      add(RANK.story, storyPart(violation));
+    }
+  for (const suite of result.suites) add(RANK.failure, undecidedPart(suite));
+  for (const fault of result.faults.slice(0, EXAMPLES_MAX)) add(RANK.failure, errorPart(fault));
+  add(RANK.detail, coverage === undefined ? [] : [coverage.trim()]);
+  for (const suite of result.suites) add(RANK.detail, unreachedPart(suite));
+  add(RANK.detail, findingsPart(result));
+  return `${fitted(sections).join("\n\n")}\n`;
+}
+
+function fitted(sections: readonly Section[]): readonly string[] {
+  const kept = new Set<Section>();
+  let bytes = 0;
+  for (const section of [...sections].sort((a, b) => a.rank - b.rank)) {
+    const size = new TextEncoder().encode(section.text).length + 2;
+    if (bytes + size > BYTES_MAX) continue;
+    bytes += size;
+    kept.add(section);
+  }
+  const texts = sections.filter((section) => kept.has(section)).map((section) => section.text);
+  const omitted = sections.length - kept.size;
+  const notice = `**${counted(omitted, "section")} did not fit here.** The log and the campaign page have everything.`;
+  return omitted === 0 ? texts : [...texts, notice];
+}
+
+function setting(result: CampaignResult): string {
+  const { profile, seed, schedule, manifests, shard, workers, wallSeconds, suites, hash, seatrial, node } = result;
   return [
-    `Profile ${profile}, seed ${seed}`,
+    `Profile ${text(profile)}, seed ${seed}`,
+    ...(schedule === undefined ? [] : [`schedule ${text(schedule)}`]),
+    ...(manifests === undefined ? [] : [`manifests ${code(manifests)}`]),
     ...(shard.of > 1 ? [`part ${shard.index + 1} of ${shard.of}`] : []),
     `${counted(workers, "worker")}, ${duration(wallSeconds)}`,
-    ...(stoppedBy === null ? [] : [`stopped early (${stoppedBy})`]),
     ...(suites.some(({ runs }) => runs > 0) ? [`hash ${code(hash)}`] : []),
-    `seatrial ${seatrial}, Node.js ${node}`,
+    `seatrial ${text(seatrial)}, Node.js ${text(node)}`,
   ].join("; ");
+}
+
+function suiteTable({ suites }: CampaignResult): string[] {
+  if (suites.length === 0) return [];
+  return [
+    "| suite | verdict | runs | virtual time | events | events/s | violated | never reached | liveness not checked |",
+    "|---|---|--:|--:|--:|--:|--:|--:|--:|",
+    ...suites.map(suiteRow),
+  ];
 }
 
 function suiteRow(suite: SuiteResult): string {
   const missed = Object.values(suite.reached).filter((runs) => runs === 0).length;
   const runs = suite.corpus > 0 ? `${count(suite.runs)} + ${suite.corpus}` : count(suite.runs);
   const cells = [
-    suite.suite,
+    text(suite.suite),
     MARKS[suite.verdict],
     runs,
     duration(suite.virtualSeconds),
@@ -69,34 +101,90 @@ function suiteRow(suite: SuiteResult): string {
     short(suite.eventsPerSecond),
     String(suite.violations.length),
     `${missed} of ${Object.keys(suite.reached).length}`,
+    counted(suite.excused, "run"),
   ];
   return `| ${cells.join(" | ")} |`;
 }
 
-function violationPart(violation: SuiteResult["violations"][number]): string[] {
+function violationPart(violation: ViolationRow): string[] {
   const { property, explanation, run, occurrences, actionsBefore, actionsAfter, replay, scenarioFile } = violation;
   const where = run === null ? "by a corpus file" : `in ${counted(occurrences, "run")}, first in run ${run}`;
   return [
     `### ❌ ${code(property)}`,
     "",
-    `Violated ${where}: ${cell(explanation)}`,
+    `Violated ${where}: ${text(explanation)}`,
     ...(violation.shrinkExecutions > 0
       ? ["", `Shrunk from ${actionsBefore} to ${actionsAfter} faults and operations.`]
       : []),
     ...(scenarioFile === null ? [] : ["", `Failure file: ${code(scenarioFile)}`]),
-    ...(replay === null ? [] : ["", ...fenced(replay)]),
+    ...(replay === null ? [] : ["", ...fenced([replay])]),
   ];
 }
 
-function fenced(text: string): string[] {
-  return ["```", text.replaceAll("```", "'''"), "```"];
+function storyPart({ story = [], property }: ViolationRow): string[] {
+  if (story.length === 0) return [];
+  const earlier = story.length - STORY_LINES_MAX;
+  const lines = story.slice(-STORY_LINES_MAX).map((line) => shortened(line, TEXT_LENGTH_MAX));
+  const notice = earlier > 0 ? [`(the replay shows ${counted(earlier, "earlier line")})`] : [];
+  return folded(`What led to ${property}`, fenced([...notice, ...lines]));
 }
 
-function code(text: string): string {
-  return `\`${text.replaceAll("`", "'")}\``;
+function undecidedPart({ suite, unknown }: SuiteResult): string[] {
+  return unknown
+    .slice(0, EXAMPLES_MAX)
+    .flatMap(({ run, reason, replay }) => [
+      "",
+      `**${text(suite)}: ${run === null ? "a corpus file" : `run ${run}`} is undecided:** ${text(reason)}`,
+      ...(replay === undefined ? [] : ["", ...fenced([replay])]),
+    ])
+    .slice(1);
 }
 
-/** Text for a table cell: without line breaks, and with Markdown escaped. */
-export function cell(text: string): string {
-  return text.replaceAll(/\s+/g, " ").replaceAll(/([\\`*_<>|[\]#])/g, "\\$1");
+function errorPart({ suite, run, seed, message, replay }: CampaignResult["faults"][number]): string[] {
+  const kind = isConditionError(message) ? "Error in a condition" : "Internal error";
+  return [
+    `**${kind}** in ${text(suite)}, ${run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`}:`,
+    ...fenced(shortened(message, 4 * TEXT_LENGTH_MAX).split("\n")),
+    ...(replay === null ? [] : fenced([replay])),
+  ];
+}
+
+function unreachedPart({ suite, reached, runs }: SuiteResult): string[] {
+  const missed = Object.keys(reached).filter((id) => reached[id] === 0);
+  if (missed.length === 0 || runs === 0) return [];
+  return folded(`${suite}: never reached: ${counted(missed.length, "situation")}`, [missed.map(code).join(", ")]);
+}
+
+function findingsPart({ suites }: CampaignResult): string[] {
+  const findings = suites.flatMap(({ knownFindings }) => knownFindings);
+  if (findings.length === 0) return [];
+  return folded(
+    `${counted(findings.length, "known finding")}: bugs of the real software, not counted as violations`,
+    findings.map(
+      (finding) =>
+        `- **Known finding ${text(nameOfFinding(finding))}**, ${sightings(finding)}: ${text(`${finding.title} (${finding.affects})`)}`,
+    ),
+  );
+}
+
+function folded(summary: string, lines: readonly string[]): string[] {
+  const html = printable(summary).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  return [`<details><summary>${html}</summary>`, "", ...lines, "", "</details>"];
+}
+
+function fenced(lines: readonly string[]): string[] {
+  return ["```", ...lines.map((line) => printable(line).replaceAll("```", "'''")), "```"];
+}
+
+function code(words: string): string {
+  return `\`${shortened(printable(words), TEXT_LENGTH_MAX).replaceAll("`", "'")}\``;
+}
+
+function text(words: string): string {
+  return cell(shortened(words, TEXT_LENGTH_MAX));
+}
+
+/** Text for a table cell: without line breaks and control characters, and with Markdown escaped. */
+export function cell(words: string): string {
+  return printable(words.replaceAll(/\s+/g, " ").replaceAll(/([\\`*_<>|[\]#])/g, "\\$1"));
 }

@@ -1,5 +1,9 @@
+import { isConditionError } from "../harness/condition-error.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import { caveatsOf, decide } from "../harness/verdict.ts";
+import { listed, printable, shortened } from "../narration/text.ts";
 import { count, counted, duration, short, wrapped } from "./format.ts";
+import { invariantsOf } from "./invariants.ts";
 import { nameOfFinding, sightings } from "./known.ts";
 
 /** Functions that highlight parts of a text, for example with colours. */
@@ -15,27 +19,127 @@ const same = (text: string) => text;
 /** No colour. */
 export const PLAIN: Paint = { good: same, bad: same, doubtful: same, faint: same };
 
-const WIDTH = 100;
+export interface TextOptions {
+  /** Show every suite in detail, with all its known findings and gaps. */
+  readonly verbose?: boolean | undefined;
+  /** The columns of the terminal. */
+  readonly width?: number | undefined;
+  /** A section about coverage, to stand above the verdict. */
+  readonly coverage?: string | undefined;
+  /** The path of the campaign page, if it was written. */
+  readonly page?: string | undefined;
+}
+
+const WIDTH_MAX = 100;
+const EXPLANATION_LENGTH_MAX = 2000;
+/** Undecided runs and errors that are shown one by one. */
+const EXAMPLES_MAX = 5;
+/** More known findings than this are only counted, unless the text is verbose. */
+const FINDINGS_MAX = 2;
+
+/** How text is laid out. */
+interface Layout {
+  readonly paint: Paint;
+  readonly verbose: boolean;
+  /** Escapes text and breaks it into indented lines. */
+  paragraph(text: string, indentation?: string): string;
+}
 
 /** The result of a campaign for a terminal: what ran, what was found, and what was not covered. */
-export function render(result: CampaignResult, paint: Paint = PLAIN): string {
-  const parts = result.suites.map((suite) => suitePart(suite, result, paint));
-  if (result.faults.length > 0) parts.push(faultsPart(result, paint));
-  parts.push(closing(result, paint));
-  return `${parts.join("\n\n")}\n`;
+export function render(given: CampaignResult, paint: Paint = PLAIN, options: TextOptions = {}): string {
+  const result = decide(given);
+  const width = Math.min(options.width || WIDTH_MAX, WIDTH_MAX);
+  const layout: Layout = {
+    paint,
+    verbose: options.verbose ?? false,
+    paragraph: (text, indentation = "  ") => wrapped(printable(text), width, indentation),
+  };
+  const parts =
+    layout.verbose || result.suites.length <= 1
+      ? result.suites.map((suite) => suitePart(suite, result, layout))
+      : overview(result, layout);
+  if (options.coverage !== undefined) parts.push(options.coverage.trimEnd());
+  parts.push(...errorParts(result, layout), closing(result, layout, options.page));
+  return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
 const VERDICTS = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" } as const;
 
-function painted(verdict: SuiteResult["verdict"], paint: Paint): string {
+function painted(verdict: SuiteResult["verdict"], paint: Paint, length = 0): string {
   const painter = { holds: paint.good, violated: paint.bad, unknown: paint.doubtful }[verdict];
-  return painter(VERDICTS[verdict]);
+  return painter(VERDICTS[verdict]) + " ".repeat(Math.max(0, length - VERDICTS[verdict].length));
 }
 
-function suitePart(suite: SuiteResult, { profile, seed }: CampaignResult, paint: Paint): string {
-  const lines = [
-    `${suite.suite}: ${painted(suite.verdict, paint)}  ${paint.faint(`profile ${profile}, seed ${seed}`)}`,
+// ---- Several suites
+
+function overview(result: CampaignResult, layout: Layout): string[] {
+  const { suites } = result;
+  const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
+  const exempt = `Liveness was not checked in ${counted(excused, "run")} whose faults rule out recovery.`;
+  const notes = [
+    ...findingLines(
+      suites.flatMap(({ knownFindings }) => knownFindings),
+      layout,
+    ),
+    ...(excused === 0 ? [] : [layout.paragraph(exempt)]),
+    ...mendedLines(
+      suites.flatMap(({ mended }) => mended),
+      layout,
+    ),
   ];
+  return [
+    suiteTable(suites, layout.paint),
+    invariantLines(result, layout.paint),
+    notes.join("\n"),
+    ...suites.flatMap((suite) => suite.violations.map((violation) => violationPart(violation, suite, layout))),
+    suites.flatMap((suite) => undecidedLines(suite, layout, `${suite.suite}, `)).join("\n"),
+  ];
+}
+
+function suiteTable(suites: readonly SuiteResult[], paint: Paint): string {
+  const rows = suites.map(({ runs, corpus, reached, properties, virtualSeconds, wallSeconds }) => [
+    count(runs + corpus),
+    String(properties.filter(({ kind }) => kind !== "sometimes").length),
+    `${Object.values(reached).filter((times) => times > 0).length} of ${Object.keys(reached).length}`,
+    duration(virtualSeconds),
+    duration(wallSeconds),
+  ]);
+  const heads = ["runs", "properties", "situations", "simulated", "took"];
+  const widths = heads.map((head, column) => Math.max(head.length, ...rows.map((row) => row[column]!.length)));
+  const figures = (row: readonly string[]) => row.map((cell, column) => cell.padStart(widths[column]!)).join("  ");
+  const names = suites.map(({ suite }) => printable(suite));
+  const nameWidth = Math.max("suite".length, ...names.map(({ length }) => length));
+  const verdictWidth = Math.max("verdict".length, ...suites.map(({ verdict }) => VERDICTS[verdict].length));
+  return [
+    paint.faint(`  ${"suite".padEnd(nameWidth)}  ${"verdict".padEnd(verdictWidth)}  ${figures(heads)}`),
+    ...suites.map(
+      ({ verdict }, i) =>
+        `  ${names[i]!.padEnd(nameWidth)}  ${painted(verdict, paint, verdictWidth)}  ${figures(rows[i]!)}`,
+    ),
+  ].join("\n");
+}
+
+function invariantLines(result: CampaignResult, paint: Paint): string {
+  const rows = invariantsOf(result);
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  const marks = { holds: paint.good("✓"), violated: paint.bad("✗"), unknown: paint.doubtful("?") };
+  return rows
+    .map(({ name, verdict, runs, knownFindings }) => {
+      const but = knownFindings === 0 ? "" : `, but for ${counted(knownFindings, "known finding")}`;
+      const said = { holds: `in ${counted(runs, "run")}${but}`, violated: "violated", unknown: "undecided" }[verdict];
+      return `  ${marks[verdict]} ${name.padEnd(width)}  ${paint.faint(said)}`;
+    })
+    .join("\n");
+}
+
+// ---- One suite
+
+function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResult, layout: Layout): string {
+  const { paint, paragraph, verbose } = layout;
+  const setting = printable(
+    `profile ${profile}, seed ${seed}${schedule === undefined ? "" : `, schedule ${schedule}`}`,
+  );
+  const lines = [`${printable(suite.suite)}: ${painted(suite.verdict, paint)}  ${paint.faint(setting)}`];
   lines.push(paragraph(whatRan(suite)));
   if (Object.keys(suite.faults).length > 0) lines.push(paragraph(`Faults: ${counts(suite.faults)}.`));
   lines.push(paragraph(whatWasChecked(suite)));
@@ -43,19 +147,31 @@ function suitePart(suite: SuiteResult, { profile, seed }: CampaignResult, paint:
   const missed = Object.keys(suite.reached).filter((id) => suite.reached[id] === 0);
   // Each corpus file is about one situation, and need not reach the others.
   if (missed.length > 0 && suite.runs > 0)
-    lines.push(paragraph(paint.doubtful(`Situations that no run reached: ${missed.join(", ")}.`)));
-  if (suite.mended.length > 0)
     lines.push(
-      paragraph(
-        `Earlier failures that now hold: ${suite.mended.join(", ")}. Delete these files once the bugs are fixed.`,
-      ),
+      paint.doubtful(paragraph(`Situations that no run reached: ${listed(missed, verbose ? missed.length : 6)}.`)),
     );
-  for (const finding of suite.knownFindings) lines.push(...findingPart(finding, paint));
-  for (const violation of suite.violations) lines.push("", violationPart(violation, suite, paint));
-  for (const { run, reason } of suite.unknown.slice(0, 5))
-    lines.push(paragraph(paint.doubtful(`Undecided: ${run === null ? "a corpus file" : `run ${run}`}: ${reason}.`)));
-  if (suite.unknown.length > 5) lines.push(paragraph(`... and ${suite.unknown.length - 5} more undecided runs.`));
+  lines.push(...mendedLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout));
+  for (const violation of suite.violations) lines.push("", violationPart(violation, suite, layout));
+  lines.push(...undecidedLines(suite, layout, ""));
   return lines.join("\n");
+}
+
+function mendedLines(files: readonly string[], { paragraph }: Layout): string[] {
+  if (files.length === 0) return [];
+  return [
+    paragraph(`Earlier failures that now hold: ${files.join(", ")}. Delete these files once the bugs are fixed.`),
+  ];
+}
+
+function undecidedLines({ unknown }: SuiteResult, { paint, paragraph }: Layout, prefix: string): string[] {
+  const lines = unknown
+    .slice(0, EXAMPLES_MAX)
+    .flatMap(({ run, reason, replay }) => [
+      paint.doubtful(paragraph(`Undecided: ${prefix}${run === null ? "a corpus file" : `run ${run}`}: ${reason}.`)),
+      ...(replay === undefined ? [] : [`    Replay: ${printable(replay)}`]),
+    ]);
+  const more = unknown.length - EXAMPLES_MAX;
+  return more > 0 ? [...lines, paragraph(`... and ${more} more undecided runs.`)] : lines;
 }
 
 function whatRan({ runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond }: SuiteResult): string {
@@ -88,79 +204,93 @@ function whatWasExcused({ excused, excuses }: SuiteResult): string {
   return `Liveness was not checked in ${counted(excused, "run")}, because the faults keep the system from recovering${why}`;
 }
 
-function findingPart(finding: SuiteResult["knownFindings"][number], paint: Paint): string[] {
-  const { title, affects, replay } = finding;
+function findingLines(findings: SuiteResult["knownFindings"], { paint, paragraph, verbose }: Layout): string[] {
+  if (findings.length > FINDINGS_MAX && !verbose) {
+    const number = new Set(findings.map(({ id }) => id)).size;
+    return [paragraph(`Reproduced ${counted(number, "known finding")}: bugs that the real software has, too.`)];
+  }
+  return findings.flatMap((finding) => [
+    paragraph(`Known finding ${nameOfFinding(finding)}, ${sightings(finding)}: ${finding.title} (${finding.affects}).`),
+    ...(finding.replay === null ? [] : [paint.faint(`    See it: ${printable(finding.replay)}`)]),
+  ]);
+}
+
+function violationPart(violation: SuiteResult["violations"][number], suite: SuiteResult, layout: Layout): string {
+  const { paint, paragraph } = layout;
+  const { property, explanation, run, occurrences, actionsBefore, actionsAfter, story = [] } = violation;
+  const where = run === null ? "by a corpus file" : `first in run ${run}`;
+  const lines = [
+    `  ${paint.bad("✗")} ${printable(property)}  ${paint.faint(`violated ${times(occurrences)}, ${where}`)}`,
+    paragraph(shortened(explanation, EXPLANATION_LENGTH_MAX), "    "),
+  ];
+  const source = suite.properties.find(({ id }) => id === property)?.source;
+  if (source !== undefined) lines.push(paint.faint(paragraph(`Source: ${source}`, "    ")));
+  if (violation.shrinkExecutions > 0)
+    lines.push(
+      paragraph(
+        `Shrunk from ${actionsBefore} to ${counted(actionsAfter, "fault or operation", "faults and operations")}, ${count(violation.eventsBefore)} to ${counted(violation.eventsAfter, "event")}, in ${duration(violation.shrinkSeconds)} (${counted(violation.shrinkExecutions, "execution")}).`,
+        "    ",
+      ),
+    );
+  if (layout.verbose) lines.push(...story.map((line) => `  ${printable(line)}`));
+  // These are never broken into lines, so that they can be copied.
+  if (violation.scenarioFile !== null) lines.push(`    Saved: ${printable(violation.scenarioFile)}`);
+  if (violation.replay !== null) lines.push(`    Replay: ${printable(violation.replay)}`);
+  if (violation.page !== undefined) lines.push(`    Open in a browser: ${printable(violation.page)}`);
+  return lines.join("\n");
+}
+
+// ---- The whole campaign
+
+function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
+  const mistakes = faults.filter(({ message }) => isConditionError(message));
+  const internal = faults.filter(({ message }) => !isConditionError(message));
+  const part = (heading: string, errors: CampaignResult["faults"], most: number) => {
+    if (errors.length === 0) return "";
+    const lines = errors.slice(0, most).flatMap(({ suite, run, seed, message, replay }) => {
+      const what = run === null ? "corpus file" : `run ${run}, scenario seed ${seed}`;
+      const text = `${suite}, ${what}: ${message}`.split("\n");
+      return [...text, ...(replay === null ? [] : [`  Replay: ${replay}`])].map((line) => `  ${printable(line)}`);
+    });
+    const more = errors.length > most ? [`  ... and ${count(errors.length - most)} more.`] : [];
+    return [paint.bad(heading), ...lines, ...more].join("\n");
+  };
   return [
-    wrapped(`Known finding ${nameOfFinding(finding)}, ${sightings(finding)}: ${title} (${affects}).`, WIDTH, "  "),
-    ...(replay === null ? [] : [paint.faint(`    See it: ${replay}`)]),
+    part(`A mistake in a condition ended ${counted(mistakes.length, "run")}:`, mistakes, 1),
+    part(
+      `${counted(internal.length, "internal error")}, not a failure of the simulated system:`,
+      internal,
+      EXAMPLES_MAX,
+    ),
   ];
 }
 
-function violationPart(violation: SuiteResult["violations"][number], suite: SuiteResult, paint: Paint): string {
-  const { property, explanation, run, occurrences, actionsBefore, actionsAfter } = violation;
-  const where = run === null ? "by a corpus file" : `first in run ${run}`;
-  const lines = [`  ${paint.bad("✗")} ${property}  ${paint.faint(`violated ${times(occurrences)}, ${where}`)}`];
-  lines.push(wrapped(explanation, WIDTH, "    "));
-  const source = suite.properties.find(({ id }) => id === property)?.source;
-  if (source !== undefined) lines.push(paint.faint(wrapped(`Source: ${source}`, WIDTH, "    ")));
-  if (violation.shrinkExecutions > 0)
-    lines.push(
-      `    Shrunk from ${actionsBefore} to ${counted(actionsAfter, "fault or operation", "faults and operations")}, ${count(violation.eventsBefore)} to ${counted(violation.eventsAfter, "event")}, in ${duration(violation.shrinkSeconds)} (${counted(violation.shrinkExecutions, "execution")}).`,
-    );
-  if (violation.scenarioFile !== null) lines.push(`    Saved: ${violation.scenarioFile}`);
-  if (violation.replay !== null) lines.push(`    Replay: ${violation.replay}`);
-  if (violation.page !== undefined) lines.push(`    Open in a browser: ${violation.page}`);
-  return lines.join("\n");
-}
-
-function faultsPart({ faults }: CampaignResult, paint: Paint): string {
-  const lines = [paint.bad(`${counted(faults.length, "internal error")}, not a failure of the simulated system:`)];
-  for (const { suite, run, seed, message } of faults.slice(0, 5)) {
-    const what = run === null ? "corpus file" : `run ${run}, scenario seed ${seed}`;
-    lines.push(`  ${suite}, ${what}: ${message.replaceAll("\n", "\n  ")}`);
-  }
-  if (faults.length > 5) lines.push(`  ... and ${faults.length - 5} more.`);
-  return lines.join("\n");
-}
-
-/** Why there were fewer runs than planned, the overall verdict, and what to do next. */
-function closing(result: CampaignResult, paint: Paint): string {
-  const { verdict, stoppedBy, suites, violations, faults, hash, profile } = result;
+/** The overall verdict with its reasons and limits, and what to do next. */
+function closing(result: CampaignResult, { paint, paragraph, verbose }: Layout, page: string | undefined): string {
+  const { verdict, stoppedBy, suites, violations, faults, hash, profile, reasons = [] } = result;
   const generated = suites.some(({ runs }) => runs > 0);
-  // After `npm start`, which has the profile smoke, the next step is a command and not an option.
-  const more = profile === "smoke" ? "npx seatrial run" : "--runs, --profile ci or --time 10m";
-  const lines: string[] = [];
-  if (stoppedBy === "interrupt") lines.push("Interrupted: this result covers the runs made until then.");
-  if (stoppedBy === "time") lines.push("Stopped when the time was up. The number of runs depends on this machine.");
-  if (stoppedBy === "bail") lines.push("Stopped at the first violation (--bail).");
   // The hash covers generated runs only. Without any, it would always be the same.
-  const hashed = generated ? `  ${paint.faint(`hash of all runs ${hash}`)}` : "";
-  lines.push(`Verdict: ${painted(verdict, paint)}${hashed}`, "");
-  lines.push("What next:");
-  if (violations.length > 0) {
-    lines.push(
-      violations.some(({ page }) => page !== undefined)
-        ? "  See what led to a violation: open its page in a browser, or run the replay command above."
-        : "  See what led to a violation: run the replay command above. With --html FILE, it writes a page to explore.",
-    );
-    lines.push("  After a fix, run again: saved failures are tried first.");
-  }
-  if (faults.length > 0)
-    lines.push("  An internal error is a bug in a model, a property or seatrial.", ...faultReplay(result));
-  if (violations.length === 0 && stoppedBy !== "interrupt") {
+  const hashed = generated ? `  ${paint.faint(`hash of all runs ${printable(hash)}`)}` : "";
+  const lines = [
+    ...(stoppedBy === "interrupt" ? ["Interrupted: this result covers the runs made until then."] : []),
+    `Verdict: ${painted(verdict, paint)}${hashed}`,
+    ...reasons.map((reason) => paint.doubtful(paragraph(`? ${reason}`))),
+    ...caveatsOf(result).map((caveat) => paragraph(caveat)),
+  ];
+  if (page !== undefined) lines.push(`Campaign page: ${printable(page)}`);
+  const next: string[] = [];
+  if (violations.length > 0)
+    next.push("Run a replay command to see the cause. With --save, it keeps a regression test.");
+  if (faults.some(({ message }) => !isConditionError(message)))
+    next.push("An internal error is a bug in a model, a property or seatrial. Replay it with --tail 40.");
+  if (violations.length + faults.length === 0 && stoppedBy !== "interrupt") {
+    // After `npm start`, the next step is a command and not an option.
+    const more = profile === "start" ? "npx seatrial run" : "--runs, --profile ci or --time 10m";
     if (!generated && suites.some(({ corpus }) => corpus > 0))
-      lines.push("  See what happens in a file: npx seatrial replay FILE --trace");
-    else if (suites.some(({ reached }) => Object.values(reached).includes(0)))
-      lines.push(`  To reach more situations, make more runs: ${more}.`);
-    else lines.push(`  To try more faults, make more runs: ${more}.`);
+      next.push("See what happens in a file: npx seatrial replay FILE --trace");
+    else next.push(`More runs: ${more}.${verbose ? "" : " Details: npx seatrial report --verbose"}`);
   }
-  lines.push("  See which rules ran under which faults: npx seatrial report");
-  return lines.join("\n");
-}
-
-function faultReplay({ faults }: CampaignResult): string[] {
-  const first = faults.find(({ replay }) => replay !== null);
-  return first === undefined ? [] : [`  See what happened before it: ${first.replay} --tail 40`];
+  return [...lines, ...next.map((line) => paint.faint(paragraph(line, "")))].join("\n");
 }
 
 function times(occurrences: number): string {
@@ -172,8 +302,4 @@ function counts(numbers: Readonly<Record<string, number>>): string {
     .sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1))
     .map(([name, number]) => `${name} ${count(number)}`)
     .join(", ");
-}
-
-function paragraph(text: string): string {
-  return wrapped(text, WIDTH, "  ");
 }
