@@ -59,7 +59,7 @@ class Campaign {
   readonly #options: CampaignOptions;
   readonly #count: number;
   readonly #started = performance.now();
-  #tally = new Tally();
+  #tally = new Tally({ causesOnly: true });
   /** Kept only with `bail`, which may have to remove the runs after a violation. */
   readonly #batches: BatchResult[] = [];
   /** How many batches are under way. */
@@ -139,7 +139,7 @@ class Campaign {
   /** Only the runs up to the first violation count, so that the result does not depend on the number of workers. */
   #forgetLaterRuns(): void {
     const first = this.#tally.violations[0]!.run;
-    this.#tally = new Tally();
+    this.#tally = new Tally({ causesOnly: true });
     for (const batch of this.#batches) if (lowestRun(batch) <= first) this.#tally.add(batch);
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import type { RunResult, Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
@@ -17,6 +17,13 @@ export type CorpusEntry = LoadedScenario | LoadedFailure;
 export function namedScenarios(suites: readonly AnySuite[], suite: AnySuite): readonly LoadedScenario[] {
   const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), /\.(ya?ml|json)$/));
   return files.map((file) => loadScenario(suites, shownPath(file))).filter((entry) => entry.suite === suite);
+}
+
+/** Whether a file is one of the named scenarios of a suite, which every checkout of the project has. */
+export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
+  return (
+    kind === "scenario" && libraryRoots().some((root) => join(root, "scenarios", suite.name) === dirname(resolve(file)))
+  );
 }
 
 /**
@@ -58,12 +65,17 @@ function isOfOtherSuite(suites: readonly AnySuite[], file: string): boolean {
 
 /** The scenario and failure files at paths that the user names: files, or directories of files. */
 export function givenFiles(suites: readonly AnySuite[], paths: readonly string[]): readonly CorpusEntry[] {
+  return filesAt(paths).map((file) => loadEither(suites, file, warn));
+}
+
+/** The files at paths that the user names: files, or directories of YAML and JSON files. */
+export function filesAt(paths: readonly string[]): readonly string[] {
   return paths.flatMap((path) => {
     if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
-    if (!statSync(path).isDirectory()) return [loadEither(suites, path, warn)];
+    if (!statSync(path).isDirectory()) return [path];
     const files = filesIn(path, /\.(ya?ml|json)$/);
     if (files.length === 0) throw new UsageError(`${path}: expected a directory with .yaml or .json files in it`);
-    return files.map((file) => loadEither(suites, file, warn));
+    return files;
   });
 }
 
@@ -117,6 +129,12 @@ export function mismatchOf(
   const name = nameOf(entry);
   const property = `scenario/${name}`;
   if (verdict.kind === "unknown") return null;
+  const guarded = expect?.regressionOf;
+  if (guarded !== undefined && !entry.suite.properties.some(({ id }) => id === guarded))
+    return {
+      property,
+      explanation: `it is a regression test of ${guarded}, and the suite no longer has that property`,
+    };
   if (verdict.kind === "violated") {
     const { violation } = verdict;
     if (wanted === "holds" && findings) return null;

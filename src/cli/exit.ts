@@ -1,3 +1,6 @@
+import { isConditionError } from "../harness/condition-error.ts";
+import type { CampaignResult } from "../harness/result.ts";
+
 /** The exit status, with the same meaning for every command. */
 export const EXIT = {
   /** Everything was done, and everything holds. */
@@ -15,6 +18,14 @@ export const EXIT = {
 } as const;
 
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
+
+/** The exit status for the result of a campaign. */
+export function statusOf({ verdict, interrupted, faults }: CampaignResult): ExitStatus {
+  if (interrupted) return EXIT.interrupted;
+  if (verdict === "violated") return EXIT.violated;
+  if (faults.length > 0) return faults.every(({ message }) => isConditionError(message)) ? EXIT.usage : EXIT.fault;
+  return verdict === "holds" ? EXIT.holds : EXIT.undecided;
+}
 
 /** A mistake in the command line or in an input file. Each line says where it is, and what was expected. */
 export class UsageError extends Error {

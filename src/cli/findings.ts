@@ -1,5 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import process from "node:process";
 import { FAILURE_FORMAT, type Failure } from "../harness/failure.ts";
 import type { Violation } from "../harness/run.ts";
@@ -18,6 +18,8 @@ export interface Found {
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
+  /** The user's own modules of suites. */
+  readonly modules?: readonly string[];
 }
 
 /**
@@ -29,12 +31,14 @@ export interface Found {
 export function failureOf(found: Found, finished: FinishedViolation | null, replay: string): Failure {
   const shown = finished ?? { ...found, eventHashes: "", shrinking: null };
   const { scenario, violation, hash, events, eventHashes, shrinking } = shown;
-  const { title: _title, expect: _expect, ...rest } = scenario;
+  const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
+  const { modules = [] } = found;
   return {
     format: FAILURE_FORMAT,
     seatrial: VERSION,
     node: NODE_VERSION,
     suite: found.suite,
+    ...(modules.length > 0 && { modules: modules.map(projectPath) }),
     bug: found.bug,
     property: violation.property,
     explanation: violation.explanation,
@@ -61,10 +65,12 @@ export function failureOf(found: Found, finished: FinishedViolation | null, repl
 
 /** The name of a failure file. The same run always gets the same name. */
 export function failureFileName({ suite, violation, hash }: Pick<Found, "suite" | "violation" | "hash">): string {
-  const property = violation.property.startsWith(`${suite}/`)
-    ? violation.property.slice(suite.length + 1)
-    : violation.property;
-  return `${suite}-${property.replace(/[^A-Za-z0-9_-]+/g, "-")}-${hash.slice(0, 8)}.json`;
+  return `${suite}-${propertySlug(suite, violation.property)}-${hash.slice(0, 8)}.json`;
+}
+
+/** The id of a property as a part of a file name. */
+export function propertySlug(suite: string, id: string): string {
+  return (id.startsWith(`${suite}/`) ? id.slice(suite.length + 1) : id).replace(/[^A-Za-z0-9_-]+/g, "-");
 }
 
 /** The page of a failure file. */
@@ -79,10 +85,16 @@ export function replayCommand(file: string, suites: readonly string[]): string {
 
 /** The `--suites` options that a command needs to load the same modules, with a space before each. */
 export function suitesOptions(modules: readonly string[]): string {
-  return modules.map((module) => ` --suites ${quoted(module)}`).join("");
+  return modules.map((module) => ` --suites ${quoted(projectPath(module))}`).join("");
 }
 
-function quoted(path: string): string {
+/** A path from the current directory, with slashes, so that it also fits a checkout in another place. */
+export function projectPath(path: string): string {
+  return relative(process.cwd(), path).replaceAll(sep, "/") || ".";
+}
+
+/** An argument for a shell. */
+export function quoted(path: string): string {
   return /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
 
@@ -98,7 +110,7 @@ export class Output {
   /** Creates a directory if necessary, and checks that files can be written to it. */
   prepare(directory: string): boolean {
     const probe = join(directory, `.seatrial-${process.pid}`);
-    return this.#attempt(directory, () => {
+    return this.attempt(directory, () => {
       makeDirectory(directory);
       writeFileSync(probe, "");
       rmSync(probe);
@@ -106,8 +118,8 @@ export class Output {
   }
 
   /** Writes a file as a whole or not at all. */
-  write(file: string, text: string): boolean {
-    return this.#attempt(file, () => writeWhole(file, text));
+  write(file: string, text: string, options: { readonly mode?: number } = {}): boolean {
+    return this.attempt(file, () => writeWhole(file, text, options));
   }
 
   /** Writes a failure file. If that is impossible, prints its content on one line, so that the failure is not lost. */
@@ -122,7 +134,8 @@ export class Output {
     for (const one of [file, pageBeside(file)]) rmSync(one, { force: true });
   }
 
-  #attempt(what: string, action: () => void): boolean {
+  /** Performs an action that writes to `what`, and remembers if it fails. */
+  attempt(what: string, action: () => void): boolean {
     try {
       action();
       return true;

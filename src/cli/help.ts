@@ -2,7 +2,7 @@
 
 const EXIT_STATUS = `
 Exit status:
-  0  everything holds          3    undecided: a limit was reached first
+  0  everything holds          3    undecided; the reason stands below the verdict
   1  a property is violated    4    internal error: a bug in seatrial or in a model
   2  wrong usage or input      130  interrupted; violations found so far are saved`;
 
@@ -15,7 +15,7 @@ Examples:
   seatrial replay reports/failures/raft-….json
                                       what led to a violation
   seatrial bugs                       plants known bugs in the models, and checks that they are found
-  seatrial report                     the last result, and which rules ran under which faults
+  seatrial report                     the last result, and its gaps in coverage
   seatrial check-history ops.log --model cas-register
   seatrial check k8s/                 what happens to your manifests when things break
   seatrial serve                       a whole cluster for tests, behind the real API
@@ -32,6 +32,7 @@ Examples:
   seatrial run my-protocol.ts                  the simulations that a file defines
   seatrial run control-plane --manifests k8s/  your own workloads on a cluster that breaks
   seatrial run --bail --no-corpus --json out.json
+  seatrial run raft --coverage                 and which situations, rules, lines and branches no run reached
   seatrial run --html                          and a page beside each failure file
   seatrial run --profile long --queue redis://queue:6379
                                                on all machines that run seatrial worker redis://queue:6379
@@ -78,10 +79,23 @@ Examples:
   seatrial replay reports/failures/raft-….json            what led to the violation
   seatrial replay reports/failures/raft-….json --tail 40  and the last 40 lines of the trace
   seatrial replay scenarios/raft/….yaml --trace           and the whole trace
-  seatrial replay 7 --suite raft --run 1234               run 1234 of "seatrial run raft --seed 7"
+  seatrial replay reports/failures/raft-….json --save     and keep it as a regression test in scenarios/raft
+  seatrial replay 7 --suite raft --profile ci --run 1234 --shrink
+                                                          run 1234 of "seatrial run raft --profile ci --seed 7"
+
+For a failure in a log or report, use the command that it prints. That command repeats all options that decide the
+scenario, and its --check refuses any other scenario.
 
 Exit status: 0 when everything holds, when the file expects the violation, or when a known finding explains it;
-1 when a property is violated; 2 when the file has a mistake.`,
+1 when a property is violated; 2 when the file has a mistake, or --check finds another scenario.`,
+
+  report: `
+Examples:
+  seatrial report                                   the last result, and its gaps in coverage
+  seatrial report --suite raft --verbose            which rules of Raft ran under which faults
+  seatrial report part-*.json --exit-code           the verdict of a whole campaign; a missing part leaves it undecided
+  seatrial report out.json --baseline main.json --min-coverage lines=80 --exit-code
+  seatrial report out.json --format html --out campaign.html`,
 
   bugs: `
 Exit status: 0 when every bug is found, 1 when one is not.`,

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Finding, FindingSchema } from "../harness/known.ts";
 import type { KnownFindingRow } from "../harness/result.ts";
@@ -8,7 +8,7 @@ import type { AnySuite } from "../harness/suite.ts";
 import { shownPath } from "../host/user-files.ts";
 import { didYouMean } from "../narration/nearest.ts";
 import { patchOf } from "./catalogue.ts";
-import { filesIn } from "./corpus.ts";
+import { filesAt, filesIn } from "./corpus.ts";
 import { readDocument, type SourceDocument } from "./document.ts";
 import { UsageError } from "./exit.ts";
 import { replayCommand } from "./findings.ts";
@@ -32,7 +32,7 @@ const YAML_OR_JSON = /\.(ya?ml|json)$/;
  */
 export function loadFindings(suites: readonly AnySuite[], paths: readonly string[] = []): readonly KnownFinding[] {
   const byId = new Map<string, KnownFinding>();
-  const own = paths.flatMap(filesAt).flatMap((file) => findingsIn(file, suites, true));
+  const own = filesAt(paths).flatMap((file) => findingsIn(file, suites, true));
   for (const [i, entry] of own.entries()) {
     const before = own.slice(0, i).find(({ finding }) => finding.id === entry.finding.id);
     if (before !== undefined)
@@ -44,14 +44,6 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
       for (const entry of findingsIn(file, suites, false))
         if (!byId.has(entry.finding.id)) byId.set(entry.finding.id, entry);
   return [...byId.values()].sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
-}
-
-function filesAt(path: string): readonly string[] {
-  if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
-  if (!statSync(path).isDirectory()) return [path];
-  const files = filesIn(path, YAML_OR_JSON);
-  if (files.length === 0) throw new UsageError(`${path}: expected a directory with .yaml or .json files in it`);
-  return files;
 }
 
 /** @param isNamed whether the user named the file, and so wants it to apply to this run */

@@ -1,9 +1,19 @@
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
+import { printable } from "../narration/text.ts";
 import { REPORTERS } from "../reporters/index.ts";
 import { EXIT, type ExitStatus, UsageError } from "./exit.ts";
 import { HELP } from "./help.ts";
-import { collect, durationOption, seedOption, shardOption, sizeOption, speedOption, wholeOption } from "./options.ts";
+import {
+  checkOption,
+  collect,
+  durationOption,
+  seedOption,
+  shardOption,
+  sizeOption,
+  speedOption,
+  wholeOption,
+} from "./options.ts";
 import { VERSION } from "./project.ts";
 
 /**
@@ -13,11 +23,8 @@ import { VERSION } from "./project.ts";
  * @returns the exit status
  */
 export async function main(args: readonly string[]): Promise<ExitStatus> {
-  // The reader may close the pipe early, as in `seatrial list | head`.
-  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    if (error.code === "EPIPE") process.exit(EXIT.holds);
-    throw error;
-  });
+  for (const stream of [process.stdout, process.stderr])
+    if (!stream.listeners("error").includes(ignoreClosedPipe)) stream.on("error", ignoreClosedPipe);
   let status: ExitStatus = EXIT.holds;
   const done = (action: () => Promise<ExitStatus>) => async () => {
     status = await action();
@@ -28,12 +35,22 @@ export async function main(args: readonly string[]): Promise<ExitStatus> {
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.holds : EXIT.usage;
     if (error instanceof UsageError) {
-      process.stderr.write(`${error.lines.join("\n")}\n`);
+      process.stderr.write(
+        `${error.lines
+          .flatMap((line) => line.split("\n"))
+          .map(printable)
+          .join("\n")}\n`,
+      );
       return EXIT.usage;
     }
     process.stderr.write(`seatrial: internal error:\n${(error as Error)?.stack ?? String(error)}\n`);
     return EXIT.fault;
   }
+}
+
+/** The reader may close the pipe early, as in `seatrial replay FILE | head`. The exit status is still the verdict. */
+function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
+  if (error.code !== "EPIPE") throw error;
 }
 
 /** Wraps the action of a command, so that `main` gets its exit status. */
@@ -80,6 +97,27 @@ const findingsOption = () =>
     "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one",
   );
 const reportsOption = () => new Option("--reports <dir>", "directory for results and failure files").default("reports");
+
+const scheduleOption = (description: string) =>
+  new Option("--schedule <kind>", description).choices(["timed", "pct", "random"]);
+const runTimeoutOption = () =>
+  new Option("--run-timeout <duration>", "abort a run after this time, and report an internal error")
+    .argParser(durationOption)
+    .default(300, "5m");
+
+/** The options that `run` and `report` share. */
+function addReportingOptions(command: Command): void {
+  command
+    .option(
+      "--min-coverage <percents>",
+      "do not pass below these shares: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
+    )
+    .option(
+      "--baseline <file>",
+      "an earlier result of --json: mark what is new, and do not pass if coverage has dropped",
+    )
+    .option("--verbose", "print every suite in detail, with all known findings and gaps");
+}
 
 function addInit(root: Command, done: Done): void {
   const command = root
@@ -133,12 +171,7 @@ function addRun(root: Command, done: Done): void {
     )
     .option("--bail", "stop at the first violation")
     .option("--scenario <path...>", "run only these scenario or failure files, or directories of them")
-    .addOption(
-      new Option(
-        "--schedule <kind>",
-        "how every generated run chooses its next event: by time, by PCT, or at random",
-      ).choices(["timed", "pct", "random"]),
-    )
+    .addOption(scheduleOption("how every generated run chooses its next event: by time, by PCT, or at random"))
     .option(
       "--manifests <path>",
       "start every generated cluster with these Kubernetes manifests: a file, or a directory with .yaml, .yml and .json files at any depth",
@@ -148,13 +181,10 @@ function addRun(root: Command, done: Done): void {
     .option("--no-shrink", "save violations without shrinking them")
     .option("--html", "write a page beside each failure file: it shows the run, and runs it again with your changes")
     .option("--self-check", "make each run twice; if the two differ, report the first event that does")
-    .option("--coverage", "also report which lines of your files ran; needs the package c8, and follows its settings")
-    .addOption(
-      new Option("--run-timeout <duration>", "abort a run after this time, and report an internal error")
-        .argParser(durationOption)
-        .default(300, "5m"),
-    )
+    .option("--coverage", "also measure lines and branches, print the gaps, and write lcov and Cobertura files")
+    .addOption(runTimeoutOption())
     .addOption(reportsOption());
+  addReportingOptions(command);
   for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
   command.addOption(suitesOption()).addHelpText("after", HELP.run);
   command.action((names: string[]) =>
@@ -290,13 +320,27 @@ function addReplay(root: Command, done: Done): void {
     .addOption(new Option("--seed <n>", "with --run: the campaign's seed").argParser(seedOption))
     .addOption(new Option("--run <n>", "the number of a run in its campaign").argParser(wholeOption(0, 1e9)))
     .option("--profile <name>", "with --run: the campaign's profile", "quick")
+    .addOption(scheduleOption("with --run: the campaign's schedule"))
+    .option("--manifests <path>", "with --run: the campaign's manifests")
+    .option("--inline <scenario>", "a whole scenario in one word, as reports print it")
+    .addOption(
+      new Option("--check <digest>", "refuse to run any other scenario than the one of a report").argParser(
+        checkOption,
+      ),
+    )
+    .option("--shrink", "first remove the faults and operations that the violation does not need")
+    .option("--no-shrink", "with --save: keep the scenario as it is")
     .option("--trace", "also print the trace: who did what, one line per event")
     .option("--tail <n>", "also print the last n lines of the trace", wholeOption(1, 1e9))
     .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
     .option("--json", "print whole events as JSON, one per line; everything else goes to standard error")
     .option("--trace-file <file>", "write every event to a file, as text or (with --json) as JSON")
     .option("--html <file>", "write a page that shows the run, and runs it again with your changes")
-    .option("--save <file>", "write the scenario to a file, for you to edit and replay")
+    .option(
+      "--save [file]",
+      "shrink the scenario and keep it as a regression test, by default in scenarios/SUITE; a .json file gets the whole scenario as it is",
+    )
+    .addOption(runTimeoutOption())
     .addOption(findingsOption())
     .addOption(suitesOption())
     .addHelpText("after", HELP.replay);
@@ -421,18 +465,23 @@ function addList(root: Command, done: Done): void {
 function addReport(root: Command, done: Done): void {
   const command = root
     .command("report")
-    .summary("show the last result, and which rules ran under which faults")
+    .summary("show a result and its coverage; add up the parts of a campaign")
     .description(
       "Prints a result that run has written, in any format. Adds up the results of all parts of a campaign (run --shard).",
     )
     .argument("[file...]", "results written by run --json (default: the last run)")
     .addOption(
       new Option("--format <format>", "output format")
-        .choices(["text", ...REPORTERS.map(({ name }) => name)])
+        .choices(["text", "html", ...REPORTERS.map(({ name }) => name)])
         .default("text"),
     )
     .option("--out <file>", "write to a file instead of printing")
+    .option("--exit-code", "exit with the verdict, as run does (default: 0 whenever the report could be made)")
+    .option("--part", "judge one part of a campaign by itself, instead of reporting the others as missing")
+    .option("--suite <name...>", "show the coverage of these suites only")
     .addOption(reportsOption());
+  addReportingOptions(command);
+  command.addHelpText("after", HELP.report);
   command.action((files: string[]) =>
     done(async () => (await import("./commands/report.ts")).report(files, command.opts()))(),
   );

@@ -47,6 +47,22 @@ export function shardOption(text: string): Shard {
   return { index: index - 1, of };
 }
 
+/** What `replay --check` verifies. */
+export interface ReplayCheck {
+  /** The digest of the scenario. */
+  readonly scenario: string;
+  /** The beginning of the trace hash of the reported run. */
+  readonly trace: string | undefined;
+}
+
+/** Parses `--check`, as reports print it. */
+export function checkOption(text: string): ReplayCheck {
+  const match = /^([0-9a-f]{12})(?:\.([0-9a-f]{8}))?$/.exec(text);
+  if (match === null)
+    throw new InvalidArgumentError("Expected the value that the report printed, such as 3f9a0c51d2e7.0b64c1aa.");
+  return { scenario: match[1]!, trace: match[2] };
+}
+
 /** Collects the values of a repeatable option. */
 export function collect(value: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), value];

@@ -1,5 +1,6 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
+import { printable, shortened } from "../narration/text.ts";
 import { count, counted, duration, short } from "../reporters/format.ts";
 
 /** The progress of a campaign. */
@@ -13,6 +14,7 @@ export interface ProgressState {
   readonly faults: number;
 }
 
+const LINE_LENGTH_MAX = 2000;
 const LINE_SECONDS = 10;
 const REDRAW_SECONDS = 0.1;
 
@@ -52,10 +54,10 @@ export class Progress {
     else this.#stream.write(`${text}\n`);
   }
 
-  /** Prints a line that stays on the screen. */
+  /** Prints a line that stays on the screen. It may quote users' text. */
   say(text: string): void {
     this.clear();
-    this.#stream.write(`${text}\n`);
+    this.#stream.write(`${shortened(printable(text), LINE_LENGTH_MAX)}\n`);
   }
 
   /** Removes the redrawn line. */

@@ -1,10 +1,10 @@
+import { isConditionError } from "../harness/condition-error.ts";
 import type { Failure } from "../harness/failure.ts";
 import type { Finding } from "../harness/known.ts";
 import type { RunResult, Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { actorsOf, beforeText, Columns } from "../narration/render.ts";
-import type { Line } from "../narration/story.ts";
 import { printable, shortened } from "../narration/text.ts";
 import { count, counted, duration, wrapped } from "../reporters/format.ts";
 import { nameOfFinding } from "../reporters/known.ts";
@@ -39,10 +39,15 @@ export interface Replayed extends Subject {
 /** The first screen: the verdict, and the story of a violation. */
 export function verdictOf(replayed: Replayed): string[] {
   const { name, failure, suite, retold, paint, width } = replayed;
-  const title = failure === null || failure.bug === null ? name : `${name}, with the seeded bug ${failure.bug}`;
+  const title = printable(
+    failure === null || failure.bug === null ? name : `${name}, with the seeded bug ${failure.bug}`,
+  );
   const { outcome } = retold;
   if (outcome.kind === "fault") {
-    const message = `  ${paint.bad("INTERNAL ERROR")} in a model or in seatrial: ${outcome.message}`;
+    const kind = isConditionError(outcome.message)
+      ? `${paint.bad("ERROR")} in a condition`
+      : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
+    const message = `  ${kind}: ${outcome.message.split("\n").map(printable).join("\n")}`;
     const before = `  The trace has ${counted(retold.lines, "line")} before the error; --tail 40 shows the last ones.`;
     return [title, message, ...(retold.lines > 0 ? [before] : [])];
   }
@@ -51,12 +56,12 @@ export function verdictOf(replayed: Replayed): string[] {
     case "holds":
       return [title, `  ${paint.good("HOLDS")}: ${counted(suite.properties.length, "property", "properties")} checked`];
     case "unknown":
-      return [title, `  ${paint.doubtful("UNDECIDED")}: ${verdict.reason}`];
+      return [title, `  ${paint.doubtful("UNDECIDED")}: ${printable(verdict.reason)}`];
     case "violated":
       return [
         title,
         ...violationText(verdict.violation, replayed),
-        ...storyText(retold.story, verdict.violation, width),
+        ...storyText(retold, width),
         ...evidenceText(verdict.violation, replayed),
       ];
   }
@@ -65,11 +70,15 @@ export function verdictOf(replayed: Replayed): string[] {
 function violationText(violation: Violation, { paint, width, known }: Replayed): string[] {
   const { property, explanation, event, atUs } = violation;
   return [
-    `  ${paint.bad("VIOLATED")} ${property} at ${(atUs / 1e6).toFixed(3)} s, event ${count(event)}`,
+    `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${count(event)}`,
     wrapped(printable(explanation), width, "  "),
     ...known.map((finding) =>
       paint.good(
-        wrapped(`Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`, width, "  "),
+        wrapped(
+          printable(`Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`),
+          width,
+          "  ",
+        ),
       ),
     ),
   ];
@@ -82,20 +91,29 @@ function evidenceText({ property, evidence }: Violation, { suite, paint, width }
   const figures = Object.entries(evidence).filter(([, value]) => !isEmpty(value));
   return [
     ...(figures.length === 0 ? [] : ["  Evidence:"]),
-    ...figures.map(([key, value]) => shortened(`    ${key}: ${printable(JSON.stringify(value) ?? "")}`, width)),
-    ...(source === undefined ? [] : [paint.faint(wrapped(`Source: ${source}`, width, "  "))]),
+    ...figures.map(([key, value]) => shortened(printable(`    ${key}: ${JSON.stringify(value) ?? ""}`), width)),
+    ...(source === undefined ? [] : [paint.faint(wrapped(`Source: ${printable(source)}`, width, "  "))]),
   ];
 }
 
 /** The events that led to a violation. Their times count from the violation. */
-function storyText(story: readonly Line[], { atUs }: Violation, width: number): string[] {
-  if (story.length === 0) return [];
+function storyText(retold: Retold, width: number): string[] {
+  const lines = storyLines(retold, width);
+  return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
+}
+
+/** How a story is made for a report, whose reader's terminal is not known. */
+export const STORY_FORMAT = { json: false, all: false, width: 120 } as const;
+
+/** The lines of a story; none if the run has no violation. */
+export function storyLines({ story, outcome }: Retold, width: number): string[] {
+  if (story.length === 0 || outcome.kind !== "ended" || outcome.result.verdict.kind !== "violated") return [];
+  const { atUs } = outcome.result.verdict.violation;
   const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
   const columns = new Columns(width, actors);
   const times = story.map((line) => beforeText(atUs - line.atUs));
   const longest = 2 + Math.max(...times.map(({ length }) => length));
-  const lines = story.map((line, i) => columns.line(times[i]!.padStart(longest), line, 1, true));
-  return ["", "  What led to it (times count from the violation):", ...lines, ""];
+  return story.flatMap((line, i) => columns.line(times[i]!.padStart(longest), line, 1, true).split("\n"));
 }
 
 /** A hint that the trace is not complete. */
@@ -115,9 +133,9 @@ export function factsOf(replayed: Replayed): string[] {
   const text = [
     `  ${counted(events, "event")}, ${duration(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
   ];
-  if (reached.length > 0) text.push(wrapped(`Reached: ${reached.join(", ")}`, width, "  "));
+  if (reached.length > 0) text.push(wrapped(`Reached: ${printable(reached.join(", "))}`, width, "  "));
   if (excuse !== null)
-    text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${excuse}`);
+    text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
   if (failure !== null) text.push(...compare(failure, result, replayed));
   const findings = known.length === 0 ? null : known.map(({ id }) => id);
   const mismatch = loaded === null ? null : mismatchOf(loaded, result, findings);
@@ -125,7 +143,7 @@ export function factsOf(replayed: Replayed): string[] {
     text.push(
       mismatch === null
         ? paint.good("  As its file expects.")
-        : paint.bad(`  Not as its file expects: ${mismatch.explanation}`),
+        : paint.bad(`  Not as its file expects: ${printable(mismatch.explanation)}`),
     );
   return text;
 }
@@ -136,15 +154,17 @@ function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint
   const now = verdict.kind === "violated" ? verdict.violation.property : null;
   if (now === null)
     text.push(
-      `  When the file was written, ${failure.property} was violated. The bug is fixed, or the model has changed.`,
+      `  When the file was written, ${printable(failure.property)} was violated. The bug is fixed, or the model has changed.`,
     );
   else if (now !== failure.property)
-    text.push(`  When the file was written, another property was violated: ${failure.property}`);
+    text.push(`  When the file was written, another property was violated: ${printable(failure.property)}`);
   if (hash === failure.traceHash) {
     text.push(paint.good("  The run is the same as the recorded one."));
     return text;
   }
-  text.push(paint.doubtful(`  The run differs from the recorded one, which has the hash ${failure.traceHash}.`));
+  text.push(
+    paint.doubtful(`  The run differs from the recorded one, which has the hash ${printable(failure.traceHash)}.`),
+  );
   const { changed } = retold;
   if (changed !== null) {
     text.push(`  The first difference is event ${count(changed.event)}, which is now:`);
@@ -152,8 +172,8 @@ function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint
   } else if (failure.eventHashes !== "")
     text.push(`  The first ${count(failure.eventHashes.length / 8)} events are the same.`);
   if (failure.seatrial !== VERSION)
-    text.push(`  The file was written by seatrial ${failure.seatrial}; this is ${VERSION}.`);
+    text.push(`  The file was written by seatrial ${printable(failure.seatrial)}; this is ${VERSION}.`);
   if (failure.node !== NODE_VERSION)
-    text.push(`  The file was written with Node.js ${failure.node}; this is ${NODE_VERSION}.`);
+    text.push(`  The file was written with Node.js ${printable(failure.node)}; this is ${NODE_VERSION}.`);
   return text;
 }

@@ -210,8 +210,8 @@ describe("a campaign with errors", () => {
     expect(message).toMatch(/^ModelBug: a counter cannot be broken \(at .*counter\.ts:\d+:\d+/);
     // The stack trace follows the message.
     expect(message).toMatch(/\n {4}at .*world\.ts:\d+:\d+/);
-    expect(replay).toBe(
-      `npx seatrial replay --suite counter --seed ${seed} --profile broken --run 1 --suites suites.ts`,
+    expect(replay).toMatch(
+      new RegExp(`^npx seatrial replay --suite counter --seed ${seed} --profile broken --run 1 --suites suites.ts --check [0-9a-f]{12}$`),
     );
   });
 

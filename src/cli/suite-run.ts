@@ -1,29 +1,22 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import {
-  addRun,
-  addSums,
-  type CampaignPlan,
-  type FoundViolation,
-  noSums,
-  runCount,
-  scenarioOf,
-  Tally,
-} from "../harness/campaign.ts";
+import { addRun, type CampaignPlan, type FoundViolation, noSums, runCount, Tally } from "../harness/campaign.ts";
 import { seedOf } from "../harness/fast-check.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "../harness/result.ts";
 import type { RunResult } from "../harness/run.ts";
 import type { AnySuite } from "../harness/suite.ts";
+import { suiteResultOf } from "../harness/suite-result.ts";
+import { suiteVerdictOf } from "../harness/verdict.ts";
 import { shownPath } from "../host/user-files.ts";
-import { FAULT_KINDS } from "../simulator/faults.ts";
 import { RUNS_UNBOUNDED, type StopReason, type Work } from "./campaign.ts";
 import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "./corpus.ts";
-import { type Found, failureOf, type Output, replayCommand, suitesOptions } from "./findings.ts";
+import { type Found, failureOf, type Output, replayCommand } from "./findings.ts";
 import { unlessAborted } from "./interrupt.ts";
 import { findingRow, type KnownFinding } from "./known.ts";
 import { withPages } from "./pages.ts";
 import type { Pool } from "./pool.ts";
 import type { Progress } from "./progress.ts";
+import { ReplayCommands, type ReplaySettings } from "./replay/command.ts";
 import { Violations } from "./violations.ts";
 
 /** Everything that the runs of all suites share. */
@@ -48,7 +41,22 @@ export interface RunSetting {
   readonly html: boolean;
   readonly secondsMax: number;
   readonly runSecondsMax: number;
+  /** The options of the command that a replay must repeat. */
+  readonly replay?: Omit<ReplaySettings, "modules">;
+  /** Measures which code runs. */
+  readonly coverage?: CoverageMeter;
 }
+
+/** Counts the lines and branches that the runs of a suite execute. */
+export interface CoverageMeter {
+  /** Forgets what has run until now. */
+  reset(): Promise<void>;
+  /** What has run since then. */
+  take(suite: AnySuite): Promise<SuiteResult["code"]>;
+}
+
+/** How many undecided runs and errors of a suite get a replay command. */
+const COMMANDS_MAX = 5;
 
 type FaultRow = CampaignResult["faults"][number];
 
@@ -76,14 +84,13 @@ class SuiteRun {
   readonly #corpus: readonly CorpusEntry[];
   readonly #sums = noSums();
   readonly #violations: Violations;
-  #rows: readonly ViolationRow[] = [];
+  readonly #commands: ReplayCommands;
   readonly #unknown: SuiteResult["unknown"][number][] = [];
   readonly #faults: FaultRow[] = [];
   readonly #mended: string[] = [];
   /** Known findings that corpus files have shown, by id: in how many files, and which properties these violate. */
   readonly #knownFiles = new Map<string, { readonly files: number; readonly properties: readonly string[] }>();
   #tally = new Tally();
-  #tried = 0;
   #stoppedBy: StopReason | null = null;
 
   constructor(
@@ -97,20 +104,25 @@ class SuiteRun {
     this.#suite = suite;
     this.#plan = plan;
     this.#corpus = corpus;
-    this.#violations = new Violations(setting, suite.name);
+    this.#commands = new ReplayCommands(suite, { ...setting.replay, modules: setting.modules });
+    this.#violations = new Violations(setting, suite.name, this.#commands);
     for (const file of unreadable) this.#unknown.push({ run: null, reason: `${file}: cannot be read` });
   }
 
   async execute(): Promise<SuiteOutcome> {
     this.#setting.progress.begin(`${this.#suite.name}: starting`);
     await this.#setting.pool.load(this.#suite.name);
+    await this.#setting.coverage?.reset();
     const started = performance.now();
     await this.#tryCorpus();
     await this.#makeRuns();
     const seconds = (performance.now() - started) / 1000;
+    // Before shrinking, whose runs are no part of the campaign.
+    const code = await this.#setting.coverage?.take(this.#suite);
     const rows = await this.#violations.finish(this.#tally.causes(), (found) => this.#foundBy(found));
-    this.#rows = this.#setting.html ? await withPages(rows, this.#suite, this.#setting) : rows;
-    return { result: this.#result(seconds), faults: this.#faults, stoppedBy: this.#stoppedBy };
+    const violations = this.#setting.html ? await withPages(rows, this.#suite, this.#setting) : rows;
+    const result = { ...(await this.#result(violations, seconds)), ...(code !== undefined && { code }) };
+    return { result, faults: this.#faults, stoppedBy: this.#stoppedBy };
   }
 
   // ---- The corpus
@@ -147,16 +159,19 @@ class SuiteRun {
         run: null,
         seed: scenarioOfEntry(entry).seed,
         message: `${entry.file}: ${error.message}`,
-        replay: replayCommand(entry.file, this.#setting.modules),
+        replay: this.#commands.forEntry(entry, undefined),
       });
   }
 
   /** @param findings the known findings that explain its violation, or null if none does */
   #takeCorpusResult(entry: CorpusEntry, result: RunResult, findings: readonly string[] | null): void {
-    this.#tried++;
     addRun(this.#sums, result);
     if (result.verdict.kind === "unknown")
-      this.#unknown.push({ run: null, reason: `${entry.file}: ${result.verdict.reason}` });
+      this.#unknown.push({
+        run: null,
+        reason: `${entry.file}: ${result.verdict.reason}`,
+        replay: this.#commands.forEntry(entry, result.hash),
+      });
     const mismatch = mismatchOf(entry, result, findings);
     if (mismatch === null) {
       if (findings !== null && result.verdict.kind === "violated")
@@ -188,40 +203,41 @@ class SuiteRun {
       secondsMax,
       runSecondsMax,
       signal,
-      onBatch: (batch, { sums, violations, faults }) => {
+      ...(this.#setting.coverage !== undefined && { coverage: true }),
+      onBatch: (batch, { sums, violationCount, faults }) => {
         for (const found of batch.violations) this.#violations.saveEarly(this.#foundBy(found), found.run);
-        for (const { run, message } of batch.faults)
-          progress.say(`! internal error in run ${run}, scenario seed ${this.#seedOf(run)}: ${message.split("\n")[0]}`);
+        // One mistake can end every run with an error.
+        for (const { run, message } of batch.faults.slice(
+          0,
+          Math.max(0, COMMANDS_MAX - faults.length + batch.faults.length),
+        ))
+          progress.say(`! error in run ${run}, scenario seed ${this.#seedOf(run)}: ${message.split("\n")[0]}`);
         progress.update({
           done: sums.runs + faults.length,
           total,
           events: sums.events,
           virtualSeconds: sums.virtualUs / 1e6,
-          violations: violations.length,
+          violations: violationCount,
           faults: faults.length,
         });
       },
     });
     this.#tally = tally;
     this.#stoppedBy = stoppedBy;
-    addSums(this.#sums, tally.sums);
-    this.#unknown.push(...tally.unknown);
     for (const [i, { run, message }] of tally.faults.entries()) {
-      const replay = i === 0 ? this.#replayOf(run) : null;
+      const replay = i < COMMANDS_MAX ? await this.#replayOf(run) : null;
       this.#faults.push({ suite: this.#suite.name, run, seed: this.#seedOf(run), message, replay });
     }
   }
 
-  /** The command that replays a run. If seed and profile do not define the scenario, it is written to a file first. */
-  #replayOf(run: number): string | null {
-    const { output, modules, reports } = this.#setting;
-    const { seed, profile, focus, given } = this.#plan;
-    const suites = suitesOptions(modules);
-    if (focus === undefined && given === undefined)
-      return `npx seatrial replay --suite ${this.#suite.name} --seed ${seed} --profile ${profile.name} --run ${run}${suites}`;
-    const file = join(reports, "faults", `${this.#suite.name}-run-${run}.json`);
-    const scenario = JSON.stringify(scenarioOf(this.#suite, this.#plan, run), null, 2);
-    return output.write(file, `${scenario}\n`) ? replayCommand(file, modules) : null;
+  /** The command that replays a generated run. A worker generates its scenario, because that may be what fails. */
+  async #replayOf(run: number): Promise<string> {
+    const { pool, runSecondsMax, signal } = this.#setting;
+    const plan = this.#plan;
+    const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
+    const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
+    const origin = { seed: plan.seed, profile: plan.profile.name, run };
+    return this.#commands.forRun(origin, scenario === null ? null : { scenario });
   }
 
   #seedOf(run: number): number {
@@ -230,42 +246,29 @@ class SuiteRun {
 
   #foundBy(found: FoundViolation): Found {
     const origin = { seed: this.#plan.seed, profile: this.#plan.profile.name, run: found.run };
-    return { suite: this.#suite.name, bug: null, origin, ...found };
+    return { suite: this.#suite.name, bug: null, origin, modules: this.#setting.modules, ...found };
   }
 
   // ---- The result
 
-  #result(wallSeconds: number): SuiteResult {
-    const { properties, rules, name } = this.#suite;
-    const { runs, events, virtualUs, reached, struck, coverage, excused, excuses } = this.#sums;
-    const sometimes = properties.filter(({ kind }) => kind === "sometimes");
-    return {
-      suite: name,
-      properties: properties.map(({ id, kind, source }) => ({ id, kind, source })),
-      verdict: this.#verdict(runs),
-      runs: this.#tally.sums.runs,
-      corpus: this.#tried,
-      mended: this.#mended,
-      events,
-      virtualSeconds: virtualUs / 1e6,
+  async #result(violations: readonly ViolationRow[], wallSeconds: number): Promise<SuiteResult> {
+    const result = suiteResultOf(this.#suite, this.#plan, {
+      tally: this.#tally,
+      corpus: this.#sums,
+      plannedRuns: this.#plan.runs === RUNS_UNBOUNDED ? null : this.#plan.runs,
+      violations,
       wallSeconds,
-      eventsPerSecond: Math.round(events / Math.max(wallSeconds, 0.001)),
-      violations: this.#rows,
-      knownFindings: this.#knownFindings(),
+      mended: this.#mended,
       unknown: this.#unknown,
-      reached: Object.fromEntries(sometimes.map(({ id }) => [id, reached[id] ?? 0])),
-      excused,
-      excuses,
-      faults: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
-      coverage: {
-        columns: ["none", ...FAULT_KINDS],
-        rows: Object.fromEntries(Object.entries(coverage).sort(([a], [b]) => (a < b ? -1 : 1))),
-        neverTaken: rules.filter((rule) => coverage[rule] === undefined),
-      },
-      hash: this.#tally.hash(),
-      // Whoever adds up the parts of a campaign needs them for the hash of the whole.
-      ...(this.#plan.shard.of > 1 && { runHashes: this.#tally.runHashes() }),
-    };
+      knownFindings: this.#knownFindings(),
+      ...(this.#stoppedBy === "interrupt" && { interrupted: true }),
+    });
+    const unknown = await Promise.all(
+      result.unknown.map(async (row, i) =>
+        row.run === null || i >= COMMANDS_MAX ? row : { ...row, replay: await this.#replayOf(row.run) },
+      ),
+    );
+    return { ...result, unknown, verdict: suiteVerdictOf(result, { faults: this.#faults, shard: this.#plan.shard }) };
   }
 
   /** The known findings that this run has shown. Saves an example of each one that a generated run has shown. */
@@ -278,7 +281,9 @@ class SuiteRun {
       const properties = [...new Set([...(inRuns?.properties ?? []), ...(inFiles?.properties ?? [])])].sort();
       const example = inRuns === undefined ? null : this.#saveExample(finding, inRuns.first);
       const seen = { properties, runs: inRuns?.runs ?? 0, files: inFiles?.files ?? 0, example };
-      return [findingRow(finding, seen, modules)];
+      const row = findingRow(finding, seen, modules);
+      if (row.scenario !== null || inRuns === undefined) return [row];
+      return [{ ...row, replay: this.#commands.forRun(this.#foundBy(inRuns.first).origin!, inRuns.first) }];
     });
   }
 
@@ -288,12 +293,5 @@ class SuiteRun {
     const file = join(reports, "findings", `${this.#suite.name}-${id}.json`);
     const failure = failureOf(this.#foundBy(found), null, replayCommand(file, modules));
     return output.writeFailure(file, failure) ? shownPath(file) : null;
-  }
-
-  /** `holds` needs at least one run, no undecided run, no internal error and no interrupt. */
-  #verdict(runs: number): SuiteResult["verdict"] {
-    if (this.#rows.length > 0) return "violated";
-    const decided = runs > 0 && this.#unknown.length === 0 && this.#faults.length === 0;
-    return decided && this.#stoppedBy !== "interrupt" ? "holds" : "unknown";
   }
 }

@@ -40,6 +40,32 @@ export async function loadSuites(
   return [...byName.values()];
 }
 
+/** The built-in suites, in the order in which they run. Knowing their names does not need their code. */
+export const BUILT_IN_NAMES: readonly string[] = ["raft", "store", "control-plane", "scheduler", "network"];
+
+/**
+ * Like {@link loadSuites}, but refuses an unknown name at once, without loading the built-in suites.
+ *
+ * @throws UsageError that lists all names
+ */
+export async function loadNamedSuites(
+  modules: readonly string[],
+  names: readonly string[],
+): Promise<readonly AnySuite[]> {
+  if (names.length === 0) return loadSuites(modules);
+  const known = new Set(BUILT_IN_NAMES);
+  for (const module of modules) for (const { name } of await suitesIn(module)) known.add(name);
+  const unknown = names.find((name) => !known.has(name));
+  if (unknown !== undefined)
+    throw new UsageError(
+      unknownSuite(
+        [...known].map((name) => ({ name })),
+        unknown,
+      ),
+    );
+  return loadSuites(modules, names);
+}
+
 async function allBuiltIn(query: string): Promise<readonly AnySuite[]> {
   return ((await import(`${moduleOf(`${BUILT_IN}index.ts`)}${query}`)) as SuitesModule).SUITES ?? [];
 }
@@ -105,7 +131,7 @@ export function suiteNamed(suites: readonly AnySuite[], name: string): AnySuite 
 }
 
 /** The message for a suite that does not exist. */
-export function unknownSuite(suites: readonly AnySuite[], name: string): string {
+export function unknownSuite(suites: readonly Pick<AnySuite, "name">[], name: string): string {
   const names = suites.map((suite) => suite.name);
   return `no suite ${JSON.stringify(name)}${didYouMean(name, names)}: expected one of ${names.join(", ")}`;
 }

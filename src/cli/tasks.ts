@@ -84,6 +84,11 @@ export interface SuiteTasks {
     readonly input: ScenarioTask & { readonly violation: Violation };
     readonly output: readonly string[] | null;
   };
+  /** Generates the scenario of one run of a campaign. */
+  readonly generate: {
+    readonly input: SuiteTask & { readonly plan: CampaignPlan; readonly run: number };
+    readonly output: Scenario;
+  };
   /** Runs a scenario and describes what happened, up to the error if it ends with one. */
   readonly retell: { readonly input: RetellTask; readonly output: Retold };
   /** Runs a scenario and sends its trace while it runs. */
@@ -119,6 +124,7 @@ export async function perform<K extends keyof SuiteTasks>(
       const judgement = await judge.judge(scenario, violation);
       return judgement.kind === "known" ? judgement.findings : null;
     },
+    generate: ({ plan, run }) => scenarioOf(suite, plan, run),
     retell: (task) => retell(suite, task),
     stream: (task) => stream(suite, task),
     record: ({ scenario }) => recorded(suite, scenario),

@@ -8,6 +8,8 @@ import { shownPath } from "../host/user-files.ts";
 import { type CorpusEntry, type Mismatch, scenarioOfEntry } from "./corpus.ts";
 import { type Found, failureFileName, failureOf, replayCommand } from "./findings.ts";
 import { unlessAborted } from "./interrupt.ts";
+import type { ReplayCommands } from "./replay/command.ts";
+import { STORY_FORMAT, storyLines } from "./replay-report.ts";
 import type { RunSetting } from "./suite-run.ts";
 
 /** A scenario file with a violation that will be shrunk. */
@@ -15,6 +17,8 @@ interface FailingFile {
   readonly found: Found;
   readonly mismatch: Mismatch;
   readonly cause: string;
+  /** The command that replays the file itself. */
+  readonly replay: string;
   occurrences: number;
 }
 
@@ -24,24 +28,33 @@ interface Finished {
   readonly cause: string;
   /** The kinds of faults and operations left after shrinking (see {@link shapeOf}); null if it was not shrunk. */
   readonly shape: string | null;
+  readonly scenario: Scenario;
 }
 
 /** Collects the violations of a suite: one row of the result and one failure file for each cause. */
 export class Violations {
   readonly #setting: RunSetting;
   readonly #suite: string;
+  readonly #commands: ReplayCommands | undefined;
   /** The lowest run of each cause so far, and its failure file. */
   readonly #early = new Map<string, { readonly property: string; readonly run: number; readonly file: string }>();
   /** The failure files of the final result. */
   readonly #written = new Set<string>();
   /** Rows of corpus files that are not shrunk, with their causes. */
-  readonly #ofFiles: { readonly cause: string; readonly shape: null; row: ViolationRow }[] = [];
+  readonly #ofFiles: {
+    readonly cause: string;
+    readonly shape: null;
+    readonly scenario: Scenario;
+    row: ViolationRow;
+  }[] = [];
   /** Scenario files with violations that will be shrunk. */
   readonly #unshrunk: FailingFile[] = [];
 
-  constructor(setting: RunSetting, suite: string) {
+  /** @param commands without it, rows name the failure file in their command */
+  constructor(setting: RunSetting, suite: string, commands?: ReplayCommands) {
     this.#setting = setting;
     this.#suite = suite;
+    this.#commands = commands;
   }
 
   /** Whether a corpus file has a violation. */
@@ -59,7 +72,14 @@ export class Violations {
     else if (same !== undefined) same.occurrences++;
     else if (entry.kind === "scenario" && violation !== null && this.#setting.shrink) {
       const found = { suite: this.#suite, bug: null, origin: null, scenario, violation, hash, events };
-      this.#unshrunk.push({ found, mismatch, cause, occurrences: 1 });
+      const replay = this.#commandFor(entry, hash, mismatch.property === violation.property);
+      this.#unshrunk.push({
+        found: { ...found, modules: this.#setting.modules },
+        mismatch,
+        cause,
+        occurrences: 1,
+        replay,
+      });
     } else {
       const original = entry.kind === "failure" ? entry.failure.original : null;
       const row: ViolationRow = {
@@ -74,10 +94,14 @@ export class Violations {
         actionsAfter: actionsOf(scenario),
         shrinkExecutions: 0,
         shrinkSeconds: 0,
-        replay: replayCommand(entry.file, this.#setting.modules),
+        replay: this.#commandFor(entry, hash, false),
       };
-      this.#ofFiles.push({ cause, shape: null, row });
+      this.#ofFiles.push({ cause, shape: null, row, scenario });
     }
+  }
+
+  #commandFor(entry: CorpusEntry, hash: string, shrink: boolean): string {
+    return this.#commands?.forEntry(entry, hash, shrink) ?? replayCommand(entry.file, this.#setting.modules);
   }
 
   /** Saves a generated run at once, if it is the lowest with its cause so far. */
@@ -106,9 +130,9 @@ export class Violations {
     const number = causes.length + this.#unshrunk.length;
     if (number > 0 && shrink)
       progress.begin(`${this.#suite}: shrinking ${number === 1 ? "a violation" : `${number} violations`}`);
-    const ofFiles = this.#unshrunk.map(async ({ found, mismatch, cause, occurrences }) => {
-      const { row, shape } = await this.#finish(found, null, occurrences);
-      return { cause, shape, row: mismatch.property === row.property ? row : { ...row, ...mismatch } };
+    const ofFiles = this.#unshrunk.map(async ({ found, mismatch, cause, occurrences, replay }) => {
+      const { row, ...rest } = await this.#finish(found, null, occurrences);
+      return { cause, ...rest, row: { ...row, ...(mismatch.property !== row.property && mismatch), replay } };
     });
     const ofRuns = causes.map(async ({ first, occurrences }) => {
       return { cause: causeOf(first.violation), ...(await this.#finish(foundBy(first), first.run, occurrences)) };
@@ -129,7 +153,19 @@ export class Violations {
       }
     }
     for (const { file } of this.#early.values()) if (!this.#written.has(file)) output.remove(file);
-    return finished.map(({ row }) => row);
+    return Promise.all(finished.map(async ({ row, scenario }) => ({ ...row, ...(await this.#storyOf(scenario)) })));
+  }
+
+  async #storyOf(scenario: Scenario): Promise<Pick<ViolationRow, "story">> {
+    const { pool, signal, progress } = this.#setting;
+    if (signal.aborted) return {};
+    const task = { suite: this.#suite, scenario, recorded: "", format: STORY_FORMAT, tail: 0, file: null };
+    const retold = await unlessAborted(pool.run("retell", task), signal).catch((error: Error) => {
+      progress.say(`! the story of a violation could not be made: ${error.message}`);
+      return null;
+    });
+    const story = retold === null ? [] : storyLines(retold, STORY_FORMAT.width);
+    return story.length === 0 ? {} : { story };
   }
 
   async #finish(found: Found, run: number | null, occurrences: number): Promise<Omit<Finished, "cause">> {
@@ -158,9 +194,9 @@ export class Violations {
       actionsAfter: actionsOf(scenario),
       shrinkExecutions: finished?.shrinking?.executions ?? 0,
       shrinkSeconds: finished?.shrinking?.seconds ?? 0,
-      replay: saved ? replay : null,
+      replay: this.#commands?.forViolation(found, finished) ?? (saved ? replay : null),
     };
-    return { row, shape };
+    return { row, shape, scenario };
   }
 
   #fileOf({ violation, hash }: Found): string {
@@ -175,6 +211,6 @@ function shapeOf({ faults, workload }: Scenario, violation: Violation): string {
 }
 
 /** The number of faults and operations. */
-function actionsOf({ faults, workload }: Scenario): number {
+export function actionsOf({ faults, workload }: Scenario): number {
   return faults.length + workload.length;
 }

@@ -2,16 +2,31 @@
 import { join, relative } from "node:path";
 import process from "node:process";
 import type { MachineTypes } from "../../models/kernel/index.ts";
-import { scenarioOf } from "../harness/campaign.ts";
+import {
+  addRun,
+  type CampaignPlan,
+  type FoundViolation,
+  noSums,
+  runBatch,
+  scenarioOf,
+  Tally,
+} from "../harness/campaign.ts";
+import { seedOf } from "../harness/fast-check.ts";
+import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
+import { type SuiteFacts, suiteResultOf } from "../harness/suite-result.ts";
+import { caveatsOf } from "../harness/verdict.ts";
 import type { ProgramTypes } from "../host/machine.ts";
-import { PLAIN } from "../reporters/text.ts";
+import { printable } from "../narration/text.ts";
+import * as text from "../reporters/text.ts";
 import type { ProgramSimulation } from "../simulate/program.ts";
 import { simulate as define, type Simulation, type SimulationSuite } from "../simulate/simulate.ts";
-import { earlierFailures } from "./corpus.ts";
+import { campaignResultOf } from "./campaign-result.ts";
+import { earlierFailures, mismatchOf, namedScenarios, scenarioOfEntry } from "./corpus.ts";
 import { failureFileName, failureOf, Output, replayCommand } from "./findings.ts";
+import { ReplayCommands } from "./replay/command.ts";
 import { verdictOf } from "./replay-report.ts";
 import { retell } from "./retelling.ts";
 import { shrunkViolation } from "./tasks.ts";
@@ -39,7 +54,8 @@ export interface TestOptions {
 }
 
 /**
- * Defines a simulation, and a test of it. The test tries earlier failures first, and then generated runs. It shrinks the first
+ * Defines a simulation, and a test of it. The test tries earlier failures and named scenarios first, and then generated
+ * runs. It passes only if `seatrial run` would. It shrinks the first
  * run that fails, tells what led to the violation, and saves the scenario in `reports/failures`.
  */
 export function simulate(
@@ -74,34 +90,101 @@ interface Trial {
   readonly reports: string;
 }
 
-/** @throws Error that tells the story of the first violation */
-export function mustHold(suite: AnySuite, { runs, seed, module, reports }: Trial): void {
-  for (const { failure, file } of earlierFailures([suite], suite, reports).entries)
-    if (runScenario(suite, failure.scenario).verdict.kind === "violated")
-      throw storyOf(suite, failure.scenario, replayCommand(file, [module]));
-  const profile = suite.profiles["smoke"]!;
-  for (let run = 0; run < runs; run++) {
-    const scenario = scenarioOf(suite, { seed, profile }, run);
-    const { verdict, hash, events } = runScenario(suite, scenario);
-    if (verdict.kind !== "violated") continue;
-    const { violation } = verdict;
-    const origin = { seed, profile: profile.name, run };
-    const found = { suite: suite.name, bug: null, origin, scenario, violation, hash, events };
-    const finished = shrunkViolation(suite, scenario);
-    const path = join(reports, "failures", failureFileName(found));
-    const command = replayCommand(path, [module]);
-    new Output().writeFailure(path, failureOf(found, finished, command));
-    throw storyOf(suite, finished.scenario, command);
+/**
+ * Runs the corpus and the generated runs of a suite, up to the first violation.
+ *
+ * @throws Error that tells the story of a violation, or why the campaign is undecided
+ */
+export function mustHold(suite: AnySuite, trial: Trial): void {
+  const { runs, seed, module, reports } = trial;
+  const commands = new ReplayCommands(suite, { modules: [module] });
+  const { entries, unreadable } = earlierFailures([suite], suite, reports);
+  const corpus = noSums();
+  const unknown: SuiteResult["unknown"][number][] = unreadable.map((file) => ({
+    run: null,
+    reason: `${file}: cannot be read`,
+  }));
+  for (const entry of [...entries, ...namedScenarios([suite], suite)]) {
+    const result = runScenario(suite, scenarioOfEntry(entry));
+    addRun(corpus, result);
+    const mismatch = mismatchOf(entry, result);
+    if (mismatch !== null)
+      throw storyOf(
+        suite,
+        scenarioOfEntry(entry),
+        commands.forEntry(entry, result.hash),
+        `${suite.summary}, ${entry.file}${mismatch.property.startsWith("scenario/") ? `: ${mismatch.explanation}` : ""}`,
+      );
+    if (result.verdict.kind === "unknown")
+      unknown.push({ run: null, reason: `${entry.file}: ${result.verdict.reason}` });
+  }
+  const plan = { suite: suite.name, profile: suite.profiles["smoke"]!, seed, runs, shard: { index: 0, of: 1 } };
+  const tally = new Tally();
+  for (let run = 0; run < runs && tally.violationCount + tally.faults.length === 0; run++)
+    tally.add(runBatch(suite, plan, [run]));
+  const [found] = tally.violations;
+  if (found !== undefined) throw savedFailure(suite, found, trial, commands);
+  const result = resultOf(
+    suite,
+    plan,
+    { tally, corpus, unknown, plannedRuns: runs, violations: [], wallSeconds: 0 },
+    commands,
+  );
+  if (result.verdict !== "holds") throw plainError(text.render(result, text.PLAIN, { width: WIDTH }));
+  for (const caveat of caveatsOf(result)) process.stderr.write(`${printable(`${suite.summary}: ${caveat}`)}\n`);
+}
+
+function resultOf(suite: AnySuite, plan: CampaignPlan, facts: SuiteFacts, commands: ReplayCommands): CampaignResult {
+  const { seed, profile, shard } = plan;
+  const replayOf = (run: number) => commands.forRun({ seed, profile: profile.name, run }, generated(suite, plan, run));
+  const result = suiteResultOf(suite, plan, facts);
+  const unknown = result.unknown.map((row, i) =>
+    row.run === null || i > 0 ? row : { ...row, replay: replayOf(row.run) },
+  );
+  const faults = facts.tally.faults.map(({ run, message }) => {
+    return { suite: suite.name, run, seed: seedOf(seed, run) >>> 0, message, replay: replayOf(run) };
+  });
+  const how = { profile: profile.name, seed, shard, workers: 1, interrupted: false, stoppedBy: null };
+  return campaignResultOf({ ...how, suites: [{ ...result, unknown }], faults });
+}
+
+/** The scenario of a run; null if generating it is what fails. */
+function generated(suite: AnySuite, plan: CampaignPlan, run: number): { readonly scenario: Scenario } | null {
+  try {
+    return { scenario: scenarioOf(suite, plan, run) };
+  } catch {
+    return null;
   }
 }
 
+/** Shrinks and saves a violation, and returns the error that tells it. */
+function savedFailure(
+  suite: AnySuite,
+  run: FoundViolation,
+  { seed, module, reports }: Trial,
+  commands: ReplayCommands,
+): Error {
+  const origin = { seed, profile: "smoke", run: run.run };
+  const found = { ...run, suite: suite.name, bug: null, origin, modules: [module] };
+  const finished = shrunkViolation(suite, run.scenario);
+  const path = join(reports, "failures", failureFileName(found));
+  const byFile = replayCommand(path, [module]);
+  new Output().writeFailure(path, failureOf(found, finished, byFile));
+  return storyOf(suite, finished.scenario, commands.forViolation(found, finished) ?? byFile);
+}
+
 /** An error whose message shows what led to a violation. */
-function storyOf(suite: AnySuite, scenario: Scenario, command: string): Error {
+function storyOf(suite: AnySuite, scenario: Scenario, command: string, name = suite.summary): Error {
   const format = { json: false, all: false, width: WIDTH };
   const retold = retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
-  const subject = { name: suite.summary, suite, scenario, failure: null, loaded: null };
-  const story = verdictOf({ ...subject, retold, known: [], width: WIDTH, paint: PLAIN });
-  const error = new Error([...story, "", `  Replay: ${command}`].join("\n"));
+  const subject = { name, suite, scenario, failure: null, loaded: null };
+  const story = verdictOf({ ...subject, retold, known: [], width: WIDTH, paint: text.PLAIN });
+  return plainError([...story, "", `  Replay: ${command}`].join("\n"));
+}
+
+/** An error without a stack, which would only show seatrial's own code. */
+function plainError(message: string): Error {
+  const error = new Error(message);
   error.stack = `${error.name}: ${error.message}`;
   return error;
 }

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { UsageError } from "./exit.ts";
 import { Reports } from "./testing.ts";
 import { makeDirectory, mustBeWritable, writeWhole } from "./writing.ts";
@@ -18,6 +18,16 @@ test("creates missing directories, and leaves no temporary file behind", () => {
   writeWhole(folder.at("a", "b", "out.json"), "two");
   expect(readFileSync(folder.at("a", "b", "out.json"), "utf8")).toBe("two");
   expect(readdirSync(folder.at("a", "b"))).toEqual(["out.json"]);
+});
+
+test("appends to the job summary of GitHub Actions", () => {
+  const summary = folder.at("summary");
+  writeFileSync(summary, "earlier\n");
+  vi.stubEnv("GITHUB_STEP_SUMMARY", summary);
+  mustBeWritable({ "--markdown": summary });
+  writeWhole(summary, "ours\n");
+  vi.unstubAllEnvs();
+  expect(readFileSync(summary, "utf8")).toBe("earlier\n\nours\n");
 });
 
 test("writes to a device without replacing it", () => {

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, lstatSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import process from "node:process";
 import { reasonOf } from "../host/user-files.ts";
@@ -86,10 +86,11 @@ function tryOut(file: string): void {
   rmSync(part);
 }
 
-/** Whether a new file may replace it: nothing exists there, or an ordinary file. */
+/** Whether a new file may replace it: nothing exists there, or an ordinary file other than the job summary. */
 export function isReplaceable(file: string): boolean {
-  const there = statSync(file, { throwIfNoEntry: false });
-  return there === undefined || there.isFile();
+  if (isJobSummary(file)) return false;
+  // A link such as /dev/stdout must stay, even if it leads to an ordinary file.
+  return lstatSync(file, { throwIfNoEntry: false })?.isFile() ?? true;
 }
 
 function isDirectory(path: string): boolean {

@@ -1,78 +1,118 @@
 import { EventEmitter, once } from "node:events";
 import process from "node:process";
 import { MessageChannel } from "node:worker_threads";
-import { scenarioOf } from "../../harness/campaign.ts";
-import type { AnySuite } from "../../harness/suite.ts";
+import { isConditionError } from "../../harness/condition-error.ts";
 import { shownPath } from "../../host/user-files.ts";
+import { printable } from "../../narration/text.ts";
 import type { LineFormat } from "../../narration/trace-lines.ts";
+import { count, counted } from "../../reporters/format.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../catalogue.ts";
 import { mismatchOf } from "../corpus.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 import { Output } from "../findings.ts";
 import { forWorkers, type KnownFinding, loadFindings } from "../known.ts";
-import { loadEither } from "../load.ts";
-import { seedOption } from "../options.ts";
 import { pageOf } from "../page.ts";
 import { knownOf } from "../pages.ts";
 import { paintFor } from "../paint.ts";
 import { Pool, WorkerDeath } from "../pool.ts";
-import { factsOf, leftOutOf, type Subject, verdictOf } from "../replay-report.ts";
+import { Progress } from "../progress.ts";
+import { modulesNamedIn } from "../project-modules.ts";
+import { isInCorpus, regressionFile, renderRegression, scenarioDirectory } from "../replay/regression.ts";
+import { isSeed, type SubjectOptions, subjectOf, suiteNameOf } from "../replay/subject.ts";
+import { factsOf, leftOutOf, type Replayed, type Subject, verdictOf } from "../replay-report.ts";
 import type { RetellTask, Retold, StreamTask } from "../retelling.ts";
 import { isRecording, SERVED } from "../serving/recording.ts";
-import { loadSuites, suiteNamed } from "../suites.ts";
+import { loadSuites, suitesIn } from "../suites.ts";
+import type { ScenarioTask } from "../tasks.ts";
+import { actionsOf } from "../violations.ts";
 import { mustBeWritable } from "../writing.ts";
-import { profileOf } from "./run.ts";
 
 /** The length of a line where the output is not a terminal. */
 const WIDTH = 120;
 
 /** The options of `replay`, as commander gives them. */
-export interface ReplayCommandOptions {
+export interface ReplayCommandOptions extends SubjectOptions {
   readonly suites?: readonly string[];
-  readonly suite?: string;
-  readonly seed?: number;
-  readonly run?: number;
-  readonly profile: string;
   readonly trace?: boolean;
   readonly tail?: number;
   readonly all?: boolean;
   readonly json?: boolean;
   readonly traceFile?: string;
   readonly html?: string;
-  readonly save?: string;
+  /** `true`: to the default file. */
+  readonly save?: string | true;
+  /** Left out: only before a regression test is saved. */
+  readonly shrink?: boolean;
   readonly findings?: readonly string[];
+  /** In seconds. */
+  readonly runTimeout?: number;
+}
+
+/** What all steps of a replay share. */
+interface Replayer {
+  readonly pool: Pool;
+  readonly modules: readonly string[];
+  readonly findings: readonly KnownFinding[];
+  readonly options: ReplayCommandOptions;
+  readonly output: Output;
+  /** A signal that ends one run when it takes too long. */
+  runTimeout(): AbortSignal | undefined;
 }
 
 /** Runs a scenario again, and prints the verdict and what led to it. */
 export async function replay(what: string | undefined, options: ReplayCommandOptions): Promise<ExitStatus> {
-  mustBeWritable({ "--save": options.save, "--trace-file": options.traceFile, "--html": options.html });
-  const modules = [...(options.suites ?? []), ...(what !== undefined && isRecording(what) ? [SERVED] : [])];
-  const suites = await loadSuites(modules);
-  const subject = subjectOf(what, suites, options);
-  const output = new Output();
-  if (options.save !== undefined) output.write(options.save, `${JSON.stringify(subject.scenario, null, 2)}\n`);
+  const saveFile = typeof options.save === "string" ? options.save : undefined;
+  mustBeWritable({ "--save": saveFile, "--trace-file": options.traceFile, "--html": options.html });
+  const isServed = what !== undefined && isRecording(what);
+  const named = what === undefined || isSeed(what) || isServed ? [] : modulesNamedIn(what);
+  const modules = [...(options.suites ?? named), ...(isServed ? [SERVED] : [])];
+  // Findings that the user names may be about any suite.
+  const name = options.findings !== undefined ? undefined : isServed ? "served" : suiteNameOf(what, options);
+  const suites = await loadSuites(modules, name === undefined ? [] : [name]);
+  const given = subjectOf(what, suites, options);
   const findings = loadFindings(suites, options.findings);
   const pool = new Pool({ workers: 1, suites: modules, findings: forWorkers(findings) });
+  const { runTimeout: seconds } = options;
+  const runTimeout = () => (seconds === undefined ? undefined : timeoutSignal(seconds));
+  const replayer = { pool, modules, findings, options, output: new Output(), runTimeout };
   try {
-    const status = await tell(subject, modules, pool, findings, options, output);
-    if (options.html !== undefined && output.complete)
-      (options.json ? process.stderr : process.stdout).write(`  Open it in a browser: ${shownPath(options.html)}\n`);
-    return status;
+    const isJson = saveFile?.endsWith(".json") === true;
+    const isRegression = options.save !== undefined && !isJson;
+    const isShrunk = (given.failure?.shrinking ?? null) !== null;
+    const mustShrink = options.shrink ?? (isRegression && !isShrunk && !isServed);
+    const result = mustShrink ? await shrunk(given, replayer) : { subject: given, originalHash: null, lines: [] };
+    const { subject } = result;
+    if (isJson) replayer.output.write(saveFile!, `${JSON.stringify(subject.scenario, null, 2)}\n`, modeOf(subject));
+    return await tell(result, isRegression, replayer);
   } finally {
     await pool.close();
   }
 }
 
+function timeoutSignal(seconds: number): AbortSignal {
+  const controller = new AbortController();
+  const reason = `the run took longer than ${seconds} s (--run-timeout)`;
+  setTimeout(() => controller.abort(reason), Math.min(seconds * 1000, 2 ** 31 - 1)).unref();
+  return controller.signal;
+}
+
+/** The task that runs a scenario, with the seeded bug of its failure file. */
+function taskOf({ suite, scenario, failure }: Subject): ScenarioTask {
+  const bug = failure?.bug ?? null;
+  return { suite: suite.name, scenario, ...(bug !== null && { bug: patchedBug(bugNamed(loadCatalogue(), bug)) }) };
+}
+
 function pageFor(
-  { name, suite, scenario, failure }: Subject,
+  subject: Subject,
   { outcome, story }: Retold,
   modules: readonly string[],
   pool: Pool,
 ): Promise<string> {
-  const bug = failure === null || failure.bug === null ? null : patchedBug(bugNamed(loadCatalogue(), failure.bug));
+  const { name, suite, scenario, failure } = subject;
+  const { bug = null } = taskOf(subject);
   const verdict = outcome.kind === "ended" ? outcome.result.verdict : null;
   const found = verdict?.kind === "violated" ? { violation: verdict.violation } : {};
-  const known = failure === null ? found : knownOf(failure);
+  const known = failure?.scenario === scenario ? knownOf(failure) : found;
   return pageOf(
     { title: name, suite, scenario, modules, bug, ...known },
     { record: () => pool.run("record", { suite: suite.name, scenario }), story: async () => story },
@@ -80,115 +120,161 @@ function pageFor(
 }
 
 async function tell(
-  subject: Subject,
-  modules: readonly string[],
-  pool: Pool,
-  findings: readonly KnownFinding[],
-  options: ReplayCommandOptions,
-  output: Output,
+  { subject, originalHash, lines }: Shrunk,
+  isRegression: boolean,
+  replayer: Replayer,
 ): Promise<ExitStatus> {
+  const { pool, modules, findings, options, output } = replayer;
   const { json = false, all = false, trace = false, tail, traceFile = null } = options;
   const format: LineFormat = { json, all, width: process.stdout.columns ?? WIDTH };
   const printsLines = trace || tail !== undefined || (json && traceFile === null);
   const isWhole = trace || tail === undefined;
-  const { suite, scenario, failure } = subject;
-  const bug = failure?.bug ?? null;
-  const inModel = bug === null ? {} : { bug: patchedBug(bugNamed(loadCatalogue(), bug)) };
-  const task = { suite: suite.name, scenario, ...inModel, format };
-  const retold = await retell(pool, {
-    ...task,
-    recorded: failure?.eventHashes ?? "",
+  const task = { ...taskOf(subject), format };
+  const kept = {
+    recorded: subject.failure?.eventHashes ?? "",
     tail: printsLines && !isWhole ? tail! : 0,
     file: traceFile,
-  });
-  if (options.html !== undefined) output.write(options.html, await pageFor(subject, retold, modules, pool));
-  const verdictNow = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
-  const violation = verdictNow?.kind === "violated" && bug === null ? verdictNow.violation : null;
+  };
+  const retold = await retell(replayer, { ...task, ...kept });
+  const result = retold.outcome.kind === "ended" ? retold.outcome.result : null;
+  const hasDied = retold.outcome.kind === "fault" && retold.outcome.message.startsWith(WORKER_DIED);
+  const hasPage =
+    options.html !== undefined && !hasDied && output.write(options.html, await pageFor(subject, retold, modules, pool));
+  const violation = result?.verdict.kind === "violated" && task.bug === undefined ? result.verdict.violation : null;
   const ids = violation === null ? null : await pool.run("explain", { ...task, violation });
   const known = findings.filter(({ id }) => ids?.includes(id)).map(({ finding }) => finding);
   // With --json, standard output has events only, so that a program can read it.
   const report = json && printsLines ? process.stderr : process.stdout;
-  const write = (lines: readonly string[]) => void report.write(lines.map((line) => `${line}\n`).join(""));
+  const write = (texts: readonly string[]) => void report.write(texts.map((line) => `${line}\n`).join(""));
   const replayed = { ...subject, retold, known, width: format.width, paint: paintFor(report) };
   write(verdictOf(replayed));
   if (printsLines) {
     write([""]);
-    if (isWhole) await printTrace(pool, task);
+    if (isWhole) await printTrace(pool, task, hasDied ? replayer.runTimeout() : undefined);
     else for (const line of retold.tail) process.stdout.write(`${line}\n`);
     write([...leftOutOf(retold), ""]);
   }
-  write(factsOf(replayed));
+  write([...factsOf(replayed), ...lines]);
+  if (result !== null) write(comparedWithReport(options, originalHash ?? result.hash));
+  if (isRegression) write(await saveRegression(replayed, replayer));
+  else if (violation !== null && ids === null && options.save === undefined && subject.scenario.expect === undefined)
+    write([replayed.paint.faint("  Add --save to shrink it and keep it as a regression test.")]);
+  if (hasPage) write([`  Open it in a browser: ${shownPath(options.html!)}`]);
   if (retold.fileFault !== null)
     process.stderr.write(`seatrial: ${shownPath(traceFile!)}: cannot be written: ${retold.fileFault}\n`);
+  return statusOf(replayed, ids, output);
+}
+
+/** @param ids the known findings that explain the violation; null if none does */
+function statusOf({ retold, loaded }: Replayed, ids: readonly string[] | null, output: Output): ExitStatus {
   const { outcome } = retold;
-  if (outcome.kind === "fault") return EXIT.fault;
+  if (outcome.kind === "fault") return isConditionError(outcome.message) ? EXIT.usage : EXIT.fault;
   const { verdict } = outcome.result;
-  const mismatch = subject.loaded === null ? null : mismatchOf(subject.loaded, outcome.result, ids);
-  const asExpected = subject.loaded?.scenario.expect !== undefined && mismatch === null;
+  const mismatch = loaded === null ? null : mismatchOf(loaded, outcome.result, ids);
+  const asExpected = loaded?.scenario.expect !== undefined && mismatch === null;
   if (mismatch !== null || (verdict.kind === "violated" && !asExpected && ids === null)) return EXIT.violated;
   if (!output.complete || retold.fileFault !== null) return EXIT.fault;
   return verdict.kind === "unknown" ? EXIT.undecided : EXIT.holds;
 }
 
-// ---- Choosing what to run
+/** Whether the run is the one of the report whose command this is. */
+function comparedWithReport({ check }: ReplayCommandOptions, hash: string): string[] {
+  if (check === undefined) return [];
+  if (check.trace === undefined) return ["  This is the scenario of the report."];
+  return hash.startsWith(check.trace)
+    ? ["  This is the scenario of the report, and its run is the same."]
+    : ["  This is the scenario of the report. Its run differs, so the code has changed since."];
+}
 
-function subjectOf(what: string | undefined, suites: readonly AnySuite[], options: ReplayCommandOptions): Subject {
-  const isSeed = what !== undefined && /^\d+$/.test(what);
-  if (options.run === undefined && !isSeed && options.seed === undefined) {
-    if (what === undefined)
-      throw new UsageError("expected a failure file, a scenario file, or --suite, --seed and --run");
-    const loaded = loadEither(suites, what, (line) => process.stderr.write(`${line}\n`));
-    if (options.suite !== undefined && loaded.suite.name !== options.suite)
-      throw new UsageError(`${what}: is for the suite ${loaded.suite.name}, not ${options.suite}`);
-    if (loaded.kind === "scenario")
-      return { name: what, suite: loaded.suite, scenario: loaded.scenario, failure: null, loaded };
-    const { failure } = loaded;
-    return { name: what, suite: loaded.suite, scenario: failure.scenario, failure, loaded: null };
-  }
-  if (what !== undefined && !isSeed) throw new UsageError(`${what}: give either a file, or --suite, --seed and --run`);
-  const seed = isSeed ? seedOption(what) : options.seed;
-  if (seed === undefined || options.run === undefined)
-    throw new UsageError(
-      "expected the campaign's seed and the number of a run: seatrial replay SEED --suite SUITE --run N",
-    );
-  if (options.suite === undefined && suites.length > 1)
-    throw new UsageError(`expected --suite with one of ${suites.map(({ name }) => name).join(", ")}`);
-  const suite = suiteNamed(suites, options.suite ?? suites[0]!.name);
-  const profile = profileOf(suite, options.profile);
-  const scenario = scenarioOf(suite, { seed, profile }, options.run);
-  const name = `${suite.name}, seed ${seed}, profile ${profile.name}, run ${options.run}`;
-  return { name, suite, scenario, failure: null, loaded: null };
+// ---- Shrinking and saving
+
+/** A scenario after shrinking. */
+interface Shrunk {
+  readonly subject: Subject;
+  /** The trace hash before shrinking; null if the scenario is the given one. */
+  readonly originalHash: string | null;
+  readonly lines: readonly string[];
+}
+
+/** Shrinks a scenario that has a new violation. Any other one stays as it is. */
+async function shrunk(subject: Subject, { pool, runTimeout }: Replayer): Promise<Shrunk> {
+  const unchanged = { subject, originalHash: null, lines: [] };
+  const task = taskOf(subject);
+  // If the run ends with an error, the replay that follows reports it.
+  const result = await pool.run("scenario", { ...task, selfCheck: false }, runTimeout()).catch(() => null);
+  if (result?.verdict.kind !== "violated" || subject.scenario.expect?.verdict === "violated") return unchanged;
+  if (task.bug === undefined && (await pool.run("explain", { ...task, violation: result.verdict.violation })) !== null)
+    return unchanged;
+  const progress = new Progress();
+  progress.begin("shrinking");
+  const finished = await pool.run("finish", { ...task, shrink: true }).finally(() => progress.clear());
+  const { expect: _expect, title: _title, ...scenario } = finished.scenario;
+  const actions = counted(actionsOf(scenario), "fault or operation", "faults and operations");
+  const events = `${count(result.events)} to ${counted(finished.events, "event")}`;
+  const { failure } = subject;
+  const recorded = { traceHash: finished.hash, eventHashes: finished.eventHashes };
+  return {
+    subject: { ...subject, scenario, loaded: null, failure: failure === null ? null : { ...failure, ...recorded } },
+    originalHash: result.hash,
+    lines: [`  Shrunk from ${actionsOf(subject.scenario)} to ${actions}, ${events}.`],
+  };
+}
+
+/** Writes the scenario as a regression test, and returns the lines that say so. */
+async function saveRegression(replayed: Replayed, { modules, options, output }: Replayer): Promise<string[]> {
+  const { suite, scenario, retold, known } = replayed;
+  const verdict = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
+  let module: string | undefined;
+  for (const candidate of modules)
+    if (candidate !== SERVED && (await suitesIn(candidate)).includes(suite)) module = candidate;
+  const regression = { suite, scenario, verdict, finding: known[0]?.id, module };
+  const file = typeof options.save === "string" ? options.save : regressionFile(regression);
+  if (!output.write(file, renderRegression(regression), modeOf(replayed))) return [];
+  const use = isInCorpus(suite, file)
+    ? "Commit it: every later run tries it first."
+    : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
+  return [`  Saved: ${printable(shownPath(file))}`, `  ${use}`];
+}
+
+/** A copy of a recording has the values of its Secrets. */
+function modeOf({ suite }: Subject): { readonly mode?: number } {
+  return suite.name === "served" ? { mode: 0o600 } : {};
 }
 
 // ---- Running it
 
+const WORKER_DIED = "the worker died: ";
+
 /** Runs it in a worker, so that the command can report it if the run kills the process. */
-async function retell(pool: Pool, task: RetellTask): Promise<Retold> {
+async function retell({ pool, runTimeout }: Replayer, task: RetellTask): Promise<Retold> {
   try {
-    return await pool.run("retell", task);
+    return await pool.run("retell", task, runTimeout());
   } catch (error) {
     if (!(error instanceof WorkerDeath)) throw error;
-    const outcome = { kind: "fault", message: `the worker died: ${error.message}` } as const;
+    const outcome = { kind: "fault", message: `${WORKER_DIED}${error.message}` } as const;
     return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
   }
 }
 
 /** Prints a whole trace while the run goes on. A slow reader slows the run down, so that no lines pile up in memory. */
-async function printTrace(pool: Pool, task: Omit<StreamTask, "port" | "taken">): Promise<void> {
+async function printTrace(pool: Pool, task: Omit<StreamTask, "port" | "taken">, signal?: AbortSignal): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   const taken = new SharedArrayBuffer(4);
   const counter = new Int32Array(taken);
   let printed = 0;
   const arrived = new EventEmitter();
   port1.on("message", async (chunk: string) => {
-    if (!process.stdout.write(chunk)) await once(process.stdout, "drain");
+    // The callback also comes if the reader has closed the pipe; the event `drain` does not.
+    await new Promise<void>((resolve) => {
+      if (process.stdout.write(chunk, () => resolve())) resolve();
+    });
     printed++;
     Atomics.add(counter, 0, 1);
     Atomics.notify(counter, 0);
     arrived.emit("chunk");
   });
   try {
-    const { chunks } = await pool.run("stream", { ...task, port: port2, taken }, undefined, [port2]);
+    const { chunks } = await pool.run("stream", { ...task, port: port2, taken }, signal, [port2]);
     while (printed < chunks) await once(arrived, "chunk");
   } catch (error) {
     // The first run has already reported this.

@@ -1,22 +1,25 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { SourceMismatchError } from "../../harness/code-coverage.ts";
 import { addedUp } from "../../harness/parts.ts";
-import { type CampaignResult, CampaignResultSchema } from "../../harness/result.ts";
-import { check } from "../../harness/schema.ts";
+import type { CampaignResult } from "../../harness/result.ts";
 import { renderCoverage } from "../../reporters/coverage.ts";
-import { type FileFormat, REPORTERS } from "../../reporters/index.ts";
-import * as text from "../../reporters/text.ts";
-import { readDocument, type SourceDocument } from "../document.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
+import type { FileFormat } from "../../reporters/index.ts";
+import { PLAIN } from "../../reporters/text.ts";
+import { CampaignReports, hasCode, type ReportingOptions, readResult } from "../campaign-reports.ts";
+import { EXIT, type ExitStatus, statusOf, UsageError } from "../exit.ts";
 import { Output } from "../findings.ts";
 import { paintFor } from "../paint.ts";
+import { unknownSuite } from "../suites.ts";
 
 /** The options of `report`, as commander gives them. */
-export interface ReportCommandOptions {
-  readonly format: FileFormat | "text";
+export interface ReportCommandOptions extends ReportingOptions {
+  readonly format: FileFormat | "text" | "html";
   readonly out?: string;
-  readonly reports: string;
+  readonly exitCode?: boolean;
+  readonly part?: boolean;
+  readonly suite?: readonly string[];
 }
 
 /** Prints a result that `run` has written, or writes it to a file. Several files are parts of one campaign. */
@@ -24,25 +27,33 @@ export async function report(files: readonly string[], options: ReportCommandOpt
   const last = join(options.reports, "last-run.json");
   if (files.length === 0 && !existsSync(last))
     throw new UsageError(`${last}: there is no last run yet; start one with seatrial run`);
-  const rendered = render(files.length > 1 ? whole(files) : resultIn(files[0] ?? last), options);
-  if (options.out === undefined) {
-    process.stdout.write(rendered);
-    return EXIT.holds;
-  }
-  return new Output().write(options.out, rendered) ? EXIT.holds : EXIT.fault;
+  if (options.part === true && files.length > 1) throw new UsageError("--part: expected one file");
+  if (options.suite !== undefined && options.format !== "text")
+    throw new UsageError("--suite only applies to the format text: the others always have the whole campaign");
+  const reports = new CampaignReports(options);
+  const parts = (files.length === 0 ? [last] : files).map((file) => ({ file, result: readResult(file) }));
+  // A pattern such as part-*.json matches one file if all other machines have failed.
+  const isSum = files.length > 1 || (files.length === 1 && parts[0]!.result.shard.of > 1 && options.part !== true);
+  const result = reports.judge(isSum ? whole(parts) : parts[0]!.result);
+  const output = new Output();
+  // Scripts that only convert a result may run where nothing can be written, so this does not count for the status.
+  const page = isSum ? reports.writeArtifacts(result, new Output()) : undefined;
+  const rendered = render(result, reports, options, page);
+  if (options.out === undefined) process.stdout.write(rendered);
+  else output.write(options.out, rendered);
+  const status = options.exitCode === true ? statusOf(result) : EXIT.holds;
+  return status === EXIT.holds && !output.complete ? EXIT.fault : status;
 }
 
-function resultIn(path: string): CampaignResult {
-  const document: SourceDocument = readDocument(path);
-  const checked = check(CampaignResultSchema, document.value);
-  return checked.kind === "flawed" ? document.reject(checked.flaws) : checked.value;
+interface Part {
+  readonly file: string;
+  readonly result: CampaignResult;
 }
 
-/** The result of a campaign whose parts are in several files. Missing ones are named on standard error. */
-function whole(files: readonly string[]): CampaignResult {
-  const parts = files.map((file) => ({ file, result: resultIn(file) }));
-  const [first] = parts as [(typeof parts)[0]];
+/** The result of a campaign whose parts are in several files. Missing ones are also named on standard error. */
+function whole(parts: readonly Part[]): CampaignResult {
   const seen = new Map<number, string>();
+  const expected = new Map<string, { readonly file: string; readonly value: string }>();
   for (const { file, result } of parts) {
     const { index, of } = result.shard;
     if (of === 1 || result.suites.some(({ runHashes }) => runHashes === undefined))
@@ -50,29 +61,61 @@ function whole(files: readonly string[]): CampaignResult {
         `${file}: expected the result of a part of a campaign, as run --shard ${index + 1}/4 writes it`,
       );
     for (const [name, value] of Object.entries(identityOf(result))) {
-      const expected = identityOf(first.result)[name];
-      if (value !== expected)
-        throw new UsageError(`${file}: expected ${name} ${expected}, as in ${first.file}, not ${value}`);
+      const first = expected.get(name) ?? { file, value };
+      if (value !== first.value)
+        throw new UsageError(`${file}: expected ${name} ${first.value}, as in ${first.file}, not ${value}`);
+      expected.set(name, first);
     }
     if (seen.has(index)) throw new UsageError(`${file}: has part ${index + 1}, and so has ${seen.get(index)}`);
     seen.set(index, file);
   }
-  const { of } = first.result.shard;
-  const missing = Array.from({ length: of }, (_, i) => i).filter((index) => !seen.has(index));
-  if (missing.length > 0)
-    process.stderr.write(`Missing: ${missing.map((index) => `part ${index + 1} of ${of}`).join(", ")}\n`);
-  return addedUp(parts.map(({ result }) => result));
+  try {
+    const sum = addedUp(parts.map(({ result }) => result));
+    const missing = sum.missingParts?.map(({ index, of }) => `part ${index + 1} of ${of}`);
+    if (missing !== undefined) process.stderr.write(`Missing: ${missing.join(", ")}\n`);
+    return sum;
+  } catch (error) {
+    throw error instanceof SourceMismatchError ? new UsageError(error.message) : error;
+  }
 }
 
-/** What the parts of a campaign have in common. */
-function identityOf({ seatrial, profile, seed, shard, suites }: CampaignResult): Readonly<Record<string, unknown>> {
-  const names = suites.map(({ suite }) => suite).join(", ");
-  return { "the version": seatrial, profile, seed, "the number of parts": shard.of, "the suites": names };
+/** What the parts of a campaign have in common. A part that ended early knows less of it. */
+function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
+  const { seatrial, profile, seed, shard, suites, plannedSuites, schedule = "none", manifests = "none" } = result;
+  const runs = suites.flatMap(({ suite, plannedRuns }) =>
+    plannedRuns === undefined ? [] : [[`the runs of ${suite}`, String(plannedRuns ?? "unlimited")]],
+  );
+  return {
+    "the version": seatrial,
+    profile,
+    seed: String(seed),
+    "the number of parts": String(shard.of),
+    "the suites": (plannedSuites ?? suites.map(({ suite }) => suite)).join(", "),
+    schedule,
+    manifests,
+    ...(suites.length > 0 && { "--coverage": hasCode(result) ? "on" : "off" }),
+    ...Object.fromEntries(runs),
+  };
 }
 
-function render(result: CampaignResult, { format, out }: ReportCommandOptions): string {
-  const reporter = REPORTERS.find(({ name }) => name === format);
-  if (reporter !== undefined) return reporter.render(result);
-  const paint = out === undefined ? paintFor(process.stdout) : text.PLAIN;
-  return `${text.render(result, paint)}\n${renderCoverage(result)}`;
+function render(
+  result: CampaignResult,
+  reports: CampaignReports,
+  options: ReportCommandOptions,
+  page?: string,
+): string {
+  const { format, out } = options;
+  if (format === "html") return reports.page(result, out ?? "campaign.html");
+  if (format !== "text") return reports.file(format, result);
+  const shown = withSuites(result, options.suite);
+  const details = options.verbose === true ? `${renderCoverage(shown)}\n` : "";
+  return details + reports.text(result, shown, out === undefined ? paintFor(process.stdout) : PLAIN, page);
+}
+
+function withSuites(result: CampaignResult, names: readonly string[] | undefined): CampaignResult {
+  if (names === undefined) return result;
+  const known = result.suites.map(({ suite }) => ({ name: suite }));
+  const unknown = names.find((name) => !known.some((suite) => suite.name === name));
+  if (unknown !== undefined) throw new UsageError(`--suite: the result has ${unknownSuite(known, unknown)}`);
+  return { ...result, suites: result.suites.filter(({ suite }) => names.includes(suite)), unusedCode: [] };
 }

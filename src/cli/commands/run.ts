@@ -4,39 +4,42 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { wrongWithoutFaults } from "../../check/index.ts";
 import type { CampaignPlan } from "../../harness/campaign.ts";
-import { totalsOf } from "../../harness/parts.ts";
+import { mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
-import type { AnySuite, Profile } from "../../harness/suite.ts";
+import type { AnySuite } from "../../harness/suite.ts";
 import { printable } from "../../narration/text.ts";
 import { counted } from "../../reporters/format.ts";
 import { type FileFormat, REPORTERS } from "../../reporters/index.ts";
-import * as json from "../../reporters/json.ts";
-import * as markdown from "../../reporters/markdown.ts";
-import * as text from "../../reporters/text.ts";
 import { RUNS_UNBOUNDED, type StopReason, workOf } from "../campaign.ts";
-import { type CorpusEntry, earlierFailures, givenFiles, namedScenarios } from "../corpus.ts";
-import { countLines } from "../coverage.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { Output } from "../findings.ts";
+import { CampaignReports, hasCode, type ReportingOptions } from "../campaign-reports.ts";
+import { campaignResultOf } from "../campaign-result.ts";
+import { type CorpusEntry, earlierFailures, filesAt, givenFiles, namedScenarios } from "../corpus.ts";
+import { collectCoverage, discardCoverage, unusedCode } from "../coverage/index.ts";
+import { EXIT, type ExitStatus, statusOf, UsageError } from "../exit.ts";
+import { Output, projectPath } from "../findings.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
 import { forWorkers, loadFindings } from "../known.ts";
-import { manifestsBelow } from "../manifests.ts";
 import type { Shard } from "../options.ts";
 import { paintFor } from "../paint.ts";
+import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import { Pool } from "../pool.ts";
 import { Progress } from "../progress.ts";
-import { NODE_VERSION, VERSION } from "../project.ts";
+import { VERSION } from "../project.ts";
+import { modulesNamedIn } from "../project-modules.ts";
 import type { Foreman } from "../queue/foreman.ts";
-import { runSuite, type SuiteOutcome } from "../suite-run.ts";
-import { loadSuites, pickSuites, suitesIn } from "../suites.ts";
-import { mustBeWritable } from "../writing.ts";
+import { type CoverageMeter, runSuite, type SuiteOutcome } from "../suite-run.ts";
+import { loadNamedSuites, pickSuites, suitesIn } from "../suites.ts";
+import { isReplaceable, mustBeWritable, writeWhole } from "../writing.ts";
+
+export { profileOf, SCHEDULES } from "../plan.ts";
 
 /** The options of `run`, as commander gives them. Each file format has an option that takes the file. */
-export interface RunCommandOptions extends Readonly<Partial<Record<FileFormat, string>>> {
+export interface RunCommandOptions
+  extends PlanOptions,
+    ReportingOptions,
+    Readonly<Partial<Record<FileFormat, string>>> {
   readonly suites?: readonly string[];
-  readonly profile: string;
   readonly runs?: number;
   readonly seed?: number;
   readonly workers?: number;
@@ -46,23 +49,13 @@ export interface RunCommandOptions extends Readonly<Partial<Record<FileFormat, s
   readonly bail?: boolean;
   readonly scenario?: readonly string[];
   readonly findings?: readonly string[];
-  readonly schedule?: keyof typeof SCHEDULES;
-  readonly manifests?: string;
   readonly corpus: boolean;
   readonly shrink: boolean;
   readonly selfCheck?: boolean;
   readonly html?: boolean;
   readonly coverage?: boolean;
   readonly runTimeout: number;
-  readonly reports: string;
 }
-
-/** The schedule that each value of `--schedule` puts into every generated scenario. */
-export const SCHEDULES = {
-  timed: { kind: "timed" },
-  pct: { kind: "pct", depth: 3, windowMs: 20, steps: 5000 },
-  random: { kind: "random", windowMs: 20 },
-} as const;
 
 /** One suite with everything that is to be run of it. */
 interface Part {
@@ -76,24 +69,25 @@ interface Part {
 /** Runs suites, and reports the result. */
 export async function run(given: readonly string[], options: RunCommandOptions): Promise<ExitStatus> {
   mustBeWritable(Object.fromEntries(REPORTERS.map(({ name }) => [`--${name}`, options[name]])));
+  const reports = reportsFor(options);
   const files = given.filter((name) => statSync(name, { throwIfNoEntry: false })?.isFile());
-  const modules = [...new Set([...(options.suites ?? []), ...files])];
-  // All suites are needed: the corpus has failures of suites that are not picked.
-  const suites = await loadSuites(modules);
+  const own = [...(options.suites ?? []), ...files];
+  const modules = [...new Set(own.length > 0 ? own : filesAt(options.scenario ?? []).flatMap(modulesNamedIn))];
   const names = await namesOf(given, files);
+  // Files that the user names may be about any suite.
+  const suites = await loadNamedSuites(modules, (options.scenario ?? options.findings) === undefined ? names : []);
   const findings = loadFindings(suites, options.findings);
   const { seed, how } = seedFor(options);
   const parts = partsOf(suites, pickedBy(suites, names, options), seed, options);
+  await warnOfManifests(parts);
   const output = new Output();
   output.prepare(join(options.reports, "failures"));
   const progress = new Progress(options.time);
   const workers = Math.min(options.workers ?? availableParallelism(), Math.max(...parts.map(workersFor)));
-  if (options.queue !== undefined && options.coverage === true)
-    throw new UsageError("--coverage only counts what runs on this machine: leave out --queue");
-  const reportLines = options.coverage === true ? countLines() : () => {};
   progress.say(opening(parts, seed, how, options.queue === undefined ? workers : null));
   const interrupts = catchInterrupts(() => progress.say(INTERRUPTED));
-  const pool = new Pool({ workers, suites: modules, findings: forWorkers(findings) });
+  const coverage = options.coverage === true;
+  const pool = new Pool({ workers, suites: modules, findings: forWorkers(findings), coverage });
   let foreman: Foreman | null = null;
   let isDone = false;
   try {
@@ -103,6 +97,7 @@ export async function run(given: readonly string[], options: RunCommandOptions):
       const { openForeman } = await import("../queue/foreman.ts");
       foreman = await openForeman(options.queue, pool, parts, own, (line) => progress.say(line));
     }
+    writeUnfinished(resultOf(parts, [], workers, true, options), reports, output, options);
     const outcomes: SuiteOutcome[] = [];
     for (const { suite, plan, corpus, unreadable } of parts) {
       if (interrupts.signal.aborted) break;
@@ -122,24 +117,60 @@ export async function run(given: readonly string[], options: RunCommandOptions):
         html: options.html ?? false,
         secondsMax: options.time ?? Number.POSITIVE_INFINITY,
         runSecondsMax: options.runTimeout,
+        replay: { findings: options.findings, schedule: options.schedule, manifests: options.manifests },
+        ...(coverage && { coverage: meterOf(pool, foreman, modules) }),
       };
       const outcome = await runSuite(setting, suite, plan, corpus, unreadable);
       outcomes.push(outcome);
       if (outcome.stoppedBy === "bail") break;
     }
     progress.clear();
-    const result = resultOf(outcomes, seed, foreman?.threads ?? workers, interrupts.signal.aborted, options);
-    report(result, output, options);
+    const made = resultOf(parts, outcomes, foreman?.threads ?? workers, interrupts.signal.aborted, options);
+    const result = reports.judge(await withUnusedCode(made, parts, modules));
+    report(result, reports, output, options);
     isDone = !result.interrupted;
     if (foreman !== null && !isDone) progress.say(`The queue keeps these runs for a week: go on with --seed ${seed}`);
-    return statusOf(result, output);
+    const status = statusOf(result);
+    return !output.complete && (status === EXIT.holds || status === EXIT.undecided) ? EXIT.fault : status;
   } finally {
     progress.clear();
     interrupts.release();
     await foreman?.close(isDone);
     await pool.close();
-    reportLines();
   }
+}
+
+// ---- Coverage
+
+function reportsFor(options: RunCommandOptions): CampaignReports {
+  const reports = new CampaignReports(options);
+  if (reports.hasGate && (options.shard?.of ?? 1) > 1)
+    throw new UsageError(
+      "--min-coverage and --baseline are about the whole campaign: give them to seatrial report, with all parts",
+    );
+  if (reports.needsCode && options.coverage !== true)
+    throw new UsageError("--min-coverage: lines, branches and functions are only measured with --coverage");
+  return reports;
+}
+
+/** With a queue, this machine runs the corpus, and others make the generated runs. */
+function meterOf(pool: Pool, foreman: Foreman | null, modules: readonly string[]): CoverageMeter {
+  return {
+    reset: async () => discardCoverage(pool),
+    take: async (suite) =>
+      mergeCodeCoverage([await collectCoverage(pool, suite, modules), foreman?.takeCoverage(suite.name) ?? []]),
+  };
+}
+
+async function withUnusedCode(
+  result: CampaignResult,
+  parts: readonly Part[],
+  modules: readonly string[],
+): Promise<CampaignResult> {
+  if (!hasCode(result)) return result;
+  const measured = result.suites.flatMap(({ code = [] }) => code);
+  const suites = parts.map(({ suite }) => suite);
+  return { ...result, unusedCode: await unusedCode(suites, measured, modules) };
 }
 
 // ---- Choosing what to run
@@ -182,12 +213,11 @@ function partsOf(
   const shard = options.shard ?? { index: 0, of: 1 };
   const given = options.scenario === undefined ? null : givenFiles(suites, options.scenario);
   const parts = picked.map((suite): Part => {
-    const profile = profileOf(suite, options.profile);
+    const settings = scenarioSettings(suite, options);
     // With --time and without --runs, the time alone limits the runs.
-    const unbounded = options.time === undefined ? profile.runs : RUNS_UNBOUNDED;
+    const unbounded = options.time === undefined ? settings.profile.runs : RUNS_UNBOUNDED;
     const runs = given === null ? (options.runs ?? unbounded) : 0;
-    const focus = options.schedule === undefined ? {} : { focus: { schedule: SCHEDULES[options.schedule] } };
-    const plan: CampaignPlan = { suite: suite.name, profile, seed, runs, shard, ...focus, ...givenBy(suite, options) };
+    const plan: CampaignPlan = { suite: suite.name, seed, runs, shard, ...settings };
     if (given !== null) return { suite, plan, corpus: given.filter((entry) => entry.suite === suite), unreadable: [] };
     return { suite, plan, ...corpusOf(suites, suite, options) };
   });
@@ -210,15 +240,13 @@ function partsOf(
   return parts.filter(({ corpus }) => corpus.length > 0);
 }
 
-/** The objects of `--manifests`. Warnings about them go to standard error. */
-function givenBy(suite: AnySuite, { manifests }: RunCommandOptions): Pick<CampaignPlan, "given"> {
-  if (manifests === undefined) return {};
-  const given = manifestsBelow(suite, manifests, (line) => process.stderr.write(`${line}\n`));
-  // What does not start in a calm cluster fails in every run, and trouble has nothing to do with it.
-  if (suite.name === "control-plane")
-    for (const text of wrongWithoutFaults(given as readonly KubeObject[]))
-      process.stderr.write(`without any fault: ${printable(text)}\n`);
-  return { given };
+/** What does not start in a cluster without faults fails in every run, and faults have nothing to do with it. */
+async function warnOfManifests(parts: readonly Part[]): Promise<void> {
+  const given = parts.find(({ suite }) => suite.name === "control-plane")?.plan.given;
+  if (given === undefined) return;
+  const { wrongWithoutFaults } = await import("../../check/index.ts");
+  for (const text of wrongWithoutFaults(given as readonly KubeObject[]))
+    process.stderr.write(`without any fault: ${printable(text)}\n`);
 }
 
 /** The corpus of a suite. In a sharded campaign, only the first part has one. */
@@ -232,16 +260,6 @@ function corpusOf(
     return { corpus: [], unreadable: [] };
   const { entries, unreadable } = earlierFailures(suites, suite, options.reports);
   return { corpus: [...entries, ...namedScenarios(suites, suite)], unreadable };
-}
-
-/** The profile of that name. Throws UsageError when the suite does not have it. */
-export function profileOf(suite: AnySuite, name: string): Profile {
-  const profile = Object.hasOwn(suite.profiles, name) ? suite.profiles[name] : undefined;
-  if (profile === undefined)
-    throw new UsageError(
-      `--profile ${name}: suite ${suite.name} has no such profile; expected one of ${Object.keys(suite.profiles).join(", ")}`,
-    );
-  return profile;
 }
 
 /** How many workers a part can keep busy. */
@@ -260,51 +278,61 @@ function opening(parts: readonly Part[], seed: number, how: string, workers: num
     return `${suite.name} (${[...files, ...runs, ...part].join(", ")})`;
   });
   const shown = parts.some(({ plan }) => plan.runs > 0) ? `, seed ${seed} (${how})` : "";
-  return `seatrial ${VERSION}: ${what.join("; ")}${shown}, ${workers === null ? "on other machines" : counted(workers, "worker")}`;
+  const subject =
+    parts.length > 2 ? `${counted(parts.length, "suite")}, profile ${parts[0]!.plan.profile.name}` : what.join("; ");
+  return `seatrial ${VERSION}: ${subject}${shown}, ${workers === null ? "on other machines" : counted(workers, "worker")}`;
 }
 
 // ---- The result
 
 function resultOf(
+  parts: readonly Part[],
   outcomes: readonly SuiteOutcome[],
-  seed: number,
   workers: number,
   interrupted: boolean,
-  options: RunCommandOptions,
+  { profile, shard = { index: 0, of: 1 }, schedule, manifests }: RunCommandOptions,
 ): CampaignResult {
-  const suites = outcomes.map(({ result }) => result);
   const reasons = outcomes.map(({ stoppedBy }) => stoppedBy);
   const stoppedBy =
     (["interrupt", "bail", "time"] as const).find((reason: StopReason) => reasons.includes(reason)) ?? null;
-  return {
-    format: 1,
-    seatrial: VERSION,
-    node: NODE_VERSION,
-    ...totalsOf(suites),
-    profile: options.profile,
-    seed,
-    shard: options.shard ?? { index: 0, of: 1 },
+  return campaignResultOf({
+    profile,
+    seed: parts[0]!.plan.seed,
+    shard,
+    ...(schedule !== undefined && { schedule }),
+    ...(manifests !== undefined && { manifests: projectPath(manifests) }),
+    plannedSuites: parts.map(({ suite }) => suite.name),
     workers,
     interrupted,
     stoppedBy: interrupted ? "interrupt" : stoppedBy,
-    suites,
+    suites: outcomes.map(({ result }) => result),
     faults: outcomes.flatMap(({ faults }) => faults),
-  };
+  });
 }
 
-function report(result: CampaignResult, output: Output, options: RunCommandOptions): void {
-  output.write(join(options.reports, "last-run.json"), json.render(result));
-  output.write(join(options.reports, "last-run.md"), markdown.render(result));
-  for (const { name, render } of REPORTERS) {
-    const file = options[name];
-    if (file !== undefined) output.write(file, render(result));
-  }
-  process.stdout.write(text.render(result, paintFor(process.stdout)));
+/** Writes an undecided result first: if the process is killed, that of an earlier campaign must not stand for this one. */
+function writeUnfinished(
+  result: CampaignResult,
+  reports: CampaignReports,
+  output: Output,
+  options: RunCommandOptions,
+): void {
+  for (const [format, file] of resultFiles(options))
+    output.attempt(file, () => isReplaceable(file) && writeWhole(file, reports.file(format, result)));
 }
 
-function statusOf(result: CampaignResult, output: Output): ExitStatus {
-  if (result.interrupted) return EXIT.interrupted;
-  if (result.verdict === "violated") return EXIT.violated;
-  if (result.faults.length > 0 || !output.complete) return EXIT.fault;
-  return result.verdict === "holds" ? EXIT.holds : EXIT.undecided;
+function report(result: CampaignResult, reports: CampaignReports, output: Output, options: RunCommandOptions): void {
+  for (const [format, file] of resultFiles(options)) output.write(file, reports.file(format, result));
+  const page = reports.writeArtifacts(result, output);
+  const shown = hasCode(result) || reports.hasGate ? result : null;
+  process.stdout.write(reports.text(result, shown, paintFor(process.stdout), page));
+}
+
+function resultFiles(options: RunCommandOptions): readonly (readonly [FileFormat, string])[] {
+  const named = REPORTERS.flatMap(({ name }) => (options[name] === undefined ? [] : [[name, options[name]] as const]));
+  return [
+    ["json", join(options.reports, "last-run.json")],
+    ["markdown", join(options.reports, "last-run.md")],
+    ...named,
+  ];
 }

@@ -1,0 +1,67 @@
+/** The short form of a scenario, and its identity. */
+import { createHash } from "node:crypto";
+import type { Scenario } from "../../harness/scenario.ts";
+import { check } from "../../harness/schema.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+
+type Fields = Record<string, unknown>;
+
+/** Twelve hexadecimal digits that identify everything in a scenario that decides its run. */
+export function scenarioDigest(suite: AnySuite, scenario: Scenario): string {
+  const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
+  const plain: unknown = JSON.parse(JSON.stringify(rest));
+  return createHash("sha256")
+    .update(decodedText(suite, plain) ?? canonical(plain))
+    .digest("hex")
+    .slice(0, 12);
+}
+
+/** The scenario without the fields that its schema would fill in with the same values. */
+export function withoutDefaults(suite: AnySuite, scenario: Scenario): Fields {
+  const root = JSON.parse(JSON.stringify(scenario)) as Fields;
+  const whole = decodedText(suite, root);
+  if (whole === null) return root;
+  // Each list is tried with one element at a time, so that the cost grows with the size of the scenario, not its square.
+  const lists = { faults: root["faults"] as Fields[], workload: root["workload"] as Fields[] };
+  const frame: Fields = { ...root, faults: [], workload: [] };
+  prune(suite, frame);
+  const short: Fields = { ...frame };
+  for (const [name, elements] of Object.entries(lists)) {
+    for (const element of elements) prune(suite, { ...frame, [name]: [element] }, element);
+    if (elements.length > 0) short[name] = elements;
+  }
+  return decodedText(suite, short) === whole ? short : (JSON.parse(JSON.stringify(scenario)) as Fields);
+}
+
+/** Removes from `part` every field without which `root` still decodes to the same value. */
+function prune(suite: AnySuite, root: Fields, part: unknown = root, expected = decodedText(suite, root)): void {
+  if (expected === null || typeof part !== "object" || part === null) return;
+  if (Array.isArray(part)) {
+    for (const element of part) prune(suite, root, element, expected);
+    return;
+  }
+  // No schema fills in the fields of a Kubernetes object.
+  if ("apiVersion" in part) return;
+  const fields = part as Fields;
+  // A field that is put back stands last. Every needed field is, so they keep their order.
+  for (const [key, value] of Object.entries(fields)) {
+    delete fields[key];
+    if (decodedText(suite, root) === expected) continue;
+    fields[key] = value;
+    prune(suite, root, value, expected);
+  }
+}
+
+/** The value with its defaults, as text; null if it does not fit the suite's schema. */
+function decodedText(suite: AnySuite, value: unknown): string | null {
+  const checked = check(suite.schema, value);
+  return checked.kind === "fits" ? canonical(checked.value) : null;
+}
+
+function canonical(value: unknown): string {
+  return JSON.stringify(value, (_key, part: unknown) =>
+    typeof part === "object" && part !== null && !Array.isArray(part)
+      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : part,
+  );
+}

@@ -1,0 +1,165 @@
+import { writeFileSync } from "node:fs";
+import { afterAll, describe, expect, test } from "vitest";
+import { addedUp } from "../harness/parts.ts";
+import { caveatsOf, decide } from "../harness/verdict.ts";
+import * as junit from "../reporters/junit.ts";
+import * as markdown from "../reporters/markdown.ts";
+import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "../reporters/sample.ts";
+import * as text from "../reporters/text.ts";
+import { statusOf } from "./exit.ts";
+import { inProcess, Reports } from "./testing.ts";
+
+const SUITE = SAMPLE_HOLDS.suites[0]!;
+const withSuite = (changes: object) => ({ ...SAMPLE_HOLDS, suites: [{ ...SUITE, ...changes }] });
+const part = (index: number, changes: object = {}) => ({
+  ...withSuite({ runHashes: `${index}:00000000000000aa`, ...changes }),
+  plannedSuites: ["raft"],
+  shard: { index, of: 2 },
+});
+const RARE = { id: "raft/rare", kind: "sometimes", source: "a test", required: true } as const;
+const rare = (reached: number, runs = 100) => ({
+  properties: [RARE],
+  reached: { "raft/rare": reached },
+  runs,
+  runsToReach: 100,
+});
+const error = (message: string) => ({ suite: "raft", run: 1, seed: 1, message, replay: null });
+
+describe.each([
+  ["an interrupt", { ...SAMPLE_HOLDS, interrupted: true }, "the campaign was interrupted", 130],
+  [
+    "a suite that never began",
+    { ...SAMPLE_HOLDS, plannedSuites: ["raft", "store"] },
+    "store: the suite did not run",
+    3,
+  ],
+  ["no suite", { ...SAMPLE_HOLDS, suites: [] }, "no suite ran", 3],
+  ["no run", withSuite({ runs: 0, corpus: 0 }), "raft: no run was made", 3],
+  [
+    "a corpus without the planned runs",
+    withSuite({ runs: 0, corpus: 3, plannedRuns: null }),
+    "none of the generated",
+    3,
+  ],
+  ["an undecided run", withSuite({ unknown: [{ run: 3, reason: "too long" }] }), "raft: 1 undecided run", 3],
+  ["an internal error", { ...SAMPLE_HOLDS, faults: [error("ModelBug: x")] }, "1 run ended with an error", 4],
+  ["a wrong condition", { ...SAMPLE_HOLDS, faults: [error("ConditionError: x")] }, "1 run ended with an error", 2],
+  ["a missing part", addedUp([part(0)]), "part 2 of 2 is missing", 3],
+  ["a part without its suite", addedUp([part(0), { ...part(1), suites: [] }]), "raft: the suite did not finish", 3],
+  ["an unreached situation", withSuite(rare(0)), "none of 100 runs reached raft/rare", 3],
+  ["the same in all parts", addedUp([part(0, rare(0, 50)), part(1, rare(0, 50))]), "none of 100 runs reached", 3],
+  ["too little coverage", { ...SAMPLE_HOLDS, coverageFailures: ["Lines are at 3 %."] }, "Lines are at 3 %.", 3],
+  ["an old undecided result", { ...SAMPLE_HOLDS, verdict: "unknown" as const }, "recorded as undecided", 3],
+])("a campaign with %s", (_name, given, reason, status) => {
+  const result = decide(given);
+
+  test("is undecided, and stays so when it is decided again", () => {
+    expect(result.verdict).toBe("unknown");
+    expect(statusOf(result)).toBe(status);
+    expect(decide(result)).toEqual(result);
+  });
+
+  test("does not look like a pass in any format", () => {
+    expect(text.render(result)).toContain("Verdict: UNDECIDED");
+    expect(text.render(result)).toContain(reason);
+    expect(markdown.render(result)).toMatch(/^## seatrial: ❓ undecided/);
+    expect(markdown.render(result)).toContain(reason);
+    expect(junit.render(result)).toMatch(/errors="[1-9]/);
+  });
+});
+
+test.each([
+  ["a small campaign", withSuite(rare(0, 99))],
+  ["one part", part(0, rare(0))],
+])("%s passes with an unreached situation, and names it beside the verdict", (_name, given) => {
+  const result = decide(given);
+  expect(result.verdict).toBe("holds");
+  expect(caveatsOf(result).at(-1)).toMatch(/^Not tested, .*: raft\/rare\.$/);
+  for (const { render } of [text, markdown, junit]) expect(render(result)).toContain("Not tested");
+});
+
+test("one part may reach what another does not", () => {
+  expect(addedUp([part(0, rare(0)), part(1, rare(1))])).toMatchObject({ verdict: "holds", reasons: [] });
+});
+
+test("JUnit passes no property that no run has checked", () => {
+  expect(junit.render(withSuite({ runs: 0, corpus: 0 }))).not.toMatch(/<testcase [^>]*\/>/);
+});
+
+test("Markdown fits into a comment, and keeps the commands before the stories", () => {
+  const [violation] = SAMPLE_SUITE.violations;
+  const violations = Array.from({ length: 30 }, (_, i) => ({
+    ...violation!,
+    explanation: "long ".repeat(300_000),
+    story: Array.from({ length: 200 }, () => "an event ".repeat(12)),
+    replay: `npx seatrial replay --run ${i} --shrink`,
+  }));
+  const rendered = markdown.render({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations }] });
+  expect(Buffer.byteLength(rendered)).toBeLessThan(65_536);
+  for (const { replay } of violations) expect(rendered).toContain(replay);
+  expect(rendered).toContain("an event");
+  expect(rendered).toMatch(/\d+ sections did not fit/);
+});
+
+test("no format passes on a control character", () => {
+  const raw = "a\u001b[31mb";
+  const poisoned = JSON.parse(
+    JSON.stringify(SAMPLE).replace(/raft|m1|Raft|etcd|more than|quorum|crash/g, JSON.stringify(raw).slice(1, -1)),
+  );
+  const twice = { ...poisoned, suites: [...poisoned.suites, ...poisoned.suites] };
+  for (const rendered of [text.render(poisoned), text.render(twice), markdown.render(poisoned)]) {
+    expect(rendered).not.toContain("\u001b");
+    expect(rendered).toContain("\\u001b");
+  }
+});
+
+test("text fits a terminal of 80 columns, except for what is copied", () => {
+  const lines = text.render(SAMPLE, text.PLAIN, { width: 80 }).split("\n");
+  expect(lines.filter((line) => line.length > 80 && !/Replay:|Saved:|See it:|\(at /.test(line))).toEqual([]);
+});
+
+describe("report", () => {
+  const reports = new Reports();
+  afterAll(() => reports.remove());
+
+  async function report(results: readonly object[], ...args: readonly string[]) {
+    const files = results.map((result, i) => {
+      writeFileSync(reports.at(`${i}.json`), JSON.stringify(result));
+      return reports.at(`${i}.json`);
+    });
+    return inProcess(["report", ...files, "--reports", reports.path, ...args]);
+  }
+
+  test.each([
+    ["a violated result", [SAMPLE], 1],
+    ["all parts", [part(0), part(1)], 0],
+    ["the only part that is left", [part(1)], 3],
+  ])("exits with the verdict on %s only with --exit-code", async (_name, results, status) => {
+    expect((await report(results)).status).toBe(0);
+    expect((await report(results, "--exit-code")).status).toBe(status);
+  });
+
+  test("judges one part by itself with --part", async () => {
+    const { status, stdout } = await report([part(1)], "--exit-code", "--part");
+    expect(status).toBe(0);
+    expect(stdout).toContain("This is part 2 of 2");
+  });
+
+  test("refuses parts with different schedules", async () => {
+    const { status, stderr } = await report([part(0), { ...part(1), schedule: "pct" }]);
+    expect(status).toBe(2);
+    expect(stderr).toContain("expected schedule none");
+  });
+
+  test("fails below a threshold", async () => {
+    expect((await report([SAMPLE_HOLDS], "--exit-code", "--min-coverage", "situations=50")).status).toBe(0);
+    const { status, stdout } = await report(
+      [withSuite({ reached: { a: 0 } })],
+      "--exit-code",
+      "--min-coverage",
+      "situations=50",
+    );
+    expect(status).toBe(3);
+    expect(stdout).toContain("below the threshold of 50 %");
+  });
+});
