@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { BuildOptions } from "esbuild";
 import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { isProgramConfig } from "../../host/machine.ts";
@@ -22,18 +23,19 @@ export async function findModule(suite: AnySuite, modules: readonly string[]): P
 
 /** The models that a built-in suite imports. */
 export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
-  const files = await listImports([join(PROJECT_ROOT, "src", "suites", name, "suite.ts")]);
+  // A package has no tsconfig.json, and has to find the same files as a checkout.
+  const files = await listImports([join(PROJECT_ROOT, "src", "suites", name, "suite.ts")], { tsconfigRaw: {} });
   return files.flatMap((file) => selectModel(file) ?? []);
 }
 
 /** The absolute paths of some modules, and of the files that they import, directly or not. Packages are left out. */
-export async function listImports(modules: readonly string[]): Promise<readonly string[]> {
+export async function listImports(modules: readonly string[], options: BuildOptions = {}): Promise<readonly string[]> {
   const { build } = await import("esbuild");
   const { metafile } = await build({
+    ...options,
+    external: ["seatrial", "seatrial/*"],
     entryPoints: modules.map((module) => realpathSync(module)),
     absWorkingDir: PROJECT_ROOT,
-    // A package has no tsconfig.json, and has to find the same files as a checkout.
-    tsconfigRaw: {},
     bundle: true,
     write: false,
     outdir: "none",

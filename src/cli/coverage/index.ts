@@ -15,7 +15,7 @@ export { readSource } from "./sources.ts";
 
 /**
  * What the runs in a pool have executed since the last call, in the files that a suite tests: the models that a built-in suite
- * imports, or the files of the project that a user's suite has loaded.
+ * imports, or the files of the project that a user's suite imports or has loaded.
  *
  * Only runs of the corpus and of batches count. Shrinking does not, nor do runs with seeded bugs or fixes of known findings.
  *
@@ -35,7 +35,7 @@ export function discardCoverage(pool: Pool): void {
   pool.takeHits();
 }
 
-/** Of all files that were hit, those that a suite tests. Adds the models that a built-in suite imports, but has not hit. */
+/** Of all files that were hit, those that a suite tests. Adds the files that it imports, but has not hit. */
 export async function coverageOfSuite(
   hit: readonly FileCoverage[],
   suite: AnySuite,
@@ -46,24 +46,31 @@ export async function coverageOfSuite(
     const models = hit.filter(({ origin }) => origin === "seatrial");
     return mergeCodeCoverage([models, uncovered(await listModelsOf(suite), models)]);
   }
-  const foreign = await listForeignFiles(suite, module, modules);
-  return hit.filter((file) => file.origin === "project" && !foreign.has(locateSource(file)));
+  // Node can load what a bundler cannot follow. Then only the files with hits are known.
+  const imports = await listImports([module]).catch(() => null);
+  const foreign = imports === null ? new Set() : await listForeignFiles(suite, imports, modules);
+  const own = hit.filter((file) => file.origin === "project" && !foreign.has(locateSource(file)));
+  return mergeCodeCoverage([own, uncovered(selectProjectFiles(imports ?? []), own)]);
 }
 
 /** Workers load all modules of a campaign. These are the files that only the other ones import. */
 async function listForeignFiles(
   suite: AnySuite,
-  module: string,
+  imports: readonly string[],
   modules: readonly string[],
 ): Promise<ReadonlySet<string>> {
   if (modules.length === 1) return new Set();
-  try {
-    const own = new Set([...(await listImports([module])), ...listProgramFiles(suite)]);
-    return new Set((await listImports(modules)).filter((file) => !own.has(file)));
-  } catch {
-    // Node can load what a bundler cannot follow. More files can only lower the coverage.
-    return new Set();
-  }
+  const own = new Set([...imports, ...listProgramFilesIfAny(suite)]);
+  return new Set((await listImports(modules).catch(() => [])).filter((file) => !own.has(file)));
+}
+
+function selectProjectFiles(
+  paths: readonly string[],
+  selection = new Selection(readSettings()),
+): readonly SourceFile[] {
+  return [...new Set(paths)]
+    .flatMap((path) => selection.select(path) ?? [])
+    .filter(({ origin }) => origin === "project");
 }
 
 /**
@@ -83,9 +90,7 @@ export async function unusedCode(
   const files = own.length < suites.length ? [...listModels()] : [];
   if (own.length > 0) {
     const selection = new Selection(readSettings());
-    const paths = new Set([...own.flatMap(listProgramFilesIfAny), ...selection.listAll()]);
-    for (const file of [...paths].map((path) => selection.select(path)))
-      if (file?.origin === "project") files.push(file);
+    files.push(...selectProjectFiles([...own.flatMap(listProgramFilesIfAny), ...selection.listAll()], selection));
   }
   return mergeCodeCoverage([uncovered(files, measured)]);
 }

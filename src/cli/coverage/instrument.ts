@@ -26,10 +26,13 @@ export function instrument(file: SourceFile, source: string): string {
   }
   const layout = JSON.stringify(JSON.stringify(layoutOf(file, source, probes)));
   // Both declarations are hoisted: in a cycle of imports, a function may be called before its module is evaluated.
-  const counters = `${GETTER}Array ??= ${COUNTERS_GLOBAL}(${layout}, ${probes.counters})`;
+  const counters = `${GETTER}Array ??= ${COUNTERS_GLOBAL}(${layout}, ${probes.counters + 1})`;
   parts.push(source.slice(copied), `\n;var ${GETTER}Array; function ${GETTER}() { return ${counters}; }\n`);
+  if (file.origin === "seatrial") return parts.join("");
+  // The last counter says that the file was loaded: it has to be reported even if none of its functions is called.
+  parts.push(`${GETTER}()[${probes.counters}]++;\n`);
   // What a program prints is a part of the trace hash, and so are the columns of its stack traces.
-  if (file.origin === "project") parts.push(sourceMapComment(file.file, source, probes.insertions));
+  parts.push(sourceMapComment(file.file, source, probes.insertions));
   return parts.join("");
 }
 

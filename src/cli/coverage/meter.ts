@@ -40,6 +40,13 @@ export class Meter {
   watch(suite: AnySuite): AnySuite {
     return {
       ...suite,
+      // A simulation makes a run without faults here, once in each worker.
+      arbitrary: (...given) => {
+        this.#sum.add(takeHits());
+        const arbitrary = suite.arbitrary(...given);
+        takeHits();
+        return arbitrary;
+      },
       system: (scenario) => {
         this.#runs++;
         // Otherwise a run would have fewer hits after some runs than after others.
