@@ -131,6 +131,58 @@ describe("bugs without ids", () => {
   });
 });
 
+describe("recorded runs", () => {
+  const [file, json] = [reports.at("recorded.json"), reports.at("recorded-table.json")];
+  const write = (runs: object, seed = 1) =>
+    writeFileSync(file, JSON.stringify({ format: 1, seed, profile: "quick", runs }));
+  const recordedRuns = () => reports.json<{ runs: Record<string, number> }>("recorded.json").runs;
+  const rows = () => reports.json<BugsResult>("recorded-table.json").bugs;
+  const bugs = (...args: readonly string[]) =>
+    inProcess(["bugs", ...SUITES, "--workers", "1", "--no-shrink", "--reports", reports.path, "--json", json, ...args]);
+  /** With this seed, run 0 fails with and without the bug C06. */
+  const seed = seedWith("limited", 1, [0], (scenario) => runScenario(COUNTER, scenario).verdict.kind === "violated");
+
+  test("--record keeps other bugs' runs, and --recorded finds the same failure in one run", async () => {
+    write({ C04: 7 }, seed);
+    expect((await bugs("C06", "--seed", `${seed}`, "--record", file)).status).toBe(0);
+    const searched = reports.json<Failure>("bugs", "C06.json");
+    expect(rows()[0]!.runs).toBeGreaterThan(1);
+    expect(recordedRuns()).toEqual({ C04: 7, C06: searched.origin!.run });
+    // A search of one run would not find it.
+    const { status, stdout } = await bugs("C06", "--seed", `${seed}`, "--runs", "1", "--recorded", file);
+    expect(status).toBe(0);
+    expect(stdout).toContain("Found by the recorded run: 1 of 1. Their runs and seconds do not measure a search.");
+    expect(rows()).toMatchObject([{ found: true, runs: 1, replays: true }]);
+    expect(reports.json<Failure>("bugs", "C06.json")).toEqual(searched);
+  });
+
+  test("a search follows if the recorded run also fails without the bug, or if there is none", async () => {
+    write({ C06: 0 }, seed);
+    const { status, stdout } = await bugs("C06", "C01", "--seed", `${seed}`, "--recorded", file, "--record", file);
+    expect(status).toBe(0);
+    expect(stdout).toContain("Found by the recorded run: 0 of 2.");
+    expect(stdout).toContain("Found only by a search: C06, C01.\n");
+    expect(recordedRuns()).toEqual({ C06: rows()[0]!.runs - 1, C01: rows()[1]!.runs - 1 });
+    expect(recordedRuns()["C06"]).toBeGreaterThan(0);
+  });
+
+  test("a recorded run is no proof: a bug that no run shows is not found", async () => {
+    write({ C02: 3 });
+    const { status } = await bugs("C02", "--runs", "10", "--recorded", file);
+    expect(status).toBe(1);
+    expect(rows()).toMatchObject([{ found: false, runs: 10 }]);
+  });
+
+  test.each([
+    ["--recorded", { C01: -1 }, 1, /recorded\.json:1:\d+: runs\.C01: /],
+    ["--recorded", {}, 2, /recorded\.json:1:\d+: seed: these runs were recorded with --seed 2, and this command has 1/],
+    ["--record", {}, 2, /seed: these runs were recorded with --seed 2/],
+  ])("%s refuses the runs %j of seed %i", async (option, runs, fileSeed, message) => {
+    write(runs, fileSeed);
+    expect(await bugs("C01", option, file)).toMatchObject({ status: 2, stderr: expect.stringMatching(message) });
+  });
+});
+
 test("does not count a run that also fails without the bug", async () => {
   // A counter exceeds its limit of three with three additions if it has the bug, and with four if not.
   const violates = (scenario: Scenario) => runScenario(COUNTER, scenario).verdict.kind === "violated";

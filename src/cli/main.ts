@@ -364,6 +364,11 @@ function addBugs(root: Command, done: Done): void {
     .addOption(new Option("--seed <n>", "seed of all runs").argParser(seedOption).default(1))
     .option("--profile <name>", "profile for bugs whose file names none", "quick")
     .option("--no-shrink", "save violations without shrinking them")
+    .option("--record <file>", "add to this file which run found each bug")
+    .option(
+      "--recorded <file>",
+      "try each bug's run from a file of --record first, and search only if it finds nothing",
+    )
     .addOption(workersOption())
     .addOption(reportsOption())
     .option("--json <file>", "write the table as JSON (seatrial schema bugs describes it)")

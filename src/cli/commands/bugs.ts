@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -21,6 +22,7 @@ import { paintFor } from "../paint.ts";
 import { Pool } from "../pool.ts";
 import { Progress } from "../progress.ts";
 import { NODE_VERSION, VERSION } from "../project.ts";
+import { type RecordedRuns, readRecordedRuns, renderRecordedRuns } from "../recorded-runs.ts";
 import { loadSuites } from "../suites.ts";
 import { mustBeWritable } from "../writing.ts";
 import { profileOf } from "./run.ts";
@@ -33,6 +35,8 @@ export interface BugsCommandOptions {
   readonly seed: number;
   readonly profile: string;
   readonly shrink: boolean;
+  readonly record?: string;
+  readonly recorded?: string;
   readonly workers?: number;
   readonly reports: string;
   readonly json?: string;
@@ -52,11 +56,26 @@ interface HuntSetting {
   readonly output: Output;
   readonly progress: Progress;
   readonly signal: AbortSignal;
+  /** The runs to try before a search. */
+  readonly recorded: RecordedRuns;
+}
+
+/** What a hunt came to. */
+interface HuntResult {
+  readonly row: BugResult;
+  /** The number of the run that found the bug; null if none did. */
+  readonly run: number | null;
+  /** Whether that was the recorded run, so that there was no search. */
+  readonly byRecordedRun: boolean;
 }
 
 /** Looks for seeded bugs, and prints a table of those found. */
 export async function bugs(ids: readonly string[], options: BugsCommandOptions): Promise<ExitStatus> {
-  mustBeWritable({ "--json": options.json });
+  const { record } = options;
+  mustBeWritable({ "--json": options.json, "--record": record });
+  const recorded: RecordedRuns =
+    options.recorded === undefined ? new Map() : readRecordedRuns(options.recorded, options);
+  const toRecord = new Map(record !== undefined && existsSync(record) ? readRecordedRuns(record, options) : []);
   const catalogue = loadCatalogue();
   const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
   if (picked.length === 0) throw new UsageError("there are no seeded bugs in scenarios/bugs");
@@ -67,14 +86,15 @@ export async function bugs(ids: readonly string[], options: BugsCommandOptions):
   output.prepare(join(options.reports, "bugs"));
   const progress = new Progress(options.seconds);
   const interrupts = catchInterrupts(() => progress.say(INTERRUPTED));
-  const setting: HuntSetting = { options, output, progress, signal: interrupts.signal };
-  let rows: readonly BugResult[];
+  const setting: HuntSetting = { options, output, progress, signal: interrupts.signal, recorded };
+  let results: readonly HuntResult[];
   try {
-    rows = await huntAll(hunts, setting);
+    results = await huntAll(hunts, setting);
   } finally {
     progress.clear();
     interrupts.release();
   }
+  const rows = results.map(({ row }) => row);
   const result: BugsResult = {
     format: 1,
     seatrial: VERSION,
@@ -85,7 +105,10 @@ export async function bugs(ids: readonly string[], options: BugsCommandOptions):
     unbroken: ids.length === 0 && !interrupts.signal.aborted ? unbroken(hunts, rows) : [],
   };
   if (options.json !== undefined) output.write(options.json, `${JSON.stringify(result, null, 2)}\n`);
+  for (const { row, run } of results) if (run !== null) toRecord.set(row.id, run);
+  if (record !== undefined) output.write(record, renderRecordedRuns(toRecord, options));
   process.stdout.write(render(result));
+  if (options.recorded !== undefined) process.stdout.write(renderRecorded(results, record !== undefined));
   if (interrupts.signal.aborted)
     process.stdout.write(`Interrupted: ${rows.length} of ${hunts.length} bugs were tried.\n`);
   if (interrupts.signal.aborted) return EXIT.interrupted;
@@ -123,11 +146,11 @@ const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 300, eventsMax: 100_000 };
 const BUGS_PER_POOL = 100;
 
 /** Looks for several bugs at a time, each with one worker, or with more if there are fewer bugs than workers. */
-async function huntAll(hunts: readonly Hunt[], setting: HuntSetting): Promise<readonly BugResult[]> {
+async function huntAll(hunts: readonly Hunt[], setting: HuntSetting): Promise<readonly HuntResult[]> {
   const { options, progress, signal } = setting;
   const workers = options.workers ?? availableParallelism();
   const lanes = Math.min(workers, hunts.length);
-  const rows = new Map<Hunt, BugResult>();
+  const results = new Map<Hunt, HuntResult>();
   const waiting = [...hunts];
   const work = async (lane: number) => {
     const share = Math.floor(workers / lanes) + (lane < workers % lanes ? 1 : 0);
@@ -136,11 +159,11 @@ async function huntAll(hunts: readonly Hunt[], setting: HuntSetting): Promise<re
       try {
         for (let tried = 0; tried < BUGS_PER_POOL && waiting.length > 0 && !signal.aborted; tried++) {
           const target = waiting.shift()!;
-          const row = await hunt(target, pool, setting);
+          const result = await hunt(target, pool, setting);
           // An interrupted hunt does not show that the bug cannot be found.
-          if (signal.aborted && !row.found) return;
-          rows.set(target, row);
-          progress.say(lineOf(row));
+          if (signal.aborted && !result.row.found) return;
+          results.set(target, result);
+          progress.say(lineOf(result));
         }
       } finally {
         await pool.close();
@@ -148,10 +171,10 @@ async function huntAll(hunts: readonly Hunt[], setting: HuntSetting): Promise<re
     }
   };
   await Promise.all(Array.from({ length: lanes }, (_, lane) => work(lane)));
-  return hunts.flatMap((target) => rows.get(target) ?? []);
+  return hunts.flatMap((target) => results.get(target) ?? []);
 }
 
-async function hunt(target: Hunt, pool: Pool, setting: HuntSetting): Promise<BugResult> {
+async function hunt(target: Hunt, pool: Pool, setting: HuntSetting): Promise<HuntResult> {
   const { options, progress, signal } = setting;
   const { plan, entry, bug } = target;
   progress.begin(`${entry.bug.id}: starting`);
@@ -159,13 +182,24 @@ async function hunt(target: Hunt, pool: Pool, setting: HuntSetting): Promise<Bug
   progress.begin(entry.bug.id);
   const started = performance.now();
   const making = { bail: true, selfCheck: false, bug, runSecondsMax: Math.max(60, options.seconds) };
-  const outcome = await runCampaign(new PoolCrew(pool, plan, making), plan, {
-    ...making,
-    secondsMax: options.seconds,
-    signal,
-    onBatch: (_, tally) => progress.update(stateOf(tally, options.runs ?? null)),
-  });
-  return rowOf(target, setting, pool, outcome, (performance.now() - started) / 1000);
+  const search = (runs: CampaignPlan) =>
+    runCampaign(new PoolCrew(pool, runs, making), runs, {
+      ...making,
+      secondsMax: options.seconds,
+      signal,
+      onBatch: (_, tally) => progress.update(stateOf(tally, options.runs ?? null)),
+    });
+  const recordedRun = setting.recorded.get(entry.bug.id);
+  const tried = recordedRun === undefined ? null : await search(withOneRun(plan, recordedRun));
+  const byRecordedRun = tried !== null && tried.tally.violations.length > 0;
+  const outcome = byRecordedRun ? tried : await search(plan);
+  const row = await rowOf(target, setting, pool, outcome, (performance.now() - started) / 1000);
+  return { row, run: outcome.tally.violations[0]?.run ?? null, byRecordedRun };
+}
+
+/** The shard of a plan that has only this run. */
+function withOneRun(plan: CampaignPlan, run: number): CampaignPlan {
+  return { ...plan, runs: run + 1, shard: { index: run, of: run + 1 } };
 }
 
 async function rowOf(
@@ -203,7 +237,7 @@ async function rowOf(
     budget: SHRINK_BUDGET,
   });
   const finished = await unlessAborted(finish, signal);
-  const { scenario, hash } = finished ?? found;
+  const { scenario, hash } = options.shrink ? (finished ?? found) : found;
   const file = join(options.reports, "bugs", `${bug.id}.json`);
   const origin = { seed: plan.seed, profile: plan.profile.name, run: found.run };
   const failure = failureOf(
@@ -212,10 +246,10 @@ async function rowOf(
     replayCommand(file, options.suites ?? []),
   );
   const saved = output.writeFailure(file, failure);
-  const again = await unlessAborted(
-    pool.run("scenario", { suite: plan.suite, bug: patched, scenario, selfCheck: false }),
-    signal,
-  );
+  // Without shrinking, `finish` has already repeated the run that was found.
+  const again = options.shrink
+    ? await unlessAborted(pool.run("scenario", { suite: plan.suite, bug: patched, scenario, selfCheck: false }), signal)
+    : finished;
   return {
     ...row,
     found: true,
@@ -247,10 +281,21 @@ function stateOf({ sums, violations, faults }: Tally, total: number | null) {
   };
 }
 
-function lineOf({ id, found, property, runs, seconds }: BugResult): string {
+function lineOf({ row: { id, found, property, runs, seconds }, run, byRecordedRun }: HuntResult): string {
   return found
-    ? `${id}: found by ${property} in run ${runs - 1}, after ${duration(seconds)}`
+    ? `${id}: found by ${property} in ${byRecordedRun ? "its recorded run" : "run"} ${run}, after ${duration(seconds)}`
     : `${id}: NOT FOUND in ${counted(runs, "run")}, ${duration(seconds)}`;
+}
+
+/** Says which rows of the table do not measure a search, and which bugs needed one. */
+function renderRecorded(results: readonly HuntResult[], isRecording: boolean): string {
+  const count = results.filter(({ byRecordedRun }) => byRecordedRun).length;
+  const searched = results.filter(({ row, byRecordedRun }) => row.found && !byRecordedRun).map(({ row }) => row.id);
+  const hint = isRecording ? "" : " --record adds their runs to the file.";
+  return [
+    `Found by the recorded run: ${count} of ${results.length}. Their runs and seconds do not measure a search.\n`,
+    searched.length > 0 ? `Found only by a search: ${searched.join(", ")}.${hint}\n` : "",
+  ].join("");
 }
 
 function render({ bugs: rows, seed, unbroken }: BugsResult): string {
