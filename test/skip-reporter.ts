@@ -5,7 +5,7 @@ import { counted } from "../src/reporters/format.ts";
 import { NO_DATA } from "./data-folder.ts";
 
 /** The reason of a test that was skipped by `skipIf` or `.skip`, which take none. */
-const NO_REASON = "skipped by a condition in the test file";
+const NO_REASON = "a condition in the test file, such as a missing Chromium or Redis";
 
 /** A test that runs only on request names the variable that turns it on, as in `SEATRIAL_UPSTREAM=1 runs it`. */
 const ON_REQUEST = /^SEATRIAL_\w+=1 runs it/;
