@@ -3,12 +3,17 @@ import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { Redis } from "ioredis";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
-import { suitesIn } from "../suites.ts";
-import { inProcess, Reports, seatrial } from "../testing.ts";
+import { workOf } from "../campaign.ts";
+import { collectCoverage } from "../coverage/index.ts";
+import { PoolCrew } from "../crew.ts";
+import { Pool } from "../pool.ts";
+import { loadSuites, suiteNamed, suitesIn } from "../suites.ts";
+import { FIXTURES, inProcess, Reports, seatrial } from "../testing.ts";
 import { Channel } from "./channel.ts";
 import { connect, PREFIX, shownAddress } from "./connection.ts";
+import { openForeman } from "./foreman.ts";
 import { Helper } from "./helper.ts";
 import { misfit, needsOf } from "./needs.ts";
 import { packed, unpacked } from "./own-code.ts";
@@ -107,6 +112,106 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     expect(resultOf().runs).toBeGreaterThan(0);
   });
 
+  test("with --time, the command ends undecided if no worker comes", async () => {
+    const { status, stdout } = await inProcess([
+      ...COMMON,
+      "--time",
+      "1s",
+      "--reports",
+      reports.path,
+      "--queue",
+      redis.url,
+    ]);
+    expect(stdout).toContain("no worker came within 1 s");
+    expect(resultOf()).toMatchObject({ verdict: "unknown", runs: 0 });
+    expect(status).toBe(3);
+  });
+
+  test("names a database that does not exist, and a user without channels", async () => {
+    const client = new Redis(redis.url);
+    onTestFinished(() => client.disconnect());
+    await client.call("ACL", "SETUSER", "ci", "on", ">secret", "~*", "resetchannels", "+@all");
+    const asUser = redis.url.replace("//", "//ci:secret@");
+    const problems = [
+      [`${redis.url}/99`, "DB index is out of range"],
+      [`${redis.url}/two`, "a database is a number"],
+      [asUser, "its user lacks a permission"],
+    ] as const;
+    for (const [url, problem] of problems) {
+      const { status, stderr } = await inProcess([...COMMON, "--reports", reports.path, "--queue", url]);
+      expect([status, stderr]).toEqual([2, expect.stringContaining(problem)]);
+      expect(stderr).not.toContain("secret");
+    }
+    // Only a process of its own shows that nothing keeps it alive.
+    const { status, stderr } = await seatrial(["worker", asUser]);
+    expect([status, stderr]).toEqual([2, expect.stringContaining("'~seatrial:*' '&seatrial:*' +@all")]);
+    await client.call("ACL", "SETUSER", "ci", "resetkeys", "~seatrial:*", "&seatrial:*");
+    await help(asUser);
+    expect((await inProcess([...COMMON, "--reports", reports.path, "--queue", asUser])).status).toBe(0);
+  });
+
+  test("a Redis that is full is refused at the start, and later leaves the campaign undecided", async () => {
+    const full = await TestRedis.start();
+    const client = new Redis(full.url);
+    onTestFinished(async () => {
+      client.disconnect();
+      await full.remove();
+    });
+    const args = [...COMMON, "--reports", reports.path, "--queue", full.url];
+    const command = inProcess(args);
+    await until(async () => (await client.keys(`${PREFIX}:*:runs-0`)).length > 0);
+    await client.config("SET", "maxmemory", "1");
+    expect((await command).status).toBe(3);
+    expect(resultOf().unknown).toMatchObject([{ run: 0, reason: expect.stringContaining("it is full") }]);
+    const { status, stderr } = await inProcess(args);
+    expect([status, stderr]).toEqual([2, expect.stringContaining("cannot be used as a queue: it is full")]);
+  });
+
+  test.each(["counter", "raft"])(
+    "the coverage of %s is that of one machine, although a batch is made twice",
+    async (name) => {
+      const modules = name === "raft" ? [] : [join(FIXTURES, "suites.ts")];
+      const before = process.cwd();
+      process.chdir(FIXTURES);
+      const suite = suiteNamed(await loadSuites(modules, [name]), name);
+      const plan = { suite: name, profile: suite.profiles["quick"]!, seed: 3, runs: 6, shard: { index: 0, of: 1 } };
+      const limits = { runSecondsMax: 300, secondsMax: Number.POSITIVE_INFINITY, signal: new AbortController().signal };
+      const options = { bail: false, selfCheck: false, coverage: true, ...limits };
+      const pool = new Pool({ workers: 1, suites: modules, coverage: true });
+      const own = { modules, findings: [], results: [] };
+      const foreman = await openForeman(redis.url, pool, [{ suite, plan }], own, () => {});
+      const client = new Redis(redis.url);
+      onTestFinished(async () => {
+        process.chdir(before);
+        client.disconnect();
+        await foreman.close(true);
+        await pool.close();
+      });
+      await workOf(pool).campaign(plan, options);
+      const local = await collectCoverage(pool, suite, modules);
+      expect(local.some(({ lines }) => lines.some(([, hits]) => hits > 0))).toBe(true);
+
+      // The worker loses its lock while it makes the first batch, and so its result is refused.
+      const { make } = PoolCrew.prototype;
+      let attempts = 0;
+      const spy = vi.spyOn(PoolCrew.prototype, "make").mockImplementation(async function (
+        this: PoolCrew,
+        runs,
+        giveUp,
+      ) {
+        const [lock] = await client.keys(`${PREFIX}:*:runs-0:lock`);
+        if (lock !== undefined && runs[0] === 0 && attempts++ === 0) await client.del(lock);
+        return make.call(this, runs, giveUp);
+      });
+      onTestFinished(() => spy.mockRestore());
+      await help(redis.url);
+      await foreman.campaign(plan, options);
+      expect(attempts).toBe(2);
+      expect(foreman.takeCoverage(name)).toEqual(local);
+      expect([foreman.takeCoverage(name), pool.takeHits()]).toEqual([[], []]);
+    },
+  );
+
   test("refuses workers of another version", async () => {
     const connection = await connect(redis.url, () => {});
     const channel = await Channel.open(connection.redis);
@@ -126,6 +231,18 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     expect(status).toBe(2);
   });
 });
+
+/** Starts a worker in this process, for the rest of the test. */
+async function help(url: string): Promise<void> {
+  const over = new AbortController();
+  const connection = await connect(url, () => {});
+  const helping = Helper.work(connection, 1, { signal: over.signal, say: () => {} });
+  onTestFinished(async () => {
+    over.abort();
+    await helping;
+    connection.redis.disconnect();
+  });
+}
 
 async function until(condition: () => Promise<boolean>): Promise<void> {
   while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 20));
