@@ -4,6 +4,8 @@ on:
   schedule:
     - cron: "0 2 * * *"
   workflow_dispatch:
+permissions:
+  contents: read
 jobs:
   part:
     runs-on: ubuntu-latest
@@ -12,31 +14,48 @@ jobs:
       matrix:
         part: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - run: npm ci
-      - run: npx seatrial run --profile long --seed ${{ github.run_number }} --shard ${{ matrix.part }}/8 --json part-${{ matrix.part }}.json
-      - uses: actions/upload-artifact@v4
+      - run: >-
+          npx seatrial run --profile long --seed ${{ github.run_number }} --shard ${{ matrix.part }}/8
+          --coverage --json part-${{ matrix.part }}.json
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: part-${{ matrix.part }}
+          # A part that runs again replaces its result.
+          overwrite: true
           path: |
             part-${{ matrix.part }}.json
             reports/failures
+  # The verdict of the campaign. It fails if a part is violated, undecided or missing.
   whole:
     needs: part
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - run: npm ci
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           merge-multiple: true
       - run: npx seatrial report part-*.json --format markdown --out "$GITHUB_STEP_SUMMARY"
+      - run: npx seatrial report part-*.json --exit-code
+      # A part may also fail after it has written its result.
+      - name: Fail if a part has failed
+        if: needs.part.result != 'success'
+        run: exit 1
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          # campaign.html, lcov and Cobertura files, and the failures of all parts.
+          name: campaign
+          overwrite: true
+          path: reports
