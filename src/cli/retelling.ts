@@ -7,7 +7,8 @@ import { type RunResult, runScenario } from "../harness/run.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { reasonOf } from "../host/user-files.ts";
 import type { Redactor } from "../narration/redactor.ts";
-import { type Line, Story } from "../narration/story.ts";
+import { type Line, Story, withNote } from "../narration/story.ts";
+import { abridged } from "../narration/text.ts";
 import { type LineFormat, linesIn, narrationOf } from "../narration/trace-lines.ts";
 import type { TraceEntry, TraceLine } from "../simulator/trace.ts";
 import { redactorFor } from "./redaction.ts";
@@ -48,7 +49,7 @@ export interface Retold {
 /** Runs a scenario, and keeps only the requested parts of its trace. */
 export function retell(suite: AnySuite, { scenario, recorded, format, tail, file }: RetellTask): Retold {
   const change = new FirstChange(recorded);
-  const story = new Story();
+  const story = new Story(scenario.faults);
   const last = new Tail(tail);
   const redactor = redactorFor(suite, scenario);
   const concealed = redactor.after(suite.system(scenario).concealed);
@@ -76,7 +77,7 @@ export function retell(suite: AnySuite, { scenario, recorded, format, tail, file
     outcome.kind === "ended" && outcome.result.verdict.kind === "violated" ? outcome.result.verdict.violation : null;
   return {
     outcome,
-    story: violation === null ? [] : story.of(violation),
+    story: violation === null ? [] : story.of(violation).map(abridgedLine),
     tail: last.lines(),
     lines: shown.count,
     leftOut: shown.leftOut,
@@ -91,6 +92,13 @@ function outcomeOf(run: () => RunResult): Outcome {
   } catch (error) {
     return { kind: "fault", message: describeError(error) };
   }
+}
+
+/** The length of a line of a story. A program may print whole documents. */
+const STORY_LINE_MAX = 800;
+
+function abridgedLine(line: Line): Line {
+  return withNote({ ...line, what: abridged(line.what, STORY_LINE_MAX) });
 }
 
 /** An error, or the user's own explanation of a violation, may quote a secret. */

@@ -26,6 +26,7 @@ async function firstScreen(file: string): Promise<string> {
   const lines = verdictOf({ ...subject, retold, width: format.width, paint: PLAIN });
   return `${lines.join("\n")}\n`
     .replace(/ at [\d.]+ s, event [\d,]+$/m, "")
+    .replace(/ times in [\d.]+ \S+\)/g, " times)")
     .replace(/^ +(-[\d.]+ m?s|0) {2}/gm, (time) => " ".repeat(time.length));
 }
 

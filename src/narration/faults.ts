@@ -29,11 +29,13 @@ export function tellOfWorld({ what, process, text, atUs }: TraceEntry): Told | n
       const verdict = /^violated (.*)$/s.exec(words)?.[1];
       if (verdict !== undefined)
         return { who: SCENARIO, what: `${VIOLATED} ${verdict}`, weight: WEIGHT.turn, about: [] };
-      const isStart = words === "boot";
+      const missed = /^fault (\w+ finds nothing to strike)$/.exec(words)?.[1];
+      if (missed !== undefined) return { who: SCENARIO, what: `${FAULT} ${missed}`, weight: WEIGHT.detail, about: [] };
+      const isBoot = words === "boot";
       return {
         who: process?.id ?? SCENARIO,
-        what: isStart ? "starts" : words === "heal" ? "all faults end, and processes start again" : words,
-        weight: isStart && atUs === 0 ? WEIGHT.detail : weightOf(words),
+        what: isBoot ? "starts" : words === "heal" ? "all faults end, and processes start again" : words,
+        weight: isBoot && atUs === 0 ? WEIGHT.detail : weightOf(words),
         about: [],
       };
     }
@@ -47,6 +49,11 @@ export function isEnd({ what, process, text }: TraceEntry): boolean {
   return what.kind === "words" && process?.status === "down" && /^(power lost|killed$|stops: )/.test(text().trim());
 }
 
+/** Whether a process starts here. */
+export function isStart({ what, text }: TraceEntry): boolean {
+  return what.kind === "words" && text().trim() === "boot";
+}
+
 /** A fault of the network is often many at once, one for each link. */
 function togetherWith({ fault: { kind } }: FaultTold, atUs: Micros): Pick<Told, "alike"> {
   return kind === "link" || kind === "clog" || kind === "refuse" ? { alike: `${FAULT} ${kind} ${atUs}` } : {};
@@ -58,7 +65,7 @@ function weightOf(words: string): Told["weight"] {
   if (words === "heal") return WEIGHT.change;
   // The line of the fault already says this.
   if (/^(paused$|killed$|power lost)/.test(words)) return WEIGHT.detail;
-  return /^operation |^fault .* finds nothing/.test(words) ? WEIGHT.detail : WEIGHT.turn;
+  return /^operation /.test(words) ? WEIGHT.detail : WEIGHT.turn;
 }
 
 function ofFault({ targets, others }: FaultTold, what: string): Told {

@@ -20,6 +20,12 @@ export interface Told {
   readonly about: readonly string[];
   /** Of lines that are alike, a long story only has the last one. Left out: no other is like it. */
   readonly alike?: string;
+  /** Lines with the same value repeat each other, and a story folds them into one. Left out: only equal lines do. */
+  readonly same?: string;
+  /** What becomes true here: `index 5`, `version 12`. If an explanation has these words, it cites the first such line. */
+  readonly facts?: readonly string[];
+  /** The line that a program has printed, if it is about one. No trace cuts it. */
+  readonly output?: string;
 }
 
 /** Describes the entries of one run in words. It gets them in order, and may remember earlier ones. */
@@ -29,4 +35,6 @@ export interface Narrator<T extends MachineTypes> {
    * state is the last one, and `durable` is what its disk has left.
    */
   tell(entry: TraceEntry<T>): readonly Told[];
+  /** The lines about what a process has done as it started. The entry has its first state. */
+  tellStart?(entry: TraceEntry<T>): readonly Told[];
 }

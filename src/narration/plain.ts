@@ -3,6 +3,10 @@ import type { TraceEntry } from "../simulator/trace.ts";
 import { type Narrator, type Told, WEIGHT } from "./narrator.ts";
 import { quoted } from "./text.ts";
 
+/** A text may be an error message, whose cause comes last. */
+const TEXT_MAX = 400;
+const VALUE_MAX = 120;
+
 /** The narrator for suites that have none: shows messages and requests by their kinds and fields. */
 export class PlainNarrator implements Narrator<MachineTypes> {
   #sent: unknown = null;
@@ -41,8 +45,10 @@ export class PlainNarrator implements Narrator<MachineTypes> {
 
 /** `append term=3 entries=[…]`: the kind of a value, and its fields. */
 function valueText(value: unknown): string {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return quoted(value);
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return quoted(value, TEXT_MAX);
   const { kind, ...fields } = value as Readonly<Record<string, unknown>>;
-  const parts = Object.entries(fields).map(([name, field]) => `${name}=${quoted(field)}`);
+  const parts = Object.entries(fields).map(
+    ([name, field]) => `${name}=${quoted(field, typeof field === "string" ? TEXT_MAX : VALUE_MAX)}`,
+  );
   return [...(typeof kind === "string" ? [kind] : []), ...parts].join(" ");
 }

@@ -28,6 +28,7 @@ test.each(["", "a", "ab"])("hides a value in a longer text in base64, after %j",
 
 test("hides a value that is cut off, and values that overlap", () => {
   expect(knowing("correct-horse").text("is correct-h… and correct-hat")).toBe("is ***… and correct-hat");
+  expect(knowing("correct-horse").text("is …ct-horse!")).toBe("is …***!");
   expect(knowing("abcdefgh", "efghijkl").text("<abcdefghijkl>")).toBe("<***>");
 });
 

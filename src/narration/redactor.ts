@@ -35,11 +35,14 @@ export class Redactor {
       if (spelling.length >= LENGTH_MIN) this.#addSpelling(spelling);
   }
 
-  /** The text without the values. The beginning of a value that `…` cuts off is hidden, too. */
-  text(text: string): string {
-    if (this.isEmpty) return text;
+  /** The text without the values. What is left of a value before or after `…` is hidden, too. */
+  text(whole: string): string {
+    if (this.isEmpty) return whole;
     let result = "";
     let copied = 0;
+    const text = whole.includes("…")
+      ? whole.replace(/…([^…]+)/g, (_, after: string) => `…${this.#withoutEnd(after)}`)
+      : whole;
     for (let at = 0; at + LENGTH_MIN <= text.length; at++) {
       const end = at + this.#lengthAt(text, at);
       if (end === at || end <= copied) continue;
@@ -55,8 +58,8 @@ export class Redactor {
   /** A line of a trace without the values. */
   line<T extends Told>(line: T): T {
     if (this.isEmpty) return line;
-    const alike = line.alike === undefined ? {} : { alike: this.text(line.alike) };
-    return { ...line, what: this.text(line.what), about: line.about.map((name) => this.text(name)), ...alike };
+    const { who, whom, ...words } = line;
+    return { ...line, ...this.data(words) };
   }
 
   /** A replacer for JSON.stringify that hides the values in texts and keys, after another replacer. */
@@ -79,6 +82,19 @@ export class Redactor {
   #addSpelling(spelling: string): void {
     const start = spelling.slice(0, LENGTH_MIN);
     this.#spellings.set(start, (this.#spellings.get(start) ?? new Set<string>()).add(spelling));
+  }
+
+  /** Hides the end of a value with which a text begins. */
+  #withoutEnd(text: string): string {
+    const start = text.slice(0, LENGTH_MIN);
+    let longest = 0;
+    if (start.length === LENGTH_MIN)
+      for (const spellings of this.#spellings.values())
+        for (const spelling of spellings) {
+          const at = spelling.indexOf(start);
+          if (at >= 0 && text.startsWith(spelling.slice(at))) longest = Math.max(longest, spelling.length - at);
+        }
+    return longest === 0 ? text : HIDDEN + text.slice(longest);
   }
 
   /** The length of the longest value that begins here; 0 if none does. */

@@ -121,8 +121,7 @@ function aliasesOf(named: ReadonlySet<string>, lines: readonly Line[]): Readonly
 }
 
 /** Whether a text contains a whole name: `m1` is neither in `m12` nor in `m1/a`. */
-function isIn(name: string, text: string): boolean {
-  const part = /[\p{L}\p{N}_/-]/u;
+export function isIn(name: string, text: string, part = /[\p{L}\p{N}_/-]/u): boolean {
   for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
     const [before, after] = [text.charAt(at - 1), text.charAt(at + name.length)];
     if (!part.test(before) && !part.test(after)) return true;

@@ -33,7 +33,7 @@ export class Columns {
     this.#actors = actors;
   }
 
-  /** @param mayWrap whether a long text may continue on a second line */
+  /** @param mayWrap whether a long text continues on further lines, or is cut */
   line(time: string, told: Told, times = 1, mayWrap = false): string {
     const actors = printable(actorsOf(told));
     // As wide as the longest actors so far, except for very long ones.
@@ -43,8 +43,20 @@ export class Columns {
     const what = printable(told.what);
     if (this.#width === 0) return start + what + again;
     const room = Math.max(20, this.#width - start.length - again.length);
-    const cut = mayWrap && what.length > room ? what.lastIndexOf(" ", room) : -1;
-    if (cut <= 0) return start + shortened(what, room) + again;
-    return `${start}${what.slice(0, cut)}\n${" ".repeat(start.length)}${shortened(what.slice(cut + 1), room)}${again}`;
+    return start + (mayWrap ? rowsOf(what, room).join(`\n${" ".repeat(start.length)}`) : shortened(what, room)) + again;
   }
+}
+
+/** Breaks a text into rows, between words where that is possible. */
+function rowsOf(text: string, length: number): string[] {
+  const rows: string[] = [];
+  let at = 0;
+  while (text.length - at > length) {
+    const space = text.slice(at, at + length + 1).lastIndexOf(" ");
+    // Never break a surrogate pair.
+    const end = space > 0 ? space : length - (/[\ud800-\udbff]/.test(text.charAt(at + length - 1)) ? 1 : 0);
+    rows.push(text.slice(at, at + end));
+    at += space > 0 ? end + 1 : end;
+  }
+  return [...rows, text.slice(at)];
 }

@@ -4,7 +4,8 @@ import type { Happening, TraceEntry } from "../simulator/trace.ts";
 import { WORDS } from "../simulator/trace.ts";
 import { SCENARIO } from "./faults.ts";
 import { type Told, WEIGHT } from "./narrator.ts";
-import { type Incident, Story } from "./story.ts";
+import { Columns } from "./render.ts";
+import { type Incident, Story, withNote } from "./story.ts";
 
 type Types = { state: null; message: object; request: null; response: null; record: null; durable: null; config: null };
 
@@ -90,4 +91,67 @@ describe("a story", () => {
       { what: "get k: 1", event: 3 },
     ]);
   });
+});
+
+describe("a story has what the explanation cites", () => {
+  /** So many lines about the named key that no other one has room. */
+  function crowded(run: Run): Run {
+    for (let i = 100; i < 140; i++)
+      run.happens(i, "m1", WORDS, { what: `writes k/1=${i}`, weight: WEIGHT.turn, about: ["k/1"] });
+    return run;
+  }
+
+  function asked(run: Run, event: number, id: string, words: string, answer: string): Run {
+    const input = { kind: "request", id, body: null, ...clock } as const;
+    const line = { weight: WEIGHT.detail, about: [id] };
+    return run
+      .happens(event, "m2", { kind: "step", before: null, input }, { ...line, what: words })
+      .happens(
+        event + 1,
+        "m2",
+        { kind: "effect", effect: { kind: "reply", id, response: null } },
+        { ...line, what: answer },
+      );
+  }
+
+  test.each([
+    ["a request by its id", "op1 of k/1 is lost"],
+    ["a value in quotation marks", 'k/1 has lost "apple"'],
+    ["a number", "k/1 has lost write 17"],
+  ])("%s, with request and answer", (_, explanation) => {
+    const run = asked(asked(new Run(), 1, "op1", "put apple n=17", "stored"), 3, "op2", "put pear n=18", "stored too");
+    const told = crowded(run).of(explanation, 200);
+    expect(told.slice(0, 2)).toEqual(["put apple n=17", "stored"]);
+    expect(told).not.toContain("put pear n=18");
+  });
+
+  test("the first line that makes a fact true, however long ago", () => {
+    const run = new Run().happens(1, "m2", WORDS, { what: "renews", weight: WEIGHT.plumbing, facts: ["version 40"] });
+    for (let i = 2; i < 41_000; i++) run.happens(2, "m2", WORDS, { what: "beats", weight: WEIGHT.plumbing });
+    const [first] = crowded(run).story.of({
+      explanation: "k/1 goes from version 57 to 40",
+      evidence: {},
+      event: 200,
+      atUs: 2e8,
+    });
+    expect(withNote(first!).what).toBe("renews (version 40)");
+  });
+});
+
+test("a story folds repeats, and keeps the first outcome that differs", () => {
+  const run = new Run().happens(1, "m1", WORDS, { what: "create: timeout", same: "timeout", weight: WEIGHT.detail });
+  for (let i = 2; i < 14; i++)
+    run.happens(i, "m1", WORDS, { what: `create: pod-${i} is over quota`, same: "quota", about: ["k/1"] });
+  const lines = run.story.of({ explanation: "k/1 is short", evidence: {}, event: 20, atUs: 2e7 });
+  expect(lines.map((line) => withNote(line).what)).toEqual([
+    "create: timeout",
+    "create: pod-2 is over quota (12 times in 11 s)",
+  ]);
+});
+
+test("a line of a story continues on further rows, and loses no word", () => {
+  const what = `${"refused because ".repeat(20)}${"x".repeat(70)} used: pods=6`;
+  const rows = new Columns(60).line("0", { who: "m1", what, weight: WEIGHT.change, about: [] }, 1, true).split("\n");
+  expect(Math.max(...rows.map(({ length }) => length))).toBeLessThanOrEqual(60);
+  expect(rows.join("").replaceAll(" ", "")).toBe(`0m1${what.replaceAll(" ", "")}`);
 });

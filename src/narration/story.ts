@@ -1,9 +1,13 @@
 import type { Micros } from "../../models/kernel/index.ts";
+import type { Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import { Causes } from "./causes.ts";
+import { Citations } from "./citations.ts";
+import { FaultLines } from "./fault-lines.ts";
 import { SCENARIO, VIOLATED } from "./faults.ts";
 import { type Told, WEIGHT } from "./narrator.ts";
 import { isNetworkFault, Relevance } from "./relevance.ts";
+import { Repeats, repeatKeyOf } from "./repeats.ts";
 
 /** A line with its position in the run. */
 export interface Line extends Told {
@@ -11,6 +15,8 @@ export interface Line extends Told {
   readonly atUs: Micros;
   /** The number of lines before it. */
   readonly number: number;
+  /** What a story adds to the line: how often it is repeated, or why it is cited. */
+  readonly note?: string;
 }
 
 /** The event that a story explains, usually a violation. */
@@ -25,38 +31,52 @@ export interface Incident {
 /** How many lines to keep of those that change something, and as many of the others, so that a long run does not fill the memory. */
 const REMEMBERED = 20_000;
 
-/** The maximum length of a story. */
+/** The length of a story, unless its faults and the events that the explanation cites need more room. */
 const LINES_MAX = 14;
 
-/** The maximum number of network faults in a story. */
+/** The room that is left for other lines in any case. */
+const OTHERS_MIN = 9;
+
+/** The maximum number of network faults in the story of a run that has too many faults to show all. */
 const NETWORK_FAULTS_MAX = 2;
 
 /** The minimum score of a line in a story (see {@link Relevance}). */
 const SCORE_MIN = 2.6;
 
 /**
- * Remembers the lines of a run, and picks those that led to an incident: the faults, the messages and timers that caused its
- * event, and changes of the objects that its explanation names.
+ * Remembers the lines of a run, and picks those that led to an incident: every fault, every event that its explanation cites, the
+ * messages and timers that caused its event, and changes of the objects that it names.
  */
 export class Story {
   readonly #causes = new Causes();
+  readonly #citations = new Citations();
+  readonly #faults: FaultLines;
   #told = 0;
   /** The time of the last event of a process. */
   #last: Micros = -1;
   #changes: Line[] = [];
   #others: Line[] = [];
 
+  /** @param faults those of the scenario, so that the story can name the ones that do not strike */
+  constructor(faults: readonly Fault[] = []) {
+    this.#faults = new FaultLines(faults);
+  }
+
   /** Adds the lines about an entry. */
   take(entry: TraceEntry, told: readonly Told[]): void {
     this.#causes.take(entry);
     if (entry.process !== null) this.#last = entry.atUs;
+    const lines: Line[] = [];
     for (const one of told) {
       // The line about the violation does not explain it.
       if (one.who === SCENARIO && one.what.startsWith(VIOLATED)) continue;
       const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#told++ };
+      lines.push(line);
       if (one.weight >= WEIGHT.change) this.#changes.push(line);
       else this.#others.push(line);
     }
+    this.#faults.take(entry, lines);
+    this.#citations.take(entry, lines);
     if (this.#changes.length > 2 * REMEMBERED) this.#changes = thinned(this.#changes);
     if (this.#others.length > 2 * REMEMBERED) this.#others = this.#others.slice(-REMEMBERED);
   }
@@ -64,6 +84,22 @@ export class Story {
   /** The few lines that led to an incident, in the order of the run. */
   of(incident: Incident): readonly Line[] {
     const lines = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
+    const inOrder = lines.toSorted(byPlace);
+    const required = distinct([...this.#faults.of(incident), ...this.#citations.of(incident, inOrder)]);
+    const shown = new Set(required.map(({ number }) => number));
+    const others = this.#ranked(lines, incident).filter(({ number }) => !shown.has(number));
+    const chosen = [...required, ...others.slice(0, Math.max(OTHERS_MIN, LINES_MAX - required.length))];
+    const repeats = new Repeats(inOrder);
+    const keys = new Set(chosen.map(repeatKeyOf));
+    const different = chosen
+      .flatMap((line) => repeats.firstDifferent(line) ?? [])
+      .filter((line) => !keys.has(repeatKeyOf(line)));
+    const missing = this.#citations.missingFrom(chosen, incident, inOrder);
+    return repeats.counted(distinct([...chosen, ...different, ...missing]).sort(byPlace));
+  }
+
+  /** The lines that have to do with an incident, without repeats, the most relevant first. */
+  #ranked(lines: readonly Line[], incident: Incident): readonly Line[] {
     const relevance = new Relevance(lines, incident, this.#causesOf(incident));
     const scored = lines.map((line) => ({ line, score: relevance.of(line) }));
     const completed = new Set(scored.flatMap(({ line }) => openingsOf(line)));
@@ -72,21 +108,34 @@ export class Story {
     const needed = whole.filter(({ score }) => score >= SCORE_MIN);
     // An explanation without names, and a run without faults, point to nothing: then everything that changed something counts.
     const told = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
-    const best = lastOfEach(told, textOf);
-    const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? textOf(line)) : best;
+    const best = lastOfEach(told, repeatKeyOf);
+    const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? repeatKeyOf(line)) : best;
     let faults = 0;
     return few
       .sort((a, b) => b.score - a.score)
       .filter(({ line }) => !isNetworkFault(line) || ++faults <= NETWORK_FAULTS_MAX)
-      .slice(0, LINES_MAX)
-      .map(({ line }) => line)
-      .sort((a, b) => a.number - b.number);
+      .map(({ line }) => line);
   }
 
   /** An incident between two events, such as a property that is still pending at a time limit, has no cause. */
   #causesOf({ event, atUs }: Incident): ReadonlyMap<number, number> {
     return this.#last === atUs ? this.#causes.of(event) : new Map();
   }
+}
+
+/** A line of a story with its note as a part of its text. */
+export function withNote({ note, ...line }: Line): Line {
+  return note === undefined ? line : { ...line, what: `${line.what} (${note})` };
+}
+
+function byPlace(a: Line, b: Line): number {
+  return a.atUs - b.atUs || a.number - b.number;
+}
+
+/** Each line once, in its first version. */
+function distinct(lines: readonly Line[]): Line[] {
+  const seen = new Set<number>();
+  return lines.filter(({ number }) => !seen.has(number) && seen.add(number));
 }
 
 interface Scored {

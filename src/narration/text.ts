@@ -19,6 +19,13 @@ export function shortened(text: string, length: number): string {
   return `${text.slice(0, end)}…`;
 }
 
+/** Cuts the middle out of a long text. The cause in a message is at its beginning or at its end. */
+export function abridged(text: string, length: number): string {
+  if (text.length <= length) return text;
+  const end = text.slice(-Math.floor(length / 2)).replace(/^[\udc00-\udfff]/, "");
+  return shortened(text, length - end.length) + end;
+}
+
 /** A value as JSON, cut to a maximum length. */
 export function quoted(value: unknown, length = 40): string {
   return shortened(typeof value === "string" ? JSON.stringify(value) : (JSON.stringify(value) ?? "nothing"), length);

@@ -1,12 +1,12 @@
 import type { MachineTypes, Micros } from "../../models/kernel/index.ts";
 import type { System } from "../simulator/system.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { isEnd, tellOfWorld } from "./faults.ts";
+import { isEnd, isStart, tellOfWorld } from "./faults.ts";
 import { type Narrator, type Told, WEIGHT } from "./narrator.ts";
 import { PlainNarrator } from "./plain.ts";
 import type { Redactor } from "./redactor.ts";
 import { actorsOf, Columns, timeText } from "./render.ts";
-import { span } from "./text.ts";
+import { printable, span } from "./text.ts";
 
 export interface LineFormat {
   /** One whole event per line, as JSON. The other fields then have no effect. */
@@ -33,6 +33,7 @@ export function narrationOf(
   const sentAt = new WeakMap<object, Micros>();
   return (entry) => {
     const ofWorld = tellOfWorld(entry);
+    if (ofWorld !== null && isStart(entry)) return [ofWorld, ...(narrator.tellStart?.(entry) ?? [])];
     if (ofWorld !== null) return isEnd(entry) ? [ofWorld, ...narrator.tell(entry)] : [ofWorld];
     const { what, atUs } = entry;
     if (what.kind === "effect" && what.effect.kind === "send") sentAt.set(what.effect.message as object, atUs);
@@ -83,12 +84,15 @@ class JsonLines implements Lines {
     this.#write = write;
   }
 
-  take({ event, atUs, process, hash, what, text }: TraceEntry): void {
+  take({ event, atUs, process, hash, what, text }: TraceEntry, told: readonly Told[]): void {
     const fields =
       what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...what, text: text().trim() };
     const place = { event, atUs, process: process?.id ?? null, hash: hash.toString(16).padStart(8, "0") };
     this.count++;
-    this.#write(JSON.stringify({ ...place, ...fields }, this.#concealed));
+    const printed = told.flatMap(({ output }) => output ?? []);
+    const line = JSON.stringify({ ...place, ...fields, ...(printed.length === 0 ? {} : { printed }) }, this.#concealed);
+    // JSON.stringify leaves some of the characters that a terminal obeys.
+    this.#write(printable(line));
   }
 
   end(): void {}
@@ -129,6 +133,6 @@ class TextLines implements Lines {
     const { told, atUs, times } = this.#last;
     this.#last = null;
     this.count++;
-    this.#write(this.#columns.line(timeText(atUs), told, times));
+    this.#write(this.#columns.line(timeText(atUs), told, times, told.output !== undefined));
   }
 }

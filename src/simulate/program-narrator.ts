@@ -1,11 +1,16 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { HttpRequest, ProgramTypes } from "../host/machine.ts";
 import { type Narrator, type Told, WEIGHT } from "../narration/narrator.ts";
+import { abridged } from "../narration/text.ts";
+import type { ProcessView } from "../simulator/system.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 
 /** What a message says that a neighbour gets, or answers. */
 export type Wording = (bytes: string, isAnswer: boolean) => string;
 export type Wordings = Readonly<Record<ProcessId, Wording | undefined>>;
+
+/** The length of a message in a line. */
+const MESSAGE_MAX = 300;
 
 /** Tells a run of a program: what clients ask, what goes over connections, and what the program prints. */
 export class ProgramNarrator implements Narrator<ProgramTypes> {
@@ -28,10 +33,11 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       return [{ who, what: `answers ${effect.id}: ${answer}`, weight: WEIGHT.turn, about: [effect.id] }];
     }
     if (what.kind !== "step") return [];
-    const printed = process.state.printed.map(
-      (line): Told => ({ who, what: `prints ${short(line)}`, weight: WEIGHT.turn, about: [] }),
-    );
-    return [...this.#input(what.input, who), ...printed];
+    return [...this.#input(what.input, who), ...printedBy(process)];
+  }
+
+  tellStart({ process }: TraceEntry<ProgramTypes>): readonly Told[] {
+    return process === null ? [] : printedBy(process);
   }
 
   #wording(from: ProcessId, to: ProcessId, text: string): string {
@@ -71,6 +77,10 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
   }
 }
 
+function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly Told[] {
+  return state.printed.map((output) => ({ who: id, what: `prints ${output}`, weight: WEIGHT.turn, about: [], output }));
+}
+
 /** Of http, the request or the status, and the body. */
 function firstLine(text: string): string {
   const [head = "", ...body] = text.split("\r\n\r\n");
@@ -79,6 +89,5 @@ function firstLine(text: string): string {
 }
 
 function short(text: string): string {
-  const line = text.replace(/\s+/g, " ").trim();
-  return line.length > 100 ? `${line.slice(0, 99)}…` : line;
+  return abridged(text.replace(/\s+/g, " ").trim(), MESSAGE_MAX);
 }

@@ -38,6 +38,11 @@ export class OperatedNarrator implements Narrator<OperatedTypes> {
       : this.#cluster.tell(entry as unknown as TraceEntry<ClusterTypes>);
   }
 
+  tellStart(entry: TraceEntry<OperatedTypes>): readonly Told[] {
+    const isOfProgram = entry.process !== null && isProgram(entry.process.state);
+    return isOfProgram ? this.#programs.tellStart(entry as unknown as TraceEntry<ProgramTypes>) : [];
+  }
+
   #remember(connection: string, text: string): void {
     const request = /^([A-Z]+ \S+) HTTP/.exec(text)?.[1];
     if (request === undefined) return;

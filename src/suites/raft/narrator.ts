@@ -34,8 +34,23 @@ export class RaftNarrator implements Narrator<Types> {
     if (effect.kind === "send") this.#sent = effect.message;
     if (effect.kind !== "reply") return tellOfEffect(id, effect, durable);
     const answered = `answers ${effect.id}: ${responseText(effect.response)}`;
-    return [{ who: id, whom: CLIENT, what: answered, weight: WEIGHT.change, about: [effect.id] }];
+    return [
+      {
+        who: id,
+        whom: CLIENT,
+        what: answered,
+        weight: WEIGHT.change,
+        about: [effect.id],
+        facts: factsOf(effect.response),
+      },
+    ];
   }
+}
+
+/** What a client learns from an answer. */
+function factsOf(response: RaftResponse): readonly string[] {
+  if (response.kind === "read") return [`told of index ${response.appliedIndex}`];
+  return response.kind === "committed" || response.kind === "superseded" ? [`index ${response.index}`] : [];
 }
 
 function requestText(request: RaftRequest): string {

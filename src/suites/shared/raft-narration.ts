@@ -18,6 +18,7 @@ export interface Phrase {
   readonly weight: Weight;
   readonly about: readonly string[];
   readonly alike?: string;
+  readonly facts?: readonly string[];
 }
 
 /** `entries 5 to 7`, `entry 5`. */
@@ -72,7 +73,7 @@ export function phraseOf(message: RaftMessage<unknown>, commands = AS_IT_IS): Ph
       );
     case "requestVoteReply":
       return message.voteGranted
-        ? say(`grants its vote in term ${message.term}`, change)
+        ? { ...say(`grants its vote in term ${message.term}`, change), facts: [`vote in term ${message.term}`] }
         : say(`refuses its vote in term ${message.term}`, detail);
     case "appendEntries": {
       const { length } = message.entries;
@@ -85,9 +86,12 @@ export function phraseOf(message: RaftMessage<unknown>, commands = AS_IT_IS): Ph
     }
     case "appendEntriesReply":
       return message.success
-        ? say(`acknowledges the log up to entry ${message.matchIndex} (round ${message.round})`, plumbing, [
-            `index ${message.matchIndex}`,
-          ])
+        ? {
+            ...say(`acknowledges the log up to entry ${message.matchIndex} (round ${message.round})`, plumbing, [
+              `index ${message.matchIndex}`,
+            ]),
+            facts: [`acknowledged index ${message.matchIndex}`],
+          }
         : say(`refuses the append: its log differs at entry ${message.matchIndex}`, detail);
     case "installSnapshot":
       return say(`sends a snapshot up to entry ${message.snapshot.index}`, change);
@@ -112,7 +116,7 @@ function changesOf(
 ): Told[] {
   if (before === after) return [];
   const told: Told[] = [];
-  const say = (weight: Weight, what: string, about: readonly string[] = [], more: Pick<Told, "alike"> = {}) =>
+  const say = (weight: Weight, what: string, about: readonly string[] = [], more: Pick<Told, "alike" | "facts"> = {}) =>
     told.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
   const dropped = droppedFrom(before, after);
   if (dropped !== null)
@@ -133,7 +137,7 @@ function changesOf(
       isLeader ? WEIGHT.change : WEIGHT.detail,
       committed,
       indexes(first, after.commitIndex),
-      isLeader ? {} : { alike: `follower ${committed}` },
+      isLeader ? { facts: indexes(first, after.commitIndex) } : { alike: `follower ${committed}` },
     );
   }
   return told;
@@ -143,7 +147,7 @@ function roleChange(
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
-  say: (weight: Weight, what: string, about?: readonly string[]) => void,
+  say: (weight: Weight, what: string, about?: readonly string[], more?: Pick<Told, "facts">) => void,
 ): void {
   const term = after.currentTerm;
   if (after.role === "leader" && (before.role !== "leader" || term !== before.currentTerm)) {
@@ -152,6 +156,8 @@ function roleChange(
     say(
       WEIGHT.turn,
       `becomes leader of term ${term}${votes.length === 0 ? "" : ` with the votes of ${listed(votes)}`}`,
+      [],
+      { facts: [`term ${term}`] },
     );
   } else if (after.role === "candidate" && (before.role !== "candidate" || term !== before.currentTerm))
     say(WEIGHT.change, `becomes a candidate in term ${term}`);

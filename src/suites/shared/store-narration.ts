@@ -187,8 +187,11 @@ export function quieter<P extends { readonly weight: Weight }>(told: P): P {
 
 /** In a Kubernetes cluster, only new leaders of the store matter. */
 export function quietest<P extends { readonly weight: Weight; readonly about: readonly string[] }>(told: P): P {
-  return told.weight === WEIGHT.turn ? told : { ...told, weight: WEIGHT.plumbing, about: [] };
+  return told.weight === WEIGHT.turn ? told : { ...told, weight: WEIGHT.plumbing, about: [], facts: [] };
 }
+
+/** How explanations cite an answer. */
+const ANSWERED = ["answer", "answered", "acknowledged"];
 
 /** A call without an answer yet. */
 interface Call {
@@ -272,7 +275,13 @@ export class StoreTeller {
       const changes = at(after.events, revision - after.eventsFrom) ?? [];
       const what = changes.map((kv) => (kv.version === 0 ? `delete ${keyText(kv.key)}` : `put ${kvText(kv)}`));
       const about = [`revision ${revision}`, ...changes.map(({ key }) => key)];
-      told.push({ who: id, what: `commits revision ${revision}: ${listed(what)}`, weight: WEIGHT.detail, about });
+      told.push({
+        who: id,
+        what: `commits revision ${revision}: ${listed(what)}`,
+        weight: WEIGHT.detail,
+        about,
+        facts: [`revision ${revision}`],
+      });
     }
     this.#revision = Math.max(this.#revision, after.revision);
     if (before.leases !== after.leases)
@@ -286,6 +295,7 @@ export class StoreTeller {
           what: `ends lease ${lease}${keysToo}`,
           weight: WEIGHT.change,
           about: [`lease ${lease}`, ...keys],
+          facts: [`lease ${lease}`],
         });
       });
     if (after.compactRevision > before.compactRevision) {
@@ -297,6 +307,11 @@ export class StoreTeller {
         what: `applies entry ${consistentIndex}: compacts revisions before ${compactRevision}`,
         weight: isFirst ? WEIGHT.change : WEIGHT.detail,
         about: [`revision ${compactRevision}`, `index ${consistentIndex}`, `entry ${consistentIndex}`],
+        facts: [
+          `compacted up to revision ${compactRevision}`,
+          `before revision ${compactRevision}`,
+          `index ${consistentIndex}`,
+        ],
       });
     }
     return told;
@@ -315,6 +330,10 @@ export class StoreTeller {
       what: `${requestText(request)}: ${responseText(response)}${late}`,
       weight: isRenewal ? WEIGHT.plumbing : WEIGHT.change,
       about: [id, ...subjectsOf(request)],
+      facts: [
+        id,
+        ...("revision" in response ? ANSWERED.map((word) => `${word} at revision ${response.revision}`) : []),
+      ],
     };
   }
 

@@ -176,7 +176,14 @@ function refusal(id: string, { client, request }: Asked, response: ApiResponse):
   // Clients expect that an object may not exist.
   const isExpected = !isWrite(request) || code === 404;
   const weight = isExpected ? WEIGHT.plumbing : code === 409 || code === 429 ? WEIGHT.detail : WEIGHT.change;
-  return [{ who: client, whom: id, what: `${what}: REFUSED ${code} ${reason}, ${message}`, weight, about }];
+  const text = `${what}: REFUSED ${code} ${reason}, ${message}`;
+  // The server makes another name for each attempt.
+  const prefix = request.verb === "create" ? request.object.metadata.generateName : undefined;
+  const same =
+    prefix === undefined
+      ? text
+      : text.replace(/"[^"]*"/g, (name) => (name.startsWith(`"${prefix.slice(0, 50)}`) ? "" : name));
+  return [{ who: client, whom: id, what: text, weight, about, same }];
 }
 
 function isWrite({ verb }: ApiRequest): boolean {

@@ -104,7 +104,8 @@ export class Writes {
     const isBlind = write?.isChecked === false && before !== null;
     const how = isBlind ? " without a check of its version" : "";
     const change = changeText(before, after, flight?.request ?? null, how, late);
-    const told = { ...actors, ...change, about: namesOf(object) };
+    const facts = [`version ${kv.modRevision}`, `revision ${kv.modRevision}`];
+    const told = { ...actors, ...change, about: namesOf(object), facts };
     // The slices of a service change with each of its pods.
     const isOneOfMany = object.kind === "EndpointSlice" && before !== null && after !== null;
     return [isOneOfMany ? { ...told, alike: `update ${nameOf(object)}` } : told];

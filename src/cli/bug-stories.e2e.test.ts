@@ -1,0 +1,120 @@
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Failure } from "../harness/failure.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import { fitting } from "../harness/schema.ts";
+import { raftSuite } from "../suites/raft/suite.ts";
+import { loadBug, patchedBug } from "./catalogue.ts";
+import type { PatchedBug } from "./judge.ts";
+import { Pool } from "./pool.ts";
+import { Reports, seatrial } from "./testing.ts";
+
+const top = fileURLToPath(new URL("../..", import.meta.url));
+const pool = new Pool({ workers: 1, suites: [] });
+const reports = new Reports();
+afterAll(async () => {
+  reports.remove();
+  await pool.close();
+});
+
+/** A bug of each suite, what its explanation cites, and the line for that. `$1` is the cited number or name. */
+const CITED = [
+  ["B05", /acknowledged index (\d+)/, "acknowledges the log up to entry $1 "],
+  ["E09", /revision (\d+) is on its disk/, "commits revision $1: "],
+  ["K02", /goes back from version \d+ to (\d+)/, "(version $1)"],
+  ["C40", /^(\S+) on \S+ makes a skew/, "for Pod $1"],
+  ["K05", /is written with ([\d.]+),/, 'clusterIP "$1"'],
+] as const;
+
+beforeAll(async () => {
+  const ids = CITED.map(([id]) => id);
+  const options = ["--runs", "200", "--seconds", "600", "--workers", "1", "--reports", reports.path];
+  const { status, stderr } = await seatrial(["bugs", ...ids, ...options]);
+  expect(status, stderr).toBe(0);
+}, 600_000);
+
+/** Checks that the story has a line for each fault of the scenario, and returns it with the explanation. */
+async function storyOf(scenario: Scenario, bug: PatchedBug) {
+  const format = { json: false, all: false, width: 0 };
+  const task = { suite: scenario.suite, scenario, bug, recorded: "", format, tail: 1e6, file: null };
+  const { outcome, story, tail } = await pool.run("retell", task);
+  if (outcome.kind !== "ended" || outcome.result.verdict.kind !== "violated") throw new Error("nothing is violated");
+  const lines = story.map(({ what }) => what);
+  expect(lines.filter((what) => what.startsWith("FAULT")).length).toBeGreaterThanOrEqual(scenario.faults.length);
+  for (const fault of tail.flatMap((line) => /FAULT .*/.exec(line) ?? [])) expect(lines.join("\n")).toContain(fault);
+  return { text: lines.join("\n"), explanation: outcome.result.verdict.violation.explanation };
+}
+
+test.each(CITED)(
+  "the story of %s has its faults, and the event that its violation cites",
+  async (id, cited, line) => {
+    const { scenario } = reports.json<Failure>("bugs", `${id}.json`);
+    const { text, explanation } = await storyOf(scenario, patchedBug(loadBug(top, `${top}scenarios/bugs/${id}.yaml`)));
+    expect(explanation).toMatch(cited);
+    expect(text).toContain(line.replace("$1", cited.exec(explanation)![1]!));
+  },
+  120_000,
+);
+
+test("the story of a stale read has six faults, and the answer that told a client of the later index", async () => {
+  const after = (effect: string, detail: string, nth = 1) => ({ effect, detail, nth, edge: "after" });
+  const config = {
+    checkQuorum: true,
+    preVote: true,
+    pipelining: true,
+    inflightAppendsMax: 8,
+    entriesPerAppendMax: 16,
+    snapshotEntries: 0,
+    electionTimeoutMs: 500,
+    electionTimeoutMaxMs: 750,
+  };
+  const scenario = fitting(
+    raftSuite.schema,
+    {
+      suite: "raft",
+      seed: 1913530703,
+      system: { voters: 5, config },
+      network: { latencyMinUs: 200, latencyJitterUs: 300, duplicate: 0.02 },
+      disk: { syncMinUs: 50, syncJitterUs: 0 },
+      clock: { driftMax: 0, skewMaxUs: 0 },
+      workload: [
+        { kind: "read", atMs: 15_000, on: after("note", "election/won"), to: "self" },
+        { kind: "propose", atMs: 15_000, to: "leader", command: "c10", count: 2 },
+      ],
+      faults: [
+        { kind: "kill", atMs: 2000, on: after("send", "requestVoteReply"), target: "self", downMs: 1 },
+        { kind: "pause", atMs: 2000, target: "leader", durationMs: 1000 },
+        {
+          kind: "partition",
+          atMs: 13_500,
+          on: { ...after("send", "appendEntries"), process: "leader" },
+          side: ["self"],
+          durationMs: 1500,
+        },
+        { kind: "crash", atMs: 14_000, on: after("persist", "entries", 3), target: "self", downMs: 1000 },
+        { kind: "kill", atMs: 15_000, on: after("reply", "committed", 2), target: "self", downMs: 1000 },
+        {
+          kind: "clog",
+          atMs: 15_000,
+          on: after("send", "appendEntriesReply"),
+          from: "leader",
+          to: "m3",
+          durationMs: 1000,
+        },
+      ],
+      phases: { chaosMs: 15_600 },
+    },
+    "a scenario",
+  );
+  const file = new URL("../../models/raft/read.ts", import.meta.url).href;
+  const edit = {
+    file,
+    find: "const { commitIndex } = state;\nif (!committedInCurrentTerm(state)) {",
+    replace: "const { commitIndex } = state;\nif (commitIndex === 0) {",
+  };
+  const bug = { patch: { name: "stale read", edits: [edit] }, properties: ["raft/linearizable-reads"] };
+  const { text, explanation } = await storyOf(scenario, bug);
+  expect(explanation).toContain("clients had been told of index 5");
+  expect(text).toContain("answers op1.1: committed at index 5");
+  expect(text).toContain("m4 cut off from");
+}, 120_000);

@@ -1,0 +1,130 @@
+import type { TraceEntry } from "../simulator/trace.ts";
+import { WEIGHT } from "./narrator.ts";
+import { isIn } from "./relevance.ts";
+import type { Incident, Line } from "./story.ts";
+
+/** The number of requests, and of facts, whose lines are kept. */
+const REMEMBERED = 100_000;
+
+/** The number of lines that are kept for one fact or request. */
+const LINES_MAX = 16;
+
+/** A value is a whole word in a line, even as a part of a path. */
+const WORD = /[\p{L}\p{N}_]/u;
+
+/** Finds the events that an explanation cites: requests with their answers, facts such as `index 5`, names and values. */
+export class Citations {
+  readonly #ofRequest = new Map<string, Line[]>();
+  readonly #ofFact = new Map<string, Line[]>();
+  readonly #processes = new Set<string>();
+
+  /** @param lines those about this entry */
+  take({ what, process }: TraceEntry, lines: readonly Line[]): void {
+    if (process !== null) this.#processes.add(process.id);
+    const id = requestOf(what);
+    for (const line of lines) {
+      if (id !== null && line.about.includes(id)) remember(this.#ofRequest, id, line);
+      for (const fact of line.facts ?? [])
+        if (!this.#ofFact.get(fact)?.some((known) => known.who === line.who && kindOf(known) === kindOf(line)))
+          remember(this.#ofFact, fact, line);
+    }
+  }
+
+  /**
+   * The lines that a story must have.
+   *
+   * @param lines all that are known, in the order of the run
+   */
+  of(incident: Incident, lines: readonly Line[]): readonly Line[] {
+    const text = spelledOut(incident.explanation);
+    const withEvidence = `${text} ${JSON.stringify(incident.evidence)}`;
+    const requests = [...this.#ofRequest].flatMap(([id, own]) => (isIn(id, withEvidence) ? own : []));
+    const facts = [...this.#ofFact].flatMap(([fact, own]) => (isIn(fact, text) ? firstOfEach(fact, own, text) : []));
+    const names = namesIn(lines);
+    const values = valuesIn(text).filter((value) => !names.has(value) && !this.#processes.has(value));
+    const origins = values.flatMap((value) => lines.find((line) => isTold(line) && isIn(value, line.what, WORD)) ?? []);
+    return [...requests, ...facts, ...this.#withAnswers(origins)].filter(({ event }) => event <= incident.event);
+  }
+
+  /** For each name or number of the explanation that no chosen line has, the last line that has it. */
+  missingFrom(chosen: readonly Line[], { explanation }: Incident, lines: readonly Line[]): readonly Line[] {
+    const added: Line[] = [];
+    const ensure = (has: (line: Line) => boolean, among = lines) => {
+      if (chosen.some(has) || added.some(has)) return;
+      const last = among.findLast((line) => line.weight >= WEIGHT.change && has(line)) ?? among.findLast(has);
+      if (last !== undefined) added.push(last);
+    };
+    let rest = explanation;
+    for (const name of namesIn(lines)) {
+      if (name.length < 2 || this.#processes.has(name) || !isIn(name, explanation)) continue;
+      ensure(({ about }) => about.includes(name));
+      rest = rest.replaceAll(name, "");
+    }
+    const known = new Set(lines);
+    const ofClients = [...this.#ofRequest.values()].flat().filter((line) => known.has(line));
+    for (const [, word, number] of rest.matchAll(/(\p{L}+) (\d+)(?![\w./-]\w| m?s\b)/gu)) {
+      // `term 3` is `term=3` or `"term":3` in a message of the user's own.
+      const field = new RegExp(`\\b${word}"?[ =:]"?${number}\\b`, "i");
+      if (lines.some(({ what }) => field.test(what))) ensure(({ what }) => field.test(what));
+      else ensure((line) => ofClients.includes(line) && isIn(number!, line.what, WORD), ofClients);
+    }
+    return this.#withAnswers(added).filter((line) => known.has(line));
+  }
+
+  /** These lines, and the other half of each request or answer among them. */
+  #withAnswers(lines: readonly Line[]): readonly Line[] {
+    return lines.flatMap(
+      (line) => line.about.map((id) => this.#ofRequest.get(id)).find((own) => own?.includes(line)) ?? [line],
+    );
+  }
+}
+
+function requestOf(what: TraceEntry["what"]): string | null {
+  if (what.kind === "step" && what.input.kind === "request") return what.input.id;
+  return what.kind === "effect" && what.effect.kind === "reply" ? what.effect.id : null;
+}
+
+function remember(map: Map<string, Line[]>, key: string, line: Line): void {
+  const known = map.get(key);
+  if (known === undefined) map.set(key, [line]);
+  else if (known.length < LINES_MAX) known.push(line);
+  if (map.size > REMEMBERED) map.delete(map.keys().next().value!);
+}
+
+/** The verb of a line: `commits`, `answers`. */
+function kindOf({ what }: Line): string {
+  return what.split(" ", 1)[0]!;
+}
+
+/** Of each kind of line about a fact, those of the processes that the explanation names, or else the first. */
+function firstOfEach(fact: string, lines: readonly Line[], text: string): readonly Line[] {
+  const number = /\d+$/.exec(fact)?.[0] ?? "";
+  return [...new Set(lines.map(kindOf))]
+    .flatMap((kind) => {
+      const alike = lines.filter((line) => kindOf(line) === kind);
+      const named = alike.filter(({ who }) => isIn(who, text));
+      return /^\w+ \d+$/.test(fact) || named.length === 0 ? [...new Set([alike[0]!, ...named])] : named;
+    })
+    .map((line) => (number === "" || isIn(number, line.what) ? line : { ...line, note: fact }));
+}
+
+/** Adds `version 40` to `from version 57 to 40`. */
+function spelledOut(text: string): string {
+  const second = [...text.matchAll(/(\p{L}+) \d+ (?:to|and) (\d+)/gu)].map(([, word, number]) => `${word} ${number}`);
+  return [text, ...second].join("; ");
+}
+
+/** What is in quotation marks, and words with letters and digits such as `v12`. */
+function valuesIn(text: string): readonly string[] {
+  const quoted = [...text.matchAll(/"([^"]{2,})"/g)].map(([, value]) => value!);
+  const words = text.match(/[\p{L}\p{N}_](?:[\p{L}\p{N}_./@-]*[\p{L}\p{N}_])?/gu) ?? [];
+  return [...new Set([...quoted, ...words.filter((word) => /\p{L}/u.test(word) && /\d/.test(word))])];
+}
+
+function namesIn(lines: readonly Line[]): ReadonlySet<string> {
+  return new Set(lines.flatMap(({ about }) => about));
+}
+
+function isTold({ weight }: Line): boolean {
+  return weight > WEIGHT.plumbing;
+}

@@ -1,0 +1,76 @@
+import type { Fault } from "../simulator/faults.ts";
+import type { TraceEntry } from "../simulator/trace.ts";
+import { FAULT, SCENARIO } from "./faults.ts";
+import { WEIGHT } from "./narrator.ts";
+import type { Incident, Line } from "./story.ts";
+import { listed, span } from "./text.ts";
+
+/** A run with more faults than this has not been shrunk far. Its story has only those that seem to matter. */
+const FAULTS_MAX = 50;
+
+/** Keeps a line for each fault of a run, whether it strikes or not. */
+export class FaultLines {
+  readonly #planned: readonly Fault[];
+  readonly #seen = new Set<Fault>();
+  readonly #lines: Line[] = [];
+
+  /** @param planned the faults of the scenario */
+  constructor(planned: readonly Fault[]) {
+    this.#planned = planned;
+  }
+
+  /** @param lines those about this entry */
+  take({ what, atUs }: TraceEntry, [line]: readonly Line[]): void {
+    if (line === undefined || this.#seen.size > FAULTS_MAX) return;
+    if (what.kind === "fault") this.#seen.add(what.fault);
+    else if (what.kind !== "words") return;
+    else if (!/^stays (down|cut off) for good$/.test(line.what)) {
+      const kind = /^FAULT (\w+) finds nothing to strike$/.exec(line.what)?.[1];
+      if (kind === undefined) return;
+      // A fault whose target is down has had a line in the same event.
+      const isTold = this.#lines.at(-1)?.event === line.event && [...this.#seen].at(-1)?.kind === kind;
+      const due = this.#planned.filter((one) => one.kind === kind && !this.#seen.has(one) && startOf(one) <= atUs);
+      const fault = due.find(({ on }) => on === undefined) ?? due[0];
+      if (!isTold && fault !== undefined) {
+        this.#seen.add(fault);
+        this.#lines.push({ ...line, note: `meant for ${aimOf(fault)}` });
+        return;
+      }
+    }
+    this.#lines.push(line);
+  }
+
+  /** A line for each fault; none if there are too many. */
+  of(incident: Incident): readonly Line[] {
+    if (Math.max(this.#seen.size, this.#planned.length) > FAULTS_MAX) return [];
+    const unstruck = this.#planned.filter((fault) => !this.#seen.has(fault));
+    return [
+      ...this.#lines.filter(({ event }) => event <= incident.event),
+      ...unstruck.map((fault, i): Line => {
+        const what = `${FAULT} ${fault.kind} of ${aimOf(fault)} does not strike: ${whyNot(fault, incident)}`;
+        const place = { event: incident.event, atUs: Math.min(startOf(fault), incident.atUs), number: -1 - i };
+        return { who: SCENARIO, what, weight: WEIGHT.turn, about: [], ...place };
+      }),
+    ];
+  }
+}
+
+function startOf({ atMs }: Fault): number {
+  return Math.round(atMs * 1000);
+}
+
+/** The target of a fault, as the scenario names it. */
+function aimOf(fault: Fault): string {
+  if ("target" in fault) return fault.target === "self" ? "whichever process gets there" : fault.target;
+  if ("from" in fault) return `the link from ${fault.from} to ${fault.to}`;
+  if ("side" in fault) return listed(fault.side);
+  return "groups" in fault ? listed(fault.groups.flat()) : "the whole network";
+}
+
+function whyNot(fault: Fault, { atUs }: Incident): string {
+  const { on } = fault;
+  if (startOf(fault) > atUs) return `it is due ${span(startOf(fault) - atUs)} later`;
+  if (on === undefined) return "the run or its chaos has ended first";
+  const effect = `${on.effect}${on.detail === undefined ? "" : ` ${on.detail}`}`;
+  return `it waits for ${on.nth > 1 ? `number ${on.nth} of ` : ""}"${effect}" by ${on.process ?? "any process"}, which does not come`;
+}
