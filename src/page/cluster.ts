@@ -23,12 +23,17 @@ export interface ClusterAt extends ClusterObjects {
 
 type View = ProcessView<ClusterTypes>;
 
-/** The cluster after an event. Null for a run without an API server. */
-export function clusterAt(recording: Recording, event: number): ClusterAt | null {
-  const views = recording.processes.map((id) => {
+/** All processes after an event. */
+export function processesAt(recording: Recording, event: number): readonly View[] {
+  return recording.processes.map((id) => {
     const { now } = stateAfter(recording, id, event);
     return { id, status: now === null ? "down" : "up", state: now } as View;
   });
+}
+
+/** The cluster after an event. Null for a run without an API server. */
+export function clusterAt(recording: Recording, event: number): ClusterAt | null {
+  const views = processesAt(recording, event);
   if (!views.some(({ state }) => state?.kind === "apiServer")) return null;
   const runtimes = views.flatMap(({ state }) => (state?.kind === "runtime" ? [state] : []));
   const containers = runtimes.flatMap((runtime) => runtime.containers);

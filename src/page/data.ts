@@ -3,16 +3,25 @@ import type { Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import type { Line } from "../narration/story.ts";
+import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
 import type { Packed } from "./recording.ts";
 
 /** What must hold, in a sentence, and where that comes from. */
 export interface Rule {
   readonly summary: string;
   readonly source: string;
+  /** Its definition, if that was found. */
+  readonly location?: Location;
 }
 
-export function rulesOf(properties: AnySuite["properties"]): PageData["rules"] {
-  return Object.fromEntries(properties.map(({ id, summary = "", source }) => [id, { summary, source }]));
+/** @param files where to look for their definitions */
+export function rulesOf(properties: AnySuite["properties"], files: readonly SourceFile[] = []): PageData["rules"] {
+  return Object.fromEntries(
+    properties.map(({ id, summary = "", source }) => {
+      const location = locateProperty(files, { id, source });
+      return [id, { summary, source, ...(location === null ? {} : { location }) }];
+    }),
+  );
 }
 
 /** What the page of a run is given. */
@@ -35,6 +44,8 @@ export interface PageData {
   readonly isShrunk?: boolean;
   /** The run, if the page cannot make it itself. */
   readonly recorded?: Packed;
+  /** The code of the models and properties. A recorded run only has that of the violated property. */
+  readonly sources?: PackedSources;
 }
 
 /** What the page of `check` is given. */

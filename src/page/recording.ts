@@ -1,11 +1,13 @@
-import type { MachineTypes, Micros, ProcessId } from "../../models/kernel/index.ts";
+import type { Draft, MachineTypes, Micros, ProcessId } from "../../models/kernel/index.ts";
 import { type RunResult, runInSlices, runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
-import type { Told } from "../narration/narrator.ts";
+import { type Told, WEIGHT } from "../narration/narrator.ts";
 import { Story } from "../narration/story.ts";
 import { narrationOf } from "../narration/trace-lines.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
+import type { Probes } from "./code/calls.ts";
+import { type Origin, StepLog } from "./code/steps.ts";
 
 /** A line of a run, as the page shows it. */
 export interface Row extends Told {
@@ -24,6 +26,10 @@ export interface Span {
   readonly targets: readonly ProcessId[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
+  /** Its position among the faults of the scenario; -1: the suite made it. */
+  readonly index?: number;
+  /** The place of the line that tells of it. */
+  readonly place?: number;
 }
 
 /** What a process was from some event on; null: it was down. */
@@ -46,11 +52,17 @@ export interface Recording {
   /** The time of each event. */
   readonly times: readonly Micros[];
   readonly result: RunResult;
+  /** The places of the rows about the step or the effect at which the property failed. */
+  readonly violating?: readonly number[];
+  /** The step behind each row. Only a script with probes records that. */
+  readonly origins?: readonly (Origin | null)[];
+  /** The probes that led to the violation. */
+  readonly violationProbes?: Int32Array | null;
 }
 
 /** Runs a scenario and keeps all of it. */
-export function record(suite: AnySuite, scenario: Scenario): Recording {
-  const recorder = new Recorder(suite);
+export function record(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
+  const recorder = new Recorder(suite, scenario, probes);
   const result = runScenario(suite, scenario, { trace: recorder });
   return recorder.end(result);
 }
@@ -59,8 +71,12 @@ export function record(suite: AnySuite, scenario: Scenario): Recording {
 const SLICE_EVENTS = 1000;
 
 /** The same in slices, so that the page stays alive. Yields the virtual time. */
-export function* recordInSlices(suite: AnySuite, scenario: Scenario): Generator<Micros, Recording> {
-  const recorder = new Recorder(suite);
+export function* recordInSlices(
+  suite: AnySuite,
+  scenario: Scenario,
+  probes: Probes | null = null,
+): Generator<Micros, Recording> {
+  const recorder = new Recorder(suite, scenario, probes);
   return recorder.end(yield* runInSlices(suite, scenario, { trace: recorder }, SLICE_EVENTS));
 }
 
@@ -68,14 +84,25 @@ class Recorder {
   readonly #narrate: (entry: TraceEntry) => readonly Told[];
   readonly #story = new Story();
   readonly #rows: Row[] = [];
-  readonly #spans: { kind: string; targets: readonly ProcessId[]; fromUs: Micros; toUs: Micros }[] = [];
+  readonly #spans: Draft<Span>[] = [];
   readonly #active = new Map<unknown, number>();
   readonly #states = new Map<ProcessId, Moment[]>();
   readonly #sent = new WeakMap<object, Pick<TraceEntry, "event" | "atUs">>();
   readonly #hashes: number[] = [];
   readonly #times: Micros[] = [];
+  readonly #suite: AnySuite;
+  readonly #scenario: Scenario;
+  readonly #steps: StepLog | null;
+  readonly #origins: (Origin | null)[] = [];
+  /** The places of the latest rows about a step or an effect of the current event. */
+  #observed: readonly number[] = [];
+  #violating: readonly number[] = [];
+  #violationProbes: Int32Array | null = null;
 
-  constructor(suite: AnySuite) {
+  constructor(suite: AnySuite, scenario: Scenario, probes: Probes | null) {
+    this.#suite = suite;
+    this.#scenario = scenario;
+    this.#steps = probes === null ? null : new StepLog(probes);
     this.#narrate = narrationOf(suite.narrator?.());
   }
 
@@ -86,6 +113,8 @@ class Recorder {
     this.#follow(entry);
     const told = this.#narrate(entry);
     this.#story.take(entry, told);
+    this.#watchForViolation(entry, told);
+    if (this.#steps !== null) this.#origins.push(...this.#steps.take(entry, told));
     const sent = this.#sentBefore(entry);
     for (const one of told) {
       const isMessage = sent !== null && one.whom !== undefined;
@@ -100,7 +129,14 @@ class Recorder {
     for (const at of this.#active.values()) this.#spans[at]!.toUs = virtualUs;
     const led = verdict.kind === "violated" ? this.#story.of(verdict.violation) : [];
     const keys = new Set(led.map((line) => keyOf(line)));
-    const story = this.#rows.flatMap((row, i) => (keys.has(keyOf(row)) || isVerdict(row) ? [i] : []));
+    const failed = this.#suite.properties.find(
+      ({ id }) => verdict.kind === "violated" && id === verdict.violation.property,
+    );
+    // A time limit that passes is not the fault of the step before it.
+    const violating = failed?.kind === "always" ? this.#violating : [];
+    const story = this.#rows.flatMap((row, i) =>
+      keys.has(keyOf(row)) || isVerdict(row) || violating.includes(i) ? [i] : [],
+    );
     return {
       processes: [...this.#states.keys()],
       rows: this.#rows,
@@ -110,7 +146,22 @@ class Recorder {
       hashes: this.#hashes,
       times: this.#times,
       result,
+      violating,
+      ...(this.#steps === null ? {} : { origins: this.#origins, violationProbes: this.#violationProbes }),
     };
+  }
+
+  /** Properties see a step or an effect right after the trace does. */
+  #watchForViolation({ event, atUs, process }: TraceEntry, told: readonly Told[]): void {
+    const last = this.#rows[this.#observed[0] ?? -1];
+    if (last?.event !== event || last.atUs !== atUs) this.#observed = [];
+    if (told.some(isVerdict)) {
+      this.#violating = this.#observed;
+      this.#violationProbes = this.#steps?.probes() ?? null;
+    } else if (process !== null && told.length > 0) {
+      const most = Math.min(WEIGHT.change, Math.max(...told.map(({ weight }) => weight)));
+      this.#observed = told.flatMap(({ weight }, i) => (weight >= most ? [this.#rows.length + i] : []));
+    }
   }
 
   #follow({ event, atUs, process, what, text }: TraceEntry): void {
@@ -118,7 +169,8 @@ class Recorder {
       this.#sent.set(what.effect.message as object, { event, atUs });
     else if (what.kind === "fault") {
       this.#active.set(what.fault, this.#spans.length);
-      this.#spans.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs });
+      const [index, place] = [this.#scenario.faults.indexOf(what.fault), this.#rows.length];
+      this.#spans.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place });
     } else if (what.kind === "faultEnds") {
       const at = this.#active.get(what.fault);
       if (at !== undefined) this.#spans[at]!.toUs = atUs;
@@ -148,7 +200,7 @@ function keyOf({ event, who, whom, what }: Pick<Row, "event" | "who" | "whom" | 
 }
 
 /** Whether a row is the violation itself. */
-export function isVerdict({ who, what }: Row): boolean {
+export function isVerdict({ who, what }: Pick<Row, "who" | "what">): boolean {
   return who === "" && what.startsWith("VIOLATED");
 }
 
@@ -188,7 +240,7 @@ export function firstDifference(before: Recording, after: Recording): number | n
 }
 
 /** A recording as plain data, for pages that cannot run it again. */
-export interface Packed extends Omit<Recording, "story" | "states"> {
+export interface Packed extends Omit<Recording, "story" | "states" | "origins" | "violationProbes"> {
   readonly story: readonly number[];
   readonly states: readonly (readonly [ProcessId, readonly Moment[]])[];
 }
@@ -196,7 +248,8 @@ export interface Packed extends Omit<Recording, "story" | "states"> {
 /** @param hasStates the processes whose states are kept. Here, they no longer share anything. */
 export function packed(recording: Recording, hasStates: (id: ProcessId) => boolean): Packed {
   const states = [...recording.states].filter(([id]) => hasStates(id));
-  return { ...recording, story: [...recording.story], states };
+  const { origins: _origins, violationProbes: _probes, ...plain } = recording;
+  return { ...plain, story: [...recording.story], states };
 }
 
 export function unpacked(data: Packed): Recording {

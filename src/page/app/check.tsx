@@ -1,10 +1,12 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
+import { deepEqual } from "../../../models/machinery/equality.ts";
 import { serviceCell, workloadCell } from "../../check/cells.ts";
 import { shown } from "../../check/names.ts";
 import type { IncidentResult, LoadedObject, ServiceFigures, WorkloadFigures } from "../../check/result.ts";
 import { worstOf } from "../../check/worst.ts";
 import type { CheckData } from "../data.ts";
+import { FixView } from "./fix.tsx";
 import { Incident } from "./incident.tsx";
 
 /** Shows what incidents do to somebody's manifests. */
@@ -17,6 +19,8 @@ interface Cell {
   readonly subject: string;
   readonly incident: string;
   readonly figures: ServiceFigures | WorkloadFigures;
+  /** Whether it is of the manifests with the fix. */
+  readonly isFixed: boolean;
 }
 
 /** A row for each service or workload. */
@@ -26,7 +30,8 @@ interface Line {
 }
 
 function Check({ data: { paths, result, problems, summaries } }: { readonly data: CheckData }) {
-  const { incidents, loaded, findings } = result;
+  const { incidents, loaded, findings, fix } = result;
+  const fixed = linesOf([...worstOf(fix?.incidents ?? [], "services"), ...worstOf(fix?.incidents ?? [], "workloads")]);
   const names = [...new Set(incidents.map(({ incident }) => incident))];
   const services = linesOf(worstOf(incidents, "services"));
   const workloads = linesOf(worstOf(incidents, "workloads"));
@@ -48,28 +53,38 @@ function Check({ data: { paths, result, problems, summaries } }: { readonly data
         </p>
       </header>
       <Notes {...{ others, findings, problems }} running={loaded.length - others.length} />
+      {fix !== undefined && <FixView fix={fix} />}
       <div class="table">
         <table>
           <Rows
-            {...{ names, summaries, cell }}
+            {...{ names, summaries, cell, fixed }}
             title="Seconds without any answer"
             lines={services}
             onChoose={setCell}
           />
           <Rows
-            {...{ names, summaries, cell }}
+            {...{ names, summaries, cell, fixed }}
             title="Seconds with too few pods"
             lines={workloads}
             onChoose={setCell}
           />
         </table>
       </div>
+      <p class="facts legend">
+        {Object.entries(TONES).map(([tone, text]) => (
+          <span key={tone}>
+            <i class={`cell ${tone}`} /> {text}
+          </span>
+        ))}
+        <span>20 (50 %): for 20 s, half of the requests fail</span>
+      </p>
       {cell !== null && (
         <Incident
-          key={`${cell.subject} ${cell.incident}`}
+          key={`${cell.subject} ${cell.incident} ${cell.isFixed}`}
           subject={cell.subject}
+          isFixed={cell.isFixed}
           summary={summaries[cell.incident] ?? ""}
-          results={worstFirst(incidents, cell)}
+          results={worstFirst(cell.isFixed ? fix!.incidents : incidents, cell)}
         />
       )}
     </main>
@@ -83,7 +98,7 @@ function linesOf(worst: ReturnType<typeof worstOf>): readonly Line[] {
 /** The cell to begin with. */
 function worstCell(lines: readonly Line[]): Cell | null {
   const cells = lines.flatMap(({ subject, cells }) =>
-    [...cells].map(([incident, figures]): Cell => ({ subject, incident, figures })),
+    [...cells].map(([incident, figures]): Cell => ({ subject, incident, figures, isFixed: false })),
   );
   return cells.reduce<Cell | null>(
     (worst, one) => (worst === null || secondsOf(one.figures) > secondsOf(worst.figures) ? one : worst),
@@ -106,6 +121,12 @@ function secondsOf(figures: ServiceFigures | WorkloadFigures): number {
 
 const LONG_SECONDS = 60;
 
+const TONES = {
+  good: "no loss",
+  part: "less than a minute, or some requests",
+  bad: "a minute or more, or no recovery",
+} as const;
+
 function toneOf(figures: ServiceFigures | WorkloadFigures): string {
   const seconds = "outageSeconds" in figures ? figures.outageSeconds : figures.belowWantedSeconds;
   if (seconds >= LONG_SECONDS || (seconds > 0 && figures.recoveredAfterSeconds === null)) return "bad";
@@ -117,12 +138,19 @@ interface RowsProperties {
   readonly names: readonly string[];
   readonly summaries: CheckData["summaries"];
   readonly lines: readonly Line[];
+  /** The same with the fix, as far as it was tried. */
+  readonly fixed: readonly Line[];
   readonly cell: Cell | null;
   readonly onChoose: (cell: Cell) => void;
 }
 
-function Rows({ title, names, summaries, lines, cell, onChoose }: RowsProperties) {
+function Rows({ title, names, summaries, lines, fixed, cell, onChoose }: RowsProperties) {
   if (lines.length === 0) return null;
+  const all = lines.flatMap((line) => {
+    const after = fixed.find(({ subject }) => subject === line.subject);
+    const differs = [...(after?.cells ?? [])].some(([name, figures]) => !deepEqual(figures, line.cells.get(name)));
+    return [{ ...line, isFixed: false }, ...(differs ? [{ ...after!, isFixed: true }] : [])];
+  });
   return (
     <tbody>
       <tr>
@@ -133,20 +161,20 @@ function Rows({ title, names, summaries, lines, cell, onChoose }: RowsProperties
           </th>
         ))}
       </tr>
-      {lines.map(({ subject, cells }) => (
-        <tr key={subject}>
-          <th scope="row">{subject}</th>
+      {all.map(({ subject, cells, isFixed }) => (
+        <tr key={`${subject} ${isFixed}`} class={isFixed ? "fixed" : ""}>
+          <th scope="row">{isFixed ? "↳ with the fix" : subject}</th>
           {names.map((incident) => {
             const figures = cells.get(incident);
             if (figures === undefined) return <td key={incident} />;
-            const isChosen = cell?.subject === subject && cell.incident === incident;
+            const isChosen = cell?.subject === subject && cell.incident === incident && cell.isFixed === isFixed;
             return (
               <td key={incident}>
                 <button
                   type="button"
                   class={toneOf(figures)}
                   aria-pressed={isChosen}
-                  onClick={() => onChoose({ subject, incident, figures })}
+                  onClick={() => onChoose({ subject, incident, figures, isFixed })}
                 >
                   {"outageSeconds" in figures ? serviceCell(figures) : workloadCell(figures)}
                 </button>

@@ -8,8 +8,8 @@ const ROW = 24;
 const HIGH_ROW = 36;
 const LANES_FEW = 12;
 /** The width of a lane, and of all lanes together if there are many. */
-const LANE = 22;
-const LANE_MIN = 10;
+const LANE = 28;
+const LANE_MIN = 14;
 const LANES = 260;
 /** Rows beyond those in sight, above and below. */
 const MORE = 8;
@@ -19,11 +19,13 @@ interface Properties {
   readonly recording: Recording;
   readonly at: number;
   readonly isStory: boolean;
+  /** What the reader searches for, in lower case. */
+  readonly terms: readonly string[];
   readonly onSelect: (index: number) => void;
 }
 
 /** A lane for each process, from top to bottom. Messages are lines between lanes, faults are shaded. Only what is in sight is drawn. */
-export function Diagram({ view, recording, at, isStory, onSelect }: Properties) {
+export function Diagram({ view, recording, at, isStory, terms, onSelect }: Properties) {
   const box = useRef<HTMLDivElement>(null);
   const [scroll, setScroll] = useState({ top: 0, height: 600 });
   const { rows, lanes } = view;
@@ -45,10 +47,14 @@ export function Diagram({ view, recording, at, isStory, onSelect }: Properties) 
       box.current!.scrollTop = top - clientHeight / 2;
   }, [at, view, rowHeight]);
 
-  const first = Math.max(0, Math.floor(scroll.top / rowHeight) - MORE);
-  const last = Math.min(rows.length, Math.ceil((scroll.top + scroll.height) / rowHeight) + MORE);
+  // After a search, the list may be shorter than the last scroll position.
+  const top = Math.min(scroll.top, Math.max(0, rows.length * rowHeight - scroll.height));
+  const first = Math.max(0, Math.floor(top / rowHeight) - MORE);
+  const last = Math.min(rows.length, Math.ceil((top + scroll.height) / rowHeight) + MORE);
   const inSight = rows.slice(first, last);
   const lane = Math.max(LANE_MIN, Math.min(LANE, LANES / lanes.length));
+  const isViolating = (index: number) => recording.violating?.includes(view.places[index]!) === true;
+  const head = headOf(lanes, lane);
   const width = lanes.length * lane + 12;
   return (
     <section
@@ -56,31 +62,39 @@ export function Diagram({ view, recording, at, isStory, onSelect }: Properties) 
       aria-label="Events"
       style={{ "--lanes": `${width}px` } as Record<string, string>}
     >
-      <div class="lanes" style={{ paddingLeft: "88px" }}>
+      <div class="lanes" style={{ paddingLeft: "88px", height: `${head.height}px` }}>
         {lanes.map((id) => (
           <span key={id} style={{ width: `${lane}px` }}>
-            <b title={id} style={{ fontSize: `${Math.min(12, lane)}px` }}>
-              {labelOf(id)}
+            <b
+              title={id}
+              style={{
+                fontSize: `${NAME_FONT_SIZE}px`,
+                transform: head.degrees === 0 ? "translate(-50%, -4px)" : `rotate(${-head.degrees}deg)`,
+              }}
+            >
+              {id}
             </b>
           </span>
         ))}
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it can be scrolled with the keyboard */}
       <div class="rows" ref={box} onScroll={look} tabIndex={0}>
+        {rows.length === 0 && <p class="facts">No event matches.</p>}
         <div style={{ height: `${rows.length * rowHeight}px` }}>
           <Lines {...{ view, recording, first, last, width, lane, rowHeight }} />
           {inSight.map((row, i) => (
             <button
               type="button"
               key={first + i}
-              class={`row weight${row.weight}${row.who === "" ? " world" : ""}`}
+              class={`row weight${row.weight}${row.who === "" ? " world" : ""}${isViolating(first + i) ? " violating" : ""}`}
               aria-current={first + i === at}
               style={{ top: `${(first + i) * rowHeight}px`, height: `${rowHeight}px` }}
               onClick={() => onSelect(first + i)}
             >
               <time>{(row.atUs / 1e6).toFixed(3)}</time>
               <span class="text" title={row.what}>
-                <b>{row.whom === undefined ? row.who : `${row.who} → ${row.whom}`}</b> {row.what}
+                <b>{marked(row.whom === undefined ? row.who : `${row.who} → ${row.whom}`, terms)}</b>{" "}
+                {marked(row.what, terms)}
               </span>
             </button>
           ))}
@@ -90,11 +104,24 @@ export function Diagram({ view, recording, at, isStory, onSelect }: Properties) 
   );
 }
 
-const LABEL_MAX = 13;
+const NAME_FONT_SIZE = 11;
+/** The distance between two slanted names. */
+const NAME_SPACING = 12;
 
-/** A long name without its middle: its number is what tells it from others. */
-function labelOf(id: ProcessId): string {
-  return id.length <= LABEL_MAX ? id : `${id.slice(0, LABEL_MAX - 4)}…${id.slice(-3)}`;
+/** Names are slanted as far as the width of their lanes allows, so that long ones fit whole. Short ones stand upright. */
+function headOf(lanes: readonly ProcessId[], lane: number): { readonly degrees: number; readonly height: number } {
+  const length = Math.max(0, ...lanes.map((id) => id.length)) * NAME_FONT_SIZE * 0.6;
+  const sine = length <= lane ? 0 : NAME_SPACING / lane;
+  return { degrees: (Math.asin(sine) * 180) / Math.PI, height: Math.round(18 + length * sine) };
+}
+
+/** A text with the terms of a search marked. */
+function marked(text: string, terms: readonly string[]) {
+  if (terms.length === 0) return text;
+  const pattern = terms.map((term) => term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|");
+  return text
+    .split(new RegExp(`(${pattern})`, "i"))
+    .map((part, i) => (i % 2 === 0 ? part : <mark key={i}>{part}</mark>));
 }
 
 interface LinesProperties extends Pick<Properties, "view" | "recording"> {
@@ -105,7 +132,7 @@ interface LinesProperties extends Pick<Properties, "view" | "recording"> {
   readonly rowHeight: number;
 }
 
-function Lines({ view: { rows, lanes }, recording, first, last, width, lane, rowHeight }: LinesProperties) {
+function Lines({ view: { rows, lanes, places }, recording, first, last, width, lane, rowHeight }: LinesProperties) {
   const top = first * rowHeight;
   const place = new Map(lanes.map((id, i) => [id, i * lane + lane / 2]));
   const x = (id: ProcessId) => place.get(id) ?? -99;
@@ -134,7 +161,10 @@ function Lines({ view: { rows, lanes }, recording, first, last, width, lane, row
         const at = y(first + i);
         const end = row.whom ?? row.who;
         return (
-          <g key={first + i} class={`weight${row.weight}`}>
+          <g
+            key={first + i}
+            class={recording.violating?.includes(places[first + i]!) ? "violating" : `weight${row.weight}`}
+          >
             {isMessage(row) && (
               <line
                 class="message"

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Film, Track } from "../../check/film.ts";
+import { counted } from "../../reporters/format.ts";
 import { countUpTo } from "../recording.ts";
 
 interface Properties {
@@ -52,7 +53,46 @@ export function FilmView({ film, atSeconds, onMove }: Properties) {
           </section>
         );
       })}
-      {film.unchanged > 0 && <p class="facts">{film.unchanged} others did not change.</p>}
+      {film.tracks.length > 0 && <Axis fromSeconds={fromSeconds} untilSeconds={film.untilSeconds} />}
+      <p class="facts legend">
+        {Object.entries(TONES)
+          .filter(([tone]) => film.tracks.some(({ changes }) => changes.some((change) => change.tone === tone)))
+          .map(([tone, text]) => (
+            <span key={tone}>
+              <i class={tone} /> {text}
+            </span>
+          ))}
+      </p>
+      {film.unchanged > 0 && (
+        <p class="facts">
+          {counted(film.unchanged, "other service, node or pod", "other services, nodes and pods")} did not change.
+        </p>
+      )}
+    </div>
+  );
+}
+
+const TONES = { good: "healthy", part: "degraded or starting", bad: "down or stuck", leaving: "terminating" } as const;
+
+const TICKS_MAX = 6;
+
+/** Round times below the bars. */
+function Axis({ fromSeconds, untilSeconds }: Pick<BarProperties, "fromSeconds" | "untilSeconds">) {
+  const length = Math.max(0.001, untilSeconds - fromSeconds);
+  const power = 10 ** Math.floor(Math.log10(length / TICKS_MAX));
+  const step = [1, 2, 5, 10].map((factor) => factor * power).find((one) => length / one <= TICKS_MAX)!;
+  const first = Math.ceil(fromSeconds / step);
+  const ticks = Array.from({ length: Math.floor(untilSeconds / step) - first + 1 }, (_, i) => (first + i) * step);
+  return (
+    <div class="track">
+      <span />
+      <div class="ticks">
+        {ticks.map((seconds) => (
+          <span key={seconds} class="tick" style={{ left: `${((seconds - fromSeconds) / length) * 100}%` }}>
+            {Number(seconds.toPrecision(6))} s
+          </span>
+        ))}
+      </div>
     </div>
   );
 }
@@ -80,6 +120,7 @@ function Bar({ track: { name, changes }, atSeconds, fromSeconds, untilSeconds, o
       {/* biome-ignore lint/a11y/useKeyWithClickEvents: the slider does the same for the keyboard */}
       <svg viewBox={`0 0 ${WIDTH} 10`} preserveAspectRatio="none" role="img" aria-label={words} onClick={onClick}>
         {changes.map(({ atSeconds: from, tone, text }, i) => {
+          if (tone === "gone") return null;
           const until = changes[i + 1]?.atSeconds ?? untilSeconds;
           return (
             <rect key={from} class={tone} x={x(from)} y={0} width={Math.max(0, x(until) - x(from))} height={10}>

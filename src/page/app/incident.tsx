@@ -6,13 +6,15 @@ import { FilmView } from "./film.tsx";
 interface Properties {
   /** The service or workload that the reader asks about. */
   readonly subject: string;
+  /** Whether the results are of the manifests with the fix. */
+  readonly isFixed: boolean;
   readonly summary: string;
   /** One for each target, the worst first. */
   readonly results: readonly IncidentResult[];
 }
 
 /** What one incident did: in words, and as bars over time. */
-export function Incident({ subject, summary, results }: Properties) {
+export function Incident({ subject, isFixed, summary, results }: Properties) {
   const [chosen, setChosen] = useState(0);
   const [first] = results;
   const { incident, target, equalTargets, film, timeline, workloads, blocked } = results[chosen] ?? first!;
@@ -37,6 +39,7 @@ export function Incident({ subject, summary, results }: Properties) {
             ))}
           </select>
         )}
+        {isFixed && ", with the fix"}
       </h2>
       <p>
         {summary} {equalTargets.length > 0 && `The same happens with ${equalTargets.join(", ")}.`}

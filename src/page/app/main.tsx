@@ -1,27 +1,33 @@
 import { render } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { check, renderPath } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { WEIGHT } from "../../narration/narrator.ts";
+import type { Probes } from "../code/calls.ts";
+import { CodeFinder } from "../code/rules.ts";
+import { type Sources, unpackSources } from "../code/sources.ts";
 import type { PageData } from "../data.ts";
+import { type Filter, NO_FILTER, placesPassing, termsOf } from "../filter.ts";
+import { fragmentOf, parseFragment } from "../link.ts";
 import { isVerdict, type Recording, type Row, record, recordInSlices, unpacked } from "../recording.ts";
 import { Diagram } from "./diagram.tsx";
 import { Overview, type Span, spanAround } from "./overview.tsx";
 import { Side } from "./side.tsx";
 import { EarlyStory, Summary } from "./summary.tsx";
-import { after, type Detail, viewOf } from "./view.ts";
+import { Toolbar } from "./toolbar.tsx";
+import { after, DETAILS, type Detail, type View, viewOf } from "./view.ts";
 
 /**
  * Shows a run of the scenario, and lets people change it.
  *
  * @param suites empty: the run needs more than a browser, and the page has its recording
+ * @param probes null: the script has none, and the page cannot show the code behind an event
  */
-export function start(suites: readonly AnySuite[], data: PageData): void {
+export function start(suites: readonly AnySuite[], data: PageData, probes: Probes | null = null): void {
   const root = document.getElementById("app")!;
   const suite = suiteIn(suites, data);
-  const run = suite === null ? null : recordInSlices(suite, data.scenario);
+  const run = suite === null ? null : recordInSlices(suite, data.scenario, probes);
   const wait = (doneUs: Micros) =>
     render(
       <main class="waiting">
@@ -34,7 +40,7 @@ export function start(suites: readonly AnySuite[], data: PageData): void {
     try {
       const slice = run?.next() ?? { done: true as const, value: unpacked(data.recorded!) };
       if (slice.done === true) {
-        render(<App suite={suite} data={data} first={slice.value} />, root);
+        render(<App {...{ suite, data, probes }} first={slice.value} />, root);
         return;
       }
       wait(slice.value);
@@ -72,7 +78,8 @@ const STEPS: Readonly<Record<string, number>> = {
   ...{ Home: Number.NEGATIVE_INFINITY, End: Number.POSITIVE_INFINITY },
 };
 
-const DETAILS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
+/** Browsers limit how often a page may change its address. */
+const ADDRESS_DELAY_MS = 150;
 
 /** A scenario with its run. */
 export interface Shown {
@@ -83,54 +90,88 @@ export interface Shown {
 interface AppProperties {
   readonly suite: AnySuite | null;
   readonly data: PageData;
+  readonly probes: Probes | null;
   readonly first: Recording;
 }
 
-function App({ suite, data, first }: AppProperties) {
+function App({ suite, data, probes, first }: AppProperties) {
   const original: Shown = useMemo(() => ({ scenario: data.scenario, recording: first }), [data, first]);
   const [changed, setChanged] = useState<Shown | null>(null);
   const [showsChanged, setShowsChanged] = useState(false);
   const shown = showsChanged && changed !== null ? changed : original;
   const { recording } = shown;
-  const [wanted, setDetail] = useState<Detail>("story");
-  const detail = wanted === "story" && recording.story.size === 0 ? "changes" : wanted;
-  const view = useMemo(() => viewOf(recording, detail), [recording, detail]);
+  const opening = useMemo(() => openingOf(location.hash, first), [first]);
+  const [wanted, setDetail] = useState(opening.detail);
+  const [filter, setFilter] = useState(opening.filter);
+  const [tab, setTab] = useState(opening.tab);
   // What is chosen stays so when fewer or more events are shown.
-  const [place, setPlace] = useState(() => placeToSee(first));
+  const [place, setPlace] = useState(opening.place);
+  const views = useMemo(() => viewsOf(recording, filter), [recording, filter]);
+  // A search that finds nothing at one level of detail goes on at the next.
+  const levels = Object.keys(DETAILS) as Detail[];
+  const detail = levels.slice(levels.indexOf(wanted)).find((one) => views.get(one)?.rows.length) ?? "all";
+  const view = views.get(detail)!;
   const at = view.indexOf(place);
-  const row = view.rows[at];
-  const atUs = row?.atUs ?? 0;
+  const chosen = view.places[at] ?? place;
+  const atUs = recording.rows[chosen]?.atUs ?? 0;
   const [span, setSpan] = useState<Span | null>(null);
+  const finder = useFinder(suite, data, probes, shown.scenario);
 
-  useEffect(() => {
+  const stepBy = (lines: number) =>
+    setPlace((now) => view.places[Math.max(0, Math.min(view.rows.length - 1, view.indexOf(now) + lines))] ?? now);
+  // Keys must work as soon as the events show.
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const { target } = event;
       const isRange = target instanceof HTMLInputElement && target.type === "range";
-      if (!isRange && target instanceof Element && target.matches("input, select, textarea, [role=tab]")) return;
+      if (!isRange && target instanceof Element && target.matches("input, select, textarea")) return;
       const step = STEPS[event.key];
       if (step === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
       event.preventDefault();
-      const last = view.rows.length - 1;
-      setPlace((now) => view.places[Math.max(0, Math.min(last, view.indexOf(now) + step))] ?? 0);
+      stepBy(step);
     };
     addEventListener("keydown", onKey);
     return () => removeEventListener("keydown", onKey);
   }, [view]);
 
+  // An address cannot tell how a run was changed.
+  const show = detail === "story" ? "" : detail;
+  const link = shown === original ? fragmentOf({ place: chosen, show, tab, filter }, first.rows) : null;
+  useEffect(() => {
+    const timer = setTimeout(
+      () => history.replaceState(null, "", new URL(link ?? "#", location.href)),
+      ADDRESS_DELAY_MS,
+    );
+    return () => clearTimeout(timer);
+  }, [link]);
+  useEffect(() => {
+    const follow = ({ newURL }: HashChangeEvent) => {
+      const next = openingOf(new URL(newURL).hash, first);
+      setShowsChanged(false);
+      setDetail(next.detail);
+      setFilter(next.filter);
+      setTab(next.tab);
+      setPlace(next.place);
+    };
+    addEventListener("hashchange", follow);
+    return () => removeEventListener("hashchange", follow);
+  }, [first]);
+
   const moveTo = (us: Micros) => setPlace(view.places[Math.max(0, after(view.rows, us) - 1)] ?? 0);
   const goTo = (target: Row) => {
     const isOfChanged = changed?.recording.rows.includes(target) ?? false;
+    const of = isOfChanged ? changed!.recording : first;
+    const next = revealing(of, of.rows.indexOf(target), detail, filter);
     setShowsChanged(isOfChanged);
-    const of = isOfChanged ? changed!.recording : original.recording;
-    const isShown = detail === "all" || viewOf(of, detail).rows.includes(target);
-    setDetail(isShown ? detail : target.weight >= WEIGHT.change ? "changes" : "all");
-    setPlace(of.rows.indexOf(target));
+    setDetail(next.detail);
+    setFilter(next.filter);
+    setPlace(next.place);
   };
   const run = (scenario: Scenario): string | null => {
     const flaw = flawIn(suite!, scenario);
     if (flaw !== null) return flaw;
     try {
-      const recording = record(suite!, scenario);
+      const recording = record(suite!, scenario, probes);
       setChanged({ scenario, recording });
       setShowsChanged(true);
       setPlace(placeToSee(recording));
@@ -155,37 +196,67 @@ function App({ suite, data, first }: AppProperties) {
         onSpan={setSpan}
         onMove={moveTo}
       />
-      <nav aria-label="Which events are shown">
-        {(Object.keys(DETAILS) as Detail[])
-          .filter((one) => one !== "story" || recording.story.size > 0)
-          .map((one) => (
-            <button type="button" aria-pressed={detail === one} onClick={() => setDetail(one)} key={one}>
-              {DETAILS[one]}
-            </button>
-          ))}
+      <Toolbar {...{ recording, views, detail, filter }} onDetail={setDetail} onFilter={setFilter} onStep={stepBy}>
         {changed !== null && (
           <button type="button" class="which" onClick={toggle}>
             {showsChanged ? "This is your changed run: show the original" : "Show the changed run"}
           </button>
         )}
-        <small>↑ ↓ step through the events</small>
-      </nav>
+      </Toolbar>
       <Diagram
-        view={view}
-        recording={recording}
-        at={at}
+        {...{ view, recording, at }}
         isStory={detail === "story"}
+        terms={termsOf(filter.query)}
         onSelect={(index) => setPlace(view.places[index]!)}
       />
       <Side
-        {...{ suite, data, original, changed, recording }}
-        row={row ?? null}
+        {...{ suite, data, original, changed, recording, finder, tab, link }}
+        place={chosen}
+        onTab={setTab}
         onGoTo={goTo}
         onMove={moveTo}
         onRun={run}
       />
     </main>
   );
+}
+
+/** Null until the sources are unpacked. */
+function useFinder(suite: AnySuite | null, data: PageData, probes: Probes | null, scenario: Scenario) {
+  const [sources, setSources] = useState<Sources | null>(null);
+  useEffect(() => {
+    if (data.sources !== undefined) void unpackSources(data.sources).then(setSources);
+  }, [data]);
+  return useMemo(
+    () => (sources === null ? null : new CodeFinder(sources, probes, suite?.system(scenario).processes ?? [])),
+    [sources, suite, probes, scenario],
+  );
+}
+
+/** The lines that pass a filter, at each level of detail that the run has. */
+function viewsOf(recording: Recording, filter: Filter): ReadonlyMap<Detail, View> {
+  const places = placesPassing(recording, filter);
+  const levels = (Object.keys(DETAILS) as Detail[]).filter((one) => one !== "story" || recording.story.size > 0);
+  return new Map(levels.map((one) => [one, viewOf(recording, one, places)]));
+}
+
+/** The level of detail and the filter, changed as little as it takes to show a line. */
+function revealing(recording: Recording, place: number, detail: Detail, filter: Filter) {
+  const levels = Object.keys(DETAILS) as Detail[];
+  const shows = (one: Detail) => place >= 0 && viewOf(recording, one, [place]).rows.length > 0;
+  return {
+    place,
+    detail: levels.slice(levels.indexOf(detail)).find(shows) ?? "all",
+    filter: placesPassing(recording, filter).includes(place) ? filter : NO_FILTER,
+  };
+}
+
+/** What an address asks for. */
+function openingOf(fragment: string, recording: Recording) {
+  const { place, show, tab, filter } = parseFragment(fragment, recording.rows);
+  const detail: Detail = show === "changes" || show === "all" ? show : "story";
+  if (place === null || recording.rows.length === 0) return { place: placeToSee(recording), detail, filter, tab };
+  return { ...revealing(recording, place, detail, filter), tab };
 }
 
 /** What is wrong with a scenario that somebody has edited; null: nothing. */

@@ -88,7 +88,13 @@ export function Overview({ recording, atUs, span, onSpan, onMove }: Properties) 
       />
       <p class="scale">
         <span>{(fromUs / 1e6).toFixed(3)} s</span>
-        <span class="zoom">
+        <span class="zoom legend">
+          <span>
+            <i class="changes" /> changes
+          </span>
+          <span>
+            <i class="fault" /> a fault is active
+          </span>
           <button type="button" aria-label="Zoom out" onClick={() => zoom(2, atUs)}>
             −
           </button>

@@ -27,7 +27,7 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
       {verdict?.kind === "unknown" && <p>{verdict.reason}</p>}
       {violation !== undefined && (
         <p>
-          The rule that this breaks: <b>{data.rules[violation.property]?.summary || violation.property}</b>
+          The violated property: <b>{data.rules[violation.property]?.summary || violation.property}</b>
         </p>
       )}
       {recording === null ? (

@@ -5,6 +5,9 @@ import { countUpTo, type Recording, type Row } from "../recording.ts";
 /** How much of a run is shown. */
 export type Detail = "story" | "changes" | "all";
 
+/** From the fewest lines to the most. */
+export const DETAILS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
+
 /** The rows that are shown, and a lane for each process in them. */
 export interface View {
   readonly rows: readonly Row[];
@@ -15,9 +18,16 @@ export interface View {
   indexOf(place: number): number;
 }
 
-export function viewOf(recording: Recording, detail: Detail): View {
-  const places = recording.rows.flatMap(({ weight }, place) =>
-    detail === "all" || (detail === "story" ? recording.story.has(place) : weight >= WEIGHT.change) ? [place] : [],
+/** @param among the places of the rows that pass a filter */
+export function viewOf(
+  recording: Recording,
+  detail: Detail,
+  among: readonly number[] = [...recording.rows.keys()],
+): View {
+  const isChange = (place: number) =>
+    recording.rows[place]!.weight >= WEIGHT.change || recording.violating?.includes(place);
+  const places = among.filter(
+    (place) => detail === "all" || (detail === "story" ? recording.story.has(place) : isChange(place)),
   );
   const rows = places.map((place) => recording.rows[place]!);
   const named = new Set(rows.flatMap(({ who, whom }) => (whom === undefined ? [who] : [who, whom])));
@@ -33,4 +43,9 @@ export function viewOf(recording: Recording, detail: Detail): View {
 /** How many rows are at or before a time. */
 export function after(rows: readonly Row[], us: Micros): number {
   return countUpTo(rows, us, ({ atUs }) => atUs);
+}
+
+/** A time as the lines of a run have it: `2.474` */
+export function secondsText(us: Micros): string {
+  return (us / 1e6).toFixed(3);
 }

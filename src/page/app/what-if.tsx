@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { Scenario } from "../../harness/scenario.ts";
 import { renderPath } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { actionText, operationTexts } from "../actions.ts";
+import { type ActionTold, faultsTold, operationsTold } from "../actions.ts";
 import type { PageData } from "../data.ts";
 import { type Path, withPart } from "../parts.ts";
 import type { Row } from "../recording.ts";
@@ -10,6 +10,7 @@ import type { Shown } from "./main.tsx";
 import { Odds } from "./odds.tsx";
 import { Outcome } from "./outcome.tsx";
 import { Settings } from "./settings.tsx";
+import { secondsText } from "./view.ts";
 
 interface Properties {
   readonly suite: AnySuite;
@@ -42,7 +43,7 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
   const [flaw, setFlaw] = useState<string | null>(null);
   const edited = Object.values(edits).reduce((all, { path, value }) => withPart(all, path, value), data.scenario);
 
-  const texts = useMemo(() => operationTexts(original), [original]);
+  const told = useMemo(() => ({ faults: faultsTold(original), workload: operationsTold(original) }), [original]);
 
   const draft = (): Scenario => {
     const kept = <A extends { readonly atMs: number }>(part: Part, actions: readonly A[]) =>
@@ -74,27 +75,44 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
     edited[part].length > 0 && (
       <fieldset>
         <legend>{title}</legend>
-        {edited[part].map((action, i) => {
-          const key = `${part}${i}`;
-          return (
-            <div key={key} class={left.has(key) ? "action left" : "action"}>
-              <input
-                type="checkbox"
-                aria-label={`${action.kind} takes place`}
-                checked={!left.has(key)}
-                onChange={() => toggle(key)}
-              />
+        {inOrderOfRun<{ readonly kind: string; readonly atMs: number }>(edited[part], told[part]).map(
+          ({ action, i, text, row, trigger }) => {
+            const key = `${part}${i}`;
+            const time = (
               <input
                 type="number"
-                aria-label="at, in milliseconds"
+                aria-label={trigger === "" ? "at, in seconds" : "from, in seconds"}
                 min={0}
-                value={times[key] ?? action.atMs}
-                onInput={({ currentTarget }) => change(setTimes, { ...times, [key]: Number(currentTarget.value) })}
-              />{" "}
-              ms <span>{part === "workload" ? texts[i] : actionText(action)}</span>
-            </div>
-          );
-        })}
+                step="any"
+                defaultValue={Number((action.atMs / 1000).toFixed(6))}
+                onInput={({ currentTarget }) =>
+                  change(setTimes, { ...times, [key]: Math.round(Number(currentTarget.value) * 1e6) / 1000 })
+                }
+              />
+            );
+            return (
+              <div key={key} class={left.has(key) ? "action left" : "action"}>
+                <input
+                  type="checkbox"
+                  aria-label={`${action.kind} takes place`}
+                  checked={!left.has(key)}
+                  onChange={() => toggle(key)}
+                />
+                <span>
+                  {row !== null && (
+                    <button type="button" class="link" title="Show it in the run" onClick={() => onGoTo(row)}>
+                      {secondsText(row.atUs)}
+                    </button>
+                  )}{" "}
+                  {text}
+                </span>
+                <small>
+                  {trigger === "" ? "at" : `${trigger}, not before`} {time}&nbsp;s
+                </small>
+              </div>
+            );
+          },
+        )}
       </fieldset>
     );
   const shown = changed ?? original;
@@ -131,4 +149,11 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
       <Odds {...{ suite, shown, event, onGoTo }} onStart={() => isDraft && run()} />
     </section>
   );
+}
+
+/** Actions in the order in which they took place. `i` is the position in the scenario. */
+function inOrderOfRun<A extends { readonly atMs: number }>(actions: readonly A[], told: readonly ActionTold[]) {
+  const all = actions.map((action, i) => ({ action, i, ...told[i]! }));
+  const timeOf = ({ action, row }: (typeof all)[number]) => row?.atUs ?? action.atMs * 1000;
+  return all.sort((a, b) => timeOf(a) - timeOf(b));
 }

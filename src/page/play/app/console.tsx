@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Printed } from "../protocol.ts";
+import type { Printed, WorkloadSight } from "../protocol.ts";
 import { useFollowing } from "./feed.tsx";
 
 /** A line that was typed, with what came of it so far. */
@@ -14,6 +14,7 @@ export interface Entry {
 
 interface Properties {
   readonly entries: readonly Entry[];
+  readonly workloads: readonly WorkloadSight[];
   /** The answer to the last question for completions. */
   readonly completions: { readonly text: string; readonly words: readonly string[] } | null;
   readonly onType: (line: string) => void;
@@ -21,10 +22,16 @@ interface Properties {
   readonly onComplete: (text: string) => void;
 }
 
-const FIRST = ["get pods -o wide", "get nodes", "describe deploy web", "help"];
+/** Commands to begin with. */
+function suggestionsFor([first]: readonly WorkloadSight[]): readonly string[] {
+  if (first === undefined) return ["get pods -o wide", "get nodes", "help"];
+  const where = first.namespace === "default" ? "" : ` -n ${first.namespace}`;
+  const kind = first.kind === "Deployment" ? "deploy" : first.kind.toLowerCase();
+  return [`get pods -o wide${where}`, "get nodes", `describe ${kind} ${first.name}${where}`, "help"];
+}
 
 /** A command line for kubectl, with history and completion. */
-export function Console({ entries, completions, onType, onStop, onComplete }: Properties) {
+export function Console({ entries, workloads, completions, onType, onStop, onComplete }: Properties) {
   const [text, setText] = useState("");
   /** How far back in the history the line is; 0: it is new. */
   const [back, setBack] = useState(0);
@@ -71,7 +78,7 @@ export function Console({ entries, completions, onType, onStop, onComplete }: Pr
         {entries.length === 0 && (
           <p>
             The console of kubectl. Try{" "}
-            {FIRST.map((line) => (
+            {suggestionsFor(workloads).map((line) => (
               <button type="button" key={line} onClick={() => run(line)}>
                 {line}
               </button>

@@ -142,6 +142,7 @@ function App({ worker, title, isServed }: Properties) {
       </section>
       <Console
         entries={state.entries}
+        workloads={sight?.workloads ?? []}
         completions={completions}
         onType={type}
         onStop={(id) => send({ kind: "stop", id })}

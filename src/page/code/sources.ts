@@ -1,0 +1,87 @@
+/** A source file of the models, of the properties, or of the user. */
+export interface SourceFile {
+  /** `models/raft/read.ts` */
+  readonly path: string;
+  /** Empty: the page leaves it out. */
+  readonly text: string;
+}
+
+/** A line of a file, from 1. */
+export interface Location {
+  readonly path: string;
+  readonly line: number;
+}
+
+/** A function that has probes. */
+export interface SourceFunction extends Location {
+  readonly name: string;
+  readonly lastLine: number;
+  /** The first line of each of its own statements, in ascending order. */
+  readonly statements: readonly number[];
+}
+
+/** The code that a page can show. */
+export interface Sources {
+  readonly files: readonly SourceFile[];
+  /** A probe names a function by its position in this list, from 1. */
+  readonly functions: readonly SourceFunction[];
+}
+
+/** {@link Sources} in a page. The user's files stay readable, so that anybody can check what a page gives away. */
+export interface PackedSources {
+  readonly own: readonly SourceFile[];
+  /** seatrial's files and all functions: {@link Sources} as JSON, in gzip and base64. */
+  readonly gzip: string;
+}
+
+export async function unpackSources({ own, gzip }: PackedSources): Promise<Sources> {
+  const bytes = Uint8Array.from(atob(gzip), (character) => character.charCodeAt(0));
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
+  const { files, functions } = (await new Response(stream).json()) as Sources;
+  return { files: [...own, ...files], functions };
+}
+
+/**
+ * Finds the definition of a property: a string with its id, or the call of `always`, `eventually` or `sometimes` with its name.
+ * Null if no file has either, for example because the id is computed.
+ */
+export function locateProperty(
+  files: readonly SourceFile[],
+  { id, source }: { readonly id: string; readonly source: string },
+): Location | null {
+  const name = /^(.*) \((?:always|eventually|sometimes)\)$/s.exec(source)?.[1];
+  // A suite may put its own name before an id, or in place of its first part.
+  const rest = id.slice(id.indexOf("/") + 1);
+  for (const literal of [...(name === undefined ? [] : [name]), id, rest]) {
+    const prefix = literal === rest ? "(?:[\\w-]+/)?" : "";
+    const escaped = literal.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+    const pattern = new RegExp(`(?:\\bid: *|\\w(?:<[^\\n]*>)?\\(\\s*)(["'\`])${prefix}${escaped}\\1`);
+    for (const { path, text } of files) {
+      const at = text.includes(literal) ? text.search(pattern) : -1;
+      if (at >= 0) return { path, line: text.slice(0, at).split("\n").length };
+    }
+  }
+  return null;
+}
+
+/** The longest excerpt of a definition, in lines. */
+const DEFINITION_MAX = 80;
+
+/** The first and the last line of the definition around a line, as its indentation shows it. */
+export function definitionAround(lines: readonly string[], line: number): readonly [number, number] {
+  const first = /^\s*id:/.test(lines[line - 1] ?? "") && line > 1 ? line - 1 : line;
+  const indentOf = (number: number) => lines[number - 1]?.search(/\S/) ?? 0;
+  const isInside = (number: number) => indentOf(number) < 0 || indentOf(number) > indentOf(first);
+  let last = first;
+  while (last < Math.min(lines.length, first + DEFINITION_MAX) && isInside(last + 1)) last++;
+  if (/^\s*[)\]}]/.test(lines[last] ?? "") && indentOf(last + 1) === indentOf(first)) last++;
+  while (last > first && indentOf(last) < 0) last--;
+  return [withComment(lines, first), last];
+}
+
+/** The first line of the comment above a line, or the line itself. */
+export function withComment(lines: readonly string[], line: number): number {
+  let first = line;
+  while (first > 1 && /^\s*(\/\*|\*|\/\/)/.test(lines[first - 2]!)) first--;
+  return first;
+}

@@ -1,0 +1,125 @@
+import type { Effect, Input, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { Told } from "../../narration/narrator.ts";
+import type { TraceEntry } from "../../simulator/trace.ts";
+import { type Probes, probesSince } from "./calls.ts";
+
+/** A step of a process, or its start. */
+export interface StepTaken {
+  readonly process: ProcessId;
+  readonly atUs: Micros;
+  /** A step is pure, so it can run again. A start keeps its probes. */
+  readonly how:
+    | { readonly kind: "step"; readonly before: unknown; readonly input: Input<MachineTypes> }
+    | { readonly kind: "boot"; readonly probes: Int32Array | null };
+  /** The step that sent its message. */
+  readonly sender: Origin | null;
+  /** The step before it, of the same process. */
+  readonly previous: StepTaken | null;
+  /** The names of the rules that it took. */
+  readonly notes: string[];
+}
+
+/** The step that made a line of a run. */
+export interface Origin {
+  readonly step: StepTaken;
+  /** Null: the line is about the step as a whole. */
+  readonly effect: Effect<MachineTypes> | null;
+  /** For an answer to a client: the step that took the request. */
+  readonly request?: Origin | undefined;
+}
+
+interface Request {
+  readonly told: Told;
+  readonly origin: Origin;
+}
+
+/** How many requests of each process are remembered, at least. */
+const REQUESTS_MAX = 500;
+
+/** Follows a run, and knows the step behind each of its lines. */
+export class StepLog {
+  readonly #probes: Probes;
+  readonly #last = new Map<ProcessId, StepTaken>();
+  readonly #sent = new WeakMap<object, Origin>();
+  readonly #requests = new Map<ProcessId, Request[]>();
+  readonly #asked = new Map<RequestId, Origin>();
+  #current: Origin | null = null;
+  /** The number of probes at the end of the last entry. */
+  #count: number;
+
+  constructor(probes: Probes) {
+    this.#probes = probes;
+    this.#count = probes.count;
+  }
+
+  /** The probes since the last entry. */
+  probes(): Int32Array | null {
+    return probesSince(this.#probes, this.#count);
+  }
+
+  /** Returns the origin of each line about the entry; null for a line that no step made. */
+  take(entry: TraceEntry, told: readonly Told[]): readonly (Origin | null)[] {
+    const origin = this.#originOf(entry);
+    this.#current = origin;
+    this.#count = this.#probes.count;
+    if (origin === null) return told.map(() => null);
+    const { process } = origin.step;
+    return told.map((one) => {
+      if (one.whom === undefined || one.whom === process) return origin;
+      if (one.who !== process) return this.#requestOf(one) ?? origin;
+      if (origin.effect?.kind === "send") this.#remember({ told: one, origin });
+      return origin;
+    });
+  }
+
+  #originOf({ process, what, atUs, text }: TraceEntry): Origin | null {
+    if (process === null) return null;
+    const previous = this.#last.get(process.id) ?? null;
+    const begin = (how: StepTaken["how"], sender: Origin | null): Origin => {
+      const step = { process: process.id, atUs, how, sender, previous, notes: [] };
+      this.#last.set(process.id, step);
+      return { step, effect: null };
+    };
+    if (what.kind === "step") {
+      const { input, before } = what;
+      const sender = input.kind === "receive" ? this.#sent.get(input.message as object) : undefined;
+      const origin = begin({ kind: "step", before, input }, sender ?? null);
+      if (input.kind === "request") this.#asked.set(input.id, origin);
+      return origin;
+    }
+    if (what.kind === "lost") return this.#current;
+    if (what.kind === "words" && text().trim() === "boot") return begin({ kind: "boot", probes: this.probes() }, null);
+    if (what.kind !== "effect" || previous === null) return null;
+    const { effect } = what;
+    const origin = {
+      step: previous,
+      effect,
+      request: effect.kind === "reply" ? this.#asked.get(effect.id) : undefined,
+    };
+    if (effect.kind === "note") previous.notes.push(effect.name);
+    if (effect.kind === "send" && typeof effect.message === "object" && effect.message !== null)
+      this.#sent.set(effect.message, origin);
+    return origin;
+  }
+
+  #remember(request: Request): void {
+    const known = this.#requests.get(request.told.who) ?? [];
+    known.push(request);
+    this.#requests.set(request.told.who, known.length > 2 * REQUESTS_MAX ? known.slice(-REQUESTS_MAX) : known);
+  }
+
+  /**
+   * A write to a cluster has its line when the store commits it. The rule behind it is that of the client, so this finds the client's
+   * latest request about the same object, with the same verb if there is one.
+   */
+  #requestOf({ who, whom, what, about }: Told): Origin | null {
+    const verb = what.split(" ", 1)[0]!;
+    let best: { readonly origin: Origin; readonly score: number } | null = null;
+    for (const { told, origin } of this.#requests.get(who) ?? []) {
+      if (told.whom !== whom || !told.about.some((name) => about.includes(name))) continue;
+      const score = (told.about[0] === about[0] ? 2 : 0) + (told.what.includes(`${verb} `) ? 1 : 0);
+      if (best === null || score >= best.score) best = { origin, score };
+    }
+    return best?.origin ?? null;
+  }
+}
