@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
@@ -7,11 +7,23 @@ import type { IncidentResult } from "../check/index.ts";
 import type { HistoryResult } from "../harness/histories.ts";
 import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { check } from "../harness/schema.ts";
+import { check, fitting } from "../harness/schema.ts";
 import type { Line } from "../narration/story.ts";
+import { SUITES } from "../suites/index.ts";
 import { CHROMIUM, QUIET } from "./browser-testing.ts";
+import { BROKEN_RULES, ONE_POD_TOO_FEW, STALE_READ } from "./fixtures/broken-rules.ts";
 import { HOSTILE, suite } from "./fixtures/restarts.ts";
+import {
+  canariesIn,
+  KUBECTL_WITH_SECRETS,
+  OPERATED_WITH_SECRETS,
+  PROGRAM_WITH_SECRETS,
+  suiteWithSecrets,
+} from "./fixtures/secrets.ts";
+import { InstalledProject } from "./package-testing.ts";
 import { type PageOf, pageOf, pageOfCheck, pageOfHistories } from "./page.ts";
+import { PROJECT_ROOT } from "./project.ts";
+import { recorded } from "./recorded.ts";
 import { COUNTER, inProcess, seedWith } from "./testing.ts";
 
 /** What the page shows until it has made the run. */
@@ -79,6 +91,34 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
       expect.stringContaining("VIOLATED restarts/no-process-restarts"),
       "b writes start",
     ]);
+  });
+
+  const tab = (name: string) => page.getByRole("tab", { name }).click();
+  const texts = (selector: string) => page.locator(selector).allTextContents();
+  /** The marked line of the first excerpt, after a check that the file has it at the line that the page names. */
+  const markedLine = async (root = PROJECT_ROOT) => {
+    const [path, line] = (await page.locator(".excerpt figcaption").first().textContent())!.split(":");
+    const text = (await page.locator(".excerpt [aria-current=true] code").first().textContent())!.trim();
+    expect(readFileSync(join(root, path!), "utf8").split("\n")[Number(line) - 1]!.trim()).toBe(text);
+    return `${path} ${text}`;
+  };
+  /** Opens the page of a scenario of a built-in suite, with two rules broken. */
+  const openBroken = async (name: string, given: { readonly suite: string }) => {
+    const builtIn = SUITES.find((one) => one.name === given.suite)!;
+    const scenario = fitting(builtIn.schema, given, name);
+    const bug = { patch: BROKEN_RULES, properties: null };
+    const html = await pageOf({ title: name, suite: builtIn, scenario, modules: [], bug }, inPage);
+    writeFileSync(join(directory, name), html);
+    await page.goto(`file://${join(directory, name)}`);
+    await page.waitForSelector(".row");
+    return html;
+  };
+
+  test("shows the line of the user's property that has failed", async () => {
+    await page.locator(".row", { hasText: "VIOLATED" }).click();
+    await tab("Code");
+    expect(await markedLine()).toMatch(/^src\/cli\/fixtures\/restarts.ts return again === undefined/);
+    await tab("Processes");
   });
 
   test("has no values of Secrets, also if somebody wrote them into the scenario", async () => {
@@ -162,7 +202,126 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     // The suite imports a module of Node, so the page has the run and not the simulator.
     await page.getByText("This run was recorded").waitFor({ state: "attached" });
     expect(await page.textContent("h1")).toContain("counted to");
+    await page.locator(".row", { hasText: "VIOLATED" }).click();
+    await tab("Code");
+    expect(await markedLine()).toMatch(/^src\/cli\/fixtures\/.* id: "counter\//);
   }, 120_000);
+
+  test("leads from a stale read to the broken rule, and shows the logs of Raft side by side", async () => {
+    await openBroken("raft.html", STALE_READ);
+    expect(await page.textContent("h1")).toMatch(/^read op0 at m3 sees index 3, but clients had been told of index 5/);
+    const column = (number: number) => texts(`.members td:nth-child(${number})`);
+    expect(await column(2)).toEqual(["follower", "down, was leader", "leader", "follower", "follower"]);
+    expect(await column(3)).toEqual(["4", "3", "4", "4", "4"]);
+    const ofLeader = page.locator(".logs tr", { hasText: "m3" });
+    expect(await ofLeader.locator(".entry").allTextContents()).toEqual(["1", "2", "3", "3", "3", "4"]);
+    expect(await ofLeader.locator(".committed").count()).toBe(3);
+    await page.getByLabel("m3, entry 4 of term 3").click();
+    expect(await page.textContent(".chosen-entry")).toBe("m3, entry 4 of term 3: x");
+
+    await page.locator(".where button", { hasText: "properties/" }).click();
+    expect(await markedLine()).toBe("properties/raft/linearizable-reads.ts context.violate(");
+    await page.locator(".where button", { hasText: "answerReads" }).click();
+    await page.getByText("it took the request").click();
+    expect(await markedLine()).toBe("models/raft/read.ts effects.push(note.readRoundStarted);");
+    expect(await texts(".excerpt .ran code")).toContain("  if (commitIndex === 0) {");
+    expect(await texts(".excerpt .skipped code")).toContain("    effects.push(note.readWaitsForCommit);");
+
+    await tab("What if …");
+    expect((await texts(".action > span")).slice(4).map((text) => text.trim())).toEqual([
+      "15.000 network from m2 to m3: all messages are held up for 1 s",
+      "15.001 m2 is killed, and stays down for 1 s",
+      "that process is paused for 1 ms (did not take place)",
+      '15.000 client → m2 asks to append "x" (op1)',
+      "15.595 client → m3 asks for a read (op0)",
+    ]);
+    expect((await texts(".action small"))[5]).toMatch(/^just after a process answers .*"committed" for the 2nd time/);
+  });
+
+  test("searches all events, filters them, and links to one", async () => {
+    await page.keyboard.press("/");
+    // The story has no such line, so the search goes on in all events.
+    await page.keyboard.type("vote/granted");
+    await expect.poll(() => page.textContent("nav [aria-pressed=true]")).not.toContain("What led to it");
+    await page.getByRole("searchbox").fill('"becomes leader"');
+    await page.getByRole("button", { name: "Everything" }).click();
+    await expect.poll(() => texts(".row mark")).toEqual(Array(4).fill("becomes leader"));
+    const first = await page.locator(".row .text").first().textContent();
+    await page.getByLabel("Only events of this process").selectOption("m3");
+    expect(await texts(".row .text b")).toEqual(["m3", "m3"]);
+    await page.locator(".row").first().click();
+    await page.getByRole("button", { name: "Clear" }).click();
+    await tab("Code");
+    const link = await page.getAttribute(".where a", "href");
+    await page.goto("about:blank");
+    await page.goto(`file://${join(directory, "raft.html")}${link}`);
+    expect(await page.textContent(".row[aria-current=true] .text")).toBe(first);
+    expect(await markedLine()).toContain("note.electionWon");
+  });
+
+  test("emphasizes the write that breaks a rollout, and shows its objects and its rule", async () => {
+    await openBroken("rollout.html", ONE_POD_TOO_FEW);
+    expect(await texts(".row.violating .text")).toEqual([
+      expect.stringMatching(/update ReplicaSet .*: replicas 1 → 0/),
+    ]);
+    expect(await texts(".lanes b")).toContain("controller-manager-1");
+    const objects = async () =>
+      (await texts(".objects .named summary")).map((text) => text.replace(/-\w{8,}/, "").trim());
+    expect(await objects()).toEqual([
+      "Deployment web ready 1/1 up-to-date 1 available 1",
+      "ReplicaSet web desired 1 current 1 ready 1",
+    ]);
+    expect(await page.textContent(".film")).toMatch(/0 s5 s10 s.*healthy.*1 other service, node or pod did not change/);
+    await page.locator(".where button", { hasText: "decide.ts" }).click();
+    await page.getByRole("button", { name: "↳ reconcileOld" }).click();
+    expect((await texts(".excerpt .ran code")).join("\n")).toContain("maxUnavailableOf(deployment) - 1;");
+
+    await page.getByLabel("Only events of this object").selectOption("default/web");
+    // A write has its line when the store commits it, but its rule is the controller's.
+    await page.locator(".row", { hasText: "create ReplicaSet" }).first().click();
+    expect(await markedLine()).toMatch(/^models\/controllers\/deployment\/.*createRequest/);
+    await tab("Cluster");
+    expect((await objects())[0]).toBe("Deployment web ready 0/1 up-to-date 0 available 0");
+  });
+
+  test("has no value of a Secret in the file or in any view", async () => {
+    expect(canariesIn(await openBroken("secrets.html", KUBECTL_WITH_SECRETS), 1)).toEqual([]);
+    await page.getByRole("searchbox").fill('"Secret default/s"');
+    await page.locator(".row").last().click();
+    await page.locator(".objects summary", { hasText: "Secret s" }).click();
+    expect(await page.textContent(".objects pre")).toMatch(/data:\s+a: "\*\*\*"/);
+
+    writeFileSync(join(directory, "program.mjs"), PROGRAM_WITH_SECRETS);
+    const operated = suiteWithSecrets(join(directory, "program.mjs"));
+    const scenario = fitting(operated.schema, OPERATED_WITH_SECRETS, "a scenario");
+    const violation = { property: "secrets/not-done", explanation: "values CANARY-early", atUs: 0 };
+    const module = join(directory, "own.mjs");
+    writeFileSync(module, 'always("not done", () => password !== "CANARY-early");');
+    const html = await pageOf(
+      { title: "", suite: operated, scenario, modules: [module], bug: null, violation },
+      { ...inPage, record: async () => recorded(operated, scenario) },
+    );
+    expect(html).toContain("values ***");
+    expect(canariesIn(html, 1)).toEqual([]);
+  });
+
+  test("has the sources in a project that has installed the package", async () => {
+    const project = await InstalledProject.create();
+    project.write("restarts.mts", readFileSync(RESTARTS, "utf8"));
+    project.write("own.json", JSON.stringify(run.scenario));
+    project.write("raft.json", JSON.stringify(STALE_READ));
+    const open = async (...args: readonly string[]) => {
+      project.seatrial(["replay", ...args, "--html", `${args[0]}.html`]);
+      await page.goto(`file://${project.at(`${args[0]}.html`)}#tab=code`);
+    };
+    await open("own.json", "--suites", "restarts.mts");
+    expect(await markedLine(project.path)).toMatch(/^restarts.mts return again/);
+    await open("raft.json");
+    await page.locator(".row", { hasText: "becomes leader" }).first().click();
+    expect(await markedLine(project.at("node_modules", "seatrial"))).toMatch(
+      /^models\/raft\/election.ts .*electionWon/,
+    );
+  });
 
   test("shows what each incident of a check did, and when", async () => {
     const service = { namespace: "default", name: "web", outageSeconds: 40, failedShare: 1, recoveredAfterSeconds: 40 };
@@ -189,6 +348,20 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     expect(await page.textContent(".now.good")).toBe("all requests answered");
     await page.getByRole("button", { name: "0", exact: true }).click();
     expect(await page.textContent(".incident h2")).toBe("default/web when rollout strikes node-1");
+    expect(await texts(".tick")).toEqual(["0 s", "20 s", "40 s", "60 s"]);
+
+    const patch = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: 2 } };
+    const workload = { kind: "Deployment", namespace: "default", name: "web", changes: ["2 replicas instead of 1"] };
+    const fix = {
+      ...{ patches: [patch], resources: [], isSmallest: true },
+      workloads: [{ ...workload, cautions: [], unblocked: [], left: [], leftOut: "" }],
+      incidents: [{ ...lost, services: [{ ...service, outageSeconds: 3 }] }],
+    };
+    writeFileSync(path, await pageOfCheck({ ...data, result: { ...result, fix } }));
+    await page.reload();
+    expect(await page.textContent(".fix")).toMatch(/web: 2 replicas instead of 1.*spec:\s+replicas: 2/s);
+    await page.locator(".table .fixed").getByRole("button", { name: "3" }).click();
+    expect(await page.textContent(".incident h2")).toBe("default/web when node-lost strikes node-1, with the fix");
   });
 
   test("shows the calls of a recorded history around a violation", async () => {

@@ -9,6 +9,7 @@ import { networkSuite } from "../suites/network/suite.ts";
 import { CHROMIUM, QUIET } from "./browser-testing.ts";
 import { loadScenario } from "./load.ts";
 import { pageOfPlay } from "./page.ts";
+import { inProcess } from "./testing.ts";
 
 const HOSTILE = `</script><img src=x onerror="window.broken = true">`;
 
@@ -67,6 +68,16 @@ describe.skipIf(CHROMIUM === "")("the page of a living cluster", () => {
     expect(readFileSync(file, "utf8")).toContain(`its run has the hash ${hash},`);
     expect(struck).toEqual({ crash: 1 });
   }, 120_000);
+
+  test("suggests a command for a workload that the cluster has", async () => {
+    const other = await browser.newPage();
+    const { status } = await inProcess(["play", "--html", join(directory, "shop.html")]);
+    expect(status).toBe(0);
+    await other.goto(`file://${join(directory, "shop.html")}`);
+    await other.getByRole("button", { name: "describe deploy shop" }).click();
+    await other.locator(".output pre", { hasText: /Name: +shop/ }).waitFor();
+    await other.close();
+  }, 60_000);
 
   test("shows the texts of others as text, and asks for nothing from outside", async () => {
     expect(await page.textContent("h1")).toBe(HOSTILE);

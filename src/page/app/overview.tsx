@@ -90,7 +90,7 @@ export function Overview({ recording, atUs, span, onSpan, onMove }: Properties) 
         <span>{(fromUs / 1e6).toFixed(3)} s</span>
         <span class="zoom legend">
           <span>
-            <i class="changes" /> changes
+            <i class="activity" /> changes
           </span>
           <span>
             <i class="fault" /> a fault is active
