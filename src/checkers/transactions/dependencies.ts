@@ -13,8 +13,7 @@ import {
 } from "./graph.ts";
 import { type ExternalRead, NOBODY, NOTHING, type TransactionLog } from "./log.ts";
 
-/** A version, and the transaction that wrote it. */
-export interface Write {
+interface Write {
   readonly writer: number;
   readonly version: number;
 }
@@ -30,7 +29,7 @@ const OVERLAPS_MAX = 16;
  */
 export function dependenciesOf(log: TransactionLog): Graph {
   const graph = new GraphBuilder(log.transactions.length);
-  const writes = finalWrites(log);
+  const writes = finalVersions(log).map((list) => list.map((version) => writeOf(log, version)));
   if (log.hasLists) listOrder(log, graph, writes);
   else registerOrder(log, graph, writes);
   for (const { transaction, key, found } of log.inconsistentReads) {
@@ -43,24 +42,28 @@ export function dependenciesOf(log: TransactionLog): Graph {
   return graph.build();
 }
 
-/** By key: the writes whose order no read shows. These are all writes of a register, and the unread appends of a list. */
-export function unorderedWrites(log: TransactionLog): readonly Write[][] {
-  return log.hasLists ? unreadAppends(log, finalWrites(log)) : finalWrites(log);
-}
-
-/** By key: the last append of each transaction, if nobody read it. */
-function unreadAppends({ keys, versions }: TransactionLog, writes: readonly Write[][]): readonly Write[][] {
+/**
+ * By key: the versions whose order no read shows. These are all versions of a register, and of a list the last append of
+ * each transaction if nobody read it.
+ */
+export function unorderedVersions(log: TransactionLog): readonly number[][] {
+  const { keys, versions, hasLists } = log;
+  if (!hasLists) return finalVersions(log);
   const isRead = new Uint8Array(versions.length);
   for (const { longest } of keys) for (const version of longest) isRead[version] = 1;
-  return writes.map((list) => {
-    const last = new Map<number, Write>();
-    for (const write of list) if (isRead[write.version] === 0) last.set(write.writer, write);
+  return finalVersions(log).map((list) => {
+    const last = new Map<number, number>();
+    for (const version of list) if (isRead[version] === 0) last.set(versions[version]!.writer, version);
     return [...last.values()];
   });
 }
 
+function writeOf({ versions }: TransactionLog, version: number): Write {
+  return { writer: versions[version]!.writer, version };
+}
+
 /** By key: the last write of each transaction that certainly happened. */
-function finalWrites(log: TransactionLog): readonly Write[][] {
+function finalVersions(log: TransactionLog): readonly number[][] {
   const { keys, versions, transactions, reads, hasLists } = log;
   // Whoever has written what was read has also written everything else.
   const hasHappened = transactions.map(({ outcome }) => outcome === "committed");
@@ -70,10 +73,10 @@ function finalWrites(log: TransactionLog): readonly Write[][] {
   };
   if (hasLists) for (const { longest } of keys) longest.forEach(happens);
   else for (const { found } of reads) if (found !== NOTHING) happens(found);
-  const writes: Write[][] = keys.map(() => []);
+  const writes: number[][] = keys.map(() => []);
   for (const [version, { key, writer, isIntermediate }] of versions.entries()) {
     if (writer < 0 || (isIntermediate && !hasLists)) continue;
-    if (hasHappened[writer]) writes[key]!.push({ writer, version });
+    if (hasHappened[writer]) writes[key]!.push(version);
   }
   return writes;
 }
@@ -81,9 +84,12 @@ function finalWrites(log: TransactionLog): readonly Write[][] {
 function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
   const { keys, reads, versions } = log;
   // Whatever was appended and never read comes after everything that was.
-  const unread = unreadAppends(log, writes).map((appends, key) => {
+  const unread = unorderedVersions(log).map((appends, key) => {
     const { longest } = keys[key]!;
-    const writers = new Writers(graph, appends);
+    const writers = new Writers(
+      graph,
+      appends.map((version) => writeOf(log, version)),
+    );
     const end = longest.length === 0 ? NOBODY : versions[longest.at(-1)!]!.writer;
     if (end >= 0) writers.follow(end, WW);
     return writers;
@@ -110,11 +116,11 @@ function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Wr
 function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
   const { keys, reads, versions } = log;
   const all = keys.map((_, key) => new Writers(graph, writes[key]!));
-  const writeOf = keys.map((_, key) => new Map(writes[key]!.map((write) => [write.writer, write])));
+  const byWriter = keys.map((_, key) => new Map(writes[key]!.map((write) => [write.writer, write])));
   /** By version: the writes of those who had read it. */
   const later = new Map<number, Write[]>();
   for (const { transaction, key, found } of reads) {
-    const write = found === NOTHING ? undefined : writeOf[key]!.get(transaction);
+    const write = found === NOTHING ? undefined : byWriter[key]!.get(transaction);
     if (write === undefined) continue;
     const known = later.get(found);
     if (known === undefined) later.set(found, [write]);

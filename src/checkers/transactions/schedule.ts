@@ -1,5 +1,5 @@
 import type { Step } from "./cycles.ts";
-import { unorderedWrites } from "./dependencies.ts";
+import { unorderedVersions } from "./dependencies.ts";
 import { type Graph, GraphBuilder, ON, RW, TIMED, UNTIMED, WW } from "./graph.ts";
 import { Groups } from "./groups.ts";
 import type { TransactionLog } from "./log.ts";
@@ -21,6 +21,8 @@ export type VersionPair = Pick<Choice, "earlier" | "later">;
  */
 export class Schedule {
   readonly #log: TransactionLog;
+  /** By version: its writer. */
+  readonly #writers: Int32Array;
   /** Nodes for each transaction: 1 or 2. */
   readonly #width: number;
   readonly #order: TopologicalOrder<Choice>;
@@ -38,6 +40,7 @@ export class Schedule {
   constructor(log: TransactionLog, graph: Graph, level: SearchedLevel) {
     const { transactions, versions, reads, hasLists } = log;
     this.#log = log;
+    this.#writers = new Int32Array(versions.length).map((_, version) => versions[version]!.writer);
     this.#width = level === "snapshot-isolation" ? 2 : 1;
     // Transactions are numbered in the order of their answers, which is usually close to that of their commits.
     this.#order = new TopologicalOrder(
@@ -46,11 +49,11 @@ export class Schedule {
       (level === "strict-serializable" ? TIMED : UNTIMED) & (hasLists ? TIMED : ~WW),
       transactions.map((_, transaction) => this.#commit(transaction)),
     );
-    this.#versions = unorderedWrites(log).map((writes) => writes.map(({ version }) => version));
+    this.#versions = unorderedVersions(log);
     const registerReads = hasLists ? 0 : reads.length;
     this.#readsOfVersion = new Groups(versions.length, registerReads, (read) => reads[read]!.found);
     this.#readsOfTransaction = new Groups(transactions.length, registerReads, (read) => reads[read]!.transaction);
-    this.#versionsOfTransaction = new Groups(transactions.length, versions.length, (i) => versions[i]!.writer);
+    this.#versionsOfTransaction = new Groups(transactions.length, versions.length, (i) => this.#writer(i));
     for (const key of this.#versions.keys()) this.#changed.add(key);
   }
 
@@ -67,8 +70,9 @@ export class Schedule {
     for (const key of this.#changed) {
       const versions = this.#versions[key]!.sort((a, b) => committedAt(a) - committedAt(b));
       for (let i = 1; i < versions.length; i++) {
-        const pair = { earlier: versions[i - 1]!, later: versions[i]! };
-        if (this.isViolated(pair)) pairs.push(pair);
+        const earlier = versions[i - 1]!;
+        const later = versions[i]!;
+        if (!this.#fits(earlier, later)) pairs.push({ earlier, later });
       }
     }
     this.#changed.clear();
@@ -179,7 +183,7 @@ export class Schedule {
   }
 
   #writer(version: number): number {
-    return this.#log.versions[version]!.writer;
+    return this.#writers[version]!;
   }
 
   #start(transaction: number): number {
