@@ -13,10 +13,12 @@ let differing = 0;
 for (const file of programs) {
   const inNode = spawnSync(process.execPath, [folder + file], { encoding: "utf8", timeout: 20_000 });
   const simulated = runAlone(folder + file);
-  const isSame = simulated.printed === inNode.stdout && simulated.exitCode === inNode.status;
+  const { obstacle } = simulated;
+  const isSame = simulated.printed === inNode.stdout && simulated.exitCode === inNode.status && obstacle === null;
   if (!isSame) differing++;
   console.log(`${isSame ? "same   " : "DIFFERS"} ${basename(file, ".mjs")}`);
   if (!isSame) console.log(`in Node:\n${inNode.stdout}${inNode.stderr}\nsimulated:\n${simulated.printed}`);
+  if (obstacle !== null) console.log(obstacle);
 }
 console.log(`${programs.length - differing} of ${programs.length} programs do the same in both`);
 process.exit(differing === 0 && programs.length > 0 ? 0 : 1);

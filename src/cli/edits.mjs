@@ -1,10 +1,10 @@
 // Registers the hooks that edit models, and sends them questions. Import this before the hooks that compile TypeScript: Node.js
 // calls the hooks that were registered first last, so that the compiler gets the edited source.
-import module from "node:module";
 import { MessageChannel } from "node:worker_threads";
+import { registerHooks } from "./typescript.mjs";
 
 const { port1: port, port2 } = new MessageChannel();
-module.register("./edit-hooks.mjs", import.meta.url, { data: { port: port2 }, transferList: [port2] });
+registerHooks("./edit-hooks.mjs", { data: { port: port2 }, transferList: [port2] });
 const waiting = [];
 port.on("message", (answer) => {
   waiting.shift()(answer);

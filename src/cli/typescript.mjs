@@ -15,10 +15,26 @@ let unregister;
 let registered;
 let hasHooks = false;
 
+/**
+ * `module.register`, without the warning that Node 26 prints for it in each thread. Its successor, `module.registerHooks`, is not
+ * in Node 20.
+ *
+ * @param file of the hooks, beside this one
+ */
+export function registerHooks(file, options) {
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    module.register(file, import.meta.url, options);
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
+
 export function acceptOwnSources() {
   if (!isCheckout) return;
   process.setSourceMapsEnabled(true);
-  module.register("./source-hooks.mjs", import.meta.url);
+  registerHooks("./source-hooks.mjs");
 }
 
 export async function acceptProjectOf(file) {
@@ -27,7 +43,7 @@ export async function acceptProjectOf(file) {
   const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
   if (!hasTypeScript && !isCheckout) return;
   // Hooks that are registered first are asked last: tsx gets the answers of these.
-  if (!hasHooks) module.register("./project-hooks.mjs", import.meta.url);
+  if (!hasHooks) registerHooks("./project-hooks.mjs");
   hasHooks = true;
   await register(tsconfig ?? false);
 }

@@ -6,6 +6,7 @@ import { isBuiltin } from "node:module";
 import { dirname, relative, resolve } from "node:path";
 import process from "node:process";
 import { build } from "esbuild";
+import { instrument } from "./instrument.mjs";
 
 const [entry, outfile, root] = process.argv.slice(2);
 
@@ -70,7 +71,7 @@ const nativeAddons = {
              get: (target, key) => (key === "prototype" ? target.prototype : typeof key === "symbol" ? undefined : addon),
              apply(_target, _this, [path]) {
                if (String(path).startsWith("/app")) return addon;
-               throw new Error("${path}: a native addon cannot be simulated");
+               globalThis.$unsupported(${JSON.stringify(`the native addon ${path}`)});
              },
            });
            module.exports = addon;`,
@@ -181,6 +182,7 @@ function* installations() {
 
 try {
   const { metafile } = await bundleWithGaps();
+  await writeFile(outfile, instrument(await readFile(outfile, "utf8")));
   const files = Object.keys(metafile.inputs).filter((path) => !/^(native:|absent:|<stdin>)/.test(path));
   process.stdout.write(JSON.stringify([...files, ...(gaps.modules.size > 0 ? installations() : [])]));
 } catch (error) {

@@ -7,6 +7,7 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 
 const BUNDLER = fileURLToPath(new URL("./bundle.mjs", import.meta.url));
+const INSTRUMENTER = new URL("./instrument.mjs", import.meta.url);
 
 /** The directory of all bundles. */
 export const BUNDLES = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
@@ -42,7 +43,7 @@ export function bundled(entry: string | URL, within?: string): Bundle {
   programs.add(main);
   const root = within ?? rootOf(dirname(main));
   const name = createHash("sha256")
-    .update(`${readFileSync(BUNDLER)}\n${main}\n${root}`)
+    .update(`${readFileSync(BUNDLER)}\n${readFileSync(INSTRUMENTER)}\n${main}\n${root}`)
     .digest("hex")
     .slice(0, 24);
   const list = join(BUNDLES, `${name}.json`);

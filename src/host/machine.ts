@@ -4,8 +4,9 @@ import { dirname } from "node:path";
 import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../models/kernel/index.ts";
 import { hashText } from "../simulator/hash.ts";
-import { placeOf } from "./places.ts";
+import { captureSites, describeFrames, placeOf } from "./places.ts";
 import { HOST, LIBRARY } from "./platform.ts";
+import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
 /** A request to the program's own server. */
 export interface HttpRequest {
@@ -46,6 +47,28 @@ export interface ProgramConfig {
   readonly services?: Readonly<Record<string, readonly ProcessId[]>>;
   /** The texts of files that are on the host from its start, by their paths. */
   readonly files?: Readonly<Record<string, string>>;
+  /** The CPU time after which a step counts as one that does not return: see `watchdog.ts`. */
+  readonly stepLimitMs?: number;
+  /** Names of gaps that only throw their error, and are no obstacle. */
+  readonly allowUnsupported?: readonly string[];
+}
+
+/** Why a run cannot show what a program does. */
+export type Obstacle = {
+  readonly host: ProcessId;
+  /** The program's own frames, innermost first. */
+  readonly stack: readonly string[];
+} & (
+  | { readonly kind: "gap"; readonly name: string }
+  /** A step does not return. `busyWait`: its loop reads the clock, and so it may return in Node. */
+  | { readonly kind: "stall" | "busyWait" }
+);
+
+const obstacles = new WeakMap<ProgramConfig, Obstacle>();
+
+/** The first obstacle that a process has met, in any of its starts; null: none. Each run has configs of its own. */
+export function obstacleOf(config: ProgramConfig): Obstacle | null {
+  return obstacles.get(config) ?? null;
 }
 
 /** What JSON does not show of a state. */
@@ -76,7 +99,7 @@ export interface ProgramTypes {
 // biome-ignore lint/suspicious/noExplicitAny: they are JavaScript
 type Foreign = any;
 
-const PARTS = ["clock", "network", "names", "datagrams", "bindings", "process", "modules", "disk", "globals"] as const;
+const PARTS = "clock gaps network names datagrams bindings process modules disk files messaging globals".split(" ");
 const scriptOf = (name: string) =>
   new vm.Script(readFileSync(new URL(`./realm/${name}.js`, import.meta.url), "utf8"), {
     filename: `seatrial:host/${name}.js`,
@@ -114,6 +137,8 @@ export class Realm {
   readonly #modules = new Map<string, Foreign>();
   readonly #kernel: Foreign;
   readonly #program: string;
+  readonly #config: ProgramConfig;
+  readonly #watchdog: Watchdog;
   /** The program as a function. It is made before anything runs, like those of Node's library. */
   readonly #main: Foreign;
   #armedUs: Micros | null = null;
@@ -127,6 +152,8 @@ export class Realm {
     const library = evaluate(LIBRARY);
     const parts = Object.fromEntries(SCRIPTS.map(([name, script]) => [name, evaluate(script)]));
     this.#program = program;
+    this.#config = config;
+    this.#watchdog = new Watchdog(program, config.stepLimitMs);
     this.#main = evaluate(programOf(program));
     const shippedFile = (path: string) => {
       if (Object.hasOwn(files, path)) return Buffer.from(files[path]!);
@@ -138,7 +165,16 @@ export class Realm {
       }
     };
     const placeIn = (file: string, line: number, column: number) => placeOf(program, root, file, line, column);
-    const host = { ...HOST, shippedFile, placeOf: placeIn };
+    const host = {
+      ...HOST,
+      shippedFile,
+      placeOf: placeIn,
+      pollTicks: POLL_TICKS,
+      poll: (tick: number, clockReads: number) => this.#watchdog.poll(tick, clockReads),
+      reportGap: (name: string, sites?: readonly NodeJS.CallSite[]) => {
+        if (!config.allowUnsupported?.includes(name)) this.#report({ kind: "gap", name }, sites ?? captureSites());
+      },
+    };
     const timerSlackMs = seedOfRun % 4 === 0 ? 16 : 1;
     const drain = () => void evaluate(DRAIN);
     this.#kernel = evaluate(KERNEL)({ id, seed, timerSlackMs, peers, services, env, library, drain, host, parts });
@@ -157,11 +193,44 @@ export class Realm {
   }
 
   /** @param body plain data that comes with the input */
-  take(kind: string, { now, wall }: ClockReading, from = "", body?: unknown, main?: () => void): Stepped {
+  take(kind: string, reading: ClockReading, from = "", body?: unknown, main?: () => void): Stepped {
+    const watchdog = this.#watchdog;
+    // A process that is stuck in a step takes nothing any more.
+    if (watchdog.stall !== null) return this.#standStill([]);
+    watchdog.begin(kind === "boot" ? "boot" : "step");
+    try {
+      const step = this.#step(kind, reading, from, body, main);
+      if (watchdog.stall === null) return step;
+    } catch (error) {
+      if (watchdog.stall === null) throw error;
+    } finally {
+      watchdog.end();
+    }
+    const { sites, readsClock }: Stall = watchdog.stall;
+    this.#report({ kind: readsClock ? "busyWait" : "stall" }, sites);
+    // The next realm that takes a step must not get them.
+    HOST.unhandledRejections();
+    return this.#standStill(JSON.parse(this.#kernel.printedBeforeStall()));
+  }
+
+  #report(what: { kind: "gap"; name: string } | { kind: "stall" | "busyWait" }, sites: readonly NodeJS.CallSite[]) {
+    const config = this.#config;
+    if (obstacles.has(config)) return;
+    obstacles.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });
+  }
+
+  /** How far a stalled step got depends on the machine. So it has no effects, and the state is that before it. */
+  #standStill(printed: readonly string[]): Stepped {
+    const { exports = null, seen = null } = this.#state ?? {};
+    return { state: { exports, seen, exitCode: null, printed, [HIDDEN]: { realm: this, digest: 0 } }, effects: [] };
+  }
+
+  #step(kind: string, { now, wall }: ClockReading, from: string, body: unknown, main?: () => void): Stepped {
     const kernel = this.#kernel;
     const text = body === undefined ? undefined : JSON.stringify(body);
     this.#context.$call = () => kernel.take(kind, now, wall, from, text, main);
     CALL.runInContext(this.#context);
+    if (this.#watchdog.stall !== null) return this.#standStill([]);
     const made: string = kernel.effects();
     const effects: Effect<ProgramTypes>[] = made === "" ? [] : JSON.parse(made);
     const dueUs: Micros | null = kernel.dueUs();

@@ -39,3 +39,33 @@ export function mapIn(script: string): SourceMapPayload | null {
   const found = /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)/.exec(script);
   return found === null ? null : JSON.parse(Buffer.from(found[1]!, "base64").toString());
 }
+
+const FRAMES_MAX = 200;
+
+/** The frames of the current stack, innermost first. */
+export function captureSites(): readonly NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder: { stack?: readonly NodeJS.CallSite[] } = {};
+  Error.prepareStackTrace = (_error, sites) => sites;
+  Error.stackTraceLimit = FRAMES_MAX;
+  try {
+    Error.captureStackTrace(holder);
+    return holder.stack!;
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
+
+/** The frames that are in a program's own files and packages: `waitForReady (/app/node.js:4:11)`. */
+export function describeFrames(program: string, root: string, sites: readonly NodeJS.CallSite[]): readonly string[] {
+  const frames = sites.flatMap((site) => {
+    if (site.getFileName() !== program) return [];
+    const place = placeOf(program, root, program, site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+    const name = site.getFunctionName();
+    // The bundler makes a function of each module, with the name of its file.
+    const isNamed = name !== null && !/^$|\.[cm]?[jt]sx?$/.test(name);
+    return place === null ? [] : [isNamed ? `${name} (${place})` : place];
+  });
+  // A recursion has each of its frames once.
+  return [...new Set(frames)];
+}

@@ -7,6 +7,7 @@ import * as util from "node:util";
 import v8 from "node:v8";
 import vm from "node:vm";
 import { cryptoOf } from "./crypto.ts";
+import { membersOf, withoutWarnings } from "./surface.ts";
 
 /** What a realm gets from the Node that runs it: the sources of its library, the bindings that are pure, and some classes. */
 
@@ -19,17 +20,25 @@ type Foreign = any;
 /** The bindings of Node's C++ that its library needs and that touch nothing outside the process. */
 const BINDINGS = ["natives", "uv", "zlib"] as const;
 
-function nativeBindings(): Readonly<Record<(typeof BINDINGS)[number], Foreign>> {
-  const { emitWarning } = process;
-  // process.binding is deprecated, and says so. There is no other way to Node's own sources.
-  process.emitWarning = () => {};
-  const bind = (process as unknown as { binding(name: string): Foreign }).binding;
-  const taken = Object.fromEntries(BINDINGS.map((name) => [name, bind.call(process, name)]));
-  process.emitWarning = emitWarning;
-  return taken as ReturnType<typeof nativeBindings>;
+const failures: string[] = [];
+
+/** Why this version of Node cannot run programs; empty if no reason is known. Everything else in seatrial works without them. */
+export const PLATFORM_FAILURES: readonly string[] = failures;
+
+/** One of Node's private parts, or an empty object if this version does not give it. */
+function takePrivate(name: string, take: () => Foreign): Foreign {
+  try {
+    return withoutWarnings(take);
+  } catch (error) {
+    failures.push(`${name}: ${(error as Error).message}`);
+    return {};
+  }
 }
 
-const native = nativeBindings();
+// process.binding is deprecated. There is no other way to Node's own sources.
+const native = Object.fromEntries(
+  BINDINGS.map((name) => [name, takePrivate(`the binding ${name}`, () => (process as Foreign).binding(name))]),
+) as Readonly<Record<(typeof BINDINGS)[number], Foreign>>;
 
 // Each realm runs the same code again. Without its bytecode, which V8 drops when it is not used for a while, that takes longer.
 v8.setFlagsFromString("--no-flush-bytecode");
@@ -157,7 +166,8 @@ const SHARED = [
   ..."Uint8Array ArrayBuffer SharedArrayBuffer Int8Array Uint8ClampedArray Uint16Array Int16Array".split(" "),
   ..."Uint32Array Int32Array Float32Array Float64Array BigInt64Array BigUint64Array URL".split(" "),
   ..."URLSearchParams TextEncoder TextDecoder Buffer atob btoa structuredClone DOMException Blob File".split(" "),
-];
+  ..."URLPattern QuotaExceededError".split(" "),
+].filter((name) => name in globalThis);
 
 let unhandled: { readonly reason: unknown; readonly promise: unknown }[] = [];
 let isListening = false;
@@ -194,13 +204,14 @@ export const HOST: Foreign = {
   punycode: {},
   vm,
   isBuiltin,
+  membersOf,
   version: process.version,
   versions: process.versions,
   asyncHooks: require("node:async_hooks"),
   crypto: cryptoOf,
   globals: Object.fromEntries(SHARED.map((name) => [name, (globalThis as Foreign)[name]])),
   uv: native.uv,
-  httpParser: httpParser(),
+  httpParser: takePrivate("the parser of http", httpParser),
   zlibBinding: native.zlib,
   types: util.types,
   errorMap: () => (util as Foreign).getSystemErrorMap(),
@@ -223,6 +234,7 @@ export const HOST: Foreign = {
     hostname: () => hostname,
     networkInterfaces: () => ({}),
     cpus: () => [{}],
+    availableParallelism: () => 1,
     loadavg: () => [0, 0, 0],
     uptime: () => 1,
     freemem: () => 1e9,

@@ -28,7 +28,8 @@ export function residentOf(user: ProcessId, { program, env }: Resident): unknown
   const known = residents.get(key);
   if (known !== undefined && !known.isSpent?.()) return known;
   residents.delete(key);
-  const { printed, state } = runToRest({ program: bundled(program, "/").file, root: "/", env }, 60_000);
+  const config = { program: bundled(program, "/").file, root: "/", env, stepLimitMs: Number.POSITIVE_INFINITY };
+  const { printed, state } = runToRest(config, 60_000);
   if (state.exitCode !== null) throw new Error(`${program.pathname} does not start: ${printed}`);
   const made = realmOf(state).exports as Exports;
   residents.set(key, made);

@@ -1,16 +1,61 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import { bundled } from "../host/bundle.ts";
-import { digestProgram, type HttpRequest, nodeProgram, type ProgramTypes } from "../host/machine.ts";
+import {
+  digestProgram,
+  type HttpRequest,
+  nodeProgram,
+  type ProgramConfig,
+  type ProgramTypes,
+} from "../host/machine.ts";
 import { type Resident, residentOf } from "../host/resident.ts";
+import { checkPlatform } from "../host/self-test.ts";
 import type { Fault } from "../simulator/faults.ts";
 import type { World } from "../simulator/world.ts";
+import { guardProperties } from "./obstacles.ts";
 import { ProgramNarrator, type Wording } from "./program-narrator.ts";
 import type { ConditionContext } from "./properties.ts";
 import type { Definition } from "./simulate.ts";
 
+type Variables = Readonly<Record<string, string>>;
+
+/** How a program is run, on its own or beside a cluster. */
+export interface ProgramSettings {
+  /**
+   * The environment of all hosts, or a function that gives that of each. `PEERS` has all names, with commas between them, and
+   * `HOSTNAME` the own one.
+   */
+  readonly env?: Variables | ((id: ProcessId) => Variables);
+  /** The CPU time after which a step counts as one that does not return, in milliseconds [5000]. A start may take three times that. */
+  readonly stepLimitMs?: number;
+  /**
+   * Calls that cannot be simulated, and that the program can do without: `["child_process.execSync"]`. They throw an error. Any
+   * other such call also leaves the run undecided.
+   */
+  readonly allowUnsupported?: readonly string[];
+}
+
+/** The part of a host's config that the settings decide. */
+export function applySettings(
+  { env, stepLimitMs, allowUnsupported }: ProgramSettings,
+  id: ProcessId,
+  peers: readonly ProcessId[],
+): Pick<ProgramConfig, "env" | "stepLimitMs" | "allowUnsupported"> {
+  return {
+    env: { PEERS: peers.join(","), ...stringifyValues(typeof env === "function" ? env(id) : env) },
+    ...(stepLimitMs !== undefined && { stepLimitMs }),
+    ...(allowUnsupported !== undefined && { allowUnsupported }),
+  };
+}
+
+/** Variables are always texts, also where JavaScript gives `{ PORT: 3000 }`. */
+function stringifyValues(variables: Variables | undefined): Variables {
+  const set = Object.entries(variables ?? {}).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(set.map(([name, value]) => [name, String(value)]));
+}
+
 /** An ordinary Node program on several hosts. Only `program`, `nodes` and `properties` are needed. */
-export interface ProgramSimulation {
+export interface ProgramSimulation extends ProgramSettings {
   /**
    * The main file: JavaScript or TypeScript. A path is taken from the directory in which the command runs, and a URL, as of
    * `new URL("./server.ts", import.meta.url)`, from wherever it leads.
@@ -26,8 +71,6 @@ export interface ProgramSimulation {
   readonly requestTo?: readonly ProcessId[];
   /** Sent to every host while the system settles. Properties find the answer in `state.seen`. */
   readonly look?: HttpRequest;
-  /** The environment of each host. `PEERS` has all names, with commas between them, and `HOSTNAME` the own one. */
-  readonly env?: (id: ProcessId) => Readonly<Record<string, string>>;
   /**
    * What runs beside the program, each on a host of its own that has the name of its key: `{ cache: redis() }` is found at
    * `cache:6379`.
@@ -58,7 +101,7 @@ export interface Neighbour {
 
 /** The definition of a suite that runs a program. */
 export function ofProgram(simulation: ProgramSimulation): Definition<ProgramTypes> {
-  const { program, nodes, env, look, mayExit = false, settleMs = 30_000, neighbours = {}, ...rest } = simulation;
+  const { program, nodes, look, mayExit = false, settleMs = 30_000, neighbours = {}, ...rest } = simulation;
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const beside = Object.keys(neighbours);
   const wordings = Object.fromEntries(beside.map((name) => [name, neighbours[name]!.wording]));
@@ -66,13 +109,14 @@ export function ofProgram(simulation: ProgramSimulation): Definition<ProgramType
   for (const name of beside) checkName(name, ids);
   const properties = simulation.properties.map((property) => onNodes(property, ids));
   // Whoever defines a simulation learns at once what cannot run.
+  checkPlatform();
   const own = bundled(program);
   const bundles = new Map(beside.map((name) => [name, bundled(neighbours[name]!.program)]));
   return {
     ...rest,
     settleMs,
     machine: nodeProgram,
-    properties: mayExit ? properties : [...properties, staysUp],
+    properties: guardProperties(mayExit ? properties : [...properties, staysUp]),
     // What others need starts before them.
     ids: [...beside, ...ids],
     ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
@@ -80,8 +124,11 @@ export function ofProgram(simulation: ProgramSimulation): Definition<ProgramType
     configOf(id, seed) {
       const neighbour = neighbours[id];
       const { file, root } = bundles.get(id) ?? own;
-      const variables = neighbour === undefined ? { PEERS: ids.join(","), ...env?.(id) } : { ...neighbour.env };
-      const config = { id, program: file, root, seed, peers: [...ids, ...beside], env: variables };
+      const settings =
+        neighbour === undefined
+          ? applySettings(simulation, id, ids)
+          : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(neighbour.env) };
+      const config = { id, program: file, root, seed, peers: [...ids, ...beside], ...settings };
       const { resident } = neighbour ?? {};
       return resident === undefined ? config : { ...config, resident: () => residentOf(id, resident()) };
     },

@@ -85,12 +85,43 @@ test.each([
   expect(said[0] ?? null).toBe(explanation);
 });
 
+const PROGRAM = { program: "./server.js", nodes: 3, properties: [] };
+
 test.each([
   [{ program: "./server.js", properties: [] }, "nodes: expected how many hosts"],
   [{ program: "./server.js", node: 3, properties: [] }, "node: no such option; expected one of program, nodes, "],
   [{ program: "./server.js", nodes: 3 }, "properties: expected a list"],
   [{ program: "./server.js", nodes: 3, properties: [] }, "server.js: there is no such program"],
   [{ properties: [] }, "program: missing"],
+  [{ programm: "./server.js", properties: [] }, "programm: no such option"],
+  [{ ...PROGRAM, program: 3 }, "program: expected the path or the URL of a main file, not 3"],
+  [{ ...PROGRAM, program: undefined }, "program: expected the path"],
+  [{ ...PROGRAM, nodes: "3" }, 'nodes: expected how many hosts run the program, not "3"'],
+  [{ ...PROGRAM, properties: [() => true] }, "properties[0]: expected a property that is made with always"],
+  [{ ...PROGRAM, env: "MODE=test" }, "env: expected variables"],
+  [{ ...PROGRAM, env: { MODE: {} } }, "env.MODE: expected a text, not an object"],
+  [{ ...PROGRAM, env: async () => ({}) }, 'env("n1"): expected variables, such as { MODE: "test" }, not a promise'],
+  [{ ...PROGRAM, request: { path: "/" } }, "request: expected a function"],
+  [{ ...PROGRAM, requestTo: "n1" }, "requestTo: expected a list"],
+  [{ ...PROGRAM, requestTo: ["n4"] }, /^requestTo\[0\]: "n4" is not a process.*expected one of n1, n2, n3$/],
+  [{ ...PROGRAM, look: "/state" }, "look: expected a request"],
+  [{ ...PROGRAM, look: { url: "/state" } }, "look.url: no such option"],
+  [{ ...PROGRAM, faults: ["kil"] }, 'faults[0]: "kil" is not a kind of fault (did you mean kill?)'],
+  [{ ...PROGRAM, chaosMs: "5s" }, "chaosMs: expected whole milliseconds"],
+  [{ ...PROGRAM, settleMs: -1 }, "settleMs: expected milliseconds, up to a week, not -1"],
+  [{ ...PROGRAM, stepLimitMs: 0 }, "stepLimitMs: expected a number of milliseconds above 0"],
+  [{ ...PROGRAM, mayExit: "no" }, "mayExit: expected true or false"],
+  [{ ...PROGRAM, allowUnsupported: true }, "allowUnsupported: expected a list"],
+  [{ ...PROGRAM, neighbours: { cache: () => ({}) } }, "neighbours.cache: expected a neighbour"],
+  [{ ...PROGRAM, neighbours: { cache: {} } }, "neighbours.cache.program: expected the path"],
+  [{ ...PROGRAM, "\u001b[31m": 1 }, "\\u001b[31m: no such option"],
+  [{ machine: {}, processes: {}, properties: [] }, "machine.boot: expected a function"],
+  [{ machine, properties: [] }, "processes: expected the config of each process"],
+  [{ machine, processes: {}, properties: [], connected: 1 }, "connected: expected true or false"],
+  [{ cluster: "k8s/", properties: [] }, "cluster: expected an object"],
+  [{ cluster: { manifests: 1 }, properties: [] }, "cluster.manifests: expected paths or URLs"],
+  [{ cluster: {}, nodes: 3, properties: [] }, "nodes: is about a program beside the cluster"],
+  [{ cluster: {}, program: "./operator.js", properties: [] }, "operator.js: there is no such program"],
 ])("options %j are refused", (options, message) => {
   expect(() => simulate("mistaken", options as never)).toThrow(message);
 });

@@ -1,26 +1,26 @@
 // Takes the place of what Node's library asks of C++ (`internalBinding`), but for TCP and files.
-({ host, clock, timerSlackMs, drain, later, requireModule }) => {
+({ host, clock, timerSlackMs, drain, later, requireModule, isLoading, gaps }) => {
   const LENIENT = Symbol("lenient");
-  /** Everything that the library has asked for and that is not here, for whoever looks for the cause of a difference. */
-  const missing = new Set();
 
-  /** A binding that also answers what nobody has written: a constant is 0, a class is empty, a function does nothing. */
+  /**
+   * A binding that also answers what nobody has written. A constant is 0. A function or class does nothing while a module of the
+   * library is loaded, which only sets things up. Later, a call would pretend to have done something, and so it is a gap.
+   */
   function lenient(name, known) {
     return new Proxy(known, {
       get(all, key) {
         if (key in all || typeof key === "symbol") return all[key];
-        missing.add(`${name}.${key}`);
-        if (/^[A-Z][a-z]/.test(key)) all[key] = class {};
-        else if (/^k?[A-Z_0-9]+$/.test(key)) all[key] = 0;
-        // No arrow function: the library may ask whether something is an instance of it.
+        if (/^k?[A-Z_0-9]+$/.test(key)) all[key] = 0;
+        // No arrow function: the library may extend it, or ask whether something is an instance of it.
         else
           all[key] = function unknown() {
-            missing.add(`${name}.${key}()`);
+            if (!isLoading()) gaps.unsupported(`Node's binding ${name}.${key}`);
           };
         return all[key];
       },
     });
   }
+  const nothing = () => {};
   const symbols = () =>
     new Proxy(
       {},
@@ -61,6 +61,7 @@
     decRef() {}
   }
 
+  /** @param from the module that exports all keys; or, for each key, the module that is its value */
   function defineLazyProperties(target, from, keys, enumerable = true) {
     for (const key of keys) {
       let value;
@@ -68,15 +69,35 @@
         enumerable,
         configurable: true,
         get() {
-          value ??= requireModule(from)[key];
+          value ??= typeof from === "string" ? requireModule(from)[key] : requireModule(from[key]);
           return value;
         },
+        // On a prototype, an assignment concerns only the object that gets it.
         set(given) {
-          value = given;
+          Object.defineProperty(this, key, { value: given, enumerable, configurable: true, writable: true });
         },
       });
     }
   }
+
+  /** V8's filters for the keys of an object. */
+  const KEY_FILTERS = { ALL_PROPERTIES: 0, ONLY_ENUMERABLE: 2, SKIP_SYMBOLS: 16 };
+  const isIndex = (key) => typeof key === "string" && /^(0|[1-9]\d*)$/.test(key) && Number(key) < 2 ** 32 - 1;
+  function getOwnNonIndexProperties(object, filter) {
+    return Reflect.ownKeys(object).filter(
+      (key) =>
+        !isIndex(key) &&
+        !(filter & KEY_FILTERS.SKIP_SYMBOLS && typeof key === "symbol") &&
+        (!(filter & KEY_FILTERS.ONLY_ENUMERABLE) || Object.prototype.propertyIsEnumerable.call(object, key)),
+    );
+  }
+  /** Web streams ask whether a promise is pending. Only the inspector's text tells. */
+  function getPromiseDetails(promise) {
+    const text = host.inspecting.inspect(promise, { depth: 0, customInspect: false });
+    const [, state] = /^[^{]*\{\s*<(pending|rejected)>/.exec(text) ?? [];
+    return [{ pending: 0, rejected: 2 }[state] ?? 1];
+  }
+  const bytesOf = (view) => Buffer.from(view.buffer ?? view, view.byteOffset, view.byteLength);
 
   /** Compresses in this turn of the event loop, and tells in a later one. Node does it in a thread. */
   function atOnce(Native) {
@@ -113,10 +134,33 @@
     types: host.types,
     constants: host.constants,
     symbols: isolateSymbols,
-    errors: { exitCodes: { kNoFailure: 0, kGenericUserError: 1 }, noSideEffectsToString: String },
+    errors: {
+      exitCodes: { kNoFailure: 0, kGenericUserError: 1 },
+      noSideEffectsToString: String,
+      triggerUncaughtException: (error) =>
+        later(() => {
+          throw error;
+        }),
+    },
+    // Nothing native publishes here.
+    diagnostics_channel: { linkNativeChannel: nothing },
     util: {
       privateSymbols,
-      constants: {},
+      constants: { ...KEY_FILTERS, kPending: 0, kFulfilled: 1, kRejected: 2 },
+      getPromiseDetails,
+      isArrayBufferDetached(buffer) {
+        try {
+          return new Uint8Array(buffer).length < 0;
+        } catch {
+          return true;
+        }
+      },
+      getSharedArrayBufferGrowable: (buffer) => buffer.growable,
+      getOwnNonIndexProperties,
+      parseEnv: (text) => ({ ...host.inspecting.parseEnv(text) }),
+      markPromiseAsHandled: (promise) => void promise.catch(nothing),
+      getSystemErrorName: host.inspecting.getSystemErrorName,
+      getSystemErrorMessage: host.inspecting.getSystemErrorMessage,
       shouldAbortOnUncaughtToggle: [0],
       isInsideNodeModules: () => false,
       toUSVString: (text) => String(text).toWellFormed?.() ?? String(text),
@@ -124,6 +168,11 @@
       getCallSites: () => [],
       WeakReference,
       defineLazyProperties,
+    },
+    // AsyncLocalStorage is the host's, and `carry` in the kernel passes its content on.
+    async_context_frame: {
+      getContinuationPreservedEmbedderData: nothing,
+      setContinuationPreservedEmbedderData: nothing,
     },
     config: { hasIntl: true, hasOpenSSL: true, hasInspector: false, bits: 64 },
     trace_events: {
@@ -133,13 +182,26 @@
       getCategoryEnabledBuffer: () => new Uint8Array(1),
     },
     buffer: {
+      /** For WebSocket frames. `key` has the first of its four bytes in the lowest bits. */
+      mask(source, output, offset, length, key) {
+        const [from, to] = [bytesOf(source), bytesOf(output)];
+        for (let i = 0; i < length; i++) to[offset + i] = from[i] ^ (key >>> (8 * (i % 4)));
+        return true;
+      },
+      kMaxLength: host.buffer.kMaxLength,
+      isUtf8: host.buffer.isUtf8,
+      compare: (left, right) => Buffer.compare(bytesOf(left), bytesOf(right)),
       detachArrayBuffer: (buffer) => structuredClone(buffer, { transfer: [buffer] }),
       copyArrayBuffer: (to, at, from, start, length) =>
         new Uint8Array(to, at, length).set(new Uint8Array(from, start, length)),
     },
-    messaging: { DOMException: host.globals.DOMException, structuredClone: host.globals.structuredClone },
+    messaging: {
+      DOMException: host.globals.DOMException,
+      structuredClone: (...args) => structuredClone(...args),
+      JSTransferable: class JSTransferable {},
+    },
     performance: {
-      now: () => clock.now / 1000,
+      now: () => clock.readUs() / 1000,
       constants: {},
       observerCounts: new Uint32Array(16),
       milestones: new Float64Array(16),
@@ -148,7 +210,7 @@
     zlib: Object.fromEntries(
       Object.entries(host.zlibBinding).map(([name, value]) => [
         name,
-        /^(Zlib|Brotli)/.test(name) ? atOnce(value) : value,
+        /^(Zlib|Brotli|Zstd)/.test(name) ? atOnce(value) : value,
       ]),
     ),
     pipe_wrap: { constants: { SOCKET: 0, SERVER: 1, IPC: 2 } },
@@ -160,5 +222,5 @@
     return bindings[name];
   }
 
-  return { bindings, internalBinding, missing, privateSymbols, isolateSymbols, milliseconds, immediates, timers };
+  return { bindings, internalBinding, privateSymbols, isolateSymbols, milliseconds, immediates, timers };
 };

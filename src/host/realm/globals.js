@@ -1,5 +1,6 @@
 // What a program finds in `globalThis`, and what is not JavaScript's own.
-({ requireModule, binding, carry, print, inspecting, process }) => {
+({ host, requireModule, importModule, binding, carry, print, process, gaps, messaging }) => {
+  const { inspecting } = host;
   const timers = requireModule("timers");
   for (const name of ["setTimeout", "setInterval", "setImmediate"]) {
     const real = timers[name];
@@ -10,45 +11,19 @@
   const { AbortController, AbortSignal } = requireModule("internal/abort_controller");
   const { Event, EventTarget, CustomEvent } = requireModule("internal/event_target");
 
-  class MessagePort extends EventTarget {
-    postMessage(message) {
-      const { other } = this;
-      const data = structuredClone(message);
-      if (!other) return;
-      setImmediate(() => {
-        const event = Object.assign(new Event("message"), { data });
-        other.dispatchEvent(event);
-        other.onmessage?.(event);
-      });
-    }
-    on(name, fn) {
-      this.addEventListener(name, ({ data }) => fn(data));
-      return this;
-    }
-    close() {
-      this.other = null;
-    }
-    start() {}
-    ref() {}
-    unref() {}
-  }
-  class MessageChannel {
-    port1 = new MessagePort();
-    port2 = new MessagePort();
-    constructor() {
-      this.port1.other = this.port2;
-      this.port2.other = this.port1;
-    }
-  }
-
   const say = (...args) => print(`${inspecting.format(...args)}\n`);
   const nothing = () => {};
   const console = {
     ...Object.fromEntries(
-      ["log", "info", "warn", "error", "debug", "trace", "table", "dir", "group"].map((name) => [name, say]),
+      ["log", "info", "warn", "error", "debug", "trace", "table", "dir", "group", "groupCollapsed"].map((name) => [
+        name,
+        say,
+      ]),
     ),
     assert: (holds, ...args) => void (holds || say("Assertion failed", ...args)),
-    ...Object.fromEntries(["groupEnd", "time", "timeEnd", "timeLog", "count"].map((name) => [name, nothing])),
+    ...Object.fromEntries(
+      ["groupEnd", "time", "timeEnd", "timeLog", "count", "countReset", "clear"].map((name) => [name, nothing]),
+    ),
   };
   const { now } = binding.bindings.performance;
   const performance = {
@@ -57,7 +32,9 @@
     mark: nothing,
     measure: nothing,
     markResourceTiming: nothing,
+    getEntries: () => [],
     getEntriesByName: () => [],
+    getEntriesByType: () => [],
     clearMarks: nothing,
     clearMeasures: nothing,
     timerify: (fn) => fn,
@@ -77,21 +54,29 @@
     Event,
     EventTarget,
     CustomEvent,
-    MessagePort,
-    MessageChannel,
+    ...messaging({ host, Event, EventTarget }),
     queueMicrotask: (fn) => void Promise.resolve().then(carry(fn)),
-    performance,
+    performance: gaps.complete("performance", performance),
     console,
     fetch: (input, init) => requireModule("internal/deps/undici/undici").fetch(input, init),
     // The bundler puts a call of this in the place of a module that nobody has installed.
     $absent(name) {
       throw Object.assign(new Error(`Cannot find module '${name}'`), { code: "MODULE_NOT_FOUND" });
     },
-    // It makes a call of this out of import("node:…").
-    $import: async (name) => ({ ...requireModule(name), default: requireModule(name) }),
+    // And of this in the place of a native addon.
+    $unsupported: gaps.unsupported,
+    // It makes a call of this out of each import() that is left in the bundle.
+    async $import(name) {
+      if (String(name).startsWith("node:") && !host.isBuiltin(name))
+        throw Object.assign(new Error(`No such built-in module: ${name}`), { code: "ERR_UNKNOWN_BUILTIN_MODULE" });
+      if (!host.isBuiltin(name)) gaps.unsupported("import() of a computed path");
+      return { ...importModule(name), default: importModule(name), __proto__: importModule(name) };
+    },
   });
   const { defineLazyProperties } = binding.bindings.util;
-  const ofUndici = ["Headers", "Request", "Response", "FormData", "WebSocket"];
+  const isInNode = (name) => host.membersOf("globalThis").has(name);
+  const events = ["CloseEvent", "ErrorEvent", "EventSource", "MessageEvent"].filter(isInNode);
+  const ofUndici = ["Headers", "Request", "Response", "FormData", "WebSocket", ...events];
   defineLazyProperties(globalThis, "internal/deps/undici/undici", ofUndici, false);
   const ofStreams = [
     "ReadableStream",
@@ -101,7 +86,29 @@
     "CountQueuingStrategy",
     "TextDecoderStream",
     "TextEncoderStream",
+    "CompressionStream",
+    "DecompressionStream",
+    "ReadableByteStreamController",
+    "ReadableStreamBYOBReader",
+    "ReadableStreamBYOBRequest",
+    "ReadableStreamDefaultController",
+    "ReadableStreamDefaultReader",
+    "TransformStreamDefaultController",
+    "WritableStreamDefaultController",
+    "WritableStreamDefaultWriter",
   ];
   defineLazyProperties(globalThis, "stream/web", ofStreams, false);
   Object.defineProperty(globalThis, "crypto", { configurable: true, value: requireModule("crypto").webcrypto });
+  defineLazyProperties(globalThis, "perf_hooks", ["PerformanceObserver"], false);
+  defineLazyProperties(console, "internal/console/constructor", ["Console"], false);
+  if (isInNode("navigator"))
+    globalThis.navigator = {
+      hardwareConcurrency: 1,
+      language: "en-US",
+      languages: ["en-US"],
+      platform: "Linux x86_64",
+      userAgent: `Node.js/${Number.parseInt(host.versions.node, 10)}`,
+      locks: gaps.unavailable("navigator.locks"),
+    };
+  gaps.complete("globalThis", globalThis);
 };

@@ -1,25 +1,11 @@
 // Node's modules. Most are evaluated here from Node's own sources. Those that are pure and synchronous are the host's.
-({ id, host, library, process, binding, random, later, dns }) => {
+({ id, host, library, process, binding, clock, random, later, dns, gaps }) => {
+  const { unavailable, partial } = gaps;
   const { internalBinding, privateSymbols, isolateSymbols } = binding;
   const modules = new Map();
   /** Loads a file of the program; the realm sets it. */
   const loader = { load: null };
   const nothing = () => {};
-
-  /** A module that may be imported. Each of its functions fails with the name of the call. */
-  const unavailable = (name) =>
-    new Proxy(
-      {},
-      {
-        get(all, key) {
-          if (typeof key === "symbol" || key === "then" || key === "__esModule") return undefined;
-          all[key] ??= function unavailable() {
-            throw new Error(`${name}.${key} cannot be simulated`);
-          };
-          return all[key];
-        },
-      },
-    );
 
   const asyncHooks = () => ({
     getHookArrays: () => [[], {}],
@@ -50,12 +36,6 @@
     "--unhandled-rejections": "throw",
   };
 
-  class Worker {
-    constructor() {
-      throw new Error("worker_threads.Worker cannot be simulated");
-    }
-  }
-
   /** Some packages make one only to get at classes of Node that they may need later. */
   class TLSSocket {
     _handle = { _parentWrap: new (class JSStreamSocket {})() };
@@ -84,10 +64,11 @@
   const eventLoopDelay = { enable: nothing, disable: nothing, reset: nothing, mean: 0, max: 0, min: 0 };
 
   function crypto() {
-    const made = host.crypto(random, later);
+    const made = host.crypto(random, later, clock.readWallMs);
     const { digest } = made.webcrypto.subtle;
     // The promise must be made in this realm. One that is made outside settles too late.
-    made.webcrypto.subtle = { digest: async (...args) => digest(...args) };
+    made.subtle = partial("crypto.subtle", { digest: async (...args) => digest(...args) });
+    made.webcrypto.subtle = made.subtle;
     return made;
   }
 
@@ -118,11 +99,15 @@
       isURL: (it) => Boolean(it?.href && it.protocol && it.path === undefined),
       toPathIfFileURL: (it) => (it instanceof URL ? host.url.fileURLToPath(it) : it),
     }),
+    // The source of a failed assertion is in the bundle, which is not on the simulated disk.
+    "internal/errors/error_source": () => ({ getErrorSourceExpression: () => "…", getErrorSourceLocation: nothing }),
+    "internal/encoding": () => ({ TextEncoder, TextDecoder }),
     "internal/options": () => ({ getOptionValue: (name) => OPTIONS[name] }),
     os: () => host.os(id),
     crypto,
-    dns: () => dns,
-    "dns/promises": () => dns.promises,
+    console: () => globalThis.console,
+    dns: () => partial("dns", { ...dns, promises: requireModule("dns/promises") }),
+    "dns/promises": () => partial("dns/promises", dns.promises),
     "fs/promises": () => requireModule("fs").promises,
     async_hooks: () => host.asyncHooks,
     "internal/async_hooks": asyncHooks,
@@ -134,45 +119,61 @@
         normalizeRequirableId: (name) => name,
       },
     }),
-    perf_hooks: () => ({
-      performance: globalThis.performance,
-      PerformanceObserver,
-      monitorEventLoopDelay: () => ({ ...eventLoopDelay, percentile: () => 0 }),
-    }),
-    module: () => ({ builtinModules: [], createRequire }),
+    perf_hooks: () =>
+      partial("perf_hooks", {
+        performance: globalThis.performance,
+        PerformanceObserver,
+        monitorEventLoopDelay: () => ({ ...eventLoopDelay, percentile: () => 0 }),
+      }),
+    module: () => partial("module", { builtinModules: [], isBuiltin: host.isBuiltin, createRequire }),
     tty: () => ({ isatty: () => false, ReadStream: class {}, WriteStream: class {} }),
-    cluster: () => ({ isPrimary: true, isMaster: true, isWorker: false, on() {}, workers: {} }),
-    worker_threads: () => ({
-      isMainThread: true,
-      threadId: 0,
-      parentPort: null,
-      workerData: null,
-      MessageChannel,
-      MessagePort,
-      markAsUncloneable() {},
-      Worker,
-    }),
-    tls: () => Object.assign(unavailable("tls"), { TLSSocket, connect: connectSecurely, rootCertificates: [] }),
+    cluster: () => partial("cluster", { isPrimary: true, isMaster: true, isWorker: false, on() {}, workers: {} }),
+    worker_threads: () =>
+      partial("worker_threads", {
+        isMainThread: true,
+        threadId: 0,
+        parentPort: null,
+        workerData: null,
+        MessageChannel,
+        MessagePort,
+        markAsUncloneable() {},
+        BroadcastChannel,
+      }),
+    tls: () => unavailable("tls", { TLSSocket, connect: connectSecurely, rootCertificates: [] }),
     vm: () => host.vm,
-    v8: () => ({ getHeapStatistics: () => ({ heap_size_limit: 1e9, used_heap_size: 1e7, total_heap_size: 2e7 }) }),
-    child_process: () => unavailable("child_process"),
-    http2: () => unavailable("http2"),
-    inspector: () => unavailable("inspector"),
+    v8: () =>
+      partial("v8", { getHeapStatistics: () => ({ heap_size_limit: 1e9, used_heap_size: 1e7, total_heap_size: 2e7 }) }),
   };
+
+  const ABSENT = "child_process ffi http2 inspector inspector/promises quic repl sea sqlite test trace_events wasi";
+  for (const name of ABSENT.split(" ")) given[name] = () => unavailable(name);
 
   const primordials = {};
   library["internal/per_context/primordials"]({}, primordials, privateSymbols, isolateSymbols);
 
+  /** How many modules of the library are being loaded, one within the other. */
+  let loading = 0;
+
   function requireModule(wanted) {
     const name = wanted.replace(/^node:/, "");
     if (modules.has(name)) return modules.get(name).exports;
+    if (!given[name] && !library[name]) gaps.unsupported(`Node's module ${name}`);
     const module = { exports: {}, id: name };
     modules.set(name, module);
-    if (given[name]) module.exports = given[name]();
-    else if (library[name]) library[name](module.exports, requireModule, module, process, internalBinding, primordials);
-    else throw new Error(`Node has no module ${name}`);
+    loading++;
+    try {
+      if (given[name]) module.exports = given[name]();
+      else library[name](module.exports, requireModule, module, process, internalBinding, primordials);
+    } catch (error) {
+      modules.delete(name);
+      // All of Node's modules load in Node.
+      host.reportGap(`Node's module ${name} (${error?.message})`);
+      throw error;
+    } finally {
+      loading--;
+    }
     return module.exports;
   }
 
-  return { requireModule, loader };
+  return { requireModule, loader, isLoading: () => loading > 0 };
 };

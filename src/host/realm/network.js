@@ -53,6 +53,9 @@
     setNoDelay() {
       return 0;
     }
+    setTypeOfService() {
+      return 0;
+    }
     setKeepAlive() {
       return 0;
     }

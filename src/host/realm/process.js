@@ -1,5 +1,5 @@
 // The object `process` of a simulated process. It becomes an event emitter once Node's modules can be loaded.
-({ id, env, host, clock, exit, print, internalBinding }) => {
+({ id, env, host, clock, exit, print, internalBinding, requireModule, importModule, gaps }) => {
   const nothing = () => {};
 
   const output = (fd) => ({
@@ -20,12 +20,19 @@
   });
 
   function hrtime(since) {
-    const us = clock.now - (since === undefined ? 0 : since[0] * 1e6 + since[1] / 1000);
+    const us = clock.readUs() - (since === undefined ? 0 : since[0] * 1e6 + since[1] / 1000);
     return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
   }
 
+  /** Variables that are set already keep their values. */
+  function loadEnvFile(path = ".env") {
+    const variables = host.inspecting.parseEnv(requireModule("fs").readFileSync(path, "utf8"));
+    for (const [name, value] of Object.entries(variables)) process.env[name] ??= value;
+  }
+
+  const cpuUsage = () => ({ user: 0, system: 0 });
   const memory = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 0, arrayBuffers: 0 };
-  return {
+  const process = {
     title: "node",
     version: host.version,
     versions: { ...host.versions },
@@ -35,7 +42,9 @@
     features: {},
     config: { variables: {} },
     argv: ["/usr/bin/node", "/app/main.js"],
+    argv0: "node",
     execArgv: [],
+    allowedNodeEnvironmentFlags: new Set(),
     execPath: "/usr/bin/node",
     env: { HOSTNAME: id, ...env },
     pid: 1,
@@ -49,12 +58,31 @@
     emitWarning: nothing,
     getuid: () => 1000,
     getgid: () => 1000,
-    uptime: () => clock.now / 1e6,
+    geteuid: () => 1000,
+    getegid: () => 1000,
+    getgroups: () => [1000],
+    uptime: () => clock.readUs() / 1e6,
     memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
-    hrtime: Object.assign(hrtime, { bigint: () => BigInt(clock.now) * 1000n }),
+    availableMemory: () => 1e9,
+    constrainedMemory: () => 0,
+    cpuUsage,
+    threadCpuUsage: cpuUsage,
+    resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: memory.rss / 1024 }),
+    getActiveResourcesInfo: () => [],
+    setSourceMapsEnabled: nothing,
+    hasUncaughtExceptionCaptureCallback: () => false,
+    ref: (handle) => void handle?.ref?.(),
+    unref: (handle) => void handle?.unref?.(),
+    loadEnvFile,
+    getBuiltinModule: (name) => (host.isBuiltin(name) ? importModule(name) : undefined),
+    hrtime: Object.assign(hrtime, { bigint: () => BigInt(clock.readUs()) * 1000n }),
     exit,
+    abort: () => exit(134),
     // Some packages ask for it, to find out whether this is Node.
     [Symbol.toStringTag]: "process",
   };
+  // A worker thread does not have them, so they are named here.
+  for (const name of ["setuid", "setgid", "seteuid", "setegid", "setgroups", "initgroups"])
+    process[name] = gaps.stub(`process.${name}`);
+  return gaps.complete("process", process);
 };

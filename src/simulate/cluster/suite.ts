@@ -7,8 +7,9 @@ import { requestId } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { check, defaulting, renderPath } from "../../harness/schema.ts";
 import type { Profile, Suite } from "../../harness/suite.ts";
-import { type Bundle, bundled } from "../../host/bundle.ts";
+import { bundled } from "../../host/bundle.ts";
 import type { HttpRequest, ProgramConfig } from "../../host/machine.ts";
+import { checkPlatform } from "../../host/self-test.ts";
 import { manifestsNamed } from "../../host/user-files.ts";
 import { JSON_CHARACTERS_MAX } from "../../manifests/index.ts";
 import type { Fault } from "../../simulator/faults.ts";
@@ -24,6 +25,8 @@ import { type ClusterScenario, clusterFields } from "../../suites/cluster/scenar
 import { type ClusterSpec, SystemSchema } from "../../suites/cluster/schema.ts";
 import { CLUSTER_PARTS, type ClusterSuite } from "../../suites/cluster/suite-parts.ts";
 import { idOf } from "../names.ts";
+import { guardProperties } from "../obstacles.ts";
+import { applySettings, type ProgramSettings } from "../program.ts";
 import { type ConditionContext, running } from "../properties.ts";
 import { type ClientRequest, requestSchema } from "../requests.ts";
 import type { ContainerTypes } from "./container.ts";
@@ -40,7 +43,7 @@ export interface GivenCluster extends Omit<ClusterOptions, "manifests"> {
 }
 
 /** A Kubernetes cluster, and the user's own program beside it, such as an operator. Only `cluster` and `properties` are needed. */
-export interface ClusterSimulation<T extends OperatedTypes = OperatedTypes> {
+export interface ClusterSimulation<T extends OperatedTypes = OperatedTypes> extends ProgramSettings {
   /** `nodes`, `masters`, `manifests`, and whatever else the field `system` of a scenario has. */
   readonly cluster: GivenCluster;
   /** What must hold. Conditions see the objects of the cluster, and the programs. */
@@ -55,8 +58,6 @@ export interface ClusterSimulation<T extends OperatedTypes = OperatedTypes> {
   readonly requestTo?: readonly ProcessId[];
   /** Sent to every host that runs the program while the system settles. Properties find the answer in `state.seen`. */
   readonly look?: HttpRequest;
-  /** The environment of each host. `PEERS` has all names, with commas between them, and `HOSTNAME` the own one. */
-  readonly env?: (id: ProcessId) => Readonly<Record<string, string>>;
   /** Kinds of fault that strike (`seatrial list` shows them). Left out: all that every system supports. */
   readonly faults?: readonly Fault["kind"][];
   /** How long faults, requests and people with kubectl go on at most, in milliseconds of virtual time [30,000]. */
@@ -70,7 +71,7 @@ export type OperatedScenario = Scenario<ClusterSpec, OperatedOperation>;
 export type OperatedSuite = Suite<OperatedTypes, ClusterSpec, OperatedOperation, OperatedScenario>;
 
 export function clusterSuite(name: string, simulation: ClusterSimulation): OperatedSuite {
-  const { cluster, program, nodes = 1, request, look, env, chaosMs = 30_000, settleMs = 120_000 } = simulation;
+  const { cluster, program, nodes = 1, request, look, chaosMs = 30_000, settleMs = 120_000 } = simulation;
   const id = idOf(name);
   const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
@@ -78,16 +79,19 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
   const { manifests = [], objects = [], ...options } = cluster;
   const spec = specOf(options);
   const own = objectsOf(name, objects, [manifests].flat());
-  let bundle: Bundle | null = null;
+  if (program !== undefined) checkPlatform();
+  const bundle = program === undefined ? null : bundled(program);
+  const properties = simulation.properties.map(
+    (property): Property<OperatedTypes> => ({ ...property, monitor: (context) => watched(property, context) }),
+  );
   const configOf = (own: ProcessId, scenario: OperatedScenario): ProgramConfig => {
-    bundle ??= bundled(program!);
     const config = {
       id: own,
-      program: bundle.file,
-      root: bundle.root,
+      program: bundle!.file,
+      root: bundle!.root,
       seed: scenario.seed,
       peers: ids,
-      env: { PEERS: ids.join(","), ...env?.(own) },
+      ...applySettings(simulation, own, ids),
     };
     return inCluster(config, castOf(scenario.system).apiServers);
   };
@@ -102,10 +106,9 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
     summary: name,
     schema: schema as unknown as OperatedSuite["schema"],
     profiles: profilesOf(chaosMs),
-    properties: simulation.properties.map((property) => ({
+    properties: (bundle === null ? properties : guardProperties(properties)).map((property) => ({
       ...property,
       id: `${id}/${idOf(property.id)}`,
-      monitor: (context) => watched(property, context),
     })),
     rules: [],
     settle: { pollMs: 1000, stayPolls: 10 },

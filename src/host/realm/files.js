@@ -1,0 +1,127 @@
+// File operations that Node's C++ composes of simpler ones: whole files, whole trees, and open directories. Newer versions of
+// Node have more of them. Here they are composed of the calls of `disk.js`.
+({ binding, operation, fail, constants, unsupported }) => {
+  const { O_RDONLY, S_IFMT, S_IFDIR, S_IFLNK } = constants;
+  const DIRECTORY_ENTRY = 2;
+  const [MODE, SIZE] = [1, 8];
+  const PROMISE = binding.kUsePromises;
+
+  /** The type bits of a path, or undefined if there is no such file. */
+  function typeOf(path, follows = false) {
+    const stats = binding[follows ? "stat" : "lstat"](path, false, undefined, false);
+    return stats === undefined ? undefined : stats[MODE] & S_IFMT;
+  }
+
+  function removeTree(path, isRecursive) {
+    const type = typeOf(path);
+    if (type === undefined) return;
+    if (type !== S_IFDIR) return binding.unlink(path);
+    if (isRecursive) for (const name of binding.readdir(path)) removeTree(`${path}/${name}`, true);
+    binding.rmdir(path);
+  }
+
+  function checkCopy(from, to, follows, isRecursive) {
+    const [source, target] = [typeOf(from, follows) ?? fail("ENOENT", "lstat", from), typeOf(to, follows)];
+    const refuse = (code, message) => {
+      throw Object.assign(new Error(message), { code });
+    };
+    const [inside, around] = [to, from].map((path) => `${String(path).replace(/\/+$/, "")}/`);
+    if (inside.startsWith(around)) refuse("ERR_FS_CP_EINVAL", `Cannot copy ${from} to itself or into itself`);
+    if (source === S_IFDIR && target !== undefined && target !== S_IFDIR)
+      refuse("ERR_FS_CP_DIR_TO_NON_DIR", `Cannot overwrite non-directory ${to} with directory ${from}`);
+    if (source !== S_IFDIR && target === S_IFDIR)
+      refuse("ERR_FS_CP_NON_DIR_TO_DIR", `Cannot overwrite directory ${to} with non-directory ${from}`);
+    if (source === S_IFDIR && !isRecursive)
+      refuse("ERR_FS_EISDIR", `Recursive option not enabled, cannot copy a directory: ${from}`);
+    binding.mkdir(inside.replace(/[^/]*\/$/, ""), 0o777, true);
+  }
+
+  function copyTree(from, to, overwrites, follows, refusesExisting) {
+    binding.mkdir(to, 0o777, true);
+    for (const name of binding.readdir(from)) {
+      const [source, target] = [`${from}/${name}`, `${to}/${name}`];
+      const type = typeOf(source, follows);
+      if (type === S_IFDIR) copyTree(source, target, overwrites, follows, refusesExisting);
+      else if (type === S_IFLNK) unsupported("fs.cp of a symbolic link");
+      else if (overwrites || typeOf(target) === undefined) binding.copyFile(source, target, 0);
+      else if (refusesExisting) fail("EEXIST", "cp", target);
+    }
+  }
+
+  /** Breadth first. With types: the names, their types, the number of names in each directory, and the directories. */
+  function listTree(root, _encoding, withTypes) {
+    const [paths, names, types, counts, directories] = [[], [], [], [], [""]];
+    // The loop also visits the directories that it adds.
+    for (const directory of directories) {
+      const [found, kinds] = binding.readdir(directory === "" ? root : `${root}/${directory}`, "utf8", true);
+      counts.push(found.length);
+      for (const [i, name] of found.entries()) {
+        paths.push(directory === "" ? name : `${directory}/${name}`);
+        names.push(name);
+        types.push(kinds[i]);
+        if (kinds[i] === DIRECTORY_ENTRY) directories.push(paths.at(-1));
+      }
+    }
+    return withTypes ? [names, types, counts, directories] : paths;
+  }
+
+  /** Work for a thread. Its calls take their time one by one, so a crash may come between two of them. */
+  const job = (work) =>
+    class {
+      constructor(...args) {
+        this.args = args;
+      }
+      run() {
+        work(...this.args).then(
+          (results = []) => this.ondone(null, ...results),
+          (error) => this.ondone(error),
+        );
+      }
+    };
+
+  async function withFile(path, flags, mode, use) {
+    const fd = await binding.open(path, flags, mode, PROMISE);
+    try {
+      return await use(fd);
+    } finally {
+      await binding.close(fd, PROMISE);
+    }
+  }
+
+  /** The whole content, whatever its size; -1 says that no open file is handed back. */
+  const readFile = (path, flags = O_RDONLY) =>
+    withFile(path, flags, 0o666, async (fd) => {
+      const buffer = Buffer.alloc((await binding.fstat(fd, false, PROMISE))[SIZE]);
+      return [buffer.subarray(0, await binding.read(fd, buffer, 0, buffer.length, -1, PROMISE)), -1];
+    });
+
+  const writeFile = (path, flags, mode, data) =>
+    withFile(path, flags, mode, async (fd) => {
+      await binding.writeBuffer(fd, data, 0, data.byteLength, null, PROMISE);
+    });
+
+  /** An open directory. Its first read has all entries, as names and types in turn. */
+  function openDirectory(path, encoding) {
+    const [names, types] = binding.readdir(path, encoding, true);
+    const entries = names.flatMap((name, i) => [name, types[i]]);
+    return {
+      read: operation(2, () => (entries.length === 0 ? null : entries.splice(0))),
+      close: operation(0, () => {}),
+    };
+  }
+
+  const copyLater = operation(5, copyTree);
+  return {
+    fs: {
+      rmSync: (path, _retries, isRecursive) => removeTree(path, isRecursive),
+      cpSyncCheckPaths: checkCopy,
+      cpSyncOverrideFile: (from, to) => binding.copyFile(from, to, 0),
+      cpSyncCopyDir: copyTree,
+      readdirRecursive: operation(3, listTree),
+      ReadFileJob: job(readFile),
+      WriteFileJob: job(writeFile),
+      CpDirJob: job((...args) => copyLater(...args.slice(0, 5), PROMISE)),
+    },
+    directories: { opendir: operation(2, openDirectory), opendirSync: openDirectory },
+  };
+};

@@ -1,0 +1,63 @@
+import { createRequire } from "node:module";
+import process from "node:process";
+
+/** The public API of the Node that runs seatrial. A realm compares its own with it, and so knows what it lacks. */
+
+const require = createRequire(import.meta.url);
+
+/** A member of a module or a global object. */
+export type Member = { readonly kind: "function" | "object" } | { readonly kind: "constant"; readonly value: unknown };
+
+/** Calls `act` without the warnings about deprecated and experimental features that it causes. */
+export function withoutWarnings<T>(act: () => T): T {
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    return act();
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
+
+/**
+ * Node's globals beyond JavaScript's own. They are listed, because a test runner adds others to `globalThis`, and a program must
+ * see the same ones wherever it runs.
+ */
+const GLOBALS = [
+  ..."CloseEvent Crypto CryptoKey ErrorEvent EventSource MessageEvent Navigator Performance PerformanceEntry".split(
+    " ",
+  ),
+  ..."PerformanceMark PerformanceMeasure PerformanceObserver PerformanceObserverEntryList".split(" "),
+  ..."PerformanceResourceTiming Storage SubtleCrypto navigator sessionStorage".split(" "),
+];
+
+/** The same for `process`, whose members also differ between a main thread, a worker and a child process. */
+const OF_PROCESS = [
+  ..."addUncaughtExceptionCaptureCallback chdir dlopen execve finalization kill openStdin report".split(" "),
+  "setUncaughtExceptionCaptureCallback",
+];
+
+const known = new Map<string, ReadonlyMap<string, Member>>();
+
+/** @param name a built-in module, `globalThis`, `performance` or `crypto.subtle` */
+export function membersOf(name: string): ReadonlyMap<string, Member> {
+  if (!known.has(name)) known.set(name, new Map(withoutWarnings(() => listMembers(name))));
+  return known.get(name)!;
+}
+
+function listMembers(name: string): readonly (readonly [string, Member])[] {
+  // Their getters are not called: some load large modules, or open files.
+  const listed = (of: object, keys: readonly string[], objects: RegExp) =>
+    keys.filter((key) => key in of).map((key) => [key, { kind: objects.test(key) ? "object" : "function" }] as const);
+  if (name === "globalThis") return listed(globalThis, GLOBALS, /^[a-z]/);
+  if (name === "process") return listed(process, OF_PROCESS, /^(finalization|report)$/);
+  const instance = name === "performance" ? performance : name === "crypto.subtle" ? crypto.subtle : null;
+  const real = instance ?? require(`node:${name}`);
+  const keys = instance === null ? Object.keys(real) : Object.keys(Object.getPrototypeOf(instance));
+  return keys.map((key) => [key, describeMember(real[key])]);
+}
+
+function describeMember(value: unknown): Member {
+  if (typeof value === "function") return { kind: "function" };
+  return typeof value === "object" && value !== null ? { kind: "object" } : { kind: "constant", value };
+}
