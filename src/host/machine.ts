@@ -6,6 +6,7 @@ import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../
 import { hashText } from "../simulator/hash.ts";
 import { captureSites, describeFrames, placeOf } from "./places.ts";
 import { HOST, LIBRARY } from "./platform.ts";
+import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
 /** A request to the program's own server. */
@@ -199,7 +200,8 @@ export class Realm {
     if (watchdog.stall !== null) return this.#standStill([]);
     watchdog.begin(kind === "boot" ? "boot" : "step");
     try {
-      const step = this.#step(kind, reading, from, body, main);
+      // Modules that a realm shares with the host, such as url, would warn in seatrial's own output.
+      const step = withoutWarnings(() => this.#step(kind, reading, from, body, main));
       if (watchdog.stall === null) return step;
     } catch (error) {
       if (watchdog.stall === null) throw error;
