@@ -109,15 +109,20 @@ function same(left: unknown, right: unknown): void {
   if (JSON.stringify(left) !== JSON.stringify(right)) expect(left).toEqual(right);
 }
 
+/** As `toBe`, but calls `expect` only for a difference, because it is slow. */
+function identical(left: unknown, right: unknown): void {
+  if (!Object.is(left, right)) expect(left).toBe(right);
+}
+
 /** Compares everything that clients and watchers can learn of a store with the naive one. */
 function sameToAll(state: StoreState, naive: NaiveStore): void {
-  expect(state.revision).toBe(naive.revision);
-  expect(state.compactRevision).toBe(naive.compactRevision);
+  identical(state.revision, naive.revision);
+  identical(state.compactRevision, naive.compactRevision);
   for (let at = 0; at <= naive.revision + 1; at++) {
     const request = { ...EVERYTHING, revision: at };
     same(range(state, request), naive.range(request));
   }
-  expect(state.eventsFrom + state.events.length - 1).toBe(naive.revision);
+  identical(state.eventsFrom + state.events.length - 1, naive.revision);
   for (let at = Math.max(2, naive.compactRevision); at <= naive.revision; at++) {
     same(eventsAt(state, at), naive.changes[at]);
     for (const kv of eventsAt(state, at)) same(previousVersion(state, kv), naive.previousVersion(kv));
@@ -143,7 +148,7 @@ function applyToAll(members: Members, command: Command, index: number): readonly
   return (["eager", "late", "copied"] as const).map((name) => {
     const before = members[name];
     const { state, response } = applyCommand(before, command, index);
-    expect(state.consistentIndex).toBe(index);
+    identical(state.consistentIndex, index);
     members[name] = deepFreeze(state);
     return response;
   });
@@ -177,7 +182,7 @@ function run(list: readonly Step[]): void {
       }
       case "scrub":
         members.late = deepFreeze(scrub(members.late));
-        expect(scrub(members.late)).toBe(members.late);
+        identical(scrub(members.late), members.late);
         break;
       case "restart": {
         const restored = restore(members.late);
@@ -187,15 +192,15 @@ function run(list: readonly Step[]): void {
       case "replay": {
         if (last === null) continue;
         const again = applyCommand(members.late, last, index);
-        expect(again.state).toBe(members.late);
+        identical(again.state, members.late);
         expect(again.response).toEqual({ kind: "error", code: "timeout", leaderHint: null });
         continue;
       }
     }
     for (const state of [members.eager, members.late, members.copied]) sameToAll(state, naive);
     same(mapEntries(members.eager.keys), naive.versions);
-    expect(members.eager.scrubbedRevision).toBe(naive.compactRevision);
-    expect(members.copied.scrubbedRevision).toBe(0);
+    identical(members.eager.scrubbedRevision, naive.compactRevision);
+    identical(members.copied.scrubbedRevision, 0);
   }
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
 import { deepFreeze } from "../../../models/kernel/contract.ts";
 import type { KubeObject, LabelSelector, Node, Pod, PodAffinityTerm } from "../../../models/machinery/kinds/index.ts";
@@ -195,7 +196,8 @@ function compare(seed: number): { readonly taken: number; readonly refused: numb
     deepFreeze(snapshot);
     // A snapshot is plain data, so a copy leads to the same decision.
     const copy = JSON.parse(JSON.stringify(snapshot)) as Snapshot;
-    expect(copy).toEqual(snapshot);
+    // `toEqual` is slow, so it only decides when the strict comparison finds a difference.
+    if (!isDeepStrictEqual(copy, snapshot)) expect(copy).toEqual(snapshot);
     if (i % 4 === 0) snapshot = copy;
     const result = schedulePod(profile, listers, snapshot, info, { ...USUAL, tieBreak: draw(5), allPlugins: true });
     ({ snapshot } = result);
