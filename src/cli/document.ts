@@ -5,6 +5,7 @@ import { type Flaw, renderPath } from "../harness/schema.ts";
 import { decoded, reasonOf } from "../host/user-files.ts";
 import { UsageError } from "./exit.ts";
 import { improve } from "./flaws.ts";
+import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
 
 /** A YAML or JSON file: its value, and the line and column of each part of the value. */
 export class SourceDocument {
@@ -19,8 +20,9 @@ export class SourceDocument {
    */
   constructor(file: string, text: string) {
     this.file = file;
-    this.#text = text;
-    this.value = this.#fastJson() ?? this.#parse().document.toJS({ maxAliasCount: 100 });
+    const json = file.toLowerCase().endsWith(".json") ? jsonIn(text) : undefined;
+    this.#text = json === undefined ? withoutPasteMarks(text) : text;
+    this.value = json ?? this.#yaml();
   }
 
   /** `file:line:column: field: what was expected`, for each flaw, in the order of the lines. */
@@ -46,13 +48,13 @@ export class SourceDocument {
     throw new UsageError(...this.describe(flaws, under));
   }
 
-  /** JSON has a parser of its own here, because the YAML parser is slow and failure files are large. */
-  #fastJson(): unknown {
-    if (!this.file.endsWith(".json")) return undefined;
+  #yaml(): unknown {
+    const { document } = this.#parse();
     try {
-      return JSON.parse(this.#text);
-    } catch {
-      return undefined;
+      return document.toJS({ maxAliasCount: 100 });
+    } catch (error) {
+      // An alias without an anchor, or too many aliases.
+      throw new UsageError(`${this.file}: not well-formed: ${reasonOf(error)}`);
     }
   }
 
@@ -65,11 +67,14 @@ export class SourceDocument {
     if (this.#parsed !== null) return this.#parsed;
     const lines = new LineCounter();
     const document = parseDocument(this.#text, { lineCounter: lines, prettyErrors: false });
+    const foreign = document.errors.length > 0 ? foreignLineIn(this.#text) : null;
+    if (foreign !== null) throw new UsageError(`${this.file}:${foreign.line}:1: not well-formed: ${foreign.message}`);
     if (document.errors.length > 0)
       throw new UsageError(
-        ...document.errors.slice(0, 10).map(({ pos, message }) => {
+        ...document.errors.slice(0, 10).map(({ pos, code, message }) => {
           const { line, col } = lines.linePos(pos[0]);
-          return `${this.file}:${line}:${col}: not well-formed: ${message}`;
+          const cause = code === "MULTIPLE_DOCS" ? "a second document begins here: expected only one" : message;
+          return `${this.file}:${line}:${col}: not well-formed: ${cause}`;
         }),
       );
     this.#parsed = { document, lines };
@@ -86,6 +91,15 @@ export function readDocument(file: string): SourceDocument {
     throw new UsageError(`${file}: cannot be read: ${reasonOf(error)}`);
   }
   return new SourceDocument(file, text);
+}
+
+/** JSON has a parser of its own here, because the YAML parser is slow and failure files are large. Undefined: it is no JSON. */
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
 function valueAt(value: unknown, path: readonly (string | number)[]): unknown {

@@ -1,6 +1,6 @@
-/** Characters that a terminal would obey: control characters, and those that change the direction of text. */
+/** Characters that a terminal would obey: control characters, those that change the direction of text, and a space without width. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it looks for
-const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
+const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\u200b\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
 /** Replaces characters that a terminal would obey by their escape sequences. */
 export function printable(text: string): string {
