@@ -148,7 +148,7 @@ function decisions(incidents: readonly IncidentResult[]): readonly string[] {
   return [
     "",
     "What decides it:",
-    ...[...fields].map(([field, names]) => hanging(`${field}: ${printable(listed([...names], 8))}`)),
+    ...[...fields].map(([field, names]) => hanging(printable(`${field}: ${listed([...names], 8)}`))),
   ];
 }
 

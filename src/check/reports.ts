@@ -1,3 +1,4 @@
+import { printable } from "../narration/text.ts";
 import { escaped } from "../reporters/junit.ts";
 import { cell } from "../reporters/markdown.ts";
 import { fixAsMarkdown } from "./fix/report.ts";
@@ -20,9 +21,11 @@ export function junit({ loaded, incidents }: CheckResult, problems: readonly Pro
   const others = problems.filter(({ subject, incident }) => !isCase.has(`${incident} ${subject}`));
   const elements = [...cases, ...others].map(({ subject, incident }) => {
     const failures = problems.filter((one) => one.subject === subject && one.incident === incident);
-    const head = `    <testcase classname="${escaped(incident || "calm")}" name="${escaped(subject)}" time="0"`;
+    const head = `    <testcase classname="${escaped(incident || "calm")}" name="${escaped(printable(subject))}" time="0"`;
     const message = failures.map(({ text }) => text).join("; ");
-    return failures.length === 0 ? `${head}/>` : `${head}><failure message="${escaped(message)}"/></testcase>`;
+    return failures.length === 0
+      ? `${head}/>`
+      : `${head}><failure message="${escaped(printable(message))}"/></testcase>`;
   });
   const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
   return [

@@ -4,6 +4,7 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../models/machinery/meta.ts";
 import { type ResourceInfo, resourceOfKind } from "../../models/machinery/resources.ts";
 import type { Place } from "../harness/places.ts";
+import { printable } from "../narration/text.ts";
 import { withoutServerFields } from "./cleaning.ts";
 import { documentsOf, type ManifestDocument, type Path, pathOf } from "./documents.ts";
 import { kindFlaw } from "./kinds.ts";
@@ -79,7 +80,7 @@ function withDefaults(object: KubeObject): KubeObject {
 
 /** `file:line:column: message`, for each flaw. */
 export function describeFlaws(flaws: readonly ManifestFlaw[]): readonly string[] {
-  return flaws.map(({ file, line, column, message }) => `${file}:${line}:${column}: ${message}`);
+  return flaws.map(({ file, line, column, message }) => printable(`${file}:${line}:${column}: ${message}`));
 }
 
 // ---- The objects of a file

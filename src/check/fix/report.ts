@@ -84,7 +84,7 @@ export function renderFix(
   for (const [changes, names] of alike(helped))
     lines.push(hanging(`${printable(listed(names, 8))}: ${printable(changes)}`));
   const cautions = new Set(helped.flatMap((one) => one.cautions));
-  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hanging(text)));
+  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hanging(printable(text))));
   if (!isSmallest) lines.push("", "The time was up before each change had been left out once; some may not be needed.");
   lines.push(...comparison(before, incidents));
   const unblocked = new Set(helped.flatMap((one) => one.unblocked));
@@ -104,11 +104,16 @@ export function renderFix(
       "",
       "As patches for kubectl patch or kustomize, and new objects:",
       "",
-      yamlOf([...patches, ...resources]).trimEnd(),
+      printedYaml([...patches, ...resources]),
     );
   if (helped.length > 0 && folder !== undefined)
     lines.push("", `A kustomization takes the changes with components: [${printable(folder)}]`);
   return `${lines.join("\n")}\n`;
+}
+
+/** The YAML library leaves some of the characters that a terminal obeys. */
+function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
+  return yamlOf(objects).trimEnd().split("\n").map(printable).join("\n");
 }
 
 /** The workloads that take the same changes. */
@@ -157,10 +162,10 @@ export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
     "",
     ...lines,
     "",
-    ...cautions,
+    ...[...cautions].map(printable),
     "",
     "```yaml",
-    yamlOf(objects).trimEnd(),
+    printedYaml(objects),
     "```",
     "",
   ].join("\n");
