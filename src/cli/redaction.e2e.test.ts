@@ -16,7 +16,7 @@ import {
   suiteWithSecrets,
 } from "./fixtures/secrets.ts";
 import { retell } from "./retelling.ts";
-import { Reports } from "./testing.ts";
+import { Reports, seatrial } from "./testing.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());
@@ -71,3 +71,12 @@ describe.each([
     );
   },
 );
+
+test("the page of play has no value of a Secret in the manifests", async () => {
+  const [manifest, page] = [reports.at("secret.json"), reports.at("play.html")];
+  writeFileSync(manifest, JSON.stringify(KUBECTL_WITH_SECRETS.system.objects[0]));
+  expect((await seatrial(["play", manifest, "--html", page])).status).toBe(0);
+  const html = readFileSync(page, "utf8");
+  expect(html.includes('"stringData":{"a":"***"}')).toBe(true);
+  expect(canariesIn(html)).toEqual([]);
+}, 120_000);
