@@ -80,3 +80,13 @@ test("the page of play has no value of a Secret in the manifests", async () => {
   expect(html.includes('"stringData":{"a":"***"}')).toBe(true);
   expect(canariesIn(html)).toEqual([]);
 }, 120_000);
+
+test("the page of a served cluster has its requests, and no value of a Secret", async () => {
+  const [file, page] = [reports.at("served.json"), reports.at("served.html")];
+  const { suite, ...rest } = served.scenario;
+  writeFileSync(file, JSON.stringify({ suite, ...rest }));
+  expect((await seatrial(["replay", file, "--html", page])).status).toBe(0);
+  const html = readFileSync(page, "utf8");
+  expect(html.includes('"patch":{"stringData":{"c":"***hidden-')).toBe(true);
+  expect(canariesIn(html)).toEqual([]);
+}, 120_000);
