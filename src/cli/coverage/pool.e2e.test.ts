@@ -93,7 +93,9 @@ test("a user's suite has the files of the project", async () => {
   const { code, tally } = await measure(one, counter);
   expect(code.map(({ origin, path }) => `${origin} ${path}`)).toEqual(["project counter.ts", "project suites.ts"]);
   expect(hitsOf(code, "counter.ts", "const TICK")).toBe(8);
-  expect(hitsOf(code, "counter.ts", "state.count + 1")).toBe(tally.sums.coverage["added"]!.reduce((sum, count) => sum + count));
+  expect(hitsOf(code, "counter.ts", "state.count + 1")).toBe(
+    tally.sums.coverage["added"]!.reduce((sum, count) => sum + count),
+  );
   expect(await unusedCode([counter], code, MODULES)).toEqual([]);
 });
 
