@@ -1,5 +1,5 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { type Growth, growthOf } from "../../reporters/coverage/growth.ts";
+import type { Growth } from "../../reporters/coverage/growth.ts";
 import { count } from "../../reporters/format.ts";
 import { html, type Markup } from "./html.ts";
 import type { Section } from "./widgets.ts";
@@ -7,15 +7,16 @@ import type { Section } from "./widgets.ts";
 const SERIES = [
   ["situations", "situations"],
   ["rules", "rules"],
-  ["cells", "rule × fault"],
+  ["cells", "rule × fault cells"],
 ] as const;
 
 /** The path of a step curve in a box of 100 by 100. It rises by one at each of the sorted positions. */
 function pathOf(positions: readonly number[], runs: number): string {
   const round = (value: number): number => Math.round(value * 10) / 10;
   const heights = new Map<number, number>();
-  for (const [i, position] of positions.entries())
-    heights.set(round(((position - 1) / runs) * 100), round(100 - ((i + 1) / positions.length) * 100));
+  for (let i = 0; i < positions.length; i++)
+    if (positions[i] !== positions[i + 1])
+      heights.set(round(((positions[i]! - 1) / runs) * 100), round(100 - ((i + 1) / positions.length) * 100));
   return `M0 100${[...heights].map(([x, y]) => `H${x}V${y}`).join("")}H100`;
 }
 
@@ -33,13 +34,13 @@ function renderChart(suite: string, growth: Growth): Markup {
   return html`<figure class="card"><figcaption><b>${suite}</b><span>Runs since the last new one: <b>${count(growth.runsSinceNew)}</b></span></figcaption>
 <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="Distinct behaviours of ${suite} by run"><path class="grid" d="M0 0H100M0 50H100M0 100H100"/>
 ${series.map(([key]) => html`<path class="${key}" d="${pathOf(growth[key], growth.runs)}"/>`)}</svg>
-<p class="axis"><span>0</span><span>runs</span><span>${count(growth.runs)}</span></p>
+<p class="axis"><span>0</span><span>generated runs</span><span>${count(growth.runs)}</span></p>
 <p class="legend">${series.map(([key, label]) => html`<span class="${key}">${count(growth[key].length)} ${label}</span>`)}</p></figure>`;
 }
 
-export function growthSection({ suites, shard }: CampaignResult): Section | null {
-  const charts = suites.flatMap((suite) => {
-    const growth = growthOf(suite, shard);
+export function growthSection({ suites }: CampaignResult, growths: readonly (Growth | null)[]): Section | null {
+  const charts = suites.flatMap((suite, i) => {
+    const growth = growths[i] ?? null;
     if (growth === null || growth.situations.length + growth.cells.length === 0) return [];
     return [renderChart(suite.suite, growth)];
   });

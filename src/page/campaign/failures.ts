@@ -85,6 +85,7 @@ function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup 
 function whyUnchecked({ suite: name, property, run }: Failure, result: CampaignResult): string | null {
   const suite = findSuite(result, name);
   if (suite === undefined || suite.runs + suite.corpus === 0) return `The suite ${name} did not run.`;
+  if (suite.interrupted === true) return `The suite ${name} did not finish.`;
   if (run === null) return suite.corpus === 0 ? "This campaign tried no corpus file." : null;
   if (!suite.properties.some(({ id }) => id === property)) return "The suite no longer has this property.";
   return suite.runs <= suite.unknown.length ? "This campaign decided no generated run." : null;
@@ -95,7 +96,7 @@ export function undecidedSection({ suites }: CampaignResult): Section | null {
     [...groupBy(unknown, ({ reason }) => reason)].map(([reason, runs]) => {
       const first = runs[0]!.run === null ? "a corpus file" : `run ${runs[0]!.run}`;
       const where = runs.length === 1 ? first : `${first} and ${count(runs.length - 1)} more`;
-      return html`<p class="item"><b>${suite}</b>, ${where}: ${reason}</p>`;
+      return html`<div class="item"><b>${suite}</b>, ${where}: ${reason}${renderCommand(runs[0]!.replay ?? null)}</div>`;
     }),
   );
   if (items.length === 0) return null;

@@ -13,7 +13,7 @@ const DESCRIPTIONS: ReadonlyMap<string, string | undefined> = new Map([
 
 /** What a kind of fault does, in a sentence or two. */
 export function describeFault(kind: string): string {
-  return DESCRIPTIONS.get(kind) ?? "";
+  return DESCRIPTIONS.get(kind)?.replaceAll("`", "") ?? "";
 }
 
 export function faultsSection({ suites }: CampaignResult): Section {

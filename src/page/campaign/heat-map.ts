@@ -28,8 +28,8 @@ interface HeatMap {
 
 /** The most rows of a component, because a user's messages may have names without limit. */
 const ROWS_MAX = 400;
-/** With at most this many rows, all components begin unfolded. */
-const UNFOLDED_ROWS_MAX = 30;
+/** With at most this many components, they begin unfolded. */
+const UNFOLDED_COMPONENTS_MAX = 2;
 const LEVELS = 5;
 
 export function rulesSection({ suites }: CampaignResult, baseline: CampaignResult | undefined): Section | null {
@@ -77,7 +77,7 @@ function renderHeatMap({ name, columns, rows, before }: HeatMap, index: number):
         missedOf(b.share) - missedOf(a.share) ||
         compareText(a.component, b.component),
     );
-  const isOpen = rows.length <= UNFOLDED_ROWS_MAX;
+  const isOpen = groups.length <= UNFOLDED_COMPONENTS_MAX;
   const heads = used.map(
     (column) => html`<th title="${describeFault(columns[column]!)}"><span>${columns[column]}</span></th>`,
   );
@@ -111,7 +111,7 @@ function renderComponent(
       ? html`<small title="The suite does not list these as its rules">not counted</small>`
       : html`<span class="share">${renderBar(share.covered / share.total, toneOf(share))}<small>${fraction(share)}</small></span>`;
   const [, folder, name] = /^(controllers\/)?(.*)$/s.exec(component)!;
-  return html`<tr class="component"><th><button type="button" aria-expanded="${String(isOpen)}">${folder !== undefined && html`<small>${folder}</small>`}${name}</button>${badges}</th><td>${taken}</td>${new Markup(cells.join(""))}</tr>`;
+  return html`<tr class="component"><th><button type="button" title="${component}" aria-expanded="${String(isOpen)}">${folder !== undefined && html`<small>${folder}</small>`}${name}</button>${badges}</th><td>${taken}</td>${new Markup(cells.join(""))}</tr>`;
 }
 
 /** Rules that were never taken come first. End tags are left out, because these rows are most of the page. */
@@ -124,14 +124,23 @@ function renderRules(
   const rendered = sorted.slice(0, ROWS_MAX).map((row) => {
     const { name, component, counts } = row;
     const label = name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name;
-    const hits = columns.map((column) => counts[column] ?? 0);
     const cells = isTaken(row)
-      ? new Markup(hits.map((each) => renderCell(each, Math.min(String(each).length, LEVELS))).join(""))
+      ? renderHits(counts, columns)
       : html`<td class="never" colspan="${Math.max(columns.length, 1)}">never taken`;
     return html`<tr data-name="${name}"><th colspan="2">${label}${renderChange(changeOfRow(row))}${cells}`;
   });
   const rest = sorted.length - ROWS_MAX;
   return [rendered, rest > 0 && html`<tr data-name=""><th colspan="2">${count(rest)} more are in the JSON result`];
+}
+
+/** The colour of a cell is the number of digits of its count. */
+function renderHits(counts: readonly number[], columns: readonly number[]): Markup {
+  let cells = "";
+  for (const column of columns) {
+    const hits = counts[column] ?? 0;
+    cells += hits === 0 ? "<td>" : renderCell(hits, Math.min(String(hits).length, LEVELS));
+  }
+  return new Markup(cells);
 }
 
 function renderCell(value: number, level: number): string {
@@ -140,6 +149,7 @@ function renderCell(value: number, level: number): string {
 
 /** At most four characters: `950`, `12k`, `4M`. */
 function abbreviate(value: number): string {
+  if (value < 1000) return String(value);
   const power = Math.min(Math.floor((String(value).length - 1) / 3), 4);
   return `${Math.floor(value / 1000 ** power)}${["", "k", "M", "G", "T"][power]}`;
 }

@@ -99,7 +99,13 @@ describe("against a baseline", () => {
 
   test("a failure is resolved only if this campaign could have shown it", () => {
     expect(failuresOf({})).toContain("raft/election-safety resolved");
-    for (const changes of [{ suite: "store" }, { runs: 0 }, { runs: 0, corpus: 3 }, { properties: [] }]) {
+    for (const changes of [
+      { suite: "store" },
+      { runs: 0 },
+      { runs: 0, corpus: 3 },
+      { properties: [] },
+      { interrupted: true },
+    ]) {
       expect(failuresOf(changes)).toContain("raft/election-safety not checked");
       expect(failuresOf(changes)).not.toContain("resolved");
     }

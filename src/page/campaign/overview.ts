@@ -1,18 +1,13 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { caveatsOf } from "../../harness/verdict.ts";
 import { describeChanges, gapsOf } from "../../reporters/coverage/gaps.ts";
-import { growthOf } from "../../reporters/coverage/growth.ts";
+import type { Growth } from "../../reporters/coverage/growth.ts";
 import { percent, type Share } from "../../reporters/coverage/share.ts";
 import { suiteTotals, type Totals } from "../../reporters/coverage/totals.ts";
 import { count, counted, duration, short } from "../../reporters/format.ts";
 import { renderSparkline } from "./curves.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";
-
-const STOPS = {
-  interrupt: "interrupted",
-  time: "stopped when the time was up",
-  bail: "stopped at the first violation",
-} as const;
 
 /** The verdict with its reasons, and the main figures. */
 export function renderHeader(result: CampaignResult, totals: Totals, baseline: CampaignResult | undefined): Markup {
@@ -24,6 +19,7 @@ export function renderHeader(result: CampaignResult, totals: Totals, baseline: C
 ${renderFigures(result, totals)}
 </header>
 ${reasons.length > 0 && html`<div class="reasons">${renderFolded(reasons, 6)}</div>`}
+${caveatsOf(result).map((caveat) => html`<p class="part">${caveat}</p>`)}
 ${baseline !== undefined && html`<p class="note">Baseline: profile ${baseline.profile}, seed ${baseline.seed}, ${counted(baseline.runs, "run")}. ${describeChanges(gapsOf(result, baseline))}</p>`}`;
 }
 
@@ -31,6 +27,7 @@ function describeOutcome({ suites, violations, knownFindings, faults }: Campaign
   const checked = suites.filter(({ runs, corpus }) => runs + corpus > 0).flatMap(({ properties }) => properties);
   const properties = new Set(checked.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
   const undecided = suites.reduce((sum, { unknown }) => sum + unknown.length, 0);
+  const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
   const findings = new Set(knownFindings.map(({ id }) => id)).size;
   const link = (number: number, noun: string, id: string): Content =>
     number > 0 && html`, <a href="#${id}">${counted(number, noun)}</a>`;
@@ -40,6 +37,7 @@ function describeOutcome({ suites, violations, knownFindings, faults }: Campaign
     link(undecided, "undecided run", "undecided"),
     link(faults.length, "internal error", "errors"),
     link(findings, "known finding", "findings"),
+    link(excused, "liveness exemption", "exemptions"),
   ];
 }
 
@@ -58,19 +56,22 @@ function renderFigures({ runs, virtualSeconds, suites }: CampaignResult, totals:
 }
 
 /** The settings that identify the campaign. */
-export function describeSettings({ profile, seed, shard, wallSeconds, stoppedBy }: CampaignResult): string {
+export function describeSettings({ profile, seed, schedule, manifests, shard }: CampaignResult): string {
   return [
     `profile ${profile}`,
     `seed ${seed}`,
+    ...(schedule === undefined ? [] : [`schedule ${schedule}`]),
+    ...(manifests === undefined ? [] : [`manifests ${manifests}`]),
     ...(shard.of > 1 ? [`part ${shard.index + 1} of ${shard.of}`] : []),
-    duration(wallSeconds),
-    ...(stoppedBy === null ? [] : [STOPS[stoppedBy]]),
   ].join(" · ");
 }
 
-export function suitesSection({ suites, shard }: CampaignResult, totals: Totals): Section {
+export function suitesSection(
+  { suites }: CampaignResult,
+  totals: Totals,
+  growths: readonly (Growth | null)[],
+): Section {
   const measures = (["situations", "rules", "lines"] as const).filter((measure) => totals[measure].total > 0);
-  const growths = suites.map((suite) => growthOf(suite, shard));
   const hasCurves = growths.some((growth) => growth !== null);
   const row = (suite: SuiteResult, i: number): Markup => {
     const { word, tone } = VERDICTS[suite.verdict];
@@ -85,7 +86,7 @@ ${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${ha
   };
   const head = html`<tr><th>Suite</th><th>Verdict</th><th class="number">Runs</th>
 <th class="number wide" title="Named scenarios and earlier failures, tried before the generated runs">Corpus</th><th class="number wide">Events</th>
-${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurves && html`<th class="wide">New behaviours</th>`}</tr>`;
+${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurves && html`<th class="wide">Last new behaviour</th>`}</tr>`;
   return {
     id: "suites",
     title: "Suites",

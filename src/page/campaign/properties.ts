@@ -1,4 +1,5 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { isLivenessUnchecked } from "../../harness/verdict.ts";
 import { groupBy } from "../../reporters/coverage/rules.ts";
 import { nameOfFinding, sightings } from "../../reporters/known.ts";
 import { html, type Markup } from "./html.ts";
@@ -17,7 +18,7 @@ type Status = keyof typeof TONES;
 
 function statusOf({ id, kind }: SuiteResult["properties"][number], suite: SuiteResult): Status {
   if (suite.violations.some(({ property }) => property === id)) return "violated";
-  if (suite.runs + suite.corpus <= (kind === "eventually" ? suite.excused : 0)) return "not checked";
+  if (suite.runs + suite.corpus === 0 || (kind === "eventually" && isLivenessUnchecked(suite))) return "not checked";
   if (suite.knownFindings.some(({ properties }) => properties.includes(id))) return "known finding";
   return suite.verdict === "unknown" || suite.unknown.length > 0 ? "undecided" : "holds";
 }

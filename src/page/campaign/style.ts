@@ -108,13 +108,13 @@ article.card { margin-bottom: 10px; padding: 12px 16px; }
 .heat { width: 100%; border-spacing: 2px; overflow-wrap: normal; }
 .heat th { padding: 0 4px; text-align: left; font-weight: 400; }
 .heat thead th { vertical-align: bottom; padding-bottom: 3px; white-space: nowrap; }
-.heat thead th[title] { width: 26px; min-width: 26px; padding-inline: 0; }
+.heat thead th[title] { width: 26px; min-width: 24px; padding-inline: 0; }
 .heat thead span { display: block; margin: 0 auto; writing-mode: vertical-rl; transform: rotate(180deg); font-size: 11px; }
 .heat td { height: 21px; padding: 0; border-radius: 3px; background: var(--back); font-size: 10px; text-align: center; font-variant-numeric: tabular-nums; }
 .heat .component td:nth-child(2) { width: 92px; padding: 0 6px 0 4px; background: none; text-align: left; }
 .heat .share { gap: 6px; }
 .heat .share .bar { flex: none; width: 38px; }
-.heat button { padding: 0; border: 0; background: none; font-size: 13px; text-align: left; white-space: nowrap; max-width: 300px; overflow: hidden; text-overflow: ellipsis; vertical-align: middle; }
+.heat button { padding: 0; border: 0; background: none; font-size: 13px; text-align: left; white-space: nowrap; max-width: 212px; overflow: hidden; text-overflow: ellipsis; vertical-align: middle; }
 .heat button:hover { color: var(--accent); }
 .heat button::before, .name::before { content: "▸"; display: inline-block; width: 13px; color: var(--faint); }
 .heat .open button::before, .searching button::before, [open] > summary .name::before { content: "▾"; }
@@ -176,14 +176,21 @@ summary.files:hover { background: var(--back); }
   .top { position: static; }
   .top > div, main, footer { padding-inline: 14px; }
   .top > div { flex-wrap: wrap; gap: 2px 12px; }
-  nav { width: 100%; overflow-x: auto; }
-  .wide, .list .share > :not(b), .files .share > :not(b), .heat .share .bar { display: none; }
+  nav { width: 100%; flex-wrap: wrap; gap: 0 14px; }
+  .wide, .list .share > :not(b), .files .share > :not(b), .heat .share .bar, .heat button small { display: none; }
   .figures { display: grid; grid-template-columns: repeat(3, 1fr); gap: 10px; width: 100%; }
   .figures div { padding: 0; border: 0; }
   dd { font-size: 19px; }
   .list { font-size: 13px; }
   .list th, .list td { padding-inline: 5px; }
   .list th:first-child { padding-left: 12px; }
+  .list .capital, .head span + span { text-align: right; }
+  .list .share, .files .share { justify-content: end; }
+  .tabs { flex-wrap: wrap; }
+  [data-panel] { padding-left: 0; }
+  .heat tr > :first-child { position: sticky; left: 0; z-index: 1; padding-left: 8px; background: var(--card); }
+  .heat button { max-width: 124px; }
+  .heat thead th { white-space: normal; }
   .tools input { width: 100%; margin-left: 6px; }
   .heat .component td:nth-child(2) { width: auto; }
   .files { grid-template-columns: minmax(0, 1fr) 48px 58px; gap: 6px; }

@@ -104,6 +104,7 @@ describe("a baseline", () => {
     const old = { coverage: sampleTable({ "x/one": [1, 0, 0] }) };
     expect(compare(old, missesRule)).toEqual([expect.stringContaining("record a new one")]);
     expect(compare(old, old)).toEqual([]);
+    expect(compare(old, { coverage: sampleTable({ "x/one": [1, 0, 0] }, { rules: [] }) })).toEqual([]);
   });
 
   test("tolerates no loss if the campaign repeats its runs", () => {

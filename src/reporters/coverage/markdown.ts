@@ -17,7 +17,7 @@ export function renderCoverageMarkdown(
   { baseline }: { readonly baseline?: CampaignResult | undefined } = {},
 ): string {
   const overview = overviewOf(result, baseline);
-  const { measures, suites, totals, components, lists, unused, comparison, hasCode } = overview;
+  const { measures, suites, totals, components, lists, unused, comparison, unmeasured } = overview;
   const blocks = ["### Coverage"];
   if (measures.length === 0) blocks.push("No suite has situations or rules.");
   else {
@@ -34,7 +34,7 @@ export function renderCoverageMarkdown(
     blocks.push([renderHead("largest gaps", columns), ...rows, ...(rest === null ? [] : [`| ${rest} |`])].join("\n"));
   }
   if (unused !== null) blocks.push(renderList(unused));
-  if (!hasCode) blocks.push("Lines and branches were not measured: add `--coverage`.");
+  if (unmeasured !== null) blocks.push(cell(printable(unmeasured)));
   return `${blocks.join("\n\n")}\n`;
 }
 

@@ -1,4 +1,5 @@
 import type { CampaignResult } from "../../harness/result.ts";
+import { listed, shortened } from "../../narration/text.ts";
 import { counted } from "../format.ts";
 import { describeChanges, findSuite, type Gap, gapsOf, isRequired } from "./gaps.ts";
 import { hitsOf, type Measure, missedOf } from "./share.ts";
@@ -33,7 +34,8 @@ export interface Overview {
   readonly unused: NameList | null;
   /** The comparison with the baseline, in a sentence. */
   readonly comparison: string | null;
-  readonly hasCode: boolean;
+  /** Which code was not measured, in a sentence. */
+  readonly unmeasured: string | null;
 }
 
 export function overviewOf(result: CampaignResult, baseline: CampaignResult | undefined): Overview {
@@ -56,8 +58,14 @@ export function overviewOf(result: CampaignResult, baseline: CampaignResult | un
         ? { label: `Unused, ${counted(unusedLines, "line")} at 0 % in the total`, names: unusedNames(result) }
         : null,
     comparison: baseline === undefined ? null : describeChanges(gaps),
-    hasCode: result.suites.some(({ code }) => code !== undefined),
+    unmeasured: describeUnmeasured(result),
   };
+}
+
+function describeUnmeasured({ suites }: CampaignResult): string | null {
+  if (suites.every(({ code }) => code === undefined)) return "Lines and branches were not measured: add --coverage.";
+  const names = suites.filter(({ code = [] }) => code.length === 0).map(({ suite }) => shortened(suite, 40));
+  return names.length === 0 ? null : `--coverage measured no file of ${listed(names, 3)}.`;
 }
 
 function listsOf(result: CampaignResult, gaps: readonly Gap[]): readonly NameList[] {

@@ -1,7 +1,8 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { printable } from "../../narration/text.ts";
 import { count, counted } from "../format.ts";
-import { findSuite, type Gap, reachedIn } from "./gaps.ts";
+import { findSuite, type Gap } from "./gaps.ts";
+import { isTaken, ruleRowsOf } from "./rules.ts";
 import { hitsOf, percent, shareOf } from "./share.ts";
 
 /** The most that a comparison of unchanged code may risk to report any situation or rule as lost. */
@@ -25,13 +26,15 @@ interface Comparison {
 export function regressionsOf(result: CampaignResult, baseline: CampaignResult): readonly string[] {
   // Bonferroni's correction: each situation and rule is one more opportunity for a false alarm.
   const compared = baseline.suites.reduce(
-    (sum, suite) => sum + reachedIn(suite, "situation").size + reachedIn(suite, "rule").size,
+    (sum, suite) => sum + coveredIn(suite, "situation").length + coveredIn(suite, "rule").length,
     0,
   );
   const chanceMax = FALSE_ALARM_RATE / Math.max(compared, 1);
   const isSamePlan =
     result.seed === baseline.seed &&
     result.profile === baseline.profile &&
+    result.schedule === baseline.schedule &&
+    result.manifests === baseline.manifests &&
     result.shard.index === baseline.shard.index &&
     result.shard.of === baseline.shard.of;
   return baseline.suites
@@ -51,17 +54,25 @@ function sizeOf({ runs, corpus }: SuiteResult): number {
   return runs + corpus;
 }
 
+/** The situations that a suite reached, or the rules that it took, whether it lists them or not. */
+function coveredIn(suite: SuiteResult, kind: Gap["kind"]): readonly string[] {
+  if (kind === "situation") return Object.keys(suite.reached).filter((id) => suite.reached[id]! > 0);
+  return ruleRowsOf(suite).flatMap((row) => (row.kind !== "message" && isTaken(row) ? [row.name] : []));
+}
+
 function lost({ now, before }: Comparison, kind: Gap["kind"]): readonly string[] {
-  const reached = reachedIn(now, kind);
-  return [...reachedIn(before, kind)].flatMap(([name, was]) => (was && reached.get(name) !== true ? [name] : []));
+  const covered = new Set(kind === "rule" ? Object.keys(now.coverage.rows) : coveredIn(now, kind));
+  return coveredIn(before, kind).filter((name) => !covered.has(name));
 }
 
 /**
- * Fisher's exact test, as an upper bound: the probability that `hits` runs all fall among the baseline's `runsBefore`
+ * Fisher's exact test: the probability that `hits` runs all fall among the baseline's `runsBefore`
  * and none among the `runsNow` others, if every run is as likely to hit.
  */
 function chanceOfLoss(hits: number, runsBefore: number, runsNow: number): number {
-  return (runsBefore / (runsBefore + runsNow)) ** hits;
+  let chance = 1;
+  for (let i = 0; i < Math.min(hits, runsBefore); i++) chance *= (runsBefore - i) / (runsBefore + runsNow - i);
+  return chance;
 }
 
 function lostSituations(comparison: Comparison): readonly string[] {

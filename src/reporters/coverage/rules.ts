@@ -48,6 +48,8 @@ function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
     ...Object.entries(rows),
   ]);
   const listed = new Set([...(rules ?? []), ...neverTaken]);
+  // Older results lack the list. If no rule was missed either, the suite may list none, and 100 % would mean nothing.
+  const isListImplied = rules === undefined && neverTaken.length > 0;
   // The clients of the store and of the API share some names. No suite has both.
   const hasApiClient = API_CLIENT_NOTES.some((name) => countsOf.has(name) && !STORE_CLIENT_NOTES.includes(name));
   const componentOf = (name: string): string => {
@@ -62,7 +64,7 @@ function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
       // A message has no slash, except after a space: `apiCall update pods/status`.
       if (!listed.has(name) && !/^[^\s/]+\/\S+$/.test(name))
         return { name, kind: "message", component: MESSAGES, counts };
-      const kind = listed.has(name) || rules === undefined ? "rule" : "unlisted";
+      const kind = listed.has(name) || isListImplied ? "rule" : "unlisted";
       return { name, kind, component: componentOf(name), counts };
     });
 }

@@ -96,6 +96,7 @@ describe("a campaign's coverage", () => {
     expect(summary(sampleCampaign([sampleSuite()]))).toBe(
       "Coverage: no suite has situations or rules.\nLines and branches were not measured: add --coverage.\n",
     );
+    expect(summary(sampleCampaign([raft, sampleSuite({ suite: "mine", code: [] })]))).toContain("no file of mine.");
   });
 
   test("fits a screen and 8 kB, and is escaped, whatever the names", () => {
@@ -147,6 +148,7 @@ describe("rules", () => {
     const rows = { added: [1, 0, 0], subtracted: [], "kubelet/started": [1, 0, 0], "kubelet/x": [1], ping: [1, 0, 0] };
     const suite = sampleSuite({ coverage: sampleTable(rows, { rules: ["added", "subtracted"] }) });
     expect(suiteTotals(suite).rules).toEqual({ covered: 1, total: 2 });
+    expect(suiteTotals(sampleSuite({ coverage: sampleTable({ "x/a": [1, 0, 0] }) })).rules.total).toBe(0);
   });
 });
 

@@ -22,7 +22,7 @@ const NAME_WIDTH_MIN = 14;
 /** The coverage of a campaign on one screen: by suite, then the gaps. It ends with a line break. */
 export function renderCoverageSummary(result: CampaignResult, { paint, width, baseline }: SummaryOptions): string {
   const overview = overviewOf(result, baseline);
-  const { measures, suites, totals, components, lists, unused, comparison, hasCode } = overview;
+  const { measures, suites, totals, components, lists, unused, comparison, unmeasured } = overview;
   const layout = { paint, width };
   const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
   const shown = Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length);
@@ -31,7 +31,7 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
   const notes = [
     ...(measures.length === 0 ? ["Coverage: no suite has situations or rules."] : []),
     ...(comparison === null ? [] : [comparison]),
-    ...(hasCode ? [] : ["Lines and branches were not measured: add --coverage."]),
+    ...(unmeasured === null ? [] : [printable(unmeasured)]),
   ];
   const blocks = [
     measures.length === 0 ? [] : renderTable("Coverage", [...suites, ...totals], measures, layout),

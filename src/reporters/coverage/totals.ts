@@ -64,8 +64,10 @@ export function filesByComponent(files: readonly FileCoverage[]): ReadonlyMap<st
 /** Rules and code of each component that the suites test. The component with the most uncovered items comes first. */
 export function componentTotals(result: CampaignResult): readonly Totals[] {
   const rules = groupBy(mergeRuleRows(result.suites).rows, ({ component }) => component);
-  const files = filesByComponent(testedFiles(result));
-  return [...new Set([...rules.keys(), ...files.keys()])]
+  const files = filesByComponent(allFiles(result));
+  const unused = new Set(result.unusedCode?.map(keyOfFile));
+  const tested = [...files.keys()].filter((name) => files.get(name)!.some((file) => !unused.has(keyOfFile(file))));
+  return [...new Set([...rules.keys(), ...tested])]
     .map((name) => ({
       name,
       situations: shareOf([]),
