@@ -41,8 +41,7 @@ ${series.map(([key]) => html`<path class="${key}" d="${pathOf(growth[key], growt
 export function growthSection({ suites }: CampaignResult, growths: readonly (Growth | null)[]): Section | null {
   const charts = suites.flatMap((suite, i) => {
     const growth = growths[i] ?? null;
-    if (growth === null || growth.situations.length + growth.cells.length === 0) return [];
-    return [renderChart(suite.suite, growth)];
+    return growth === null ? [] : [renderChart(suite.suite, growth)];
   });
   if (charts.length === 0) return null;
   return {

@@ -108,6 +108,7 @@ article.card { margin-bottom: 10px; padding: 12px 16px; }
 .heat { width: 100%; border-spacing: 2px; overflow-wrap: normal; }
 .heat th { padding: 0 4px; text-align: left; font-weight: 400; }
 .heat thead th { vertical-align: bottom; padding-bottom: 3px; white-space: nowrap; }
+.heat thead th:first-child { width: 228px; }
 .heat thead th[title] { width: 26px; min-width: 24px; padding-inline: 0; }
 .heat thead span { display: block; margin: 0 auto; writing-mode: vertical-rl; transform: rotate(180deg); font-size: 11px; }
 .heat td { height: 21px; padding: 0; border-radius: 3px; background: var(--back); font-size: 10px; text-align: center; font-variant-numeric: tabular-nums; }
@@ -135,7 +136,7 @@ article.card { margin-bottom: 10px; padding: 12px 16px; }
 .situation[open] { padding-bottom: 6px; }
 .rate { white-space: nowrap; font-variant-numeric: tabular-nums; }
 
-.charts { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(340px, 100%), 1fr)); gap: 12px; }
+.charts { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(340px, 100%), 1fr)); gap: 12px; }
 figure.card { padding: 12px 16px; }
 figcaption { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 12px; margin-bottom: 12px; }
 figcaption span { color: var(--faint); font-size: 13px; }

@@ -14,7 +14,7 @@ export interface Growth {
   readonly runsSinceNew: number;
 }
 
-/** Null if the suite made no generated run, or if the result does not record first runs. */
+/** Null if no generated run showed any behaviour, or if the result does not record first runs. */
 export function growthOf(suite: SuiteResult, shard: CampaignResult["shard"]): Growth | null {
   const { firstReached, coverage } = suite;
   if (suite.runs === 0 || firstReached === undefined || coverage.firstRuns === undefined) return null;
@@ -31,6 +31,7 @@ export function growthOf(suite: SuiteResult, shard: CampaignResult["shard"]): Gr
   const situations = positions(Object.values(firstReached));
   const cells = byRule.flat().sort(ascending);
   const last = Math.max(situations.at(-1) ?? 0, cells.at(-1) ?? 0);
+  if (last === 0) return null;
   const runs = Math.max(suite.runs, last);
   const rules = byRule.flatMap((firsts) => firsts.slice(0, 1)).sort(ascending);
   return { runs, situations, rules, cells, runsSinceNew: runs - last };
