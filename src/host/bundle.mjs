@@ -1,6 +1,7 @@
 // bundle.mjs ENTRY OUTPUT ROOT: a program and its packages as one script, for a realm of its own. Prints the files in it, as JSON.
 //
 // esbuild brings TypeScript, ES modules, top-level await and the nearest tsconfig.json.
+import { realpathSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { isBuiltin } from "node:module";
 import { dirname, relative, resolve } from "node:path";
@@ -79,11 +80,19 @@ const nativeAddons = {
   },
 };
 
+/** A file as the program sees it. esbuild has resolved symbolic links in the paths of the source map. */
+function locate(source) {
+  const file = resolve(realpathSync(dirname(outfile)), source);
+  const isMain = file === entry || file === realpathSync(entry);
+  return { path: `/app/${isMain ? relative(root, entry) : relative(realpathSync(root), file)}`, isMain };
+}
+
 /** The script is a function like that which Node makes of a module. With it in the file, places in the two are the same. */
 const PARAMETERS = "exports,require,module,__filename,__dirname";
+const START = `(function(${PARAMETERS}){globalThis.process.argv[1] = ${JSON.stringify(locate(entry).path)};`;
 const WRAPPERS = {
-  cjs: [`(function(${PARAMETERS}){`, "})"],
-  esm: [`(function(${PARAMETERS}){const $default = (module) => module?.default ?? module; (async () => {`, "})();})"],
+  cjs: [START, "})"],
+  esm: [`${START}const $default = (module) => module?.default ?? module; (async () => {`, "})();})"],
 };
 
 /** Modules that are required are evaluated in the order in which Node does it. Those that are imported are not, if some are CommonJS. */
@@ -103,6 +112,7 @@ const bundle = (format) =>
     format,
     target: "node20",
     loader: gaps.loaders,
+    define: { "import.meta": "$$meta", __dirname: "$$meta.dirname", __filename: "$$meta.filename" },
     logLevel: "silent",
     plugins: [places, nativeAddons],
     banner: { js: WRAPPERS[format][0] },
@@ -182,7 +192,7 @@ function* installations() {
 
 try {
   const { metafile } = await bundleWithGaps();
-  await writeFile(outfile, instrument(await readFile(outfile, "utf8")));
+  await writeFile(outfile, instrument(await readFile(outfile, "utf8"), locate));
   const files = Object.keys(metafile.inputs).filter((path) => !/^(native:|absent:|<stdin>)/.test(path));
   process.stdout.write(JSON.stringify([...files, ...(gaps.modules.size > 0 ? installations() : [])]));
 } catch (error) {

@@ -15,24 +15,34 @@ const MAP_COMMENT = "//# sourceMappingURL=data:application/json;base64,";
  * The script with its calls, and with `$import` for each `import()`: a realm has no loader of modules. Lines keep their numbers,
  * and the source map at the end of the script gets the new columns.
  *
+ * It also tells each module which file it is: the bundler's `$$meta` becomes a call with the path, and in the main file
+ * `require.main` is the module that it is compared with.
+ *
  * @param {string} script
+ * @param {(source: string) => { path: string, isMain: boolean }} locate a source of the map, as the program sees it
  * @returns {string}
  */
-export function instrument(script) {
+export function instrument(script, locate) {
   const mapStart = script.lastIndexOf(MAP_COMMENT) + MAP_COMMENT.length;
   const [encoded] = /^[\w+/=]*/.exec(script.slice(mapStart));
   const map = JSON.parse(Buffer.from(encoded, "base64").toString());
   const code = script.slice(0, mapStart);
   const tail = script.slice(mapStart + encoded.length);
-  const insertions = findInsertions(parse(code + tail, { attachComment: false, errorRecovery: true }).program);
-  const mappings = encode(shiftColumns(decode(map.mappings), insertions));
+  const lines = decode(map.mappings);
+  const fileAt = ({ line, column }) => {
+    const segments = lines[line - 1] ?? [];
+    const [, source] = segments.findLast(([from]) => from <= column) ?? segments[0] ?? [];
+    return locate(map.sources[source] ?? "");
+  };
+  const insertions = findInsertions(parse(code + tail, { attachComment: false, errorRecovery: true }).program, fileAt);
+  const mappings = encode(shiftColumns(lines, insertions));
   const parts = insertions.map(({ at, text }, i) => code.slice(insertions[i - 1]?.at.index ?? 0, at.index) + text);
   const rest = code.slice(insertions.at(-1)?.at.index ?? 0);
   return parts.join("") + rest + Buffer.from(JSON.stringify({ ...map, mappings })).toString("base64") + tail;
 }
 
 /** Texts with their positions, in the order of the script. Each call has a number; an outer loop has a lower one than those in it. */
-function findInsertions(program) {
+function findInsertions(program, fileAt) {
   const insertions = [];
   let sites = 0;
   const insert = (at, text) => void insertions.push({ at, text });
@@ -50,7 +60,20 @@ function findInsertions(program) {
     return "";
   }
 
+  function tellFile(node) {
+    if (node.type === "Identifier" && node.name === "$$meta") {
+      const { path, isMain } = fileAt(node.loc.start);
+      insert(node.loc.end, `(${JSON.stringify(path)},${isMain})`);
+    }
+    if (node.type !== "BinaryExpression") return;
+    const [main, other] = isRequireMain(node.left) ? [node.left, node.right] : [node.right, node.left];
+    if (!isRequireMain(main) || !/^module\d*$/.test(other.name) || !fileAt(main.loc.start).isMain) return;
+    insert(main.loc.start, "(");
+    insert(main.loc.end, `,${other.name})`);
+  }
+
   function visit(node) {
+    tellFile(node);
     const isFunction = FUNCTIONS.has(node.type);
     if (node.type === "Import") insert(node.loc.start, "$");
     const closing = LOOPS.has(node.type) || (isFunction && !isTrivial(node.body)) ? openBody(node) : "";
@@ -65,6 +88,10 @@ function findInsertions(program) {
 
   visit(program);
   return insertions.sort((left, right) => left.at.index - right.at.index);
+}
+
+function isRequireMain({ type, object, property }) {
+  return type === "MemberExpression" && /^(__)?require$/.test(object.name) && property.name === "main";
 }
 
 /** A body that calls nothing. */

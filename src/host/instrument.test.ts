@@ -2,9 +2,11 @@ import { SourceMap } from "node:module";
 import vm from "node:vm";
 import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
-import { instrument } from "./instrument.mjs";
+// @ts-expect-error: it is JavaScript, and a file of declarations would keep it out of the package
+import { instrument as instrumentWith } from "./instrument.mjs";
 import { mapIn } from "./places.ts";
 
+const instrument = (script: string): string => instrumentWith(script, (path: string) => ({ path, isMain: true }));
 const compile = (source: string) => transformSync(source, { sourcemap: "inline", sourcefile: "a.js" }).code;
 
 function run(script: string): { readonly result: unknown; readonly ticks: number } {

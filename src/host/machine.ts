@@ -180,6 +180,14 @@ export class Realm {
     const drain = () => void evaluate(DRAIN);
     this.#kernel = evaluate(KERNEL)({ id, seed, timerSlackMs, peers, services, env, library, drain, host, parts });
     if (resident !== undefined) this.#context.$resident = resident();
+    this.#kernel.loader.resolve = (name: string, from: string) => {
+      const installed = (path: string) => (path.startsWith("/app/") ? root + path.slice("/app".length) : path);
+      try {
+        return createRequire(installed(from)).resolve(installed(name));
+      } catch {
+        return null;
+      }
+    };
     this.#kernel.loader.load = (file: string) => this.#load(file);
   }
 

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
@@ -16,6 +16,28 @@ test("Node's own modules and globals do in a realm what they do in Node", () => 
   const { stdout, status } = spawnSync(process.execPath, [program], { encoding: "utf8" });
   expect(status).toBe(0);
   expect(runAlone(program)).toEqual({ printed: stdout, exitCode: 0, obstacle: null });
+});
+
+test.each([
+  [
+    "main.mjs",
+    'import "./lib/other.mjs"; const isMain = process.argv[1] === import.meta.filename && import.meta.main;',
+  ],
+  ["awaits.mjs", 'import "./lib/other.mjs"; const isMain = await import.meta.url.endsWith(process.argv[1]);'],
+  ["main.cjs", 'require("./lib/other.mjs"); const isMain = require.main === module && __filename === "/app/main.cjs";'],
+])("each module of %s knows its file", (name, source) => {
+  const project = mkdtempSync(join(directory, "project-"));
+  mkdirSync(join(project, "lib"));
+  const files = {
+    "package.json": '{ "version": "1.2.3" }',
+    "lib/old.cjs": "console.log(__dirname, require.main === module);",
+    "lib/other.mjs": `import { createRequire } from "node:module";
+      import "./old.cjs";
+      console.log(import.meta.url, import.meta.main, createRequire(import.meta.url)("../package.json").version);`,
+    [name]: `${source} console.log(isMain);`,
+  };
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(project, path), text);
+  expect(runAlone(join(project, name)).printed).toBe("/app/lib false\nfile:///app/lib/other.mjs false 1.2.3\ntrue\n");
 });
 
 /** Runs a simulation on a Node whose `process.binding` is changed, as a later version might change it. */

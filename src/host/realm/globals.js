@@ -22,7 +22,18 @@
     ),
     assert: (holds, ...args) => void (holds || say("Assertion failed", ...args)),
     ...Object.fromEntries(
-      ["groupEnd", "time", "timeEnd", "timeLog", "count", "countReset", "clear"].map((name) => [name, nothing]),
+      [
+        "groupEnd",
+        "time",
+        "timeEnd",
+        "timeLog",
+        "count",
+        "countReset",
+        "clear",
+        "profile",
+        "profileEnd",
+        "timeStamp",
+      ].map((name) => [name, nothing]),
     ),
   };
   const { now } = binding.bindings.performance;
@@ -63,6 +74,14 @@
     $absent(name) {
       throw Object.assign(new Error(`Cannot find module '${name}'`), { code: "MODULE_NOT_FOUND" });
     },
+    // And of this in the place of `import.meta`, `__dirname` and `__filename`.
+    $$meta: (filename, main) => ({
+      url: host.url.pathToFileURL(filename).href,
+      filename,
+      dirname: host.path.dirname(filename),
+      main,
+      resolve: gaps.stub("import.meta.resolve"),
+    }),
     // And of this in the place of a native addon.
     $unsupported: gaps.unsupported,
     // It makes a call of this out of each import() that is left in the bundle.

@@ -3,8 +3,8 @@
   const { unavailable, partial } = gaps;
   const { internalBinding, privateSymbols, isolateSymbols } = binding;
   const modules = new Map();
-  /** Loads a file of the program; the realm sets it. */
-  const loader = { load: null };
+  /** Finds and loads files of the program; the realm sets both. */
+  const loader = { resolve: null, load: null };
   const nothing = () => {};
 
   const asyncHooks = () => ({
@@ -72,8 +72,11 @@
     return made;
   }
 
-  function createRequire() {
-    const requireHere = (name) => (host.isBuiltin(name) ? requireModule(name) : loader.load(name));
+  /** What it loads is not in the bundle, and comes from the program's installation. */
+  function createRequire(from) {
+    const path = String(from).startsWith("file:") ? host.url.fileURLToPath(String(from)) : String(from);
+    const requireHere = (name) =>
+      host.isBuiltin(name) ? requireModule(name) : loader.load(loader.resolve(name, path) ?? $absent(name));
     return Object.assign(requireHere, { resolve: (name) => name });
   }
 
@@ -125,9 +128,26 @@
         PerformanceObserver,
         monitorEventLoopDelay: () => ({ ...eventLoopDelay, percentile: () => 0 }),
       }),
-    module: () => partial("module", { builtinModules: [], isBuiltin: host.isBuiltin, createRequire }),
+    module: () =>
+      partial("module", {
+        builtinModules: [],
+        isBuiltin: host.isBuiltin,
+        createRequire,
+        enableCompileCache: () => ({ status: 3 }),
+        findSourceMap: nothing,
+        syncBuiltinESMExports: nothing,
+      }),
     tty: () => ({ isatty: () => false, ReadStream: class {}, WriteStream: class {} }),
-    cluster: () => partial("cluster", { isPrimary: true, isMaster: true, isWorker: false, on() {}, workers: {} }),
+    cluster: () =>
+      partial("cluster", {
+        isPrimary: true,
+        isMaster: true,
+        isWorker: false,
+        on() {},
+        once() {},
+        off() {},
+        workers: {},
+      }),
     worker_threads: () =>
       partial("worker_threads", {
         isMainThread: true,
@@ -142,7 +162,11 @@
     tls: () => unavailable("tls", { TLSSocket, connect: connectSecurely, rootCertificates: [] }),
     vm: () => host.vm,
     v8: () =>
-      partial("v8", { getHeapStatistics: () => ({ heap_size_limit: 1e9, used_heap_size: 1e7, total_heap_size: 2e7 }) }),
+      partial("v8", {
+        getHeapSpaceStatistics: () => [],
+        startupSnapshot: unavailable("v8.startupSnapshot", { isBuildingSnapshot: () => false }),
+        getHeapStatistics: () => ({ heap_size_limit: 1e9, used_heap_size: 1e7, total_heap_size: 2e7 }),
+      }),
   };
 
   const ABSENT = "child_process ffi http2 inspector inspector/promises quic repl sea sqlite test trace_events wasi";

@@ -2,7 +2,21 @@
 ({ id, env, host, clock, exit, print, internalBinding, requireModule, importModule, gaps }) => {
   const nothing = () => {};
 
+  /** The standard streams have no events, and no input ever comes. */
+  const inert = (names) => Object.fromEntries(names.split(" ").map((name) => [name, returnThis]));
+  function returnThis() {
+    return this;
+  }
+  const ofStreams = {
+    ...inert("on once off addListener prependListener removeListener removeAllListeners setMaxListeners ref unref"),
+    emit: nothing,
+    listeners: () => [],
+    listenerCount: () => 0,
+  };
+
   const output = (fd) => ({
+    ...ofStreams,
+    ...inert("end cork uncork destroy setDefaultEncoding"),
     fd,
     isTTY: false,
     writable: true,
@@ -11,12 +25,6 @@
       rest.findLast((one) => typeof one === "function")?.();
       return true;
     },
-    on: nothing,
-    once: nothing,
-    off: nothing,
-    removeListener: nothing,
-    emit: nothing,
-    end: nothing,
   });
 
   function hrtime(since) {
@@ -51,7 +59,7 @@
     ppid: 0,
     stdout: output(1),
     stderr: output(2),
-    stdin: { fd: 0, isTTY: false, on: nothing, once: nothing, resume: nothing, setEncoding: nothing },
+    stdin: { ...ofStreams, ...inert("resume pause setEncoding destroy"), fd: 0, isTTY: false, read: () => null },
     cwd: () => "/app",
     umask: () => 0o22,
     binding: internalBinding,
