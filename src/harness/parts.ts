@@ -159,6 +159,7 @@ function addedCoverage(parts: readonly SuiteResult["coverage"][]): SuiteResult["
   return {
     columns: parts[0]!.columns,
     rows: sortedByKey(rows),
+    ...(parts[0]!.rules !== undefined && { rules: parts[0]!.rules }),
     neverTaken: parts[0]!.neverTaken.filter((rule) => rows[rule] === undefined),
   };
 }

@@ -118,6 +118,9 @@ export const SuiteResultSchema = Schema.Struct({
     Schema.Struct({
       columns: Schema.Array(Schema.String),
       rows: Schema.Record(Schema.String, Schema.Array(Count)),
+      rules: Schema.optionalKey(
+        described(Schema.Array(Schema.String), "The rules that the suite lists. Only they count as rule coverage."),
+      ),
       neverTaken: described(Schema.Array(Schema.String), "Rules that no run took."),
       firstRuns: Schema.optionalKey(
         described(

@@ -51,6 +51,7 @@ export function suiteResultOf(
     coverage: {
       columns: ["none", ...FAULT_KINDS],
       rows: sortedByKey(coverage),
+      rules: suite.rules,
       neverTaken: suite.rules.filter((rule) => coverage[rule] === undefined),
       firstRuns: sortedByKey(firstRuns),
     },

@@ -20,9 +20,6 @@ export interface RuleRow {
 /** The component of all rows that count delivered messages. */
 export const MESSAGES = "messages";
 
-/** A suite's table, which may name the rules that the suite lists. */
-type RuleTable = SuiteResult["coverage"] & { readonly rules?: readonly string[] };
-
 /** Models whose rules do not begin with the name of their folder. */
 const FOLDER_OF_RULE: ReadonlyMap<string, string> = new Map([
   ...RAFT_NOTES.map((name) => [name, "raft"] as const),
@@ -42,7 +39,7 @@ export function ruleRowsOf(suite: SuiteResult): readonly RuleRow[] {
 }
 
 function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
-  const { columns, rows, neverTaken, rules }: RuleTable = coverage;
+  const { columns, rows, neverTaken, rules } = coverage;
   const countsOf = new Map([
     ...neverTaken.map((name) => [name, columns.map(() => 0)] as const),
     ...Object.entries(rows),
