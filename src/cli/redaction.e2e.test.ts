@@ -90,3 +90,24 @@ test("the page of a served cluster has its requests, and no value of a Secret", 
   expect(html.includes('"patch":{"stringData":{"c":"***hidden-')).toBe(true);
   expect(canariesIn(html)).toEqual([]);
 }, 120_000);
+
+test("no value of a Secret is in the log, the reports or the page of a campaign", async () => {
+  const fixture = JSON.stringify(new URL("./fixtures/secrets.ts", import.meta.url).href);
+  const suites = `[suiteWithSecrets(${JSON.stringify(reports.at("program.mjs"))})]`;
+  writeFileSync(
+    reports.at("suites.mjs"),
+    `import { suiteWithSecrets } from ${fixture}; export const SUITES = ${suites};`,
+  );
+  writeFileSync(reports.at("operated.json"), JSON.stringify(OPERATED_WITH_SECRETS));
+  const { status, stdout, stderr } = await seatrial([
+    ...["run", reports.at("suites.mjs"), "--scenario", reports.at("operated.json"), "--no-shrink"],
+    ...["--reports", reports.at("campaign"), "--junit", reports.at("campaign", "junit.xml")],
+  ]);
+  expect(status).toBe(1);
+  const files = ["campaign.html", "last-run.json", "last-run.md", "junit.xml"];
+  for (const text of [stdout, stderr, ...files.map((file) => readFileSync(reports.at("campaign", file), "utf8"))]) {
+    expect(text).toContain("answers 201");
+    expect(text).not.toContain("--inline");
+    expect(canariesIn(text)).toEqual([]);
+  }
+});

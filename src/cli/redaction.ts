@@ -1,4 +1,4 @@
-import { runScenario } from "../harness/run.ts";
+import { runScenario, type Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { isProgramConfig } from "../host/machine.ts";
@@ -23,6 +23,15 @@ export function redactorFor(suite: AnySuite, scenario: Scenario): Redactor {
     // The run that is shown ends with the same error at the same event, and reports it.
   }
   return redactor;
+}
+
+/** A violation without the values of Secrets, which a user's own explanation may quote. */
+export function redactedViolation(violation: Violation, redactor: Redactor): Violation {
+  return {
+    ...violation,
+    explanation: redactor.text(violation.explanation),
+    evidence: redactor.data(violation.evidence),
+  };
 }
 
 /** The data of a page without the values of Secrets in its scenario and its violation. Story and recording have none already. */

@@ -11,7 +11,7 @@ import { type Line, Story, withNote } from "../narration/story.ts";
 import { abridged } from "../narration/text.ts";
 import { type LineFormat, linesIn, narrationOf } from "../narration/trace-lines.ts";
 import type { TraceEntry, TraceLine } from "../simulator/trace.ts";
-import { redactorFor } from "./redaction.ts";
+import { redactedViolation, redactorFor } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 import { isReplaceable, makeDirectory, partOf } from "./writing.ts";
 
@@ -106,9 +106,8 @@ function redacted(outcome: Outcome, redactor: Redactor): Outcome {
   if (outcome.kind === "fault") return { ...outcome, message: redactor.text(outcome.message) };
   const { result } = outcome;
   if (result.verdict.kind !== "violated") return outcome;
-  const { violation } = result.verdict;
-  const words = { explanation: redactor.text(violation.explanation), evidence: redactor.data(violation.evidence) };
-  return { ...outcome, result: { ...result, verdict: { kind: "violated", violation: { ...violation, ...words } } } };
+  const violation = redactedViolation(result.verdict.violation, redactor);
+  return { ...outcome, result: { ...result, verdict: { kind: "violated", violation } } };
 }
 
 /** Keeps the last lines of a long trace. */

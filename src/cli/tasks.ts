@@ -17,6 +17,7 @@ import type { Packed } from "../page/recording.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../simulator/trace.ts";
 import type { Judge, PatchedBug } from "./judge.ts";
 import { recorded } from "./recorded.ts";
+import { redactedViolation, redactorFor } from "./redaction.ts";
 import { type RetellTask, type Retold, retell, type Streamed, type StreamTask, stream } from "./retelling.ts";
 import type { OrdealsTask, Tried } from "./turns.ts";
 
@@ -114,11 +115,13 @@ export async function perform<K extends keyof SuiteTasks>(
     ) => SuiteTasks[P]["output"] | Promise<SuiteTasks[P]["output"]>;
   } = {
     load: () => null,
-    batch: (task) => batch(suite, judge, task),
+    batch: async (task) => redactedBatch(suite, task.plan, await batch(suite, judge, task)),
     scenario: ({ scenario, selfCheck }) => {
       const result = runScenario(suite, scenario);
       if (selfCheck && runScenario(suite, scenario).hash !== result.hash) throw new Error(difference(suite, scenario));
-      return result;
+      const { verdict } = result;
+      if (verdict.kind !== "violated") return result;
+      return { ...result, verdict: { ...verdict, violation: redacted(suite, { ...verdict, scenario }).violation } };
     },
     explain: async ({ scenario, violation }) => {
       const judgement = await judge.judge(scenario, violation);
@@ -128,7 +131,7 @@ export async function perform<K extends keyof SuiteTasks>(
     retell: (task) => retell(suite, task),
     stream: (task) => stream(suite, task),
     record: ({ scenario }) => recorded(suite, scenario),
-    finish: (task) => finish(suite, judge, task),
+    finish: async (task) => redacted(suite, await finish(suite, judge, task)),
   };
   return performers[kind](input);
 }
@@ -154,6 +157,27 @@ async function batch(suite: AnySuite, judge: Judge, task: BatchTask): Promise<Ba
     .filter(({ run, hash }) => hashOf.get(run) !== hash)
     .map(({ run }) => ({ run, message: difference(suite, scenarioOf(suite, plan, run)) }));
   return { ...result, faults: [...result.faults, ...faults] };
+}
+
+/** Explanations and errors go into logs, reports and pages, so no value of a Secret leaves the worker in them. */
+function redactedBatch(suite: AnySuite, plan: CampaignPlan, result: BatchResult): BatchResult {
+  const faults = result.faults.map(({ run, message }) => {
+    try {
+      return { run, message: redactorFor(suite, scenarioOf(suite, plan, run)).text(message) };
+    } catch {
+      // The run failed before it began, and has seen no Secret.
+      return { run, message };
+    }
+  });
+  const violations = result.violations.map((found) => redacted(suite, found));
+  return { ...result, faults, violations, known: result.known.map((found) => redacted(suite, found)) };
+}
+
+function redacted<T extends { readonly scenario: Scenario; readonly violation: Violation }>(
+  suite: AnySuite,
+  found: T,
+): T {
+  return { ...found, violation: redactedViolation(found.violation, redactorFor(suite, found.scenario)) };
 }
 
 /** Separates new violations from known findings. */

@@ -6,6 +6,7 @@ import { shownPath } from "../../host/user-files.ts";
 import { printable } from "../../narration/text.ts";
 import type { LineFormat } from "../../narration/trace-lines.ts";
 import { count, counted } from "../../reporters/format.ts";
+import { holdsSecretValues } from "../../suites/cluster/scenario-secrets.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../catalogue.ts";
 import { mismatchOf } from "../corpus.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
@@ -233,12 +234,13 @@ async function saveRegression(replayed: Replayed, { modules, options, output }: 
   const use = isInCorpus(suite, file)
     ? "Commit it: every later run tries it first."
     : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
-  return [`  Saved: ${printable(shownPath(file))}`, `  ${use}`];
+  const warning = holdsSecretValues(scenario) ? ["  It has values of Secrets. Replace them before you share it."] : [];
+  return [`  Saved: ${printable(shownPath(file))}`, ...warning, `  ${use}`];
 }
 
-/** A copy of a recording has the values of its Secrets. */
-function modeOf({ suite }: Subject): { readonly mode?: number } {
-  return suite.name === "served" ? { mode: 0o600 } : {};
+/** Only its owner may read a file with values of Secrets. */
+function modeOf({ scenario }: Subject): { readonly mode?: number } {
+  return holdsSecretValues(scenario) ? { mode: 0o600 } : {};
 }
 
 // ---- Running it

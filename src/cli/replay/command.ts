@@ -1,6 +1,7 @@
 /** The `seatrial replay` commands that reports print. None of them needs a file that the campaign wrote. */
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import { holdsSecretValues } from "../../suites/cluster/scenario-secrets.ts";
 import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../corpus.ts";
 import { type Found, projectPath, quoted, suitesOptions } from "../findings.ts";
 import type { FinishedViolation } from "../tasks.ts";
@@ -46,7 +47,7 @@ export class ReplayCommands {
    * rendered on the machine of the campaign. These commands carry the scenario, as do those of scenarios that no seed gives.
    *
    * @param finished the violation after shrinking; null if it was not shrunk
-   * @returns null if the scenario has no seed and is too large for a command line
+   * @returns null if the scenario has no seed, and a command cannot carry it
    */
   forViolation(found: Found, finished: FinishedViolation | null): string | null {
     const { modules, manifests } = this.#settings;
@@ -70,8 +71,9 @@ export class ReplayCommands {
     );
   }
 
-  /** The command that carries a scenario; null if that is too large for a command line. */
+  /** The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log. */
   #forScenario(run: KnownRun, shrink: boolean): string | null {
+    if (holdsSecretValues(run.scenario)) return null;
     const { title: _title, module: _module, ...scenario } = run.scenario;
     const word = encodeInline(withoutDefaults(this.#suite, scenario));
     if (word.length > INLINE_LENGTH_MAX) return null;
