@@ -14,8 +14,13 @@ import { libraryRoots } from "./project.ts";
 export type CorpusEntry = LoadedScenario | LoadedFailure;
 
 /** The named scenarios of a suite, in the order of their names. Throws UsageError when one is flawed. */
-export function namedScenarios(suites: readonly AnySuite[], suite: AnySuite): readonly LoadedScenario[] {
-  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), /\.(ya?ml|json)$/));
+export function namedScenarios(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  regressionsOnly = false,
+): readonly LoadedScenario[] {
+  const name = regressionsOnly ? /^regression-.*\.(ya?ml|json)$/ : /\.(ya?ml|json)$/;
+  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), name));
   return files.map((file) => loadScenario(suites, shownPath(file))).filter((entry) => entry.suite === suite);
 }
 
@@ -94,6 +99,11 @@ export function filesIn(directory: string, name: RegExp): readonly string[] {
 
 export function scenarioOfEntry(entry: CorpusEntry): Scenario {
   return entry.kind === "failure" ? entry.failure.scenario : entry.scenario;
+}
+
+/** Whether `replay --save` wrote a scenario, and nobody has made it a documented example since. */
+export function isSavedRegression({ scenario }: LoadedScenario): boolean {
+  return scenario.expect?.regressionOf !== undefined;
 }
 
 /** The name of an entry: its file name without the extension. */

@@ -139,7 +139,7 @@ Examples:
 
 Exit status:
   0  all histories are as demanded     2  wrong usage, or a file with a mistake; the other files are still checked
-  1  one is not                        3  undecided: a limit was reached first`,
+  1  one is not                        3  undecided: a limit was reached first, or no call succeeded`,
 
   schedule: `
 Where several nodes are equally good, the real scheduler picks one at random; this command picks the first.

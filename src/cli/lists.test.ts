@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Property } from "../checkers/property.ts";
 import { SUITES } from "../suites/index.ts";
 import { loadCatalogue } from "./catalogue.ts";
-import { namedScenarios } from "./corpus.ts";
+import { isSavedRegression, namedScenarios } from "./corpus.ts";
 import { loadFindings } from "./known.ts";
 import type { LoadedScenario } from "./load.ts";
 import { PROJECT_ROOT } from "./project.ts";
@@ -40,11 +40,13 @@ function withoutQuotation(source: string): string {
 
 function scenarios(name: string): string {
   const suite = SUITES.find((one) => one.name === name)!;
-  const rows = namedScenarios(SUITES, suite).map((entry) => {
-    const { title = "", expect: expected } = entry.scenario;
-    const violated = expected?.verdict === "violated" ? ` (violates \`${expected.property}\`)` : "";
-    return [`[${nameOf(entry.file)}](${basename(entry.file)})`, `${title}${violated}`, sourceOf(entry)];
-  });
+  const rows = namedScenarios(SUITES, suite)
+    .filter((entry) => !isSavedRegression(entry))
+    .map((entry) => {
+      const { title = "", expect: expected } = entry.scenario;
+      const violated = expected?.verdict === "violated" ? ` (violates \`${expected.property}\`)` : "";
+      return [`[${nameOf(entry.file)}](${basename(entry.file)})`, `${title}${violated}`, sourceOf(entry)];
+    });
   return table(["scenario", "what happens", "source"], ...rows);
 }
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { runScenario } from "../harness/run.ts";
 import type { AnySuite } from "../harness/suite.ts";
-import { filesIn, mismatchOf, nameOf } from "./corpus.ts";
+import { filesIn, isSavedRegression, mismatchOf, nameOf } from "./corpus.ts";
 import { flawsOf, type LoadedScenario, loadScenario } from "./load.ts";
 
 /**
@@ -17,7 +17,16 @@ import { flawsOf, type LoadedScenario, loadScenario } from "./load.ts";
 export function describeScenarios(suite: AnySuite, folder: string): (name: string) => LoadedScenario {
   const readme = readFileSync(join(folder, "../README.md"), "utf8");
   const list = readFileSync(join(folder, "README.md"), "utf8");
-  const scenarios = filesIn(folder, /\.yaml$/).map((file) => loadScenario([suite], file));
+  const all = filesIn(folder, /\.yaml$/).map((file) => loadScenario([suite], file));
+  const scenarios = all.filter((entry) => !isSavedRegression(entry));
+
+  // After the fix, such a run takes another course: faults that wait for a moment of the bug may never be injected.
+  for (const entry of all.filter(isSavedRegression))
+    test(`${nameOf(entry)} holds`, () => {
+      const result = runScenario(suite, entry.scenario);
+      expect(mismatchOf(entry, result)).toBeNull();
+      expect(result.verdict.kind).toBe("holds");
+    });
 
   describe.each(scenarios.map((entry) => [nameOf(entry), entry] as const))("%s", (name, entry) => {
     const { scenario } = entry;

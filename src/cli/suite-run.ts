@@ -13,7 +13,6 @@ import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } fro
 import { type Found, failureOf, type Output, replayCommand } from "./findings.ts";
 import { unlessAborted } from "./interrupt.ts";
 import { findingRow, type KnownFinding } from "./known.ts";
-import { withPages } from "./pages.ts";
 import type { Pool } from "./pool.ts";
 import type { Progress } from "./progress.ts";
 import { ReplayCommands, type ReplaySettings } from "./replay/command.ts";
@@ -120,7 +119,10 @@ class SuiteRun {
     // Before shrinking, whose runs are no part of the campaign.
     const code = await this.#setting.coverage?.take(this.#suite);
     const rows = await this.#violations.finish(this.#tally.causes(), (found) => this.#foundBy(found));
-    const violations = this.#setting.html ? await withPages(rows, this.#suite, this.#setting) : rows;
+    const needsPages = this.#setting.html && rows.length > 0;
+    const violations = needsPages
+      ? await (await import("./pages.ts")).withPages(rows, this.#suite, this.#setting)
+      : rows;
     const result = { ...(await this.#result(violations, seconds)), ...(code !== undefined && { code }) };
     return { result, faults: this.#faults, stoppedBy: this.#stoppedBy };
   }

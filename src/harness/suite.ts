@@ -18,6 +18,8 @@ export interface Profile {
   readonly faultsMax: number;
   /** Episodes are faults and operations that belong together. */
   readonly episodesMax: number;
+  /** Of the named scenarios, a campaign tries only those whose files begin with `regression-`. */
+  readonly regressionsOnly?: boolean;
 }
 
 /** After the heal, the harness polls the `eventually` properties until nothing is pending. */

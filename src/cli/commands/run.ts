@@ -219,7 +219,7 @@ function partsOf(
     const runs = given === null ? (options.runs ?? unbounded) : 0;
     const plan: CampaignPlan = { suite: suite.name, seed, runs, shard, ...settings };
     if (given !== null) return { suite, plan, corpus: given.filter((entry) => entry.suite === suite), unreadable: [] };
-    return { suite, plan, ...corpusOf(suites, suite, options) };
+    return { suite, plan, ...corpusOf(suites, suite, plan, options) };
   });
   if (given === null) {
     for (const { plan } of parts)
@@ -253,13 +253,14 @@ async function warnOfManifests(parts: readonly Part[]): Promise<void> {
 function corpusOf(
   suites: readonly AnySuite[],
   suite: AnySuite,
+  { profile }: CampaignPlan,
   options: RunCommandOptions,
 ): Pick<Part, "corpus" | "unreadable"> {
   // The scenarios of the corpus have objects of their own, and would say nothing about the user's manifests.
   if (!options.corpus || options.manifests !== undefined || (options.shard?.index ?? 0) > 0)
     return { corpus: [], unreadable: [] };
   const { entries, unreadable } = earlierFailures(suites, suite, options.reports);
-  return { corpus: [...entries, ...namedScenarios(suites, suite)], unreadable };
+  return { corpus: [...entries, ...namedScenarios(suites, suite, profile.regressionsOnly)], unreadable };
 }
 
 /** How many workers a part can keep busy. */

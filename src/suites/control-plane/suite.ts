@@ -11,6 +11,15 @@ export const controlPlaneSuite: ClusterSuite = {
   summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
   schema: ControlPlaneScenarioSchema,
   profiles: {
+    start: {
+      name: "start",
+      runs: 10,
+      chaosMsMax: 40_000,
+      operationsMax: 12,
+      faultsMax: 5,
+      episodesMax: 3,
+      regressionsOnly: true,
+    },
     smoke: { name: "smoke", runs: 30, chaosMsMax: 40_000, operationsMax: 12, faultsMax: 5, episodesMax: 3 },
     quick: { name: "quick", runs: 300, chaosMsMax: 40_000, operationsMax: 12, faultsMax: 5, episodesMax: 3 },
     ci: { name: "ci", runs: 1000, chaosMsMax: 60_000, operationsMax: 20, faultsMax: 8, episodesMax: 5 },

@@ -21,6 +21,15 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   summary: "Services, proxies, names and addresses of a Kubernetes cluster, under traffic from inside and outside",
   schema: NetworkScenarioSchema,
   profiles: {
+    start: {
+      name: "start",
+      runs: 6,
+      chaosMsMax: 40_000,
+      operationsMax: 8,
+      faultsMax: 4,
+      episodesMax: 3,
+      regressionsOnly: true,
+    },
     smoke: { name: "smoke", runs: 30, chaosMsMax: 40_000, operationsMax: 8, faultsMax: 4, episodesMax: 3 },
     quick: { name: "quick", runs: 300, chaosMsMax: 40_000, operationsMax: 8, faultsMax: 4, episodesMax: 3 },
     ci: { name: "ci", runs: 1000, chaosMsMax: 60_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },

@@ -21,6 +21,15 @@ export const raftSuite: SuiteOf<Types, RaftScenario> = {
   summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
   schema: RaftScenarioSchema,
   profiles: {
+    start: {
+      name: "start",
+      runs: 600,
+      chaosMsMax: 20_000,
+      operationsMax: 20,
+      faultsMax: 6,
+      episodesMax: 4,
+      regressionsOnly: true,
+    },
     smoke: { name: "smoke", runs: 2000, chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
     quick: { name: "quick", runs: 6000, chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
     ci: { name: "ci", runs: 10_000, chaosMsMax: 30_000, operationsMax: 40, faultsMax: 12, episodesMax: 6 },

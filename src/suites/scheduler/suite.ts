@@ -10,6 +10,15 @@ export const schedulerSuite: ClusterSuite = {
   summary: "Scheduling: tight nodes, affinities, spread, priorities, claims, and a scheduler that crashes and lags",
   schema: SchedulerScenarioSchema,
   profiles: {
+    start: {
+      name: "start",
+      runs: 6,
+      chaosMsMax: 30_000,
+      operationsMax: 8,
+      faultsMax: 3,
+      episodesMax: 4,
+      regressionsOnly: true,
+    },
     smoke: { name: "smoke", runs: 30, chaosMsMax: 30_000, operationsMax: 8, faultsMax: 3, episodesMax: 4 },
     quick: { name: "quick", runs: 300, chaosMsMax: 30_000, operationsMax: 8, faultsMax: 3, episodesMax: 4 },
     ci: { name: "ci", runs: 1000, chaosMsMax: 50_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },

@@ -23,6 +23,15 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   summary: "an etcd-like store on Raft and its clients: transactions, leases, watches, compaction",
   schema: StoreScenarioSchema,
   profiles: {
+    start: {
+      name: "start",
+      runs: 150,
+      chaosMsMax: 20_000,
+      operationsMax: 40,
+      faultsMax: 6,
+      episodesMax: 6,
+      regressionsOnly: true,
+    },
     smoke: { name: "smoke", runs: 400, chaosMsMax: 20_000, operationsMax: 40, faultsMax: 6, episodesMax: 6 },
     quick: { name: "quick", runs: 1500, chaosMsMax: 20_000, operationsMax: 40, faultsMax: 6, episodesMax: 6 },
     ci: { name: "ci", runs: 5000, chaosMsMax: 30_000, operationsMax: 60, faultsMax: 12, episodesMax: 8 },
