@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { AnySuite } from "../harness/suite.ts";
@@ -6,7 +6,7 @@ import { didYouMean } from "../narration/nearest.ts";
 import { takeRegistered } from "../simulate/registry.ts";
 import { UsageError } from "./exit.ts";
 import { moduleOf, PROJECT_ROOT } from "./project.ts";
-import { acceptProjectOf } from "./typescript.mjs";
+import { acceptProjectOf, registerHooks } from "./typescript.mjs";
 
 interface SuitesModule {
   readonly SUITES?: readonly AnySuite[];
@@ -98,6 +98,7 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   takeRegistered();
   try {
     await acceptProjectOf(file);
+    acceptTestsIn(file);
     loaded = (await import(url)) as SuitesModule;
   } catch (error) {
     throw new UsageError(`${module}: cannot be loaded as a module of suites: ${(error as Error).message}`);
@@ -110,6 +111,15 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   if (!Array.isArray(exported) || exported.length + known.length === 0)
     throw new UsageError(`${module}: expected the module to call simulate, or to export SUITES, an array of suites`);
   return [...new Set([...exported, ...known])];
+}
+
+let hasVitestHooks = false;
+
+/** A file of vitest may have other tests beside its simulations. The command line ignores them. */
+function acceptTestsIn(file: string): void {
+  if (hasVitestHooks || !existsSync(file) || !/["']vitest["']/.test(readFileSync(file, "utf8"))) return;
+  registerHooks("./vitest-hooks.mjs");
+  hasVitestHooks = true;
 }
 
 /** The suites with these names, or all suites if there are no names. */

@@ -10,3 +10,10 @@ export function acceptOwnSources(): void;
  * @param file an absolute path in the project
  */
 export function acceptProjectOf(file: string): Promise<void>;
+
+/**
+ * Registers module hooks.
+ *
+ * @param file their module, beside this one
+ */
+export function registerHooks(file: string): void;

@@ -1,0 +1,28 @@
+// Module hooks for a test file that the command line loads for its simulations. Outside its runner, vitest refuses to define
+// tests. Here it ignores them, and `expect` works as always.
+const QUERY = "?seatrial-without-runner";
+
+export async function resolve(specifier, context, nextResolve) {
+  const resolved = await nextResolve(specifier, context);
+  return specifier === "vitest" ? { ...resolved, url: resolved.url.split("?")[0] + QUERY } : resolved;
+}
+
+export function load(url, context, nextLoad) {
+  if (!url.includes(QUERY)) return nextLoad(url, context);
+  const source = `
+    export * from ${JSON.stringify(url.split("?")[0])};
+    // Both also stand for their variants, such as test.each(rows)(name, body) and describe.skip.
+    const ignored = new Proxy(() => {}, { get: (_, key) => (key === "then" ? undefined : ignored), apply: () => ignored });
+    const isBody = (value) => typeof value === "function";
+    const each = (rows) => (name, ...rest) => {
+      for (const row of rows) rest.find(isBody)?.(...(Array.isArray(row) ? row : [row]));
+    };
+    const group = new Proxy(() => {}, {
+      get: (_, key) => (key === "each" ? each : key === "then" ? undefined : group),
+      apply: (_, __, args) => (args.find(isBody)?.(ignored), group),
+    });
+    export { group as describe, group as suite, ignored as test, ignored as it };
+    export { ignored as beforeAll, ignored as beforeEach, ignored as afterAll, ignored as afterEach };
+  `;
+  return { format: "module", source, shortCircuit: true };
+}
