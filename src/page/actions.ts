@@ -1,3 +1,4 @@
+import type { ApiRequest } from "../../models/machinery/api.ts";
 import { requestId } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { FAULT, tellOfWorld } from "../narration/faults.ts";
@@ -19,6 +20,8 @@ const LENGTH_MAX = 140;
 /** A fault or an operation in words. */
 export function actionText(action: { readonly kind: string }): string {
   if ((FAULT_KINDS as readonly string[]).includes(action.kind)) return faultText(action as Fault);
+  const request = (action as { readonly body?: { readonly request?: Partial<ApiRequest> } }).body?.request;
+  if (request?.verb !== undefined) return requestText(request as ApiRequest);
   const {
     kind,
     atMs: _,
@@ -29,6 +32,12 @@ export function actionText(action: { readonly kind: string }): string {
     .filter(([, value]) => !isEmpty(value))
     .map(([key, value]) => `${key} ${valueText(value)}`);
   return shortened([kind, words.join(", ")].join(" "), LENGTH_MAX);
+}
+
+/** A request of a client of a served cluster: `patch secrets default/s` */
+function requestText(request: ApiRequest): string {
+  const name = ("name" in request && request.name) || ("object" in request && request.object.metadata?.name) || "";
+  return `${request.verb} ${request.resource} ${[request.namespace, name].filter(Boolean).join("/")}`.trimEnd();
 }
 
 /** A fault or an operation as its run tells it. */
@@ -127,9 +136,9 @@ function valueText(value: unknown): string {
   if (typeof value === "string") return roleText(value);
   if (Array.isArray(value)) return value.map(valueText).join(", ");
   if (typeof value !== "object" || value === null) return String(value);
-  const fields = Object.entries(value).map(([key, inner]) =>
-    key === "kind" ? valueText(inner) : `${key} ${valueText(inner)}`,
-  );
+  const fields = Object.entries(value)
+    .filter(([, inner]) => !isEmpty(inner))
+    .map(([key, inner]) => (key === "kind" ? valueText(inner) : `${key} ${valueText(inner)}`));
   return nameOf(value) ?? `(${fields.join(", ")})`;
 }
 

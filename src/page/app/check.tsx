@@ -1,6 +1,5 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
-import { deepEqual } from "../../../models/machinery/equality.ts";
 import { serviceCell, workloadCell } from "../../check/cells.ts";
 import { shown } from "../../check/names.ts";
 import type { IncidentResult, LoadedObject, ServiceFigures, WorkloadFigures } from "../../check/result.ts";
@@ -133,6 +132,11 @@ function toneOf(figures: ServiceFigures | WorkloadFigures): string {
   return seconds > 0 || ("failedShare" in figures && figures.failedShare > 0) ? "part" : "good";
 }
 
+function textOf(figures: ServiceFigures | WorkloadFigures | undefined): string {
+  if (figures === undefined) return "";
+  return "outageSeconds" in figures ? serviceCell(figures) : workloadCell(figures);
+}
+
 interface RowsProperties {
   readonly title: string;
   readonly names: readonly string[];
@@ -148,7 +152,9 @@ function Rows({ title, names, summaries, lines, fixed, cell, onChoose }: RowsPro
   if (lines.length === 0) return null;
   const all = lines.flatMap((line) => {
     const after = fixed.find(({ subject }) => subject === line.subject);
-    const differs = [...(after?.cells ?? [])].some(([name, figures]) => !deepEqual(figures, line.cells.get(name)));
+    const differs = [...(after?.cells ?? [])].some(
+      ([name, figures]) => textOf(figures) !== textOf(line.cells.get(name)),
+    );
     return [{ ...line, isFixed: false }, ...(differs ? [{ ...after!, isFixed: true }] : [])];
   });
   return (
@@ -176,7 +182,7 @@ function Rows({ title, names, summaries, lines, fixed, cell, onChoose }: RowsPro
                   aria-pressed={isChosen}
                   onClick={() => onChoose({ subject, incident, figures, isFixed })}
                 >
-                  {"outageSeconds" in figures ? serviceCell(figures) : workloadCell(figures)}
+                  {textOf(figures)}
                 </button>
               </td>
             );

@@ -106,7 +106,7 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
 
 const NAME_FONT_SIZE = 11;
 /** The distance between two slanted names. */
-const NAME_SPACING = 12;
+const NAME_SPACING = 13;
 
 /** Names are slanted as far as the width of their lanes allows, so that long ones fit whole. Short ones stand upright. */
 function headOf(lanes: readonly ProcessId[], lane: number): { readonly degrees: number; readonly height: number } {

@@ -57,7 +57,7 @@ export class CodeFinder {
     const names = step.how.kind === "boot" ? step.notes : notesIn(effects);
     const rules = [...new Set(names)].map((name) => ({ name, site: this.#siteOfNote(name, sites) }));
     const ran = { step, roots, effects, sites, rules };
-    const site = origin.effect === null ? siteOfStep(ran, row) : siteOfEffect(ran, origin.effect);
+    const site = origin.effect === null ? siteOfStep(ran, row) : siteOfEffect(ran, origin.effect, row?.what ?? "");
     const request = origin.request?.step === step ? null : (origin.request ?? null);
     return { step, request, rules, site };
   }
@@ -98,7 +98,7 @@ export class CodeFinder {
     const machine = this.#processes.find(({ id }) => id === process)?.machine;
     if (machine === undefined || this.#probes === null) return { roots: [], effects: [] };
     const from = this.#probes.count;
-    const { effects } = machine.step(how.before, how.input);
+    const effects = effectsOf(() => machine.step(how.before, how.input));
     return { roots: rootsOf(probesSince(this.#probes, from)), effects };
   }
 
@@ -118,5 +118,14 @@ export class CodeFinder {
     const mention = key === null ? null : new RegExp(`[nN]ote\\w*[.(]${key}\\b`);
     const found = matching(sites, (text) => text.includes(`"${name}"`) || mention?.test(text) === true);
     return found.find(({ call }) => call.function.path.startsWith(folder)) ?? found[0] ?? null;
+  }
+}
+
+/** A machine that is not pure may fail when a step runs again. The page then shows how far it came. */
+function effectsOf(step: () => { readonly effects: readonly AnyEffect[] }): readonly AnyEffect[] {
+  try {
+    return step().effects;
+  } catch {
+    return [];
   }
 }

@@ -42,11 +42,12 @@ export function siteOfStep(ran: Ran, row: Pick<Row, "what" | "sentEvent"> | null
 }
 
 /** For a line about an effect: the statement that makes it, or else the last rule before it. */
-export function siteOfEffect(ran: Ran, effect: AnyEffect): Site | null {
+export function siteOfEffect(ran: Ran, effect: AnyEffect, what: string): Site | null {
   const at = ran.effects.findIndex((other) => deepEqual(other, effect));
   const noted = notedIn(ran, notesIn(ran.effects.slice(0, at + 1))).toReversed();
   const request = siteOfRequest(ran, effect);
-  if (request === null) return siteOfContent(ran, effect) ?? noted[0] ?? handlerOf(ran);
+  if (request === null)
+    return siteOfContent(ran, effect) ?? siteOfOperation(ran, effect, what) ?? noted[0] ?? handlerOf(ran);
   // Several controllers may work in one step, and one on several keys. The rule of the same sync says why it makes the request.
   const stack = stackOf(request.call);
   const isOwn = (site: Site) => {
@@ -110,6 +111,15 @@ function siteOfContent({ sites }: Ran, effect: AnyEffect): Site | null {
   if (kind === "" || ENVELOPES.includes(kind)) return null;
   const found = matching(sites, (text) => text.includes(`kind: "${kind}"`)).filter(isInModel);
   return new Set(found.map(({ call, line }) => `${call.function.path}:${line}`)).size === 1 ? found[0]! : null;
+}
+
+/** For an answer of the store: the function that is named after the operation, such as `put`. */
+function siteOfOperation({ roots }: Ran, effect: AnyEffect, what: string): Site | null {
+  if (effect.kind !== "send" || kindOf(effect.message) !== "answer") return null;
+  const [operation] = what.split(" ", 1);
+  const wordsOf = (call: Call) => call.function.name.split(/(?=[A-Z])/).map((word) => word.toLowerCase());
+  const call = largestOf(allCalls(roots).filter((one) => wordsOf(one).includes(operation!)));
+  return call === null ? null : lastSiteOf(call);
 }
 
 /** A function that runs no more statements than this only passes its input on. */
