@@ -86,10 +86,12 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     expect(await page.textContent("h1")).toBe(`b started 2 times ${HOSTILE}`);
     const rows = await page.locator(".row .text").allTextContents();
     expect(rows.map((text) => text.trim())).toEqual([
+      expect.stringContaining("a is asked op0"),
+      expect.stringContaining("a answers op0"),
       "FAULT b is killed, and stays down for 30 ms",
       "b starts",
       expect.stringContaining("VIOLATED restarts/no-process-restarts"),
-      "b writes start",
+      "b writes start (2 times in 50 ms)",
     ]);
   });
 
@@ -142,9 +144,12 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     await page.getByRole("button", { name: "What led to it" }).click();
     expect(await chosen()).toBe("b starts");
     await page.keyboard.press("Home");
+    expect(await chosen()).toContain("a is asked");
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("ArrowDown");
     expect(await chosen()).toContain("b is killed");
     await page.keyboard.press("End");
-    expect(await chosen()).toBe("b writes start");
+    expect(await chosen()).toBe("b writes start (2 times in 50 ms)");
   });
 
   test("shows what led to the violation before it has made the run", () => {
@@ -210,6 +215,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
   test("leads from a stale read to the broken rule, and shows the logs of Raft side by side", async () => {
     await openBroken("raft.html", STALE_READ);
     expect(await page.textContent("h1")).toMatch(/^read op0 at m3 sees index 3, but clients had been told of index 5/);
+    expect(await texts(".row.world .text")).toEqual(expect.arrayContaining([expect.stringContaining("m4 cut off")]));
     const column = (number: number) => texts(`.members td:nth-child(${number})`);
     expect(await column(2)).toEqual(["follower", "down, was leader", "leader", "follower", "follower"]);
     expect(await column(3)).toEqual(["4", "3", "4", "4", "4"]);

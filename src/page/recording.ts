@@ -17,6 +17,8 @@ export interface Row extends Told {
   readonly sentUs: Micros | null;
   /** The event in which `who` sent it; null: the line is about something else than the arrival of a message. */
   readonly sentEvent: number | null;
+  /** What the story adds: how often the line is repeated, or why the violation cites it. */
+  readonly note?: string;
 }
 
 /** The time in which a fault was active. */
@@ -82,7 +84,7 @@ export function* recordInSlices(
 
 class Recorder {
   readonly #narrate: (entry: TraceEntry) => readonly Told[];
-  readonly #story = new Story();
+  readonly #story: Story;
   readonly #rows: Row[] = [];
   readonly #spans: Draft<Span>[] = [];
   readonly #active = new Map<unknown, number>();
@@ -100,6 +102,7 @@ class Recorder {
   #violationProbes: Int32Array | null = null;
 
   constructor(suite: AnySuite, scenario: Scenario, probes: Probes | null) {
+    this.#story = new Story(scenario.faults);
     this.#suite = suite;
     this.#scenario = scenario;
     this.#steps = probes === null ? null : new StepLog(probes);
@@ -128,15 +131,19 @@ class Recorder {
     const { verdict, virtualUs } = result;
     for (const at of this.#active.values()) this.#spans[at]!.toUs = virtualUs;
     const led = verdict.kind === "violated" ? this.#story.of(verdict.violation) : [];
-    const keys = new Set(led.map((line) => keyOf(line)));
+    const notes = new Map(led.map((line) => [keyOf(line), line.note]));
     const failed = this.#suite.properties.find(
       ({ id }) => verdict.kind === "violated" && id === verdict.violation.property,
     );
     // A time limit that passes is not the fault of the step before it.
     const violating = failed?.kind === "always" ? this.#violating : [];
     const story = this.#rows.flatMap((row, i) =>
-      keys.has(keyOf(row)) || isVerdict(row) || violating.includes(i) ? [i] : [],
+      notes.has(keyOf(row)) || isVerdict(row) || violating.includes(i) ? [i] : [],
     );
+    for (const place of story) {
+      const note = notes.get(keyOf(this.#rows[place]!));
+      if (note !== undefined) this.#rows[place] = { ...this.#rows[place]!, note };
+    }
     return {
       processes: [...this.#states.keys()],
       rows: this.#rows,

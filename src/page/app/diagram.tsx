@@ -95,6 +95,7 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
               <span class="text" title={row.what}>
                 <b>{marked(row.whom === undefined ? row.who : `${row.who} → ${row.whom}`, terms)}</b>{" "}
                 {marked(row.what, terms)}
+                {isStory && row.note !== undefined && <i> ({row.note})</i>}
               </span>
             </button>
           ))}
