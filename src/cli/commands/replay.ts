@@ -116,7 +116,7 @@ function pageFor(
   const known = failure?.scenario === scenario ? knownOf(failure) : found;
   return pageOf(
     { title: name, suite, scenario, modules, bug, ...known },
-    { record: () => pool.run("record", { suite: suite.name, scenario }), story: async () => story },
+    { record: () => pool.run("record", taskOf(subject)), story: async () => story },
   );
 }
 
