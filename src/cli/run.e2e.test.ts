@@ -140,7 +140,16 @@ describe("a campaign", () => {
     const parts = ["1/3", "2/3", "3/3"].map((shard, i) => ({ shard, file: reports.at(`${i}.json`) }));
     for (const { shard, file } of parts) await run(...LIMITED, "--no-shrink", "--shard", shard, "--json", file);
     const files = parts.map(({ file }) => file).reverse();
-    const { status } = await inProcess(["report", ...files, "--format", "json", "--out", reports.at("sum.json")]);
+    const { status } = await inProcess([
+      "report",
+      ...files,
+      "--format",
+      "json",
+      "--out",
+      reports.at("sum.json"),
+      "--reports",
+      reports.path,
+    ]);
     expect(status).toBe(0);
     const sum = reports.json<CampaignResult>("sum.json");
     await run(...LIMITED, "--no-shrink");
@@ -148,7 +157,7 @@ describe("a campaign", () => {
     expect(sum.suites.map(timeless)).toEqual(lastRun().suites.map(timeless));
     expect(sum).toMatchObject({ hash: lastRun().hash, runs: lastRun().runs, verdict: "violated" });
 
-    const some = await inProcess(["report", files[0]!, files[2]!]);
+    const some = await inProcess(["report", files[0]!, files[2]!, "--reports", reports.path]);
     expect(some.stderr).toBe("Missing: part 2 of 3\n");
     const twice = await inProcess(["report", files[0]!, files[0]!]);
     expect(twice.stderr).toBe(`${files[0]}: has part 3, and so has ${files[0]}\n`);
@@ -211,7 +220,9 @@ describe("a campaign with errors", () => {
     // The stack trace follows the message.
     expect(message).toMatch(/\n {4}at .*world\.ts:\d+:\d+/);
     expect(replay).toMatch(
-      new RegExp(`^npx seatrial replay --suite counter --seed ${seed} --profile broken --run 1 --suites suites.ts --check [0-9a-f]{12}$`),
+      new RegExp(
+        `^npx seatrial replay --suite counter --seed ${seed} --profile broken --run 1 --suites suites.ts --check [0-9a-f]{12}$`,
+      ),
     );
   });
 
