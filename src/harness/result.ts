@@ -229,6 +229,9 @@ export const BugResultSchema = Schema.Struct({
   property: described(Schema.NullOr(Schema.String), "The property that found the bug; null if none did."),
   runs: Count,
   seconds: Schema.Number,
+  recorded: Schema.optionalKey(
+    described(Schema.Boolean, "Whether a run of `--recorded` found it. `runs` and `seconds` then measure no search."),
+  ),
   faults: described(Schema.NullOr(Count), "How many faults the shrunk scenario has."),
   operations: Schema.NullOr(Count),
   shrinkExecutions: Schema.NullOr(Count),

@@ -101,7 +101,7 @@ export async function bugs(ids: readonly string[], options: BugsCommandOptions):
     node: NODE_VERSION,
     seed: options.seed,
     secondsMax: options.seconds,
-    bugs: rows,
+    bugs: results.map(({ row, byRecordedRun }) => (byRecordedRun ? { ...row, recorded: true } : row)),
     unbroken: ids.length === 0 && !interrupts.signal.aborted ? unbroken(hunts, rows) : [],
   };
   if (options.json !== undefined) output.write(options.json, `${JSON.stringify(result, null, 2)}\n`);
