@@ -1,6 +1,6 @@
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
-import { printable } from "../narration/text.ts";
+import { printableLines } from "../narration/text.ts";
 import { REPORTERS } from "../reporters/index.ts";
 import { EXIT, type ExitStatus, UsageError } from "./exit.ts";
 import { HELP } from "./help.ts";
@@ -35,12 +35,7 @@ export async function main(args: readonly string[]): Promise<ExitStatus> {
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.holds : EXIT.usage;
     if (error instanceof UsageError) {
-      process.stderr.write(
-        `${error.lines
-          .flatMap((line) => line.split("\n"))
-          .map(printable)
-          .join("\n")}\n`,
-      );
+      process.stderr.write(`${printableLines(error.lines.join("\n"))}\n`);
       return EXIT.usage;
     }
     process.stderr.write(`seatrial: internal error:\n${(error as Error)?.stack ?? String(error)}\n`);

@@ -5,7 +5,7 @@ import type { RunResult, Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { actorsOf, beforeText, Columns } from "../narration/render.ts";
-import { printable, shortened } from "../narration/text.ts";
+import { printable, printableLines, shortened } from "../narration/text.ts";
 import { count, counted, duration, wrapped } from "../reporters/format.ts";
 import { nameOfFinding } from "../reporters/known.ts";
 import type { Paint } from "../reporters/text.ts";
@@ -47,7 +47,7 @@ export function verdictOf(replayed: Replayed): string[] {
     const kind = isConditionError(outcome.message)
       ? `${paint.bad("ERROR")} in a condition`
       : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
-    const message = `  ${kind}: ${outcome.message.split("\n").map(printable).join("\n")}`;
+    const message = `  ${kind}: ${printableLines(outcome.message)}`;
     const before = `  The trace has ${counted(retold.lines, "line")} before the error; --tail 40 shows the last ones.`;
     return [title, message, ...(retold.lines > 0 ? [before] : [])];
   }

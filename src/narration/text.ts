@@ -11,6 +11,11 @@ export function printable(text: string): string {
   });
 }
 
+/** The same for a text whose line breaks are meant, such as a stack or indented JSON. */
+export function printableLines(text: string): string {
+  return text.split("\n").map(printable).join("\n");
+}
+
 /** Cuts a text to a maximum length. `…` marks the cut. */
 export function shortened(text: string, length: number): string {
   if (text.length <= length) return text;

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../manifests/index.ts";
-import { listed, printable } from "../../narration/text.ts";
+import { listed, printable, printableLines } from "../../narration/text.ts";
 import { cell } from "../../reporters/markdown.ts";
 import { type Paint, PLAIN } from "../../reporters/text.ts";
 import { nameOf, shown } from "../names.ts";
@@ -113,7 +113,7 @@ export function renderFix(
 
 /** The YAML library leaves some of the characters that a terminal obeys. */
 function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
-  return yamlOf(objects).trimEnd().split("\n").map(printable).join("\n");
+  return printableLines(yamlOf(objects).trimEnd());
 }
 
 /** The workloads that take the same changes. */

@@ -16,6 +16,7 @@ import {
 } from "../../check/index.ts";
 import { shownPath } from "../../host/user-files.ts";
 import { describeFlaws, type Manifests, readManifests } from "../../manifests/index.ts";
+import { printableLines } from "../../narration/text.ts";
 import { readDocument } from "../document.ts";
 import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
 import { expectationsFor } from "../expectations.ts";
@@ -91,7 +92,7 @@ export async function check(paths: readonly string[], options: CheckCommandOptio
   };
   if (options.junit !== undefined) writeWhole(options.junit, junit(result, problems));
   if (options.markdown !== undefined) writeWhole(options.markdown, markdown(result, problems));
-  if (json !== undefined) writeWhole(json, `${JSON.stringify(result, withoutFilms, 2)}\n`);
+  if (json !== undefined) writeWhole(json, `${printableLines(JSON.stringify(result, withoutFilms, 2))}\n`);
   if (html !== undefined) {
     const summaries = Object.fromEntries(incidents.map(({ name, summary }) => [name, summary]));
     writeWhole(html, await pageOfCheck({ paths, result, problems, summaries }));

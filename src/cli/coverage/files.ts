@@ -6,6 +6,7 @@ import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { isProgramConfig } from "../../host/machine.ts";
 import { mapIn } from "../../host/places.ts";
+import { followImports } from "../imports.ts";
 import { PROJECT_ROOT } from "../project.ts";
 import { suitesIn } from "../suites.ts";
 import { selectModel } from "./selection.ts";
@@ -30,22 +31,9 @@ export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceF
 
 /** The absolute paths of some modules, and of the files that they import, directly or not. Packages are left out. */
 export async function listImports(modules: readonly string[], options: BuildOptions = {}): Promise<readonly string[]> {
-  const { build } = await import("esbuild");
-  const { metafile } = await build({
-    ...options,
-    external: ["seatrial", "seatrial/*"],
-    entryPoints: modules.map((module) => realpathSync(module)),
-    absWorkingDir: PROJECT_ROOT,
-    bundle: true,
-    write: false,
-    outdir: "none",
-    metafile: true,
-    platform: "node",
-    format: "esm",
-    packages: "external",
-    logLevel: "silent",
-  });
-  return Object.keys(metafile.inputs).map((path) => resolve(PROJECT_ROOT, path));
+  const entries = modules.map((module) => realpathSync(module));
+  const inputs = await followImports(entries, PROJECT_ROOT, { ...options, external: ["seatrial", "seatrial/*"] });
+  return Object.keys(inputs).map((path) => resolve(PROJECT_ROOT, path));
 }
 
 /** The absolute paths of the files in the bundles of a suite's programs. */

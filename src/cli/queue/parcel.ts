@@ -22,6 +22,7 @@ import { rootOf } from "../../host/bundle.ts";
 import { shownPath } from "../../host/user-files.ts";
 import { counted } from "../../reporters/format.ts";
 import { UsageError } from "../exit.ts";
+import { followImports } from "../imports.ts";
 import { PROJECT_ROOT } from "../project.ts";
 
 /** The user's own files, as they travel to other machines: those of their projects, and the packages that they import. */
@@ -120,23 +121,12 @@ async function importsOf(entries: readonly string[]): Promise<{
   readonly files: ReadonlySet<string>;
   readonly imports: readonly (readonly [name: string, from: string])[];
 }> {
-  const { build } = await import("esbuild");
-  const { metafile } = await build({
-    entryPoints: [...entries],
-    // Paths in the result are relative to this. The default is the directory in which esbuild was first loaded.
-    absWorkingDir: process.cwd(),
-    bundle: true,
-    write: false,
-    outdir: "none",
-    metafile: true,
-    platform: "node",
-    format: "esm",
-    packages: "external",
-    logLevel: "silent",
-  }).catch((error: { readonly errors?: readonly { readonly text: string }[] }) => {
-    throw new UsageError(`The simulation cannot travel to workers: ${error.errors?.[0]?.text ?? String(error)}`);
-  });
-  const inputs = Object.entries(metafile.inputs).map(([path, input]) => ({ file: resolve(path), ...input }));
+  const found = await followImports(entries, process.cwd()).catch(
+    (error: { readonly errors?: readonly { readonly text: string }[] }) => {
+      throw new UsageError(`The simulation cannot travel to workers: ${error.errors?.[0]?.text ?? String(error)}`);
+    },
+  );
+  const inputs = Object.entries(found).map(([path, input]) => ({ file: resolve(path), ...input }));
   const imports = inputs.flatMap(({ file, imports }) =>
     imports.flatMap(({ path, external }): [string, string][] => {
       const name = /^(@[^/]+\/)?[^/#.:]+/.exec(path)?.[0];

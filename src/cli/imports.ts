@@ -1,0 +1,28 @@
+import type { BuildOptions, Metafile } from "esbuild";
+
+/**
+ * Some modules and all files that they import, directly or not, each with its own imports. Packages are not followed.
+ *
+ * @param directory paths in the result are relative to it
+ */
+export async function followImports(
+  modules: readonly string[],
+  directory: string,
+  options: BuildOptions = {},
+): Promise<Metafile["inputs"]> {
+  const { build } = await import("esbuild");
+  const { metafile } = await build({
+    ...options,
+    entryPoints: [...modules],
+    absWorkingDir: directory,
+    bundle: true,
+    write: false,
+    outdir: "none",
+    metafile: true,
+    platform: "node",
+    format: "esm",
+    packages: "external",
+    logLevel: "silent",
+  });
+  return metafile.inputs;
+}
