@@ -1,10 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterAll, expect, test } from "vitest";
 import { runBatch, runsOf, Tally } from "../harness/campaign.ts";
+import type { FileCoverage } from "../harness/code-coverage.ts";
+import type { CampaignResult } from "../harness/result.ts";
 import { simulate } from "../simulate/index.ts";
 import { countLines } from "./coverage.ts";
 import { PROJECT_ROOT } from "./project.ts";
@@ -22,7 +24,7 @@ createServer((request, response) => {
     return;
   }
   const text = request.url === "/never" ? require("./never.cjs") : greeting(old());
-  response.end(text);
+  response.end(text && text + new Error("The hash has the columns of this stack.").stack);
 }).listen(80);
 `,
   "greeting.ts": `// The simulation uses this file as well.
@@ -101,22 +103,37 @@ function unreached(output: string): Readonly<Record<string, string>> {
   return Object.fromEntries(rows.map(([, file, lines]) => [file, lines!]));
 }
 
-const hashIn = (output: string) => /hash of all runs (\w+)/.exec(output)![1];
+function lastRun(): CampaignResult {
+  return JSON.parse(readFileSync(join(project, "reports", "last-run.json"), "utf8")) as CampaignResult;
+}
+
+function linesWithoutHits(files: readonly FileCoverage[]): Readonly<Record<string, readonly number[]>> {
+  const missed = ({ lines }: FileCoverage) => lines.filter(([, hits]) => hits === 0).map(([line]) => line);
+  return Object.fromEntries(files.map((file) => [file.path, missed(file)]));
+}
 
 test("c8 reports the user's own files, around the command and for --coverage", async () => {
   const around = node(join(PROJECT_ROOT, "node_modules", "c8", "bin", "c8.js"), process.execPath, SEATRIAL, ...RUN);
   const expected = { "server.ts": "7-10", "greeting.ts": "15-16", "old.cjs": "3-4", "never.cjs": "1-2" };
   expect(unreached(around)).toEqual({ ...expected, "definition.ts": "", "simulation.ts": "" });
-  const own = node(SEATRIAL, ...RUN, "--coverage");
-  expect(unreached(own)).toEqual(unreached(around));
+  const aroundHash = lastRun().suites[0]!.hash;
+  node(SEATRIAL, ...RUN, "--coverage");
+  const { suites, unusedCode } = lastRun();
+  // Only executable lines count here, and not the closing brackets that c8 has as well.
+  const executable = { "server.ts": [7, 8, 9], "greeting.ts": [15], "old.cjs": [3] };
+  expect(linesWithoutHits(suites[0]!.code!)).toEqual({ ...executable, "definition.ts": [], "simulation.ts": [] });
+  expect(linesWithoutHits(unusedCode!)).toEqual({ "never.cjs": [2] });
   const suite = simulate("service", (await import(join(project, "definition.ts"))).definition);
   const plan = { suite: suite.name, profile: suite.profiles["quick"]!, seed: 1, runs: 3, shard: { index: 0, of: 1 } };
   const plain = new Tally();
   plain.add(runBatch(suite, plan, runsOf(plan)));
-  expect([around, own].map(hashIn)).toEqual([plain.hash(), plain.hash()]);
+  expect([aroundHash, suites[0]!.hash]).toEqual([plain.hash(), plain.hash()]);
+
+  node(SEATRIAL, ...RUN, "--coverage", "--workers", "2");
+  expect(lastRun().suites[0]!.code).toEqual(suites[0]!.code);
 }, 300_000);
 
-test("--coverage names the package that it needs", () => {
+test("countLines names the package that it needs", () => {
   const before = process.cwd();
   process.chdir(tmpdir());
   expect(countLines).toThrow("npm install --save-dev c8");

@@ -1,4 +1,5 @@
 // bundle.mjs ENTRY OUTPUT ROOT: a program and its packages as one script, for a realm of its own. Prints the files in it, as JSON.
+// Standard input is JSON, too: by path, what to bundle in the place of some files.
 //
 // esbuild brings TypeScript, ES modules, top-level await and the nearest tsconfig.json.
 import { realpathSync } from "node:fs";
@@ -6,6 +7,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { isBuiltin } from "node:module";
 import { dirname, relative, resolve } from "node:path";
 import process from "node:process";
+import { json } from "node:stream/consumers";
 import { build } from "esbuild";
 import { instrument } from "./instrument.mjs";
 
@@ -19,6 +21,19 @@ const gaps = {
   lines: new Set(),
   /** Kinds of file that are no code, such as `.md`. */
   loaders: {},
+};
+
+const sources = await json(process.stdin);
+
+/** With `--coverage`, the program's own files count what runs in them. */
+const replacements = {
+  name: "replacements",
+  setup(bundler) {
+    if (Object.keys(sources).length === 0) return;
+    bundler.onLoad({ filter: /./, namespace: "file" }, ({ path }) =>
+      Object.hasOwn(sources, path) ? { contents: sources[path], loader: "default" } : undefined,
+    );
+  },
 };
 
 /** Packages look for files beside them. They are told where these lie in `/app`. */
@@ -114,7 +129,7 @@ const bundle = (format) =>
     loader: gaps.loaders,
     define: { "import.meta": "$$meta", __dirname: "$$meta.dirname", __filename: "$$meta.filename" },
     logLevel: "silent",
-    plugins: [places, nativeAddons],
+    plugins: [replacements, places, nativeAddons],
     banner: { js: WRAPPERS[format][0] },
     footer: { js: WRAPPERS[format][1] },
     // Some packages look classes up by their names.

@@ -5,6 +5,7 @@ import { tmpdir, userInfo } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { instrumentedSources } from "./counters.ts";
 
 const BUNDLER = fileURLToPath(new URL("./bundle.mjs", import.meta.url));
 const INSTRUMENTER = new URL("./instrument.mjs", import.meta.url);
@@ -42,26 +43,37 @@ export function bundled(entry: string | URL, within?: string): Bundle {
   if (!existsSync(main)) throw new Error(`${main}: there is no such program`);
   programs.add(main);
   const root = within ?? rootOf(dirname(main));
+  const plain = bundleOf(main, root, {});
+  const counting = instrumentedSources(Object.keys(plain.inputs));
+  return { file: (Object.keys(counting).length === 0 ? plain : bundleOf(main, root, counting)).file, root };
+}
+
+/** @param sources by path, what to bundle in the place of some files */
+function bundleOf(
+  main: string,
+  root: string,
+  sources: Readonly<Record<string, string>>,
+): { readonly file: string; readonly inputs: Inputs } {
+  const input = JSON.stringify(sources);
   const name = createHash("sha256")
+    .update(input)
     .update(`${readFileSync(BUNDLER)}\n${readFileSync(INSTRUMENTER)}\n${main}\n${root}`)
     .digest("hex")
     .slice(0, 24);
   const list = join(BUNDLES, `${name}.json`);
   const known = existsSync(list) ? (JSON.parse(readFileSync(list, "utf8")) as { file: string; inputs: Inputs }) : null;
-  if (known !== null && existsSync(known.file) && isCurrent(known.inputs)) return { file: known.file, root };
+  if (known !== null && existsSync(known.file) && isCurrent(known.inputs)) return known;
   mkdirSync(BUNDLES, { recursive: true, mode: 0o700 });
   // Other workers may be reading the old bundle, or making this one.
   const file = join(BUNDLES, `${name}-${process.pid}-${process.hrtime.bigint()}.cjs`);
-  const made = spawnSync(process.execPath, [BUNDLER, main, file, root], { cwd: root, encoding: "utf8" });
+  const made = spawnSync(process.execPath, [BUNDLER, main, file, root], { cwd: root, encoding: "utf8", input });
   if (made.status !== 0) throw new Error(`${main} cannot be bundled: ${made.stderr || String(made.error)}`);
   const inputs = (JSON.parse(made.stdout) as readonly string[]).map((path) => resolve(root, path));
   const part = `${file}.json`;
-  writeFileSync(
-    part,
-    JSON.stringify({ file, inputs: Object.fromEntries(inputs.map((path) => [path, changedAt(path)])) }),
-  );
+  const bundle = { file, inputs: Object.fromEntries(inputs.map((path) => [path, changedAt(path)])) };
+  writeFileSync(part, JSON.stringify(bundle));
   renameSync(part, list);
-  return { file, root };
+  return bundle;
 }
 
 function isCurrent(inputs: Inputs): boolean {

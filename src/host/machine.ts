@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../models/kernel/index.ts";
 import { hashText } from "../simulator/hash.ts";
+import { shareCounters } from "./counters.ts";
 import { captureSites, describeFrames, placeOf } from "./places.ts";
 import { HOST, LIBRARY } from "./platform.ts";
 import { withoutWarnings } from "./surface.ts";
@@ -179,6 +180,7 @@ export class Realm {
     const timerSlackMs = seedOfRun % 4 === 0 ? 16 : 1;
     const drain = () => void evaluate(DRAIN);
     this.#kernel = evaluate(KERNEL)({ id, seed, timerSlackMs, peers, services, env, library, drain, host, parts });
+    shareCounters(this.#context);
     if (resident !== undefined) this.#context.$resident = resident();
     this.#kernel.loader.resolve = (name: string, from: string) => {
       const installed = (path: string) => (path.startsWith("/app/") ? root + path.slice("/app".length) : path);
