@@ -14,6 +14,6 @@ export function acceptProjectOf(file: string): Promise<void>;
 /**
  * Registers module hooks.
  *
- * @param file their module, beside this one
+ * @param file their module, from the folder of this one
  */
-export function registerHooks(file: string): void;
+export function registerHooks(file: string, options?: { readonly data: unknown }): void;

@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
-import Module, { register } from "node:module";
+import Module from "node:module";
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { type FileHits, startCounting, takeHits } from "../../host/counters.ts";
 import { forgetAllRemembered } from "../../simulator/remembered.ts";
+import { registerHooks } from "../typescript.mjs";
 import { HitSum } from "./hits.ts";
 import { instrument } from "./instrument.ts";
 import { Selection } from "./selection.ts";
@@ -23,7 +24,7 @@ export class Meter {
       return file?.origin === "project" ? instrument(file, readFileSync(path, "utf8")) : null;
     };
     startCounting(instrumentFile);
-    register("./hooks.mjs", import.meta.url, { data: settings });
+    registerHooks("./coverage/hooks.mjs", { data: settings });
     instrumentCommonJs(instrumentFile);
   }
 
