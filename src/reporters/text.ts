@@ -80,6 +80,7 @@ function overview(result: CampaignResult, layout: Layout): string[] {
     ...findingLines(
       suites.flatMap(({ knownFindings }) => knownFindings),
       layout,
+      0,
     ),
     ...(excused === 0 ? [] : [layout.paragraph(exempt)]),
     ...mendedLines(
@@ -204,10 +205,14 @@ function whatWasExcused({ excused, excuses }: SuiteResult): string {
   return `Liveness was not checked in ${counted(excused, "run")}, because the faults keep the system from recovering${why}`;
 }
 
-function findingLines(findings: SuiteResult["knownFindings"], { paint, paragraph, verbose }: Layout): string[] {
-  if (findings.length > FINDINGS_MAX && !verbose) {
+function findingLines(
+  findings: SuiteResult["knownFindings"],
+  { paint, paragraph, verbose }: Layout,
+  most = FINDINGS_MAX,
+): string[] {
+  if (findings.length > most && !verbose) {
     const number = new Set(findings.map(({ id }) => id)).size;
-    return [paragraph(`Reproduced ${counted(number, "known finding")}: bugs that the real software has, too.`)];
+    return [paragraph(`Reproduced ${counted(number, "known bug")} of the real software; these are no violations.`)];
   }
   return findings.flatMap((finding) => [
     paragraph(`Known finding ${nameOfFinding(finding)}, ${sightings(finding)}: ${finding.title} (${finding.affects}).`),
