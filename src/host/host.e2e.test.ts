@@ -189,6 +189,16 @@ describe("a program", () => {
     expect(printed).toEqual(["n1: read synced "]);
   });
 
+  test("starts relative paths at its own directory, not at that of the real process", () => {
+    const { printed } = start(`import fs from "node:fs";
+      import path from "node:path";
+      import { pathToFileURL } from "node:url";
+      fs.mkdirSync("spool");
+      console.log(path.resolve("spool"), path.posix.resolve(), path.relative("/", "a"), fs.realpathSync("spool"));
+      console.log(pathToFileURL("a b").href);`);
+    expect(printed).toEqual(["n1: /app/spool /app app/a /app/spool", "n1: file:///app/a%20b"]);
+  });
+
   test("ends with an error that nobody catches", () => {
     const { world, printed } = start(`setTimeout(() => { throw new Error("broken"); }, 10);`);
     world.run(100_000);

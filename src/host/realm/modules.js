@@ -72,6 +72,19 @@
     return made;
   }
 
+  /** The host's functions would start a relative path at the directory of the real process. */
+  function path() {
+    const { posix } = host.path;
+    const resolve = (...parts) => posix.resolve(process.cwd(), ...parts);
+    const made = { ...posix, resolve, relative: (from, to) => posix.relative(resolve(from), resolve(to)) };
+    return Object.assign(made, { posix: made });
+  }
+
+  function pathToFileURL(file, options) {
+    const isRelative = typeof file === "string" && !file.startsWith("/");
+    return host.url.pathToFileURL(isRelative ? `${process.cwd()}/${file}` : file, options);
+  }
+
   /** What it loads is not in the bundle, and comes from the program's installation. */
   function createRequire(from) {
     const path = String(from).startsWith("file:") ? host.url.fileURLToPath(String(from)) : String(from);
@@ -88,9 +101,9 @@
         return args.length === 0 ? Buffer.alloc(0) : Buffer.from(...args);
       },
     }),
-    path: () => host.path,
-    "path/posix": () => host.path.posix,
-    url: () => host.url,
+    path,
+    "path/posix": () => requireModule("path"),
+    url: () => ({ ...host.url, pathToFileURL }),
     querystring: () => host.querystring,
     string_decoder: () => host.string_decoder,
     punycode: () => host.punycode,
@@ -99,6 +112,7 @@
     "internal/util/colors": () => ({ shouldColorize: () => false, refresh() {} }),
     "internal/url": () => ({
       ...host.url,
+      pathToFileURL,
       isURL: (it) => Boolean(it?.href && it.protocol && it.path === undefined),
       toPathIfFileURL: (it) => (it instanceof URL ? host.url.fileURLToPath(it) : it),
     }),
