@@ -1,6 +1,8 @@
 // Module hooks for a test file that the command line loads for its simulations. Outside its runner, vitest refuses to define
 // tests. Here it ignores them, and `expect` works as always.
 const QUERY = "?seatrial-without-runner";
+/** Vitest 3 reads this while it is imported. */
+const WORKER_STATE = 'globalThis.__vitest_worker__ ??= { config: {}, environment: { name: "node" } };';
 
 export async function resolve(specifier, context, nextResolve) {
   const resolved = await nextResolve(specifier, context);
@@ -10,6 +12,7 @@ export async function resolve(specifier, context, nextResolve) {
 export function load(url, context, nextLoad) {
   if (!url.includes(QUERY)) return nextLoad(url, context);
   const source = `
+    import "data:text/javascript,${encodeURIComponent(WORKER_STATE)}";
     export * from ${JSON.stringify(url.split("?")[0])};
     // Both also stand for their variants, such as test.each(rows)(name, body) and describe.skip.
     const ignored = new Proxy(() => {}, { get: (_, key) => (key === "then" ? undefined : ignored), apply: () => ignored });
