@@ -15,7 +15,6 @@ import { RUNS_UNBOUNDED, type StopReason, workOf } from "../campaign.ts";
 import { CampaignReports, hasCode, type ReportingOptions } from "../campaign-reports.ts";
 import { campaignResultOf } from "../campaign-result.ts";
 import { type CorpusEntry, earlierFailures, filesAt, givenFiles, namedScenarios } from "../corpus.ts";
-import { collectCoverage, discardCoverage, unusedCode } from "../coverage/index.ts";
 import { EXIT, type ExitStatus, statusOf, UsageError } from "../exit.ts";
 import { Output, projectPath } from "../findings.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
@@ -118,7 +117,7 @@ export async function run(given: readonly string[], options: RunCommandOptions):
         secondsMax: options.time ?? Number.POSITIVE_INFINITY,
         runSecondsMax: options.runTimeout,
         replay: { findings: options.findings, schedule: options.schedule, manifests: options.manifests },
-        ...(coverage && { coverage: meterOf(pool, foreman, modules) }),
+        ...(coverage && { coverage: await meterOf(pool, foreman, modules) }),
       };
       const outcome = await runSuite(setting, suite, plan, corpus, unreadable);
       outcomes.push(outcome);
@@ -154,7 +153,9 @@ function reportsFor(options: RunCommandOptions): CampaignReports {
 }
 
 /** With a queue, this machine runs the corpus, and others make the generated runs. */
-function meterOf(pool: Pool, foreman: Foreman | null, modules: readonly string[]): CoverageMeter {
+async function meterOf(pool: Pool, foreman: Foreman | null, modules: readonly string[]): Promise<CoverageMeter> {
+  // Its parser takes a while to load.
+  const { collectCoverage, discardCoverage } = await import("../coverage/index.ts");
   return {
     reset: async () => discardCoverage(pool),
     take: async (suite) =>
@@ -168,6 +169,7 @@ async function withUnusedCode(
   modules: readonly string[],
 ): Promise<CampaignResult> {
   if (!hasCode(result)) return result;
+  const { unusedCode } = await import("../coverage/index.ts");
   const measured = result.suites.flatMap(({ code = [] }) => code);
   const suites = parts.map(({ suite }) => suite);
   return { ...result, unusedCode: await unusedCode(suites, measured, modules) };
