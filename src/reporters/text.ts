@@ -212,7 +212,7 @@ function findingLines(
 ): string[] {
   if (findings.length > most && !verbose) {
     const number = new Set(findings.map(({ id }) => id)).size;
-    return [paragraph(`Reproduced ${counted(number, "known bug")} of the real software; these are no violations.`)];
+    return [paragraph(`Reproduced ${counted(number, "known bug")} of the real software (not counted as a violation).`)];
   }
   return findings.flatMap((finding) => [
     paragraph(`Known finding ${nameOfFinding(finding)}, ${sightings(finding)}: ${finding.title} (${finding.affects}).`),

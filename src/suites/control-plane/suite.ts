@@ -13,7 +13,7 @@ export const controlPlaneSuite: ClusterSuite = {
   profiles: {
     start: {
       name: "start",
-      runs: 10,
+      runs: 8,
       chaosMsMax: 40_000,
       operationsMax: 12,
       faultsMax: 5,

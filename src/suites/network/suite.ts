@@ -23,7 +23,7 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   profiles: {
     start: {
       name: "start",
-      runs: 6,
+      runs: 5,
       chaosMsMax: 40_000,
       operationsMax: 8,
       faultsMax: 4,

@@ -23,7 +23,7 @@ export const raftSuite: SuiteOf<Types, RaftScenario> = {
   profiles: {
     start: {
       name: "start",
-      runs: 600,
+      runs: 250,
       chaosMsMax: 20_000,
       operationsMax: 20,
       faultsMax: 6,

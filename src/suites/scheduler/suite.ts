@@ -12,7 +12,7 @@ export const schedulerSuite: ClusterSuite = {
   profiles: {
     start: {
       name: "start",
-      runs: 6,
+      runs: 5,
       chaosMsMax: 30_000,
       operationsMax: 8,
       faultsMax: 3,

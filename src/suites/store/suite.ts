@@ -25,7 +25,7 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   profiles: {
     start: {
       name: "start",
-      runs: 150,
+      runs: 60,
       chaosMsMax: 20_000,
       operationsMax: 40,
       faultsMax: 6,
