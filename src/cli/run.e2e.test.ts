@@ -251,6 +251,24 @@ describe("a campaign with errors", () => {
     expect(existsSync(file)).toBe(true);
   });
 
+  test.each(["SIGINT", "SIGKILL"] as const)("leaves no green report after %s", async (signal) => {
+    const junit = reports.at("j.xml");
+    await run("--runs", "1", "--no-corpus", "--junit", junit);
+    const before = readFileSync(junit, "utf8");
+    expect(before).toContain('errors="0"');
+    const args = [...COMMON, "--no-corpus", "--reports", reports.path, "--time", "10m", "--junit", junit];
+    let poll: NodeJS.Timeout | undefined;
+    await seatrial(args, (child) => {
+      poll ??= setInterval(() => {
+        if (readFileSync(junit, "utf8") === before) return;
+        clearInterval(poll);
+        child.kill(signal);
+      }, 50);
+    });
+    expect(readFileSync(junit, "utf8")).toContain('<error message="the campaign was interrupted"');
+    expect((await inProcess(["report", "--reports", reports.path, "--exit-code"])).status).toBe(130);
+  });
+
   test("prints a failure that it cannot save", async () => {
     writeFileSync(reports.at("file"), "");
     const { status, stdout, stderr } = await run(...TWICE_VIOLATED, "--reports", reports.at("file"));
