@@ -333,7 +333,7 @@ function addReplay(root: Command, done: Done): void {
     .option("--html <file>", "write a page that shows the run, and runs it again with your changes")
     .option(
       "--save [file]",
-      "shrink the scenario and keep it as a regression test, by default in scenarios/SUITE; a .json file gets the whole scenario as it is",
+      "shrink the scenario and keep it as a regression test, by default in scenarios/SUITE; any file but a .yaml gets the whole scenario as JSON",
     )
     .addOption(runTimeoutOption())
     .addOption(findingsOption())

@@ -1,6 +1,6 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
-import { has, inProcess, Reports, seedWith } from "./testing.ts";
+import { has, inProcess, Reports, scenariosOf, seedWith } from "./testing.ts";
 
 const reports = new Reports();
 
@@ -28,6 +28,53 @@ test("replays one run of a campaign", async () => {
   const before = await replay(String(seed), "--suite", "counter", "--run", "0", "--profile", "limited");
   expect(before.status).toBe(0);
   expect(before.stdout).toContain(`counter, seed ${seed}, profile limited, run 0\n  HOLDS`);
+});
+
+describe("a failure of a user's suite", () => {
+  const seed = seedWith("limited", 2, [1], ({ workload }) => workload.length > 4);
+  const bySeed = [String(seed), "--suite", "counter", "--run", "1", "--profile", "limited"];
+
+  test("names its module in the failure file, and so does the saved scenario", async () => {
+    const campaign = ["--profile", "limited", "--runs", "2", "--seed", String(seed), "--no-corpus", "--workers", "1"];
+    await inProcess(["run", "suites.ts", ...campaign, "--reports", reports.at("named")]);
+    const [file] = readdirSync(reports.at("named", "failures"));
+    const saved = await inProcess([
+      "replay",
+      reports.at("named", "failures", file!),
+      "--save",
+      reports.at("kept.yaml"),
+    ]);
+    expect(saved.status).toBe(1);
+    expect(saved.stdout).toContain("Later runs only try the files in scenarios/counter.");
+    expect((await inProcess(["replay", reports.at("kept.yaml")])).stdout).toContain("VIOLATED counter/within-limit");
+  });
+
+  test("does not load a module outside the project", async () => {
+    writeFileSync(reports.at("outside.yaml"), `suite: counter\nmodule: ../fixtures/suites.ts\n`);
+    const { status, stderr } = await inProcess(["replay", reports.at("outside.yaml")]);
+    expect(stderr).toContain("add --suites FILE");
+    expect(status).toBe(2);
+  });
+
+  test("is saved whole as JSON, and shrunk as YAML", async () => {
+    for (const name of ["whole.json", "short.yaml"]) await replay(...bySeed, "--save", reports.at(name));
+    expect(reports.json("whole.json")).toEqual(scenariosOf("limited", seed, 2)[1]);
+    const yaml = readFileSync(reports.at("short.yaml"), "utf8");
+    expect(yaml.match(/kind: add/g)).toHaveLength(4);
+    // Its guard is gone if the suite loses the property.
+    writeFileSync(
+      reports.at("stale.yaml"),
+      yaml.replace("regressionOf: counter/within-limit", "regressionOf: counter/gone"),
+    );
+    expect((await replay(reports.at("stale.yaml"))).stdout).toContain("the suite no longer has that property");
+  });
+
+  test("that never ends is stopped by --run-timeout", async () => {
+    const endless = [String(seedWith("endless", 2, [1], has("loop"))), "--suite", "counter", "--run", "1"];
+    const { status, stdout } = await replay(...endless, "--profile", "endless", "--run-timeout", "3s");
+    expect(stdout).toContain("the run took longer than 3 s");
+    expect(status).toBe(4);
+  });
 });
 
 test("shows the trace before an internal error", async () => {

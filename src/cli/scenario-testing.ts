@@ -22,10 +22,10 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
 
   // After the fix, such a run takes another course: faults that wait for a moment of the bug may never be injected.
   for (const entry of all.filter(isSavedRegression))
-    test(`${nameOf(entry)} holds`, () => {
+    test(`${nameOf(entry)} does what it expects`, () => {
       const result = runScenario(suite, entry.scenario);
       expect(mismatchOf(entry, result)).toBeNull();
-      expect(result.verdict.kind).toBe("holds");
+      expect(result.verdict.kind).toBe(entry.scenario.expect?.verdict ?? "holds");
     });
 
   describe.each(scenarios.map((entry) => [nameOf(entry), entry] as const))("%s", (name, entry) => {

@@ -77,7 +77,7 @@ export async function replay(what: string | undefined, options: ReplayCommandOpt
   const runTimeout = () => (seconds === undefined ? undefined : timeoutSignal(seconds));
   const replayer = { pool, modules, findings, options, output: new Output(), runTimeout };
   try {
-    const isJson = saveFile?.endsWith(".json") === true;
+    const isJson = saveFile !== undefined && !/\.ya?ml$/.test(saveFile);
     const isRegression = options.save !== undefined && !isJson;
     const isShrunk = (given.failure?.shrinking ?? null) !== null;
     const mustShrink = options.shrink ?? (isRegression && !isShrunk && !isServed);
@@ -223,12 +223,12 @@ async function shrunk(subject: Subject, { pool, runTimeout }: Replayer): Promise
 
 /** Writes the scenario as a regression test, and returns the lines that say so. */
 async function saveRegression(replayed: Replayed, { modules, options, output }: Replayer): Promise<string[]> {
-  const { suite, scenario, retold, known } = replayed;
+  const { suite, scenario, retold, known, failure } = replayed;
   const verdict = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
   let module: string | undefined;
   for (const candidate of modules)
     if (candidate !== SERVED && (await suitesIn(candidate)).includes(suite)) module = candidate;
-  const regression = { suite, scenario, verdict, finding: known[0]?.id, module };
+  const regression = { suite, scenario, verdict, finding: known[0]?.id, module, formerly: failure?.property };
   const file = typeof options.save === "string" ? options.save : regressionFile(regression);
   if (!output.write(file, renderRegression(regression), modeOf(replayed))) return [];
   const use = isInCorpus(suite, file)

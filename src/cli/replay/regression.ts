@@ -17,6 +17,8 @@ export interface Regression {
   readonly verdict: Verdict | null;
   /** The known finding that explains its violation. */
   readonly finding: string | undefined;
+  /** The property that it violated when its failure file was written. */
+  readonly formerly?: string | undefined;
   /** The user's module that defines the suite. */
   readonly module: string | undefined;
 }
@@ -41,16 +43,17 @@ export function regressionFile({ suite, scenario, verdict }: Regression): string
 }
 
 /** A short YAML scenario that fails until the violation is fixed. */
-export function renderRegression({ suite, scenario, verdict, finding, module }: Regression): string {
+export function renderRegression({ suite, scenario, verdict, finding, module, formerly }: Regression): string {
   const violation = verdict?.kind === "violated" ? verdict.violation : null;
+  const property = violation?.property ?? formerly;
   const { title, expect, module: _module, ...rest } = scenario;
   const { suite: name, seed, system, workload, faults, phases, ...profiles } = withoutDefaults(suite, rest);
   const document = new Document({
     suite: name,
     module: module === undefined ? undefined : projectPath(module),
-    title: title ?? (violation === null ? "A replayed run" : `Regression of ${violation.property}`),
+    title: title ?? (property === undefined ? "A replayed run" : `Regression of ${property}`),
     ...{ seed, system, ...profiles, workload, faults, phases },
-    expect: expect ?? expectationOf(violation?.property, finding),
+    expect: expect ?? expectationOf(property, finding),
   });
   // One line for each fault, operation or small group of settings, as in the scenarios that people write.
   visit(document, {
