@@ -3,6 +3,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
 import type { MonitorContext } from "../checkers/property.ts";
+import { scenarioOf } from "../harness/campaign.ts";
+import type { Failure } from "../harness/failure.ts";
 import { simulate as define, type Simulation } from "../simulate/index.ts";
 import { Reports } from "./testing.ts";
 import { always, eventually, mustHold, type Running, simulate, sometimes } from "./vitest.ts";
@@ -60,6 +62,16 @@ describe("a test", () => {
     expect(() => trial([{ id: "hard", kind: "always", source: "a test", monitor }], 2)).toThrow(
       /too hard[\s\S]*Replay: npx seatrial replay --suite trial --seed 1[\s\S]*Verdict: UNDECIDED/,
     );
+  });
+
+  test("makes the runs that the command line makes by default", () => {
+    const reports = new Reports();
+    const none = always<TwoPhaseCommit>("none", (nodes) => committed(nodes) === 0);
+    const suite = define<TwoPhaseCommit>("same", { ...definition, requestTo: ["coordinator"], properties: [none] });
+    expect(() => mustHold(suite, { runs: 100, seed: 1, module: "my.test.ts", reports: reports.path })).toThrow();
+    const { origin, original } = reports.json<Failure>("failures", readdirSync(reports.at("failures"))[0]!);
+    expect(original!.scenario).toEqual(scenarioOf(suite, { seed: 1, profile: suite.profiles["quick"]! }, origin!.run));
+    reports.remove();
   });
 
   test("fails without any run", () => {

@@ -44,6 +44,7 @@ export {
 const vitest = process.env["VITEST"] === undefined ? null : await import("vitest");
 
 const WIDTH = 110;
+const RUNS = 100;
 
 /** The options of a simulation that runs as a test. */
 export interface TestOptions {
@@ -71,7 +72,7 @@ export function simulate<T extends MachineTypes>(
 export function simulate(
   name: string,
   simulation: Simulation<MachineTypes> | ProgramSimulation,
-  { runs = 100, seed = 1 }: TestOptions = {},
+  { runs = RUNS, seed = 1 }: TestOptions = {},
 ): AnySuite {
   const suite: AnySuite = "program" in simulation ? define(name, simulation) : define(name, simulation);
   vitest?.test(name, { timeout: 600_000 }, () => {
@@ -118,12 +119,14 @@ export function mustHold(suite: AnySuite, trial: Trial): void {
     if (result.verdict.kind === "unknown")
       unknown.push({ run: null, reason: `${entry.file}: ${result.verdict.reason}` });
   }
-  const plan = { suite: suite.name, profile: suite.profiles["smoke"]!, seed, runs, shard: { index: 0, of: 1 } };
+  // The profile that `seatrial run` has by default, so that a seed gives the same runs in both.
+  const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: RUNS };
+  const plan = { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } };
   const tally = new Tally();
   for (let run = 0; run < runs && tally.violationCount + tally.faults.length === 0; run++)
     tally.add(runBatch(suite, plan, [run]));
   const [found] = tally.violations;
-  if (found !== undefined) throw savedFailure(suite, found, trial, commands);
+  if (found !== undefined) throw savedFailure(suite, found, { ...trial, profile: profile.name }, commands);
   const result = resultOf(
     suite,
     plan,
@@ -161,10 +164,10 @@ function generated(suite: AnySuite, plan: CampaignPlan, run: number): { readonly
 function savedFailure(
   suite: AnySuite,
   run: FoundViolation,
-  { seed, module, reports }: Trial,
+  { seed, profile, module, reports }: Trial & { readonly profile: string },
   commands: ReplayCommands,
 ): Error {
-  const origin = { seed, profile: "smoke", run: run.run };
+  const origin = { seed, profile, run: run.run };
   const found = { ...run, suite: suite.name, bug: null, origin, modules: [module] };
   const finished = shrunkViolation(suite, run.scenario);
   const path = join(reports, "failures", failureFileName(found));
