@@ -79,8 +79,11 @@ export function filesAt(paths: readonly string[]): readonly string[] {
     if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
     if (!statSync(path).isDirectory()) return [path];
     const files = filesIn(path, /\.(ya?ml|json)$/);
-    if (files.length === 0) throw new UsageError(`${path}: expected a directory with .yaml or .json files in it`);
-    return files;
+    if (files.length > 0) return files;
+    const below = readdirSync(path, { withFileTypes: true }).find((entry) => entry.isDirectory());
+    const hint =
+      below === undefined ? "" : `; subdirectories are not searched, so name one, such as ${join(path, below.name)}`;
+    throw new UsageError(`${path}: expected a directory with .yaml or .json files in it${hint}`);
   });
 }
 
