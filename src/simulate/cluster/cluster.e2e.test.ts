@@ -36,6 +36,15 @@ function run(suite: OperatedSuite, parts: object) {
 
 const { suite: budgets } = await import("../../../examples/operator/simulation.ts");
 
+test("an invariant may look at the programs before all processes have started", () => {
+  const suite = simulate<Cluster>("early look", {
+    cluster: {},
+    program: programOf("idle", "setInterval(() => {}, 1000);"),
+    properties: [always("at most one", ({ programs }) => programs.length <= 1)],
+  });
+  expect(run(suite, { system: { nodes: 0 }, phases: { chaosMs: 1000 } }).verdict).toEqual({ kind: "holds" });
+});
+
 test("the example holds when an API server is killed, unless nobody starts its informer again", () => {
   const source = readFileSync(join(example, "operator.ts"), "utf8");
   const deaf = simulate<Cluster>("deaf operator", {

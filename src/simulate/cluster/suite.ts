@@ -184,7 +184,9 @@ function watched(property: Property<OperatedTypes>, context: MonitorContext<Oper
   const ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
   const programs = () =>
     running(
-      context.processes.filter(({ state }) => isProgram(state)) as unknown as readonly ProcessView<ContainerTypes>[],
+      context.processes.filter(
+        ({ state }) => state !== null && isProgram(state),
+      ) as unknown as readonly ProcessView<ContainerTypes>[],
     );
   const view = { content: viewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
   const seen: ConditionContext<OperatedTypes> = { ...context, view };
