@@ -28,4 +28,4 @@ const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}ts
 });
 process.exitCode = status ?? 1;
 // Its files are read as text.
-cpSync(`${top}src/host/realm`, `${top}dist/src/host/realm`, { recursive: true });
+cpSync(`${top}src/sandbox/node/realm`, `${top}dist/src/sandbox/node/realm`, { recursive: true });

@@ -2,7 +2,7 @@ import process from "node:process";
 import { defineConfig } from "vitest/config";
 import { SkipReporter } from "./test/skip-reporter.ts";
 
-const FOLDERS = "{src,models,properties,scenarios,test,upstream}";
+const FOLDERS = "{src,models,properties,scenarios,test,upstream,bench}";
 /** Slow tests, and those that start processes, browsers or servers. */
 const END_TO_END = `${FOLDERS}/**/*.e2e.test.ts`;
 
@@ -38,7 +38,7 @@ export default defineConfig({
       enabled: isCounting,
       provider: "v8",
       include: ["models/**/*.ts", "src/**/*.ts", "properties/**/*.ts"],
-      exclude: ["**/*.test.ts", "src/bench/**"],
+      exclude: ["**/*.test.ts"],
       reporter: ["text-summary", "html", "lcov"],
       reportsDirectory: "reports/coverage",
     },

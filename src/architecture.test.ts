@@ -1,116 +1,179 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { dirname, join, normalize, relative } from "node:path";
+import { dirname, join } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 
 const top = fileURLToPath(new URL("..", import.meta.url));
 
-/** The layers, lowest first. A file imports from its own layer and from lower ones. */
-const LAYERS: readonly (readonly [name: string, matches: RegExp])[] = [
-  ["models/kernel", /^models\/kernel\//],
-  ["models/machinery", /^models\/machinery\//],
-  ["models", /^models\//],
-  ["src/simulator", /^src\/simulator\//],
-  ["src/checkers", /^src\/checkers\//],
-  ["src/narration", /^src\/narration\//],
-  ["properties", /^properties\//],
-  ["src/host", /^src\/host\//],
-  ["src/harness", /^src\/harness\//],
-  ["src/manifests", /^src\/manifests\//],
-  ["src/kubernetes-api", /^src\/kubernetes-api\//],
-  ["src/suites", /^src\/suites\//],
-  ["src/console", /^src\/console\//],
-  ["src/simulate", /^src\/simulate\//],
-  ["src/neighbours", /^src\/neighbours\//],
-  ["src/index.ts", /^src\/index\.ts$/],
-  ["src/reporters", /^src\/reporters\//],
-  ["src/check", /^src\/check\//],
-  ["src/serve", /^src\/serve\//],
-  ["src/page", /^src\/page\//],
-  ["src/cli and src/bench", /^src\/(cli|bench)\//],
+/** The layers, lowest first. A file belongs to the first that contains it. */
+const LAYERS = [
+  "models/kernel/",
+  "models/machinery/",
+  "models/",
+  "src/simulator/",
+  "src/checkers/",
+  "src/narration/",
+  "properties/",
+  "src/harness/",
+  "src/reporters/",
+  "src/sandbox/",
+  "src/cluster/",
+  "src/suites/",
+  "src/api/",
+  "src/index.ts",
+  "src/entries/",
+  "src/loader/",
+  "src/tools/",
+  "src/web/",
+  "src/runner/",
+  "src/cli/",
+  "src/compat/",
 ];
 
-/** What models share: their code may be used by any of those above. */
+/** Any model may use the code of these. */
 const LIBRARIES = ["kernel", "machinery"];
 
-const files = ["models", "src", "properties", "scenarios"]
+/** Where clocks, randomness, the environment and Node's modules may be used. Everything else also runs in a browser. */
+const IMPURE = [
+  "src/sandbox/",
+  "src/cluster/manifests/files.ts",
+  "src/loader/",
+  "src/tools/histories/",
+  "src/tools/init/",
+  "src/tools/outages/expectations-file.ts",
+  "src/tools/schedule/writer.ts",
+  "src/tools/serve/server/",
+  "src/runner/",
+  "src/cli/",
+  "src/compat/",
+];
+const USER_INTERFACES = ["src/web/app/", "src/web/play/app/"];
+
+/**
+ * A read waits for the watch cache, and the cache answers the reads that wait. Parting the two would move code that the
+ * seeded bugs of users name.
+ */
+const ALLOWED_CYCLE = ["models/apiserver/cacher/fresh.ts", "models/apiserver/rest/"];
+
+const sources = ["models", "src", "properties", "scenarios"]
   .flatMap((folder) =>
-    readdirSync(join(top, folder), { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
+    readdirSync(top + folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
   )
-  .filter((file) => /\.(ts|mjs)$/.test(file) && !/\.d\.ts$/.test(file))
+  .filter((file) => /\.([cm]?[jt]s|[jt]sx)$/.test(file) && !/\.test\.ts$|\/testdata\//.test(file))
   .sort();
-const sources = files.filter((file) => !file.endsWith(".test.ts"));
 
-function read(file: string): string {
-  return readFileSync(join(top, file), "utf8");
-}
+const isBelow = (paths: string[], file: string) => paths.some((path) => file.startsWith(path));
+const layerOf = (file: string) => LAYERS.findIndex((layer) => file.startsWith(layer));
+const read = (file: string) => readFileSync(top + file, "utf8");
 
-function importsOf(file: string): string[] {
-  const found = read(file).matchAll(/(?:from|import\()\s*"([^"]+)"/g);
-  return [...found].map(([, specifier]) =>
-    specifier!.startsWith(".") ? relative(top, normalize(join(top, dirname(file), specifier!))) : specifier!,
-  );
-}
-
-function layerOf(file: string): number {
-  return LAYERS.findIndex(([, matches]) => matches.test(file));
-}
+/** Static and dynamic imports, those of types and those in JSDoc included. */
+const IMPORTS = new Map(
+  sources.map((file) => {
+    const found = read(file).matchAll(
+      /(?:^(?:import|export)\b[^;"]*?from|^import|@import\b[^"]*|\bimport\()\s*"([^"]+)"/gm,
+    );
+    const imports = [...found].map(([text, specifier]) => ({
+      isOwn: specifier!.startsWith("."),
+      isEager: /^(?:import|export) (?!type )/.test(text),
+      target: specifier!.startsWith(".") ? join(dirname(file), specifier!) : specifier!,
+    }));
+    return [file, imports];
+  }),
+);
+const OWN_IMPORTS = [...IMPORTS].flatMap(([file, imports]) =>
+  imports.filter(({ isOwn }) => isOwn).map((found) => ({ file, ...found })),
+);
 
 /** The source without comments and the content of strings, in which words mean nothing. */
-function codeOf(file: string): string {
+function codeOf(file: string) {
   return read(file)
     .replace(/\/\*[\s\S]*?\*\//g, "")
     .replace(/\/\/.*$/gm, "")
     .replace(/"(?:[^"\\]|\\.)*"/g, '""');
 }
 
+/** The cycles that a depth-first search closes, each as `a → b → a`. */
+function cyclesIn(edges: string[][]) {
+  const targets = new Map();
+  for (const [from, to] of edges) targets.set(from, (targets.get(from) ?? new Set()).add(to));
+  const cycles: string[] = [];
+  const visited = new Set();
+  const visit = (node: string, path: string[]) => {
+    if (path.includes(node)) cycles.push([...path.slice(path.indexOf(node)), node].join(" → "));
+    if (visited.has(node)) return;
+    visited.add(node);
+    for (const next of targets.get(node) ?? []) visit(next, [...path, node]);
+  };
+  for (const node of targets.keys()) visit(node, []);
+  return cycles;
+}
+
+/** An import as an edge between two entries of the innermost folder that has both files. Folders end with `/`. */
+function entriesOf({ file, target }: { file: string; target: string }) {
+  const [from, to] = [file.split("/"), target.split("/")];
+  const depth = from.findIndex((name, i) => name !== to[i]) + 1;
+  return [from, to].map((names) => names.slice(0, depth).join("/") + (depth < names.length ? "/" : ""));
+}
+
 describe("architecture", () => {
-  test.each(sources)("%s imports from its own layer and lower ones", (file) => {
-    const layer = layerOf(file);
-    expect(layer, `${file} belongs to no layer`).toBeGreaterThanOrEqual(0);
-    for (const imported of importsOf(file).filter((name) => layerOf(name) >= 0))
-      expect(layerOf(imported), `${file} imports ${imported}`).toBeLessThanOrEqual(layer);
+  test("every file belongs to a layer", () => {
+    expect(sources.filter((file) => layerOf(file) < 0)).toEqual([]);
   });
+
+  test("a file imports from its own layer and lower ones", () => {
+    const upwards = OWN_IMPORTS.filter(({ file, target }) => layerOf(target) < 0 || layerOf(target) > layerOf(file));
+    expect(upwards.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
+  });
+
+  test("no folders import each other, not even types", () => {
+    const edges = OWN_IMPORTS.filter(
+      ({ file, target }) => !(file === ALLOWED_CYCLE[0] && target.startsWith(ALLOWED_CYCLE[1]!)),
+    )
+      .map(entriesOf)
+      // The layers order the top folders.
+      .filter((edge) => edge.every((entry) => /\/.*\/$/.test(entry)));
+    expect(cyclesIn(edges)).toEqual([]);
+  });
+
+  test("in src, no folder imports a file that imports that folder", () => {
+    const edges = OWN_IMPORTS.filter(({ file, target }) => [file, target].every((path) => path.startsWith("src/")));
+    expect(cyclesIn(edges.map(entriesOf)).filter((cycle) => /\/( |$)/.test(cycle))).toEqual([]);
+  });
+
+  test("outside models, no files import each other's values", () => {
+    const edges = OWN_IMPORTS.filter(({ file, isEager }) => isEager && !file.startsWith("models/"));
+    expect(cyclesIn(edges.map(({ file, target }) => [file, target]))).toEqual([]);
+  });
+
+  test.each(["models/kernel/", "models/machinery/", "models/apiserver/"])(
+    "no files of %s import each other",
+    (folder) => {
+      const edges = OWN_IMPORTS.filter(({ file }) => file.startsWith(folder));
+      expect(cyclesIn(edges.map(({ file, target }) => [file, target]))).toEqual([]);
+    },
+  );
 
   test("a model imports nothing from outside, and of another model only types", () => {
     for (const file of sources.filter((name) => name.startsWith("models/"))) {
       const model = file.split("/")[1]!;
-      for (const imported of importsOf(file)) {
-        expect(imported, `${file} imports ${imported}`).toMatch(/^models\//);
-        const other = imported.split("/")[1]!;
-        if (other === model || LIBRARIES.includes(other)) continue;
-        expect(imported, `${file}`).toMatch(/\/types\.ts$/);
+      for (const { target } of IMPORTS.get(file)!) {
+        expect(target, `${file} imports ${target}`).toMatch(/^models\//);
+        const other = target.split("/")[1]!;
+        if (other !== model && !LIBRARIES.includes(other)) expect(target, file).toMatch(/\/types\.ts$/);
       }
     }
   });
 
-  test.each(["models/kernel", "models/machinery", "models/apiserver"])("%s has no circle of imports", (folder) => {
-    const path: string[] = [];
-    const visited = new Set<string>();
-    const visit = (file: string): void => {
-      expect(path, [...path, file].join(" imports ")).not.toContain(file);
-      if (visited.has(file)) return;
-      visited.add(file);
-      path.push(file);
-      for (const imported of importsOf(file)) if (imported.startsWith(`${folder}/`)) visit(imported);
-      path.pop();
-    };
-    for (const file of sources) if (file.startsWith(`${folder}/`)) visit(file);
-  });
-
-  test("clocks, chance and the environment are for the command line, benchmarks, browsers and what runs programs", () => {
+  test("pure folders use no clock, randomness or environment", () => {
     const forbidden =
       /\b(Math\.random|Date\b|performance\.|process\.(env|argv|hrtime|exit|memoryUsage|cwd)|setTimeout|setInterval)/;
-    for (const file of sources.filter((name) => !/^src\/(cli|bench|host|neighbours|page\/(play\/)?app)\//.test(name)))
+    for (const file of sources.filter((name) => !isBelow([...IMPURE, ...USER_INTERFACES], name)))
       expect(codeOf(file).match(forbidden)?.[0], file).toBeUndefined();
   });
 
-  test("only the command line, the benchmarks and what runs programs use node's own modules", () => {
-    for (const file of sources.filter((name) => !/^src\/(cli|bench|host|neighbours)\//.test(name)))
-      expect(
-        importsOf(file).filter((name) => name.startsWith("node:")),
-        file,
-      ).toEqual([]);
+  test("pure folders and user interfaces import none of Node's modules", () => {
+    const usesNode = (file: string) => IMPORTS.get(file)!.some(({ target }) => target.startsWith("node:"));
+    expect(sources.filter((file) => !isBelow(IMPURE, file) && usesNode(file))).toEqual([]);
   });
 
   test("models keep no state in a module", () => {
@@ -118,12 +181,16 @@ describe("architecture", () => {
       expect(codeOf(file).match(/^(export )?let .*$/m)?.[0], file).toBeUndefined();
   });
 
-  test("fast-check is used behind one module", () => {
-    for (const file of sources.filter((name) => name !== "src/harness/fast-check.ts"))
-      expect(importsOf(file), file).not.toContain("fast-check");
+  test.each([
+    ["fast-check", "src/harness/fast-check.ts"],
+    ["commander", "src/cli/"],
+  ])("only one place uses %s: %s", (library, place) => {
+    const users = sources.filter((file) => IMPORTS.get(file)!.some(({ target }) => target === library));
+    // That file only preloads packages.
+    expect(users.filter((file) => !isBelow([place, "src/loader/hooks/packages.mjs"], file))).toEqual([]);
   });
 
   test("files stay small", () => {
-    for (const file of sources) expect(read(file).split("\n").length, file).toBeLessThanOrEqual(600);
+    expect(sources.filter((file) => read(file).split("\n").length > 600)).toEqual([]);
   });
 });

@@ -25,24 +25,6 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
-// What must hold, with a monitor of its own.
-export type { Evidence, Monitor, MonitorContext, Property } from "./checkers/property.ts";
-// A suite: scenarios, how they are generated, and how they are run.
-export { type Arbitrary, fc } from "./harness/fast-check.ts";
-export {
-  type RunOptions,
-  type RunResult,
-  requestId,
-  runScenario,
-  type Verdict,
-  type Violation,
-} from "./harness/run.ts";
-export { type Operation, type Scenario, scenarioFields } from "./harness/scenario.ts";
-export { type Checked, check, defaulting, type Flaw, Milliseconds, whole, within } from "./harness/schema.ts";
-export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
-// What programs need beside them.
-export { type PostgresOptions, postgres } from "./neighbours/postgres/index.ts";
-export { type RedisOptions, redis } from "./neighbours/redis/index.ts";
 // A simulation: a machine, a program or a cluster, and what must hold.
 export {
   type Answer,
@@ -60,7 +42,25 @@ export {
   type SimulationSuite,
   simulate,
   sometimes,
-} from "./simulate/index.ts";
+} from "./api/index.ts";
+// What must hold, with a monitor of its own.
+export type { Evidence, Monitor, MonitorContext, Property } from "./checkers/property.ts";
+// A suite: scenarios, how they are generated, and how they are run.
+export { type Arbitrary, fc } from "./harness/fast-check.ts";
+export {
+  type RunOptions,
+  type RunResult,
+  requestId,
+  runScenario,
+  type Verdict,
+  type Violation,
+} from "./harness/run.ts";
+export { type Operation, type Scenario, scenarioFields } from "./harness/scenario.ts";
+export { type Checked, check, defaulting, type Flaw, Milliseconds, whole, within } from "./harness/schema.ts";
+export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
+// What programs need beside them.
+export { type PostgresOptions, postgres } from "./sandbox/postgres/index.ts";
+export { type RedisOptions, redis } from "./sandbox/redis/index.ts";
 
 // The simulated world.
 export { hashText } from "./simulator/hash.ts";

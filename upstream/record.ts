@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { loadScenario } from "../src/cli/load.ts";
+import { loadScenario } from "../src/loader/scenarios.ts";
 import { SUITES } from "../src/suites/index.ts";
 import { PARTS, transcriptOf } from "./parts.ts";
 import { writeTranscript } from "./transcript.ts";

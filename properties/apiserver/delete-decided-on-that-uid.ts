@@ -1,7 +1,6 @@
 import type { RequestId } from "../../models/kernel/index.ts";
-import type { ApiResponse } from "../../models/machinery/api.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
-import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import { callLedgerOf, keyOfRequest, uidAnswered } from "../cluster/calls.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 
@@ -48,11 +47,4 @@ function seenBy(process: ClusterProcess, resource: string, key: string): Uid | n
   const { kind } = process.config;
   if (kind === "kubectl" || (resource === "pods" && kind !== "kubelet")) return null;
   return cachedObject(process.state, resource, key)?.metadata.uid ?? null;
-}
-
-/** The UID of the object that was deleted; null: the delete failed, or its answer names none. */
-export function uidAnswered(response: ApiResponse): Uid | null {
-  if (response.kind === "object") return response.object.metadata.uid ?? null;
-  if (response.kind !== "status" || response.status.status !== "Success") return null;
-  return response.status.details?.uid ?? null;
 }

@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName, UserName } from "../../models/machinery/api.ts";
-import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import type { KubeObject, Uid } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { Monitor } from "../../src/checkers/property.ts";
 import type { ClusterContext, ClusterMessage, ClusterProcess } from "./cluster-property.ts";
@@ -110,4 +110,11 @@ export function keyOfRequest(request: ApiRequest): string {
 /** The object of a successful answer, or null. */
 export function objectAnswered(response: ApiResponse): KubeObject | null {
   return response.kind === "object" ? response.object : null;
+}
+
+/** The UID of the object that was deleted; null: the delete failed, or its answer names none. */
+export function uidAnswered(response: ApiResponse): Uid | null {
+  if (response.kind === "object") return response.object.metadata.uid ?? null;
+  if (response.kind !== "status" || response.status.status !== "Success") return null;
+  return response.status.details?.uid ?? null;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { loadCatalogue } from "../../src/cli/catalogue.ts";
-import { loadFindings, propertiesBroken } from "../../src/cli/known.ts";
+import { loadCatalogue } from "../../src/runner/bugs/catalogue.ts";
+import { loadFindings, propertiesBroken } from "../../src/runner/bugs/known-findings.ts";
 import { SUITES } from "../../src/suites/index.ts";
 
 const bugs = loadCatalogue().map(({ bug }) => bug);

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from "vitest";
-import { forWorkers, loadFindings } from "../../src/cli/known.ts";
-import { loadScenario } from "../../src/cli/load.ts";
-import { Pool } from "../../src/cli/pool.ts";
 import type { Verdict } from "../../src/harness/run.ts";
+import { loadScenario } from "../../src/loader/scenarios.ts";
+import { forWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
+import { Pool } from "../../src/runner/workers/pool.ts";
 import { SUITES } from "../../src/suites/index.ts";
 
 const findings = loadFindings(SUITES);

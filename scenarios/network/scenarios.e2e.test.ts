@@ -1,9 +1,9 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { filesIn } from "../../src/cli/corpus.ts";
-import { describeScenarios } from "../../src/cli/scenario-testing.ts";
+import { filesIn } from "../../src/loader/corpus.ts";
 import { networkSuite } from "../../src/suites/network/suite.ts";
+import { describeScenarios } from "../../test/scenarios.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const named = describeScenarios(networkSuite, here);

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import { bugNamed, loadCatalogue, patchedBug } from "../../src/cli/catalogue.ts";
-import { mismatchOf } from "../../src/cli/corpus.ts";
-import { loadScenario } from "../../src/cli/load.ts";
-import { Pool } from "../../src/cli/pool.ts";
 import type { RunResult } from "../../src/harness/run.ts";
+import { mismatchOf } from "../../src/loader/corpus.ts";
+import { loadScenario } from "../../src/loader/scenarios.ts";
+import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
+import { Pool } from "../../src/runner/workers/pool.ts";
 import { raftSuite } from "../../src/suites/raft/suite.ts";
 
 const named = (name: string) => loadScenario([raftSuite], fileURLToPath(new URL(`${name}.yaml`, import.meta.url)));

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { describeScenarios } from "../../src/cli/scenario-testing.ts";
 import { raftSuite } from "../../src/suites/raft/suite.ts";
+import { describeScenarios } from "../../test/scenarios.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const named = describeScenarios(raftSuite, here);

@@ -1,8 +1,8 @@
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { bugNamed, loadCatalogue, patchedBug } from "../../src/cli/catalogue.ts";
-import { loadScenario } from "../../src/cli/load.ts";
-import { Pool } from "../../src/cli/pool.ts";
+import { loadScenario } from "../../src/loader/scenarios.ts";
+import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
+import { Pool } from "../../src/runner/workers/pool.ts";
 import { storeSuite } from "../../src/suites/store/suite.ts";
 
 const catalogue = loadCatalogue();

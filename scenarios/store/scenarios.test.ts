@@ -1,10 +1,10 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { filesIn } from "../../src/cli/corpus.ts";
-import { describeScenarios } from "../../src/cli/scenario-testing.ts";
 import { runScenario } from "../../src/harness/run.ts";
+import { filesIn } from "../../src/loader/corpus.ts";
 import { storeSuite } from "../../src/suites/store/suite.ts";
+import { describeScenarios } from "../../test/scenarios.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const named = describeScenarios(storeSuite, here);

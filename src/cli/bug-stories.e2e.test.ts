@@ -1,13 +1,13 @@
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { Reports, seatrial } from "../../test/cli.ts";
 import type { Failure } from "../harness/failure.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { fitting } from "../harness/schema.ts";
+import { loadBug, patchedBug } from "../runner/bugs/catalogue.ts";
+import type { PatchedBug } from "../runner/tasks/judge.ts";
+import { Pool } from "../runner/workers/pool.ts";
 import { raftSuite } from "../suites/raft/suite.ts";
-import { loadBug, patchedBug } from "./catalogue.ts";
-import type { PatchedBug } from "./judge.ts";
-import { Pool } from "./pool.ts";
-import { Reports, seatrial } from "./testing.ts";
 
 const top = fileURLToPath(new URL("../..", import.meta.url));
 const pool = new Pool({ workers: 1, suites: [] });

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { inProcess, Reports, seatrial } from "./testing.ts";
+import { inProcess, Reports, seatrial } from "../../test/cli.ts";
 
 const TESTDATA = fileURLToPath(new URL("../checkers/testdata/", import.meta.url));
 

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
+import { inProcess, Reports } from "../../test/cli.ts";
 import { describeWithData } from "../../test/data.ts";
 import { type HistoriesResult, HistoriesResultSchema } from "../harness/histories.ts";
 import { check } from "../harness/schema.ts";
 import { sizeOption } from "./options.ts";
-import { inProcess, Reports } from "./testing.ts";
 
 const TESTDATA = fileURLToPath(new URL("../checkers/testdata/", import.meta.url));
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
-import type { CheckResult } from "../check/index.ts";
-import { inProcess, Reports } from "./testing.ts";
+import { inProcess, Reports } from "../../test/cli.ts";
+import type { CheckResult } from "../tools/outages/index.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -26,14 +26,3 @@ export function statusOf({ verdict, interrupted, faults }: CampaignResult): Exit
   if (faults.length > 0) return faults.every(({ message }) => isConditionError(message)) ? EXIT.usage : EXIT.fault;
   return verdict === "holds" ? EXIT.holds : EXIT.undecided;
 }
-
-/** A mistake in the command line or in an input file. Each line says where it is, and what was expected. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
-  readonly lines: readonly string[];
-
-  constructor(...lines: readonly string[]) {
-    super(lines.join("\n"));
-    this.lines = lines;
-  }
-}

@@ -2,12 +2,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import type { Property } from "../checkers/property.ts";
+import { isSavedRegression, namedScenarios } from "../loader/corpus.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import type { LoadedScenario } from "../loader/scenarios.ts";
+import { loadCatalogue } from "../runner/bugs/catalogue.ts";
+import { loadFindings } from "../runner/bugs/known-findings.ts";
 import { SUITES } from "../suites/index.ts";
-import { loadCatalogue } from "./catalogue.ts";
-import { isSavedRegression, namedScenarios } from "./corpus.ts";
-import { loadFindings } from "./known.ts";
-import type { LoadedScenario } from "./load.ts";
-import { PROJECT_ROOT } from "./project.ts";
 
 const bugs = loadCatalogue().map(({ bug }) => bug);
 const findings = loadFindings(SUITES).map(({ finding }) => finding);

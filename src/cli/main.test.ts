@@ -1,11 +1,11 @@
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { FIXTURES } from "../../test/cli.ts";
 import { nearest } from "../narration/nearest.ts";
 import { REPORTERS } from "../reporters/index.ts";
-import { loadCatalogue, patchedBug } from "./catalogue.ts";
+import { loadCatalogue, patchedBug } from "../runner/bugs/catalogue.ts";
 import { main } from "./main.ts";
 import { durationOption, shardOption, wholeOption } from "./options.ts";
-import { FIXTURES } from "./testing.ts";
 
 let output = "";
 const SUITES = ["--suites", `${FIXTURES}suites.ts`];

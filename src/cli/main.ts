@@ -1,8 +1,10 @@
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
+import { VERSION } from "../loader/project.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import { printableLines } from "../narration/text.ts";
 import { REPORTERS } from "../reporters/index.ts";
-import { EXIT, type ExitStatus, UsageError } from "./exit.ts";
+import { EXIT, type ExitStatus } from "./exit.ts";
 import { HELP } from "./help.ts";
 import {
   checkOption,
@@ -14,7 +16,6 @@ import {
   speedOption,
   wholeOption,
 } from "./options.ts";
-import { VERSION } from "./project.ts";
 
 /**
  * Runs the command line.

@@ -1,4 +1,6 @@
 import { InvalidArgumentError } from "commander";
+import type { ReplayCheck } from "../runner/replay/command.ts";
+import { secondsIn } from "../tools/outages/expectations-file.ts";
 
 /** Parses a whole number in a range. */
 export function wholeOption(minimum: number, maximum: number): (text: string) => number {
@@ -15,12 +17,6 @@ export function durationOption(text: string): number {
   const seconds = secondsIn(text) ?? 0;
   if (seconds <= 0) throw new InvalidArgumentError("Expected a duration such as 90s, 5m or 1h.");
   return seconds;
-}
-
-/** The seconds of a duration, or null if the text is none. */
-export function secondsIn(text: string): number | null {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text);
-  return match === null ? null : Number(match[1]) * { ms: 0.001, s: 1, m: 60, h: 3600 }[match[2] ?? "s"]!;
 }
 
 /** Parses a size such as `512MiB` or `1.5GiB` into bytes. `MB` and `M` mean the same as `MiB`. */
@@ -45,14 +41,6 @@ export function shardOption(text: string): Shard {
   if (index < 1 || index > of || of > 10_000)
     throw new InvalidArgumentError("Expected part/parts, for example 2/4 for the second of four.");
   return { index: index - 1, of };
-}
-
-/** What `replay --check` verifies. */
-export interface ReplayCheck {
-  /** The digest of the scenario. */
-  readonly scenario: string;
-  /** The beginning of the trace hash of the reported run. */
-  readonly trace: string | undefined;
 }
 
 /** Parses `--check`, as reports print it. */

@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { CHROMIUM, QUIET } from "../../test/browser.ts";
+import { inProcess } from "../../test/cli.ts";
 import { runScenario } from "../harness/run.ts";
+import { loadScenario } from "../loader/scenarios.ts";
+import { pageOfPlay } from "../runner/pages/html.ts";
 import { SUITES } from "../suites/index.ts";
 import { networkSuite } from "../suites/network/suite.ts";
-import { CHROMIUM, QUIET } from "./browser-testing.ts";
-import { loadScenario } from "./load.ts";
-import { pageOfPlay } from "./page.ts";
-import { inProcess } from "./testing.ts";
 
 const HOSTILE = `</script><img src=x onerror="window.broken = true">`;
 

@@ -10,9 +10,9 @@ if (major < 20 || (major === 20 && minor < 19)) {
 }
 // Newer versions of Node.js start faster from their cache of compiled code.
 module.enableCompileCache?.();
-const { acceptOwnSources, isCheckout } = await import("./typescript.mjs");
+const { acceptOwnSources, isCheckout } = await import("../loader/hooks/typescript.mjs");
 if (isCheckout) {
-  await import("./packages.mjs");
+  await import("../loader/hooks/packages.mjs");
   acceptOwnSources();
 }
 const { main } = await import(isCheckout ? "./main.ts" : "../../dist/src/cli/main.js");

@@ -4,9 +4,9 @@ import type { IncomingMessage } from "node:http";
 import * as https from "node:https";
 import * as k8s from "@kubernetes/client-node";
 import { afterAll, expect, test } from "vitest";
-import { mustBeOurs } from "./serving/kubeconfig.ts";
-import { LocalServer } from "./serving/server.ts";
-import { Reports, seatrial } from "./testing.ts";
+import { Reports, seatrial } from "../../test/cli.ts";
+import { mustBeOurs } from "../tools/serve/server/kubeconfig.ts";
+import { LocalServer } from "../tools/serve/server/server.ts";
 
 const reports = new Reports();
 const kubeconfig = reports.at("kubeconfig");

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
+import { loadEither } from "../loader/scenarios.ts";
 import { PLAIN } from "../reporters/text.ts";
+import { verdictOf } from "../runner/replay/report.ts";
+import { Pool } from "../runner/workers/pool.ts";
 import { SUITES } from "../suites/index.ts";
-import { loadEither } from "./load.ts";
-import { Pool } from "./pool.ts";
-import { verdictOf } from "./replay-report.ts";
 
 const top = fileURLToPath(new URL("../..", import.meta.url));
 const pool = new Pool({ workers: 1, suites: [] });

@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
-import { addedUp } from "../harness/parts.ts";
+import { inProcess, Reports } from "../../test/cli.ts";
+import { addedUp } from "../harness/shards.ts";
 import { caveatsOf, decide } from "../harness/verdict.ts";
 import * as junit from "../reporters/junit.ts";
 import * as markdown from "../reporters/markdown.ts";
 import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "../reporters/sample.ts";
 import * as text from "../reporters/text.ts";
 import { statusOf } from "./exit.ts";
-import { inProcess, Reports } from "./testing.ts";
 
 const SUITE = SAMPLE_HOLDS.suites[0]!;
 const withSuite = (changes: object) => ({ ...SAMPLE_HOLDS, suites: [{ ...SUITE, ...changes }] });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { forWorkers, loadFindings } from "../cli/known.ts";
-import { Pool } from "../cli/pool.ts";
 import { type CampaignPlan, type FoundViolation, runBatch, runsOf } from "../harness/campaign.ts";
 import type { AnySuite } from "../harness/suite.ts";
+import { forWorkers, loadFindings } from "../runner/bugs/known-findings.ts";
+import { Pool } from "../runner/workers/pool.ts";
 import { SUITES } from "./index.ts";
 
 /** A run of a cluster takes about ten times as long as one of Raft or the store. */

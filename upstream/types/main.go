@@ -54,11 +54,11 @@ func main() {
 		w.visit(t)
 	}
 	top := "../models/machinery/types/"
-	write(top+"core.ts", "CORE", w.sections(func(name string) bool { return name == "meta.v1" || name == "core.v1" }))
-	write(top+"groups.ts", "GROUPS", w.sections(func(name string) bool { return name != "meta.v1" && name != "core.v1" }))
+	write(top+"core.generated.ts", "CORE", w.sections(func(name string) bool { return name == "meta.v1" || name == "core.v1" }))
+	write(top+"groups.generated.ts", "GROUPS", w.sections(func(name string) bool { return name != "meta.v1" && name != "core.v1" }))
 	discovery := filepath.Join(documents, "discovery")
 	table := append(coreResources(filepath.Join(discovery, "api__v1.json")), resources(filepath.Join(discovery, "aggregated_v2.json"))...)
-	write("../src/kubernetes-api/discovery/table.ts", "TABLE", table)
+	write("../src/cluster/http/discovery/table.generated.ts", "TABLE", table)
 }
 
 func typeOf[T any]() reflect.Type { return reflect.TypeOf((*T)(nil)).Elem() }

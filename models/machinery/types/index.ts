@@ -1,7 +1,7 @@
 import { assert, interned } from "../../kernel/index.ts";
 import { base64Flaw } from "../base64.ts";
-import { CORE } from "./core.ts";
-import { GROUPS } from "./groups.ts";
+import { CORE } from "./core.generated.ts";
+import { GROUPS } from "./groups.generated.ts";
 
 /**
  * The built-in types of the API: names, types and protobuf numbers of all fields, and how their values are merged.

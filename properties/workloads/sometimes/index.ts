@@ -11,8 +11,7 @@ import type {
   ReplicaSet,
   Uid,
 } from "../../../models/machinery/kinds/index.ts";
-import { uidAnswered } from "../../apiserver/delete-decided-on-that-uid.ts";
-import { keyOfRequest } from "../../cluster/calls.ts";
+import { keyOfRequest, uidAnswered } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { cachedObject } from "../../cluster/informers.ts";
 import type { Change } from "../../cluster/ledger.ts";

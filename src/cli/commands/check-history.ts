@@ -5,20 +5,21 @@ import type { HistoryFlaw } from "../../checkers/formats/events.ts";
 import { MODEL_NAMES, type ModelName, modelsWith } from "../../checkers/formats/models.ts";
 import { operationNames } from "../../checkers/formats/source.ts";
 import type { IsolationLevel } from "../../checkers/transactions/levels.ts";
+import { reasonOf } from "../../cluster/manifests/files.ts";
 import type { HistoriesResult, HistoryResult } from "../../harness/histories.ts";
-import { reasonOf } from "../../host/user-files.ts";
+import { NODE_VERSION, VERSION } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { mustBeWritable } from "../../loader/writing.ts";
 import { printable } from "../../narration/text.ts";
 import { counted } from "../../reporters/format.ts";
 import { printableResult, renderHistory } from "../../reporters/histories.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { Output } from "../findings.ts";
-import { HeapWatch } from "../heap.ts";
-import { judge } from "../history-judges.ts";
-import { pageOfHistories } from "../page.ts";
+import { Progress } from "../../runner/campaign/progress.ts";
+import { Output } from "../../runner/failure-files.ts";
+import { pageOfHistories } from "../../runner/pages/html.ts";
+import { judge } from "../../tools/histories/check.ts";
+import { HeapWatch } from "../../tools/histories/heap.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 import { paintFor } from "../paint.ts";
-import { Progress } from "../progress.ts";
-import { NODE_VERSION, VERSION } from "../project.ts";
-import { mustBeWritable } from "../writing.ts";
 
 /** The options of `check-history`, as commander gives them. */
 export interface CheckHistoryCommandOptions {

@@ -1,5 +1,18 @@
 import process from "node:process";
-import { renderFix } from "../../check/fix/index.ts";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { describeFlaws, type Manifests, readManifests } from "../../cluster/manifests/index.ts";
+import { readDocument } from "../../loader/document.ts";
+import { filesBelow, manifestFile } from "../../loader/manifests.ts";
+import { nodesIn, warnOf } from "../../loader/nodes.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { mustBeWritable, writeWhole } from "../../loader/writing.ts";
+import { printableLines } from "../../narration/text.ts";
+import { tryAll } from "../../runner/outages/experiments.ts";
+import { fixFor } from "../../runner/outages/fixing.ts";
+import { pageOfCheck } from "../../runner/pages/html.ts";
+import { expectationsFor } from "../../tools/outages/expectations-file.ts";
+import { renderFix } from "../../tools/outages/fix/index.ts";
+import { incidentsNamed } from "../../tools/outages/incident-names.ts";
 import {
   type CheckResult,
   type Expectation,
@@ -13,21 +26,9 @@ import {
   problemsIn,
   renderCalm,
   renderIncidents,
-} from "../../check/index.ts";
-import { shownPath } from "../../host/user-files.ts";
-import { describeFlaws, type Manifests, readManifests } from "../../manifests/index.ts";
-import { printableLines } from "../../narration/text.ts";
-import { readDocument } from "../document.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { expectationsFor } from "../expectations.ts";
-import { fixFor } from "../fixing.ts";
-import { incidentsNamed } from "../incidents.ts";
-import { filesBelow, manifestFile } from "../manifests.ts";
-import { nodesIn, warnOf } from "../nodes.ts";
-import { tryAll } from "../ordeals.ts";
-import { pageOfCheck } from "../page.ts";
+} from "../../tools/outages/index.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 import { paintFor } from "../paint.ts";
-import { mustBeWritable, writeWhole } from "../writing.ts";
 
 /** The options of `check`, as commander gives them. */
 export interface CheckCommandOptions {

@@ -1,9 +1,10 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import process from "node:process";
-import { shownPath } from "../../host/user-files.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { type Manifest, type Route, type Service, serviceOf, servicesIn } from "../service.ts";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { type Manifest, type Route, type Service, serviceOf, servicesIn } from "../../tools/init/service.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a first simulation for the project in the current directory. */
 export async function init(given: string | undefined): Promise<ExitStatus> {

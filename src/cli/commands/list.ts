@@ -1,12 +1,12 @@
 import process from "node:process";
 import type { AnySuite } from "../../harness/suite.ts";
+import { namedScenarios, nameOf } from "../../loader/corpus.ts";
+import { loadSuites, pickSuites } from "../../loader/suites.ts";
 import { counted, table, wrapped } from "../../reporters/format.ts";
+import { loadCatalogue } from "../../runner/bugs/catalogue.ts";
+import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
-import { loadCatalogue } from "../catalogue.ts";
-import { namedScenarios, nameOf } from "../corpus.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
-import { loadFindings } from "../known.ts";
-import { loadSuites, pickSuites } from "../suites.ts";
 
 /** The options of `list`, as commander gives them. */
 export interface ListCommandOptions {

@@ -1,18 +1,19 @@
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { clusterToUse, PODS_MAX, podsAskedFor } from "../../check/cluster.ts";
-import { shownPath } from "../../host/user-files.ts";
-import { readManifests } from "../../manifests/index.ts";
-import { EXAMPLES } from "../../page/play/examples.ts";
-import type { Opening } from "../../page/play/journal.ts";
-import type { ManifestSpec } from "../../suites/cluster/schema.ts";
-import { inOrderOfKinds } from "../../suites/cluster/user-manifests.ts";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { readManifests } from "../../cluster/manifests/index.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { inOrderOfKinds } from "../../cluster/scenario/user-manifests.ts";
+import { manifestsBelow } from "../../loader/manifests.ts";
+import { nodesIn } from "../../loader/nodes.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { mustBeWritable, writeWhole } from "../../loader/writing.ts";
+import { pageOfPlay } from "../../runner/pages/html.ts";
 import { networkSuite } from "../../suites/network/suite.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { manifestsBelow } from "../manifests.ts";
-import { nodesIn } from "../nodes.ts";
-import { pageOfPlay } from "../page.ts";
-import { mustBeWritable, writeWhole } from "../writing.ts";
+import { clusterToUse, PODS_MAX, podsAskedFor } from "../../tools/outages/cluster.ts";
+import { EXAMPLES } from "../../web/play/examples.ts";
+import type { Opening } from "../../web/play/journal.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** The options of `play`, as commander gives them. */
 export interface PlayCommandOptions {

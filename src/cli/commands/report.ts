@@ -2,16 +2,17 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { SourceMismatchError } from "../../harness/code-coverage.ts";
-import { addedUp } from "../../harness/parts.ts";
 import type { CampaignResult } from "../../harness/result.ts";
+import { addedUp } from "../../harness/shards.ts";
+import { unknownSuite } from "../../loader/suites.ts";
+import { UsageError } from "../../loader/usage-error.ts";
 import { renderCoverage } from "../../reporters/coverage.ts";
 import type { FileFormat } from "../../reporters/index.ts";
 import { PLAIN } from "../../reporters/text.ts";
-import { CampaignReports, hasCode, type ReportingOptions, readResult } from "../campaign-reports.ts";
-import { EXIT, type ExitStatus, statusOf, UsageError } from "../exit.ts";
-import { Output } from "../findings.ts";
+import { CampaignReports, hasCode, type ReportingOptions, readResult } from "../../runner/campaign/reports.ts";
+import { Output } from "../../runner/failure-files.ts";
+import { EXIT, type ExitStatus, statusOf } from "../exit.ts";
 import { paintFor } from "../paint.ts";
-import { unknownSuite } from "../suites.ts";
 
 /** The options of `report`, as commander gives them. */
 export interface ReportCommandOptions extends ReportingOptions {

@@ -8,30 +8,31 @@ import type { CampaignPlan } from "../../harness/campaign.ts";
 import { mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import { type CorpusEntry, earlierFailures, filesAt, givenFiles, namedScenarios } from "../../loader/corpus.ts";
+import { VERSION } from "../../loader/project.ts";
+import { modulesNamedIn } from "../../loader/project-modules.ts";
+import { loadNamedSuites, pickSuites, suitesIn } from "../../loader/suites.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { isReplaceable, mustBeWritable, writeWhole } from "../../loader/writing.ts";
 import { printable } from "../../narration/text.ts";
 import { counted } from "../../reporters/format.ts";
 import { type FileFormat, REPORTERS } from "../../reporters/index.ts";
-import { RUNS_UNBOUNDED, type StopReason, workOf } from "../campaign.ts";
-import { CampaignReports, hasCode, type ReportingOptions } from "../campaign-reports.ts";
-import { campaignResultOf } from "../campaign-result.ts";
-import { type CorpusEntry, earlierFailures, filesAt, givenFiles, namedScenarios } from "../corpus.ts";
-import { EXIT, type ExitStatus, statusOf, UsageError } from "../exit.ts";
-import { Output, projectPath } from "../findings.ts";
+import { forWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
+import { RUNS_UNBOUNDED, type StopReason, workOf } from "../../runner/campaign/batches.ts";
+import { Progress } from "../../runner/campaign/progress.ts";
+import { CampaignReports, hasCode, type ReportingOptions } from "../../runner/campaign/reports.ts";
+import { campaignResultOf } from "../../runner/campaign/result.ts";
+import { type CoverageMeter, runSuite, type SuiteOutcome } from "../../runner/campaign/suite-run.ts";
+import { Output, projectPath } from "../../runner/failure-files.ts";
+import { type PlanOptions, scenarioSettings } from "../../runner/plan.ts";
+import type { Foreman } from "../../runner/queue/coordinator.ts";
+import { Pool } from "../../runner/workers/pool.ts";
+import { EXIT, type ExitStatus, statusOf } from "../exit.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
-import { forWorkers, loadFindings } from "../known.ts";
 import type { Shard } from "../options.ts";
 import { paintFor } from "../paint.ts";
-import { type PlanOptions, scenarioSettings } from "../plan.ts";
-import { Pool } from "../pool.ts";
-import { Progress } from "../progress.ts";
-import { VERSION } from "../project.ts";
-import { modulesNamedIn } from "../project-modules.ts";
-import type { Foreman } from "../queue/foreman.ts";
-import { type CoverageMeter, runSuite, type SuiteOutcome } from "../suite-run.ts";
-import { loadNamedSuites, pickSuites, suitesIn } from "../suites.ts";
-import { isReplaceable, mustBeWritable, writeWhole } from "../writing.ts";
 
-export { profileOf, SCHEDULES } from "../plan.ts";
+export { profileOf, SCHEDULES } from "../../runner/plan.ts";
 
 /** The options of `run`, as commander gives them. Each file format has an option that takes the file. */
 export interface RunCommandOptions
@@ -93,7 +94,7 @@ export async function run(given: readonly string[], options: RunCommandOptions):
     if (options.queue !== undefined) {
       const results = [options.reports, ...REPORTERS.flatMap(({ name }) => options[name] ?? [])];
       const own = { modules, findings: forWorkers(findings), results };
-      const { openForeman } = await import("../queue/foreman.ts");
+      const { openForeman } = await import("../../runner/queue/coordinator.ts");
       foreman = await openForeman(options.queue, pool, parts, own, (line) => progress.say(line));
     }
     writeUnfinished(resultOf(parts, [], workers, true, options), reports, output, options);
@@ -155,7 +156,7 @@ function reportsFor(options: RunCommandOptions): CampaignReports {
 /** With a queue, this machine runs the corpus, and others make the generated runs. */
 async function meterOf(pool: Pool, foreman: Foreman | null, modules: readonly string[]): Promise<CoverageMeter> {
   // Its parser takes a while to load.
-  const { collectCoverage, discardCoverage } = await import("../coverage/index.ts");
+  const { collectCoverage, discardCoverage } = await import("../../runner/campaign/coverage.ts");
   return {
     reset: async () => discardCoverage(pool),
     take: async (suite) =>
@@ -169,7 +170,7 @@ async function withUnusedCode(
   modules: readonly string[],
 ): Promise<CampaignResult> {
   if (!hasCode(result)) return result;
-  const { unusedCode } = await import("../coverage/index.ts");
+  const { unusedCode } = await import("../../runner/campaign/coverage.ts");
   const measured = result.suites.flatMap(({ code = [] }) => code);
   const suites = parts.map(({ suite }) => suite);
   return { ...result, unusedCode: await unusedCode(suites, measured, modules) };
@@ -246,7 +247,7 @@ function partsOf(
 async function warnOfManifests(parts: readonly Part[]): Promise<void> {
   const given = parts.find(({ suite }) => suite.name === "control-plane")?.plan.given;
   if (given === undefined) return;
-  const { wrongWithoutFaults } = await import("../../check/index.ts");
+  const { wrongWithoutFaults } = await import("../../tools/outages/index.ts");
   for (const text of wrongWithoutFaults(given as readonly KubeObject[]))
     process.stderr.write(`without any fault: ${printable(text)}\n`);
 }

@@ -3,17 +3,18 @@ import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { Profile } from "../../../models/scheduler/framework/profile.ts";
 import { readConfiguration } from "../../../models/scheduler/plugins/config.ts";
 import { defaultProfile } from "../../../models/scheduler/plugins/index.ts";
-import { describeFlaws, pathOf, readStoredObjects } from "../../manifests/index.ts";
-import { readDocument } from "../document.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { manifestFile } from "../manifests.ts";
+import { describeFlaws, pathOf, readStoredObjects } from "../../cluster/manifests/index.ts";
+import { readDocument } from "../../loader/document.ts";
+import { manifestFile } from "../../loader/manifests.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { mustBeWritable } from "../../loader/writing.ts";
+import { placePods } from "../../tools/schedule/place.ts";
+import { renderExplanation, renderPods } from "../../tools/schedule/render.ts";
+import { type PodResult, podResult } from "../../tools/schedule/result.ts";
+import { withPodsOfWorkloads } from "../../tools/schedule/workloads.ts";
+import { ResultWriter } from "../../tools/schedule/writer.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 import { paintFor } from "../paint.ts";
-import { placePods } from "../scheduling/place.ts";
-import { renderExplanation, renderPods } from "../scheduling/render.ts";
-import { type PodResult, podResult } from "../scheduling/result.ts";
-import { withPodsOfWorkloads } from "../scheduling/workloads.ts";
-import { ResultWriter } from "../scheduling/writer.ts";
-import { mustBeWritable } from "../writing.ts";
 
 /** The options of `schedule`, as commander gives them. */
 export interface ScheduleCommandOptions {

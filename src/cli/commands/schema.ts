@@ -4,9 +4,10 @@ import { BugSchema } from "../../harness/bugs.ts";
 import { FailureSchema } from "../../harness/failure.ts";
 import { HistoriesResultSchema } from "../../harness/histories.ts";
 import { BugsResultSchema, CampaignResultSchema } from "../../harness/result.ts";
+import { loadSuites, suiteNamed } from "../../loader/suites.ts";
+import { UsageError } from "../../loader/usage-error.ts";
 import { didYouMean } from "../../narration/nearest.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
-import { loadSuites, suiteNamed } from "../suites.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 
 const SCHEMAS = {
   scenario: null,

@@ -3,9 +3,14 @@ import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf, wallOf } from "../../../models/machinery/time.ts";
-import { clusterToUse } from "../../check/cluster.ts";
-import { shownPath } from "../../host/user-files.ts";
-import { describeFlaws, readManifests } from "../../manifests/index.ts";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
+import { filesBelow, manifestFile } from "../../loader/manifests.ts";
+import { nodesIn } from "../../loader/nodes.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { mustBeWritable } from "../../loader/writing.ts";
+import { pageListener } from "../../runner/pages/served.ts";
+import { clusterToUse } from "../../tools/outages/cluster.ts";
 import {
   bareFaults,
   Pace,
@@ -14,19 +19,15 @@ import {
   servedScenario,
   startServed,
   withEssentials,
-} from "../../serve/index.ts";
-import { EXIT, type ExitStatus, UsageError } from "../exit.ts";
+} from "../../tools/serve/index.ts";
+import { newIdentity } from "../../tools/serve/server/certificates.ts";
+import { mustBeOurs, writeKubeconfig } from "../../tools/serve/server/kubeconfig.ts";
+import { Recording } from "../../tools/serve/server/recording.ts";
+import { apiListener, type Listener, LocalServer } from "../../tools/serve/server/server.ts";
+import { Heart } from "../../tools/serve/server/ticker.ts";
+import { callWebhook } from "../../tools/serve/server/webhooks.ts";
+import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts } from "../interrupt.ts";
-import { filesBelow, manifestFile } from "../manifests.ts";
-import { nodesIn } from "../nodes.ts";
-import { newIdentity } from "../serving/certificates.ts";
-import { Heart } from "../serving/heart.ts";
-import { mustBeOurs, writeKubeconfig } from "../serving/kubeconfig.ts";
-import { type Listener, pageListener } from "../serving/page.ts";
-import { Recording } from "../serving/recording.ts";
-import { apiListener, LocalServer } from "../serving/server.ts";
-import { callWebhook } from "../serving/webhooks.ts";
-import { mustBeWritable } from "../writing.ts";
 
 /** The options of `serve`, as commander gives them. */
 export interface ServeCommandOptions {

@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import process from "node:process";
+import { connect, toUsageError } from "../../runner/queue/connection.ts";
+import { Helper } from "../../runner/queue/worker.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
-import { connect, toUsageError } from "../queue/connection.ts";
-import { Helper } from "../queue/helper.ts";
 
 /** The options of `worker`, as commander gives them. */
 export interface WorkerCommandOptions {

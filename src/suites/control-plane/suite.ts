@@ -1,8 +1,8 @@
-import { controlPlaneProperties } from "../../../properties/cluster/index.ts";
-import { excuseOf } from "../cluster/excuse.ts";
-import { withExtras } from "../cluster/generate/extras.ts";
-import { generatedScenario } from "../cluster/generate/scenario.ts";
-import { CLUSTER_PARTS, type ClusterSuite } from "../cluster/suite-parts.ts";
+import { controlPlaneProperties } from "../../../properties/control-plane.ts";
+import { excuseOf } from "../../cluster/system/exemptions.ts";
+import { withExtras } from "../kubernetes/extras.ts";
+import { generatedScenario } from "../kubernetes/scenario.ts";
+import { CLUSTER_PARTS, type ClusterSuite } from "../kubernetes/suite-parts.ts";
 import { ControlPlaneScenarioSchema } from "./scenario.ts";
 
 /** A Kubernetes cluster and a person with kubectl: what it promises, and that it comes to the desired state. */
@@ -35,4 +35,4 @@ export const controlPlaneSuite: ClusterSuite = {
 };
 
 // Moved. Suites that were written for an earlier release import these from here.
-export { CLUSTER_PARTS, CLUSTER_RULES, type ClusterSuite as ControlPlaneSuite } from "../cluster/suite-parts.ts";
+export { CLUSTER_PARTS, CLUSTER_RULES, type ClusterSuite as ControlPlaneSuite } from "../kubernetes/suite-parts.ts";

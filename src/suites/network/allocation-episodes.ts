@@ -1,6 +1,6 @@
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import type { ClusterOperation } from "../cluster/operations.ts";
 import type { NetworkEpisode, NetworkSetting } from "./episodes.ts";
 
 /** Addresses and ports for these services, which no generated service chooses. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
+import { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
 import { generate } from "../../harness/fast-check.ts";
 import { check } from "../../harness/schema.ts";
-import { describeFlaws, readManifests } from "../../manifests/index.ts";
 import { networkScenario, networkScenarioWith } from "./arbitrary.ts";
-import { NetworkScenarioSchema } from "./scenario.ts";
 import { simplerNetworks } from "./simplify.ts";
 import { networkSuite } from "./suite.ts";
 

@@ -1,13 +1,18 @@
+import {
+  CLUSTER_CIDR,
+  type NetworkScenario,
+  NetworkScenarioSchema,
+  type NetworkSystem,
+} from "../../cluster/scenario/network.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { castOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { fitting } from "../../harness/schema.ts";
 import type { Profile } from "../../harness/suite.ts";
-import { castOf } from "../cluster/cast.ts";
-import { type Flavour, generatedScenario, type Size } from "../cluster/generate/scenario.ts";
-import type { ClusterScenario } from "../cluster/scenario.ts";
-import type { ManifestSpec } from "../cluster/schema.ts";
+import { type Flavour, generatedScenario, type Size } from "../kubernetes/scenario.ts";
 import { inOrder, weighted } from "../shared/arbitrary.ts";
 import { type Backend, EPISODES_OF_ANY, NETWORK_EPISODE_KINDS, networkEpisode } from "./episodes.ts";
-import { CLUSTER_CIDR, type NetworkScenario, NetworkScenarioSchema, type NetworkSystem } from "./scenario.ts";
 import {
   plansOfObjects,
   plansOnNodes,

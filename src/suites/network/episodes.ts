@@ -1,7 +1,7 @@
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { Cast } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import type { Cast } from "../cluster/cast.ts";
-import type { ClusterOperation } from "../cluster/operations.ts";
 import type { Episode } from "../shared/episodes.ts";
 import { nodeComesLate, rivalServices, servicesComeAndGo } from "./allocation-episodes.ts";
 import { PORTS, type ServicePlan, serviceManifest } from "./services.ts";

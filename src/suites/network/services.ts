@@ -1,7 +1,7 @@
+import type { PlanSpec } from "../../cluster/scenario/network.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import type { ManifestSpec } from "../cluster/schema.ts";
 import { weighted } from "../shared/arbitrary.ts";
-import type { PlanSpec } from "./scenario.ts";
 
 /** The parameters of a generated service. */
 export interface ServicePlan {

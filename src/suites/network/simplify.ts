@@ -1,7 +1,7 @@
-import type { ClusterScenario } from "../cluster/scenario.ts";
-import { simplerScenarios } from "../cluster/simplify.ts";
+import { clusterOf, type NetworkScenario, type NetworkSystem } from "../../cluster/scenario/network.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+import { simplerScenarios } from "../kubernetes/simplify.ts";
 import { networkScenarioWith } from "./arbitrary.ts";
-import { clusterOf, type NetworkScenario, type NetworkSystem } from "./scenario.ts";
 
 /** Simpler scenarios: first fewer clients, then a simpler cluster, then proxies with default settings. */
 export function* simplerNetworks(scenario: NetworkScenario): Iterable<NetworkScenario> {

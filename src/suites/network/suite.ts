@@ -6,14 +6,14 @@ import { SERVICE_LB_NOTES } from "../../../models/controllers/service-lb/index.t
 import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../models/network/index.ts";
 import { PROXY_NOTES } from "../../../models/proxy/index.ts";
 import { networkProperties } from "../../../properties/network/index.ts";
+import { clusterOf, type NetworkScenario, NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
+import { excuseOf } from "../../cluster/system/exemptions.ts";
+import { networkSystem } from "../../cluster/system/network.ts";
+import { contradiction } from "../../cluster/system/validation.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
-import { contradiction } from "../cluster/contradiction.ts";
-import { excuseOf } from "../cluster/excuse.ts";
-import { CLUSTER_PARTS } from "../cluster/suite-parts.ts";
+import { CLUSTER_PARTS } from "../kubernetes/suite-parts.ts";
 import { networkScenario } from "./arbitrary.ts";
-import { clusterOf, type NetworkScenario, NetworkScenarioSchema } from "./scenario.ts";
 import { simplerNetworks } from "./simplify.ts";
-import { networkSystem } from "./system.ts";
 
 /** Services with their proxies, names and addresses, under traffic while the cluster behind them fails. */
 export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {

@@ -1,8 +1,8 @@
 import type { MembershipChange, RaftMessage, RaftRequest, RaftResponse } from "../../../models/raft/types.ts";
+import { phraseOf, tellOfEffect, tellOfEnd, tellOfStep } from "../../cluster/etcd/raft-narration.ts";
 import { type Narrator, type Told, WEIGHT } from "../../narration/narrator.ts";
 import { listed, quoted } from "../../narration/text.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
-import { phraseOf, tellOfEffect, tellOfEnd, tellOfStep } from "../shared/raft-narration.ts";
 import type { Types } from "./system.ts";
 
 /** The names of those who put requests to members. */

@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../models/kernel/index.ts";
+import { raftConfigFields } from "../../cluster/etcd/raft-config.ts";
 import { PointSchema, phasesWithStayApart, scenarioFields } from "../../harness/scenario.ts";
 import { defaulting, Milliseconds, whole } from "../../harness/schema.ts";
-import { raftConfigFields } from "../shared/raft-config.ts";
 
 /** The cluster. Its members are called m1, m2, …: voters first, then learners, then spares. */
 export const SystemSchema = Schema.Struct({

@@ -1,11 +1,11 @@
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import { raftProperties } from "../../../properties/raft/index.ts";
+import { type Contradiction, Names } from "../../cluster/etcd/name-checks.ts";
+import { raftConfigContradiction } from "../../cluster/etcd/raft-config.ts";
+import { quorumExcuse, ROLE_NAMES } from "../../cluster/etcd/raft-members.ts";
 import { requestId } from "../../harness/run.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
-import { type Contradiction, Names } from "../shared/names.ts";
-import { raftConfigContradiction } from "../shared/raft-config.ts";
-import { quorumExcuse, ROLE_NAMES } from "../shared/raft-members.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";

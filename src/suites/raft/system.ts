@@ -1,8 +1,7 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { type ChainState, chain, mayCampaign, memberIds, raft } from "../../../models/raft/index.ts";
 import type { Configuration, RaftConfig, RaftTypes } from "../../../models/raft/types.ts";
-import type { ProcessView, System } from "../../simulator/system.ts";
-import { raftConfigOf } from "../shared/raft-config.ts";
+import { raftConfigOf } from "../../cluster/etcd/raft-config.ts";
 import {
   digestRaftMessage,
   digestRaftState,
@@ -10,7 +9,8 @@ import {
   RAFT_FIELDS,
   raftChanged,
   resolveRole,
-} from "../shared/raft-members.ts";
+} from "../../cluster/etcd/raft-members.ts";
+import type { ProcessView, System } from "../../simulator/system.ts";
 import { memberIdsOf, type RaftScenario } from "./scenario.ts";
 
 /** A Raft member whose application is a chain of hashes over the applied commands. */

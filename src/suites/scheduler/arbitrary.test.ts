@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
 import { generate } from "../../harness/fast-check.ts";
 import { check } from "../../harness/schema.ts";
-import { describeFlaws, readManifests } from "../../manifests/index.ts";
 import { schedulerScenario } from "./arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS } from "./episodes.ts";
 import { SchedulerScenarioSchema } from "./scenario.ts";

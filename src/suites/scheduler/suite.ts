@@ -1,6 +1,6 @@
 import { schedulingProperties } from "../../../properties/scheduler/index.ts";
-import { lostProcessesExcuse } from "../cluster/excuse.ts";
-import { CLUSTER_PARTS, type ClusterSuite } from "../cluster/suite-parts.ts";
+import { lostProcessesExcuse } from "../../cluster/system/exemptions.ts";
+import { CLUSTER_PARTS, type ClusterSuite } from "../kubernetes/suite-parts.ts";
 import { schedulerScenario } from "./arbitrary.ts";
 import { SchedulerScenarioSchema } from "./scenario.ts";
 

@@ -1,6 +1,7 @@
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { IMAGES, type WorkloadKind, type WorkloadPlan } from "../cluster/generate/workloads.ts";
-import type { ManifestSpec } from "../cluster/schema.ts";
+import { IMAGES } from "../kubernetes/workloads.ts";
 import { weighted } from "../shared/arbitrary.ts";
 import { DEDICATED, DISK, GPU } from "./nodes.ts";
 

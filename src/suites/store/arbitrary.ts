@@ -1,3 +1,4 @@
+import { mix } from "../../cluster/etcd/raft-members.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import { FAULT_KINDS, type Fault } from "../../simulator/faults.ts";
@@ -9,7 +10,6 @@ import {
   type Point,
   RAFT_POINTS,
 } from "../shared/fault-arbitrary.ts";
-import { mix } from "../shared/raft-members.ts";
 import { EPISODE_KINDS, type EpisodeKind, episode } from "./episodes.ts";
 import { OPERATION_KINDS, type OperationKind, operation } from "./operation-arbitrary.ts";
 import { balances, OperationMaker, type WorkloadScope, withValues } from "./operation-maker.ts";

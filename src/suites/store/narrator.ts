@@ -2,10 +2,7 @@ import type { ClientRequest, ClientResponse, StoreWorldTypes } from "../../../mo
 import type { Input } from "../../../models/kernel/index.ts";
 import type { RaftTypes } from "../../../models/raft/types.ts";
 import type { StoreDurable, StoreMessage, StoreRequest, StoreResponse } from "../../../models/store/types.ts";
-import { type Narrator, type Told, WEIGHT } from "../../narration/narrator.ts";
-import { quoted, span } from "../../narration/text.ts";
-import type { TraceEntry } from "../../simulator/trace.ts";
-import { type Phrase, recordText, tellOfEnd } from "../shared/raft-narration.ts";
+import { type Phrase, recordText, tellOfEnd } from "../../cluster/etcd/raft-narration.ts";
 import {
   isRaftMessage,
   quieter,
@@ -14,7 +11,10 @@ import {
   StoreTeller,
   subjectsOf,
   watchText,
-} from "../shared/store-narration.ts";
+} from "../../cluster/etcd/store-narration.ts";
+import { type Narrator, type Told, WEIGHT } from "../../narration/narrator.ts";
+import { quoted, span } from "../../narration/text.ts";
+import type { TraceEntry } from "../../simulator/trace.ts";
 
 /** The names of those who put requests to processes. */
 const OPERATOR = "user";

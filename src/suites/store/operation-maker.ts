@@ -1,6 +1,6 @@
+import { mix } from "../../cluster/etcd/raft-members.ts";
 import type { FaultPointSpec } from "../../simulator/faults.ts";
 import type { Asking } from "../shared/episodes.ts";
-import { mix } from "../shared/raft-members.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
 
 /** The processes and keys that the workload of a run uses. */

@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../models/kernel/index.ts";
+import { raftConfigFields } from "../../cluster/etcd/raft-config.ts";
 import { PointSchema, phasesWithStayApart, scenarioFields } from "../../harness/scenario.ts";
 import { defaulting, Milliseconds, whole, within } from "../../harness/schema.ts";
-import { raftConfigFields } from "../shared/raft-config.ts";
 
 /** The members' configuration beside Raft's. The fields are those of MemberConfig, with durations in milliseconds. */
 const memberConfigFields = {

@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { generate } from "../../harness/fast-check.ts";
 import { check } from "../../harness/schema.ts";
 import { storeScenario } from "./arbitrary.ts";
-import { contradiction } from "./contradiction.ts";
 import { type StoreScenario, StoreScenarioSchema } from "./scenario.ts";
 import { simplerOperations, simplerScenarios, simplerSystems, simplerWorkloads } from "./simplify.ts";
 import { storeSuite } from "./suite.ts";
+import { contradiction } from "./validation.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>>): StoreScenario {
   const checked = check(StoreScenarioSchema, { suite: "store", phases: { chaosMs: 100 }, ...parts });

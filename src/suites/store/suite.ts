@@ -3,16 +3,16 @@ import type { StoreWorldTypes } from "../../../models/client/types.ts";
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import { STORE_NOTES } from "../../../models/store/index.ts";
 import { storeProperties } from "../../../properties/store/index.ts";
+import { quorumExcuse } from "../../cluster/etcd/raft-members.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
-import { quorumExcuse } from "../shared/raft-members.ts";
 import { storeScenario } from "./arbitrary.ts";
-import { contradiction } from "./contradiction.ts";
 import { StoreNarrator } from "./narrator.ts";
 import { EVERYTHING, perform } from "./requests.ts";
 import { isClientId, type StoreScenario, StoreScenarioSchema } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
 import { membersOf, storeSystem } from "./system.ts";
+import { contradiction } from "./validation.ts";
 
 /** How many polls apart the clients make probes after the heal. */
 const PROBE_POLLS = 10;

@@ -5,12 +5,12 @@ import { type Configuration, raftRules } from "../../../models/raft/index.ts";
 import { storeMember } from "../../../models/store/index.ts";
 import type { MemberConfig, MemberState } from "../../../models/store/types.ts";
 import { COMMANDS } from "../../../properties/store/commands.ts";
+import { CONNECTION_RESET, storeRefusal } from "../../cluster/etcd/connections.ts";
+import { passesDisk } from "../../cluster/etcd/disk-bypass.ts";
+import { raftConfigOf, us } from "../../cluster/etcd/raft-config.ts";
+import { quorumLost, RAFT_FIELDS, type RaftMember, raftChanged, resolveRole } from "../../cluster/etcd/raft-members.ts";
+import { digestMessage, digestState } from "../../cluster/etcd/store-digest.ts";
 import { fieldBits, type ProcessView, type System } from "../../simulator/system.ts";
-import { CONNECTION_RESET, storeRefusal } from "../shared/connections.ts";
-import { passesDisk } from "../shared/past-disk.ts";
-import { raftConfigOf, us } from "../shared/raft-config.ts";
-import { quorumLost, RAFT_FIELDS, type RaftMember, raftChanged, resolveRole } from "../shared/raft-members.ts";
-import { digestMessage, digestState } from "../shared/store-digest.ts";
 import { clientIdsOf, isClientId, memberIdsOf, type StoreScenario } from "./scenario.ts";
 
 /** Roles that a scenario may name instead of a client. `holder` is the first client that believes it holds a lock. */

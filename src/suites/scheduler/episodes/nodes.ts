@@ -1,6 +1,6 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import type { ClusterOperation } from "../../cluster/operations.ts";
 import { DEDICATED, DISK } from "../nodes.ts";
 import { pod, podPlan } from "../workloads.ts";
 import {

@@ -1,8 +1,8 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { Cast } from "../../../cluster/system/process-ids.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import type { Cast } from "../../cluster/cast.ts";
-import { IMAGES } from "../../cluster/generate/workloads.ts";
-import type { ClusterOperation } from "../../cluster/operations.ts";
+import { IMAGES } from "../../kubernetes/workloads.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import { manifestOf, type Priority, pod, podPlan } from "../workloads.ts";
 import {

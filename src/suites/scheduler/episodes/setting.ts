@@ -1,11 +1,11 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import type { Cast } from "../../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import type { Cast } from "../../cluster/cast.ts";
-import type { ClusterEpisode, ClusterSetting } from "../../cluster/generate/episode.ts";
-import type { ClusterOperation } from "../../cluster/operations.ts";
-import type { ManifestSpec } from "../../cluster/schema.ts";
+import type { ClusterEpisode, ClusterSetting } from "../../kubernetes/episode.ts";
 
-export { beginning, NOTHING, naming, nodeOf, workloadOf } from "../../cluster/generate/episode.ts";
+export { beginning, NOTHING, naming, nodeOf, workloadOf } from "../../kubernetes/episode.ts";
 export type { ClusterEpisode, ClusterSetting };
 
 /** Generates episodes of one kind. */

@@ -1,6 +1,6 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import type { ClusterOperation } from "../../cluster/operations.ts";
 import { claim, INSTANT, MADE, mounting, pod, podPlan, ZONAL, zonalVolume } from "../workloads.ts";
 import { applied, beginning, LEADER, lagging, type Maker, podDeleted } from "./setting.ts";
 

@@ -1,0 +1,165 @@
+import process from "node:process";
+import type { ClusterTypes } from "../models/cluster/types.ts";
+import { mapEach } from "../models/kernel/index.ts";
+import type { Pod } from "../models/machinery/kinds/index.ts";
+import { isPodReady } from "../models/machinery/pods.ts";
+import { type ClusterScenario, scenarioWith } from "../src/cluster/scenario/scenario.ts";
+import type { ManifestSpec } from "../src/cluster/scenario/schema.ts";
+import { settingsWith } from "../src/cluster/scenario/settings.ts";
+import type { WorkloadPlan } from "../src/cluster/scenario/workload-plan.ts";
+import { clusterSystem } from "../src/cluster/system/system.ts";
+import type { Scenario } from "../src/harness/scenario.ts";
+import { FAULT_KINDS } from "../src/simulator/faults.ts";
+import { World } from "../src/simulator/world.ts";
+import { controlPlaneSuite } from "../src/suites/control-plane/suite.ts";
+import { type Pace, REAL } from "../src/suites/kubernetes/paces.ts";
+import { manifestsOf } from "../src/suites/kubernetes/workloads.ts";
+import { type SimulateFigures, simulate } from "./simulate.ts";
+
+const MASTERS = 3;
+const WORKERS = 10;
+const WORKLOADS = 20;
+
+/** The length of the chaos in a run at the real pace. */
+const TROUBLE_MS = 600_000;
+
+/**
+ * Runs generated scenarios on a cluster of 3 masters and 10 workers with 20 workloads, with all properties, up to a number of
+ * events.
+ *
+ * The time includes the start of each cluster. At the real pace, all durations are those of a real cluster, and the faults and
+ * operations of the quick profile are spread over ten minutes. At the short pace, everything takes about a fifth of that.
+ */
+export function controlPlaneSimulate(pace: Pace, events: number): SimulateFigures {
+  const quick = controlPlaneSuite.profiles["quick"]!;
+  const profile = pace === REAL ? { ...quick, chaosMsMax: TROUBLE_MS } : quick;
+  return simulate(controlPlaneSuite, events, (scenario) => enlarged(scenario, pace), profile);
+}
+
+/** Gives a generated scenario the size of the benchmark. More workloads follow its own, up to twenty. */
+function enlarged(scenario: Scenario, pace: Pace): Scenario {
+  const { system, phases } = scenario as ClusterScenario;
+  const own = system.objects.filter(({ kind }) => !["Service", "PodDisruptionBudget"].includes(String(kind))).length;
+  const more = Array.from({ length: Math.max(0, WORKLOADS - own) }, (_, i) => manifestsOf(planOf(i)));
+  const etcdMembers = system.etcd === "external" ? MASTERS : 0;
+  const objects = [...system.objects, ...more.flat()];
+  const enlargedSystem = { ...system, masters: MASTERS, nodes: WORKERS, etcdMembers, config: configAt(pace, system) };
+  if (pace !== REAL) return { ...scenario, system: { ...enlargedSystem, objects } } as Scenario;
+  return {
+    ...scenario,
+    system: { ...enlargedSystem, objects: unhurried(objects) },
+    phases: { ...phases, chaosMs: TROUBLE_MS, settleMs: pace.settleMs },
+  } as Scenario;
+}
+
+/** The durations of a pace, and what else the scenario has. */
+function configAt(pace: Pace, { config }: ClusterScenario["system"]): ClusterScenario["system"]["config"] {
+  const paced = settingsWith(pace.config);
+  const operator = Object.entries(config.controllers).filter(([name]) => name === "database-operator");
+  return { ...paced, store: config.store, controllers: { ...paced.controllers, ...Object.fromEntries(operator) } };
+}
+
+/** Workloads whose probes have the period that is the API's default. */
+function unhurried(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
+  const text = JSON.stringify(objects, (key, value: unknown) => (key === "periodSeconds" ? undefined : value));
+  return JSON.parse(text) as readonly ManifestSpec[];
+}
+
+const KINDS = ["Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job"] as const;
+
+function planOf(index: number): WorkloadPlan {
+  const kind = KINDS[index % KINDS.length]!;
+  return {
+    kind,
+    name: `more-${index + 1}`,
+    namespace: "default",
+    replicas: 3,
+    image: kind === "Job" ? "job:v1" : "app:v1",
+    graceSeconds: 2,
+    tolerationSeconds: 10,
+    minReadySeconds: 0,
+    readinessProbe: index % 2 === 0,
+    livenessProbe: false,
+    surge: "25%",
+    unavailable: "25%",
+    recreate: false,
+    parallel: index % 3 === 0,
+    budget: null,
+    service: index % 4 === 0,
+    claims: "none",
+  };
+}
+
+/** The cost of starting a large cluster. */
+export interface ScaleFigures {
+  readonly pods: number;
+  readonly nodes: number;
+  readonly events: number;
+  readonly seconds: number;
+  readonly virtualSeconds: number;
+  readonly residentBytes: number;
+}
+
+const PODS_A_DEPLOYMENT = 100;
+/** How often to check whether all pods are ready, in virtual microseconds. */
+const LOOK_US = 5_000_000;
+const LATEST_US = 3_600_000_000;
+
+/** Starts Deployments of 100 pods each on a cluster with one master, no faults and the real settings. */
+export function controlPlaneScale(nodes: number, pods: number): ScaleFigures {
+  const objects = Array.from({ length: pods / PODS_A_DEPLOYMENT }, (_, i) => deployment(`app-${i + 1}`));
+  const node = { cpu: "32", memory: "128Gi", pods: 110 };
+  const scenario = scenarioWith({ system: { masters: 1, nodes, node, objects } });
+  const { seed, network, disk, clock } = scenario;
+  const from = performance.now();
+  const world = new World<ClusterTypes>(clusterSystem(scenario.system), {
+    seed,
+    network,
+    disk,
+    clock,
+    faultKinds: FAULT_KINDS,
+  });
+  world.start();
+  while (readyPods(world) < pods) {
+    if (world.now >= LATEST_US) throw new Error(`only ${readyPods(world)} of ${pods} pods are ready after an hour`);
+    world.run(world.now + LOOK_US);
+  }
+  return {
+    pods,
+    nodes,
+    events: world.events,
+    seconds: (performance.now() - from) / 1000,
+    virtualSeconds: world.now / 1e6,
+    residentBytes: process.memoryUsage.rss(),
+  };
+}
+
+function readyPods(world: World<ClusterTypes>): number {
+  const { state } = world.process("api-1");
+  if (state?.kind !== "apiServer") return 0;
+  const pods = state.caches.find(({ resource }) => resource === "pods");
+  let ready = 0;
+  if (pods !== undefined)
+    mapEach(pods.objects, "", null, (pod) => {
+      if (isPodReady(pod as Pod)) ready++;
+    });
+  return ready;
+}
+
+function deployment(name: string): ManifestSpec {
+  const container = {
+    name: "main",
+    image: "app:v1",
+    resources: { requests: { cpu: "100m", memory: "100Mi" }, limits: { memory: "200Mi" } },
+  };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, namespace: "default" },
+    spec: {
+      replicas: PODS_A_DEPLOYMENT,
+      selector: { matchLabels: { app: name } },
+      template: { metadata: { labels: { app: name } }, spec: { containers: [container] } },
+    },
+  };
+}

@@ -1,0 +1,240 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { type ReadHistory, readHistory, type SearchModelName } from "../src/checkers/formats/read.ts";
+import type { Call, SequentialModel } from "../src/checkers/history.ts";
+import { checkLinearizability } from "../src/checkers/linearizability.ts";
+import type { CellOp } from "../src/checkers/models/cells.ts";
+import { type KvOp, type KvState, kvModel } from "../src/checkers/models/kv.ts";
+import { type RegisterOp, registerModel } from "../src/checkers/models/register.ts";
+import { between, streamKey, uniform } from "../src/simulator/random.ts";
+import { dataFolder } from "../test/data-folder.ts";
+import type { Figure } from "./benchmarks.ts";
+
+const { path: HISTORIES, missing: MISSING } = dataFolder("histories");
+
+type Measured = Omit<Figure, "ratio">;
+
+/** Measures the checking of recorded histories, if their folder exists, and of long generated ones. */
+export function linearizability(): Measured[] {
+  // This comes first, while no code is compiled. Memory comes next, because the peak of a process never falls.
+  const cold = MISSING === null ? [coldStart()] : [];
+  const history = registerHistory(20_000, 10, 0);
+  const before = process.resourceUsage().maxRSS;
+  const first = cpuMs(registerModel, history, 1).ms;
+  const peak = process.resourceUsage().maxRSS;
+  const long = [
+    generated("20,000, register", registerModel, history, `; the first time ${Math.round(first)}`),
+    generated("20,000, kv, one key", kvModel, kvHistory(20_000, 10), ""),
+  ];
+  const lossy = registerHistory(20_000, 10, 0.02);
+  const lost = lossy.filter(({ returnedAt }) => returnedAt === Number.POSITIVE_INFINITY).length;
+  return [
+    ...cold,
+    ...(MISSING === null ? recorded() : [missing()]),
+    ...long,
+    {
+      name: "20,000, memory",
+      value: (peak - before) / 1024,
+      unit: "MiB",
+      note: "register: growth of the process's peak in the first check",
+    },
+    generated("20,000, register, lossy", registerModel, lossy, `, ${lost} writes never answered`),
+    generated("20,000, 30 clients", registerModel, registerHistory(20_000, 30, 0), ", register"),
+  ];
+}
+
+function missing(): Measured {
+  return { name: "linearizability", value: 0, unit: "files", note: `skipped: ${MISSING}` };
+}
+
+function coldStart(): Measured {
+  const start = process.cpuUsage();
+  const logs = filesOf("jepsen-etcd");
+  for (const file of logs) {
+    const { model, calls } = recordedHistory("cas-register", HISTORIES + file);
+    checkLinearizability(model, calls);
+  }
+  const { user, system } = process.cpuUsage(start);
+  const note = "read and checked once, by a process that has just started";
+  return { name: `jepsen-etcd, ${logs.length} files, cold`, value: (user + system) / 1000, unit: "ms CPU", note };
+}
+
+function recorded(): Measured[] {
+  const logs = filesOf("jepsen-etcd").map((file) => ({
+    file,
+    history: recordedHistory("cas-register", HISTORIES + file),
+  }));
+  const times = logs.map(({ file, history }) => ({ file, ms: cpuMs(history.model, history.calls, 40).ms }));
+  const total = times.reduce((sum, { ms }) => sum + ms, 0);
+  const kv = filesOf("kv").map((file) => ({
+    name: file.replace(/^kv\/|\.txt$/g, ""),
+    history: recordedHistory("kv", HISTORIES + file),
+  }));
+  const whole = kv.find(({ name }) => name === "c10-ok");
+  return [
+    {
+      name: `jepsen-etcd, ${logs.length} files`,
+      value: total * 1000,
+      unit: "µs CPU",
+      note: "the sum of those below",
+    },
+    ...times.map(({ file, ms }) => ({
+      name: file.replace(/^jepsen-etcd\/|\.log$/g, ""),
+      value: ms * 1000,
+      unit: "µs CPU",
+      note: "median of 40, warm",
+    })),
+    ...kv.map(({ name, history: { model, calls } }) => ({
+      name,
+      value: cpuMs(model, calls, 200).ms * 1000,
+      unit: "µs CPU",
+      note: "median of 200, warm",
+    })),
+    ...(whole === undefined
+      ? []
+      : [
+          {
+            name: "c10-ok, not partitioned",
+            value: cpuMs(wholeStore, textCalls(whole.history), 3).ms,
+            unit: "ms CPU",
+            note: "median of 3, warm",
+          },
+        ]),
+  ];
+}
+
+function filesOf(folder: string): string[] {
+  return readdirSync(HISTORIES + folder)
+    .sort()
+    .map((file) => `${folder}/${file}`);
+}
+
+export function recordedHistory(model: SearchModelName, file: string): ReadHistory {
+  const read = readHistory(readFileSync(file), model);
+  if (read.kind !== "read") throw new Error(`${file}: ${read.flaws[0]!.message}`);
+  return read;
+}
+
+/** The calls of a store whose values are texts. */
+export function textCalls({ calls }: ReadHistory): readonly Call<KvOp>[] {
+  return calls.map((call) => ({ ...call, op: textOp(call.op as CellOp) }));
+}
+
+function textOp(op: CellOp): KvOp {
+  if (op.kind === "cas") throw new Error(`a store of texts has no ${op.name}`);
+  const key = op.key ?? "";
+  const value = JSON.parse(op.value ?? '""') as string;
+  return op.kind === "read"
+    ? { kind: "get", key, value }
+    : { kind: op.kind === "write" ? "put" : "append", key, value };
+}
+
+/** The store as one object with many keys. It claims less than kvModel, whose claims hold only for a single key. */
+export const wholeStore: SequentialModel<KvState, KvOp> = {
+  name: "whole kv",
+  initial: kvModel.initial,
+  step: kvModel.step,
+  identity: kvModel.identity,
+  effect: (op) => (kvModel.effect!(op) === "reads" ? "reads" : "total"),
+  opIdentity: kvModel.opIdentity!,
+  describe: kvModel.describe,
+  describeState: kvModel.describeState,
+};
+
+/** Measures generated histories. They have 10 clients unless their names say otherwise. */
+function generated<State, Op>(
+  name: string,
+  model: SequentialModel<State, Op>,
+  calls: readonly Call<Op>[],
+  what: string,
+): Measured {
+  return { name, value: cpuMs(model, calls, 9).ms, unit: "ms CPU", note: `median of 9, warm${what}` };
+}
+
+/** The median CPU time of a check, in ms. If there are several checks, some more come first and do not count. */
+export function cpuMs<State, Op>(
+  model: SequentialModel<State, Op>,
+  calls: readonly Call<Op>[],
+  times: number,
+): { readonly ms: number; readonly isLinearizable: boolean } {
+  let isLinearizable = false;
+  const one = (): number => {
+    const start = process.cpuUsage();
+    const { kind } = checkLinearizability(model, calls);
+    const { user, system } = process.cpuUsage(start);
+    if (kind === "unknown") throw new Error("a history of the benchmark was not decided");
+    isLinearizable = kind === "linearizable";
+    return (user + system) / 1000;
+  };
+  for (let i = 0; i < times / 2 && times > 1; i++) one();
+  const ms = Array.from({ length: times }, one).sort((a, b) => a - b)[times >> 1]!;
+  return { ms, isLinearizable };
+}
+
+/** When a call of an atomic object was made, took effect and was answered. */
+interface Timed {
+  readonly process: string;
+  readonly invokedAt: number;
+  readonly effectAt: number;
+  readonly answeredAt: number;
+  readonly index: number;
+}
+
+/** Clients that nearly always have a call open. Each call takes effect at some time while it is open. */
+function timed(operations: number, clients: number, lossRate: number): Timed[] {
+  const key = streamKey("bench", "history");
+  const busy = Array.from({ length: clients }, (_, i) => ({ process: `${i}`, until: uniform(key, i, 9) }));
+  return Array.from({ length: operations }, (_, index) => {
+    const client = busy.reduce((a, b) => (b.until < a.until ? b : a));
+    const { process, until: invokedAt } = client;
+    const took = 0.1 + uniform(key, index, 0);
+    client.until = invokedAt + took + 0.2 * uniform(key, index, 1);
+    const lost = index % 2 === 1 && uniform(key, index, 2) < lossRate;
+    if (lost) client.process = `${process}'`;
+    return {
+      process,
+      invokedAt,
+      effectAt: invokedAt + took * uniform(key, index, 3),
+      answeredAt: lost ? Number.POSITIVE_INFINITY : invokedAt + took,
+      index,
+    };
+  });
+}
+
+/** Gives each call its operation, in the order in which they take effect, then numbers the events in the order of time. */
+function historyOf<Op>(calls: readonly Timed[], opOf: (call: Timed) => Op): Call<Op>[] {
+  const ops = new Map([...calls].sort((a, b) => a.effectAt - b.effectAt).map((call) => [call, opOf(call)]));
+  const times = calls.flatMap(({ invokedAt, answeredAt }) => [invokedAt, answeredAt]);
+  const position = new Map([...times].sort((a, b) => a - b).map((time, i) => [time, i]));
+  const at = (time: number) => (time === Number.POSITIVE_INFINITY ? time : position.get(time)!);
+  return [...calls]
+    .sort((a, b) => a.invokedAt - b.invokedAt)
+    .map((call) => ({
+      process: call.process,
+      op: ops.get(call)!,
+      invokedAt: at(call.invokedAt),
+      returnedAt: at(call.answeredAt),
+    }));
+}
+
+function registerHistory(operations: number, clients: number, lossRate: number): Call<RegisterOp>[] {
+  let held: string | null = null;
+  return historyOf(timed(operations, clients, lossRate), ({ index }): RegisterOp => {
+    if (index % 2 === 0) return { kind: "read", value: held };
+    held = `${index}`;
+    return { kind: "write", value: held };
+  });
+}
+
+/** Half of the calls are gets; every fifth of the others is a put. */
+function kvHistory(operations: number, clients: number): Call<KvOp>[] {
+  const stream = streamKey("bench", "kv");
+  const key = "key";
+  let held = "";
+  return historyOf(timed(operations, clients, 0), ({ index }): KvOp => {
+    if (index % 2 === 0) return { kind: "get", key, value: held };
+    const value = `${index};`;
+    const put = between(stream, index, 0, 1, 5) === 1;
+    held = put ? value : held + value;
+    return { kind: put ? "put" : "append", key, value };
+  });
+}

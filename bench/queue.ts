@@ -1,0 +1,57 @@
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import type { CampaignResult } from "../src/harness/result.ts";
+import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";
+import type { Figure } from "./benchmarks.ts";
+
+const PROGRAM = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
+const SECONDS = 60;
+
+/**
+ * How many runs of Raft one worker and two workers make through a queue. Each worker is held to one core, as if that were its
+ * machine: otherwise V8 would compile and collect on the other one. The command and Redis get no core of their own.
+ */
+export async function queueFigures(): Promise<readonly Omit<Figure, "ratio">[]> {
+  if (!HAS_REDIS || spawnSync("taskset", ["-c", "1", "true"]).status !== 0) {
+    process.stderr.write("queue: skipped, because it needs redis-server, taskset and two cores\n");
+    return [];
+  }
+  const redis = await TestRedis.start();
+  try {
+    // In this order, a machine that slowly changes its speed favours neither.
+    const rates: number[] = [];
+    for (const cores of [[0], [0, 1], [0, 1], [1]]) rates.push(await runsPerSecond(redis.url, cores));
+    const one = (rates[0]! + rates[3]!) / 2;
+    const two = (rates[1]! + rates[2]!) / 2;
+    return [
+      { name: "queue one worker", value: one, unit: "runs/s", note: `two campaigns of ${SECONDS} s` },
+      { name: "queue two workers", value: two, unit: "runs/s", note: `${(two / one).toFixed(2)} times as many` },
+    ];
+  } finally {
+    await redis.remove();
+  }
+}
+
+async function runsPerSecond(url: string, cores: readonly number[]): Promise<number> {
+  const reports = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
+  const worker = [process.execPath, PROGRAM, "worker", url, "--workers", "1"];
+  const workers = cores.map((core) => spawn("taskset", ["-c", String(core), ...worker], { stdio: "ignore" }));
+  try {
+    const campaign = ["raft", "--seed", "1", "--time", `${SECONDS}s`, "--no-corpus", "--workers", "1"];
+    const command = spawn(process.execPath, [PROGRAM, "run", ...campaign, "--queue", url, "--reports", reports], {
+      stdio: "ignore",
+    });
+    const [status] = await once(command, "exit");
+    if (status !== 0) throw new Error(`the campaign ended with status ${status}`);
+    const { suites } = JSON.parse(readFileSync(join(reports, "last-run.json"), "utf8")) as CampaignResult;
+    return suites[0]!.runs / suites[0]!.wallSeconds;
+  } finally {
+    for (const child of workers) child.kill("SIGKILL");
+    rmSync(reports, { recursive: true });
+  }
+}

@@ -1,0 +1,368 @@
+import type { ApiServerState, ApiServerTypes } from "../../../models/apiserver/types.ts";
+import {
+  type ClockReading,
+  type DiskFormat,
+  type Effect,
+  emptyOrderedMap,
+  type Machine,
+  mapDelete,
+  mapEntries,
+  mapFirst,
+  mapGet,
+  mapSet,
+  type OrderedMap,
+  type ProcessId,
+  type Step,
+} from "../../../models/kernel/index.ts";
+import type { ApiServerMessage, ReviewOutcome } from "../../../models/machinery/api.ts";
+import { RESOURCES } from "../../../models/machinery/resources.ts";
+import {
+  type AskedCall,
+  type AskedWatch,
+  answerTo,
+  askedBy,
+  customResources,
+  errorLine,
+  type HttpRequest,
+  isToldAsEvent,
+  type ServedResource,
+  statusAnswer,
+  undefinedResource,
+  WATCH_HEADERS,
+  watchLines,
+} from "../../cluster/http/index.ts";
+import type { ProgramTypes } from "../../sandbox/node/machine.ts";
+import { chunkText, closesAfter, requestIn, responseText, streamHead } from "./connections.ts";
+import {
+  addressOf,
+  failed,
+  type Review,
+  WEBHOOKS,
+  type WebhookCall,
+  webhookAnswer,
+  webhookRequest,
+} from "./webhook-calls.ts";
+
+/** What a client waits for on a connection. */
+type Waiting =
+  | { readonly kind: "call"; readonly http: HttpRequest; readonly asked: AskedCall }
+  | {
+      readonly kind: "watch";
+      readonly http: HttpRequest;
+      readonly asked: AskedWatch;
+      readonly isOpen: boolean;
+      /** Whether it has got events. */
+      readonly isTold: boolean;
+    };
+
+interface Connection {
+  readonly client: ProcessId;
+  /** What has arrived and is not read yet. */
+  readonly text: string;
+  /** How many requests were made on it. */
+  readonly requests: number;
+  readonly waiting: Waiting | null;
+}
+
+interface ServedState extends ApiServerState {
+  /** The connections of programs. */
+  readonly connections: OrderedMap<Connection>;
+  /** The webhooks that are being called, by the connection. */
+  readonly webhooks: OrderedMap<WebhookCall>;
+}
+
+/** An API server that programs reach by TLS, and all others by the messages of the models. */
+export interface ServedTypes extends Omit<ApiServerTypes, "message" | "state"> {
+  readonly state: ServedState;
+  readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
+}
+
+/** The user that the programs are. It may do everything. */
+const USER = "system:serviceaccount:default:default";
+/** The timers of webhooks begin with this. */
+const WEBHOOK = "webhook ";
+const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
+
+/**
+ * An API server that also speaks http. Both are one process: when it ends, so do the connections of its clients.
+ *
+ * @param programs the processes that may connect
+ */
+export function servedOverHttp(server: Machine<ApiServerTypes>, programs: readonly ProcessId[]): Machine<ServedTypes> {
+  const isProgram = new Set(programs);
+  return {
+    boot(durable, config, reading) {
+      const { state, effects } = server.boot(durable, config, reading);
+      // Whoever was connected when the power failed learns of it.
+      const gone = reading.hostBoots === 1 ? [] : programs.map((to) => send(to, { kind: "gone" }));
+      const open = { connections: emptyOrderedMap<Connection>(), webhooks: emptyOrderedMap<WebhookCall>() };
+      return { state: { ...state, ...open }, effects: [...effects, ...gone] };
+    },
+    step(state, input) {
+      if (input.kind === "receive" && isProgram.has(input.from)) {
+        const turn = new HttpTurn(server, isProgram, state, input);
+        turn.receive(input.from, input.message as ProgramTypes["message"]);
+        return turn.done();
+      }
+      if (input.kind === "timer" && input.name.startsWith(WEBHOOK)) {
+        const turn = new HttpTurn(server, isProgram, state, input);
+        turn.endWebhook(input.name.slice(WEBHOOK.length), failed("context deadline exceeded"));
+        return turn.done();
+      }
+      const step = server.step(state, input as never);
+      const after = joined(step.state, state);
+      if (state.connections.size === 0 && !step.effects.some(isReview)) return { state: after, effects: step.effects };
+      const turn = new HttpTurn(server, isProgram, after, input);
+      turn.carryOut(step.effects);
+      return turn.done();
+    },
+    // It keeps nothing on disk.
+    disk: server.disk as unknown as DiskFormat<ServedTypes>,
+  };
+}
+
+function isReview(effect: Effect<ApiServerTypes>): boolean {
+  return effect.kind === "send" && effect.to === WEBHOOKS;
+}
+
+function send(to: ProcessId, message: ProgramTypes["message"]): Effect<ServedTypes> {
+  return { kind: "send", to, message };
+}
+
+/** The state after a step of the API server, with the connections as they were before. */
+function joined(after: ApiServerState, before: ServedState): ServedState {
+  if (after === before) return before;
+  // Nobody else has the new state yet, so it needs no copy.
+  return Object.assign(after, { connections: before.connections, webhooks: before.webhooks });
+}
+
+/** One step, in which the API server itself may take several. */
+class HttpTurn {
+  state: ServedState;
+  readonly #server: Machine<ApiServerTypes>;
+  readonly #programs: ReadonlySet<ProcessId>;
+  readonly #clock: ClockReading;
+  readonly #effects: Effect<ServedTypes>[] = [];
+
+  constructor(
+    server: Machine<ApiServerTypes>,
+    programs: ReadonlySet<ProcessId>,
+    state: ServedState,
+    { now, wall }: ClockReading,
+  ) {
+    this.#server = server;
+    this.#programs = programs;
+    this.state = state;
+    this.#clock = { now, wall };
+  }
+
+  done(): Step<ServedTypes> {
+    return { state: this.state, effects: this.#effects };
+  }
+
+  /** A packet of a program arrives. */
+  receive(from: ProcessId, { kind, connection: id = "", text = "" }: ProgramTypes["message"]): void {
+    const webhook = mapGet(this.state.webhooks, id);
+    if (webhook !== undefined) {
+      this.#hearWebhook(id, webhook, kind, text);
+      return;
+    }
+    if (kind === "gone") {
+      for (const [id, { to }] of mapEntries(this.state.webhooks))
+        if (to === from) this.endWebhook(id, failed("connection reset by peer"));
+      for (const [id, { client }] of mapEntries(this.state.connections)) if (client === from) this.#forget(id);
+      return;
+    }
+    if (kind === "connect") {
+      this.#keep(id, { client: from, text: "", requests: 0, waiting: null });
+      this.#effects.push(send(from, { kind: "accept", connection: id, side: "client" }));
+      return;
+    }
+    const connection = mapGet(this.state.connections, id);
+    if (connection === undefined) {
+      if (kind === "data") this.#effects.push(send(from, { kind: "reset", connection: id, side: "client" }));
+    } else if (kind === "data") {
+      this.#keep(id, { ...connection, text: connection.text + text });
+      this.#read(id);
+    } else {
+      // The client wants no answer any more.
+      if (kind === "end") this.#close(id);
+      this.#forget(id);
+    }
+  }
+
+  /** Carries out what the API server does. Its answers to programs go over their connections. */
+  carryOut(effects: readonly Effect<ApiServerTypes>[]): void {
+    for (const effect of effects) {
+      if (isReview(effect)) {
+        this.#callWebhook((effect as { readonly message: unknown }).message as Review);
+        continue;
+      }
+      const asked = effect.kind === "send" ? askedOf(effect.message as ApiServerMessage) : "";
+      const id = asked.slice(0, Math.max(0, asked.lastIndexOf("#")));
+      const connection = id === "" ? undefined : mapGet(this.state.connections, id);
+      if (connection !== undefined && askedId(id, connection) === asked)
+        this.#answer(id, connection, (effect as { readonly message: ApiServerMessage }).message);
+      else if (id === "") this.#effects.push(effect);
+    }
+  }
+
+  // ---- Admission webhooks that the programs serve
+
+  #callWebhook(review: Review): void {
+    const { id, call } = review;
+    const address = addressOf(review);
+    if (address === null || !this.#programs.has(address.host)) {
+      this.#tellReview(review, failed(`no program has the address ${call.url}`));
+      return;
+    }
+    const { host: to, port } = address;
+    this.state = { ...this.state, webhooks: mapSet(this.state.webhooks, id, { to, review, text: "" }) };
+    const us = call.timeoutSeconds * 1_000_000;
+    const connect = { kind: "connect", connection: id, side: "server", port, from: 1 };
+    this.#effects.push(send(to, connect), { kind: "setTimer", name: WEBHOOK + id, minUs: us, maxUs: us });
+  }
+
+  #hearWebhook(id: string, webhook: WebhookCall, kind: string, text: string): void {
+    const { to, review } = webhook;
+    if (kind === "accept") {
+      this.#effects.push(send(to, { kind: "data", connection: id, side: "server", text: webhookRequest(review) }));
+    } else if (kind === "data") {
+      const all = webhook.text + text;
+      const outcome = webhookAnswer(all);
+      if (outcome !== null) this.endWebhook(id, outcome);
+      else this.state = { ...this.state, webhooks: mapSet(this.state.webhooks, id, { ...webhook, text: all }) };
+    } else this.endWebhook(id, failed(kind === "refused" ? "connection refused" : "EOF"));
+  }
+
+  /** The call of a webhook is over, one way or another. */
+  endWebhook(id: string, outcome: ReviewOutcome): void {
+    const webhook = mapGet(this.state.webhooks, id);
+    if (webhook === undefined) return;
+    this.state = { ...this.state, webhooks: mapDelete(this.state.webhooks, id) };
+    this.#effects.push({ kind: "cancelTimer", name: WEBHOOK + id });
+    this.#effects.push(send(webhook.to, { kind: "end", connection: id, side: "server" }));
+    this.#tellReview(webhook.review, outcome);
+  }
+
+  #tellReview({ id, flight }: Review, outcome: ReviewOutcome): void {
+    this.#ask(WEBHOOKS, { kind: "apiReviewed", id, flight, outcome });
+  }
+
+  /** Reads the next request of a connection, unless the client still waits for the answer to the last one. */
+  #read(id: string): void {
+    const connection = mapGet(this.state.connections, id);
+    if (connection === undefined || connection.waiting !== null) return;
+    const read = requestIn(connection.text);
+    if (read === null) return;
+    const http = read.request;
+    const next = { ...connection, text: read.rest, requests: connection.requests + 1 };
+    const asked = askedBy(http, this.#custom(), USER);
+    if (asked.kind === "answered") {
+      this.#keep(id, next);
+      this.#respond(id, http, responseText(asked.response, http));
+      return;
+    }
+    const user = http.headers["authorization"] === undefined ? "system:anonymous" : USER;
+    if (asked.kind === "call") {
+      this.#keep(id, { ...next, waiting: { kind: "call", http, asked } });
+      this.#ask(next.client, { kind: "apiCall", id: askedId(id, next), user, request: asked.request });
+      return;
+    }
+    this.#keep(id, { ...next, waiting: { kind: "watch", http, asked, isOpen: false, isTold: false } });
+    this.#ask(next.client, { kind: "apiWatch", watchId: askedId(id, next), user, request: asked.request });
+    this.#open(id);
+  }
+
+  #answer(id: string, connection: Connection, message: ApiServerMessage): void {
+    const { waiting } = connection;
+    if (message.kind === "apiAnswer" && waiting?.kind === "call") {
+      const { http, asked } = waiting;
+      this.#respond(id, http, responseText(answerTo(asked, message.response, this.#clock.wall), http));
+    } else if (message.kind === "apiWatchEvents" && waiting?.kind === "watch") {
+      this.#open(id);
+      if (message.events.length === 0) return;
+      this.#write(id, chunkText(watchLines(waiting.asked, message.events, !waiting.isTold, this.#clock.wall)));
+      const told = mapGet(this.state.connections, id)!;
+      this.#keep(id, { ...told, waiting: { ...waiting, isOpen: true, isTold: true } });
+    } else if (message.kind === "apiWatchEnd" && waiting?.kind === "watch") {
+      const { status } = message;
+      if (status !== null && !waiting.isOpen && !isToldAsEvent(status)) {
+        this.#respond(id, waiting.http, responseText(statusAnswer(status), waiting.http));
+        return;
+      }
+      this.#open(id);
+      this.#respond(id, waiting.http, (status === null ? "" : chunkText(errorLine(status))) + chunkText(""));
+    }
+  }
+
+  /** Begins the answer to a watch, if it has not begun or ended yet. */
+  #open(id: string): void {
+    const connection = mapGet(this.state.connections, id);
+    if (connection?.waiting?.kind !== "watch" || connection.waiting.isOpen) return;
+    this.#keep(id, { ...connection, waiting: { ...connection.waiting, isOpen: true } });
+    this.#write(id, streamHead(WATCH_HEADERS));
+  }
+
+  /** Sends the end of an answer, and reads the next request. */
+  #respond(id: string, http: HttpRequest, text: string): void {
+    this.#write(id, text);
+    this.#keep(id, { ...mapGet(this.state.connections, id)!, waiting: null });
+    if (closesAfter(http)) {
+      this.#close(id);
+      this.#forget(id);
+    } else this.#read(id);
+  }
+
+  #write(id: string, text: string): void {
+    const { client } = mapGet(this.state.connections, id)!;
+    this.#effects.push(send(client, { kind: "data", text, connection: id, side: "client" }));
+  }
+
+  #close(id: string): void {
+    const { client } = mapGet(this.state.connections, id)!;
+    this.#effects.push(send(client, { kind: "end", connection: id, side: "client" }));
+  }
+
+  #keep(id: string, connection: Connection): void {
+    this.state = { ...this.state, connections: mapSet(this.state.connections, id, connection) };
+  }
+
+  #forget(id: string): void {
+    const connection = mapGet(this.state.connections, id)!;
+    this.state = { ...this.state, connections: mapDelete(this.state.connections, id) };
+    if (connection.waiting?.kind === "watch")
+      this.#ask(connection.client, { kind: "apiWatchStop", watchId: askedId(id, connection) });
+  }
+
+  /** Hands a message to the API server itself. */
+  #ask(from: ProcessId, message: ApiServerTypes["message"]): void {
+    const { state, effects } = this.#server.step(this.state, { kind: "receive", from, message, ...this.#clock });
+    this.state = joined(state, this.state);
+    this.carryOut(effects);
+  }
+
+  #custom(): readonly ServedResource[] {
+    const { caches } = this.state;
+    const definitions = caches.find(({ resource }) => resource === DEFINITIONS)?.objects;
+    const defined = definitions === undefined ? [] : customResources(mapEntries(definitions).map(([, one]) => one));
+    // A cluster may begin with custom resources that nobody has defined.
+    const others = caches.slice(RESOURCES.length).flatMap(({ resource, objects }) => {
+      const first = resource.includes(".") ? mapFirst(objects, "") : undefined;
+      const isKnown = first === undefined || defined.some(({ name }) => name === resource);
+      return isKnown ? [] : [undefinedResource(resource, first[1])];
+    });
+    return [...defined, ...others];
+  }
+}
+
+/** The id of the last request of a connection: that of the connection, and a number. */
+function askedId(id: string, { requests }: Connection): string {
+  return `${id}#${requests}`;
+}
+
+/** The id of the request or watch that a message answers, or empty. Only those of programs have a `#`. */
+function askedOf(message: ApiServerMessage): string {
+  if (message.kind === "apiAnswer") return message.id;
+  return message.kind === "apiWatchEvents" || message.kind === "apiWatchEnd" ? message.watchId : "";
+}

@@ -1,0 +1,76 @@
+import type { HttpRequest, HttpResponse } from "../../cluster/http/index.ts";
+
+/** The text of http/1.1 on a connection. One character stands for one byte. */
+
+/** A whole request, and what follows it on the connection. */
+export interface Read {
+  readonly request: HttpRequest;
+  readonly rest: string;
+}
+
+/** The first request in the text of a connection. Null: the rest of it is still to come. */
+export function requestIn(text: string): Read | null {
+  const end = text.indexOf("\r\n\r\n");
+  if (end < 0) return null;
+  const [first = "", ...lines] = text.slice(0, end).split("\r\n");
+  const [method = "", url = ""] = first.split(" ");
+  const headers: Record<string, string> = {};
+  for (const line of lines) {
+    const colon = line.indexOf(":");
+    headers[line.slice(0, colon).toLowerCase()] = line.slice(colon + 1).trim();
+  }
+  const from = end + 4;
+  const body = headers["transfer-encoding"] === "chunked" ? chunksIn(text, from) : bytesIn(text, from, headers);
+  if (body === null) return null;
+  return { request: { method, url, headers, body: body.content }, rest: text.slice(body.end) };
+}
+
+interface Body {
+  readonly content: string;
+  readonly end: number;
+}
+
+function bytesIn(text: string, from: number, headers: Readonly<Record<string, string>>): Body | null {
+  const end = from + Number(headers["content-length"] ?? 0);
+  return text.length < end ? null : { content: text.slice(from, end), end };
+}
+
+function chunksIn(text: string, from: number): Body | null {
+  let content = "";
+  for (let at = from; ; ) {
+    const line = text.indexOf("\r\n", at);
+    const size = Number.parseInt(text.slice(at, line), 16);
+    const end = line + 2 + size + 2;
+    if (line < 0 || text.length < end) return null;
+    if (size === 0) return { content, end };
+    content += text.slice(line + 2, end - 2);
+    at = end;
+  }
+}
+
+/** Whether the server closes the connection after its answer. */
+export function closesAfter({ headers }: HttpRequest): boolean {
+  return headers["connection"] === "close";
+}
+
+export function responseText({ status, headers, body }: HttpResponse, { method }: HttpRequest): string {
+  const bytes = Buffer.from(body, "utf8").toString("latin1");
+  const head = headText(status, { ...headers, "content-length": String(bytes.length) });
+  return method === "HEAD" ? head : head + bytes;
+}
+
+/** The beginning of an answer whose body is a stream of {@link chunkText}s. */
+export function streamHead(headers: HttpResponse["headers"]): string {
+  return headText(200, { ...headers, "transfer-encoding": "chunked" });
+}
+
+function headText(status: number, headers: HttpResponse["headers"]): string {
+  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+  return `HTTP/1.1 ${status} \r\n${lines.join("")}\r\n`;
+}
+
+/** A part of a stream; an empty one ends it. */
+export function chunkText(content: string): string {
+  const bytes = Buffer.from(content, "utf8").toString("latin1");
+  return `${bytes.length.toString(16)}\r\n${bytes}\r\n`;
+}

@@ -1,0 +1,96 @@
+import type { BootReading, DiskFormat, Effect, Machine, Micros, Step } from "../../../models/kernel/index.ts";
+import {
+  digestProgram,
+  nodeProgram,
+  type ProgramConfig,
+  type ProgramTypes,
+  type ProgramView,
+  refusalOf,
+} from "../../sandbox/node/machine.ts";
+
+/** What JSON does not show of a state. */
+const HIDDEN = Symbol("hidden");
+
+/** What can be seen of a program in a container. */
+export interface ContainerState extends ProgramView {
+  readonly kind: "program";
+  /** How often the program has ended by itself and was started again. */
+  readonly restarts: number;
+  readonly [HIDDEN]: {
+    /** Null while it does not run. */
+    readonly program: ProgramTypes["state"] | null;
+    readonly config: ProgramConfig;
+    readonly hostBoots: number;
+  };
+}
+
+export interface ContainerTypes extends Omit<ProgramTypes, "state"> {
+  readonly state: ContainerState;
+}
+
+/** The program starts when the cluster has an API server that is ready. */
+const FIRST_START_US = 3_000_000;
+/** The backoff of a kubelet, at the short pace of generated clusters: twice as long after each end of the program. */
+const RESTART_US = 1_000_000;
+const RESTART_MAX_US = 8_000_000;
+const START = "start";
+
+/**
+ * A program in a container. When it ends, it is started again after a while, as by a kubelet, with the files of its image: what it has
+ * written is gone.
+ */
+export const container: Machine<ContainerTypes> = {
+  boot(_records, config, reading) {
+    const hidden = { program: null, config, hostBoots: reading.hostBoots };
+    const view = { exports: null, seen: null, exitCode: null, printed: [] };
+    const state: ContainerState = { ...view, kind: "program", restarts: 0, [HIDDEN]: hidden };
+    const waitUs = FIRST_START_US - reading.now;
+    return waitUs > 0 ? { state, effects: [startIn(waitUs)] } : started(state, reading);
+  },
+  step(state, input) {
+    const { program, hostBoots } = state[HIDDEN];
+    const { now, wall } = input;
+    if (input.kind === "timer" && input.name === START) return started(state, { now, wall, hostBoots });
+    if (program !== null) return continued(state, nodeProgram.step(program, input));
+    const idle = state.printed.length === 0 ? state : { ...state, printed: [] };
+    if (input.kind === "request") {
+      const response = { error: "the program does not run" };
+      return { state: idle, effects: [{ kind: "reply", id: input.id, response }] };
+    }
+    const refusal = input.kind === "receive" ? refusalOf(input.message) : null;
+    if (input.kind !== "receive" || refusal === null) return { state: idle, effects: [] };
+    return { state: idle, effects: [{ kind: "send", to: input.from, message: refusal }] };
+  },
+  disk: nodeProgram.disk as unknown as DiskFormat<ContainerTypes>,
+};
+
+function startIn(us: Micros): Effect<ContainerTypes> {
+  return { kind: "setTimer", name: START, minUs: us, maxUs: us };
+}
+
+function started(state: ContainerState, reading: BootReading): Step<ContainerTypes> {
+  return continued(state, nodeProgram.boot([], state[HIDDEN].config, reading));
+}
+
+function continued(before: ContainerState, { state, effects }: Step<ProgramTypes>): Step<ContainerTypes> {
+  // The program's state is the same object while nothing can be seen to have changed.
+  if (state === before[HIDDEN].program) return { state: before, effects };
+  const { exports, seen, exitCode, printed } = state;
+  const hasEnded = exitCode !== null;
+  const after: ContainerState = {
+    exports,
+    seen,
+    exitCode,
+    printed,
+    kind: "program",
+    restarts: before.restarts + (hasEnded ? 1 : 0),
+    [HIDDEN]: { ...before[HIDDEN], program: hasEnded ? null : state },
+  };
+  const waitUs = Math.min(RESTART_US * 2 ** before.restarts, RESTART_MAX_US);
+  return { state: after, effects: hasEnded ? [...effects, startIn(waitUs)] : effects };
+}
+
+/** 32 bits of everything that can be seen of the program. */
+export function digestContainer({ restarts, [HIDDEN]: { program } }: ContainerState): number {
+  return program === null ? restarts : digestProgram(program) ^ restarts;
+}

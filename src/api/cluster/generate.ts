@@ -1,0 +1,100 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
+import { castOf } from "../../cluster/system/process-ids.ts";
+import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import type { Profile } from "../../harness/suite.ts";
+import type { Fault } from "../../simulator/faults.ts";
+import { EPISODE_KINDS } from "../../suites/kubernetes/episodes.ts";
+import { SHORT } from "../../suites/kubernetes/paces.ts";
+import { generatedScenario, type Size } from "../../suites/kubernetes/scenario.ts";
+import { inOrder, weighted } from "../../suites/shared/arbitrary.ts";
+import type { Habits } from "../fault-points.ts";
+import { trouble } from "../faults.ts";
+import type { ClientRequest } from "../requests.ts";
+import type { GivenCluster, OperatedScenario } from "./suite.ts";
+
+/** What is the same in all runs. */
+export interface Ground {
+  readonly suite: string;
+  /** The cluster as the user describes it, and the same with defaults. */
+  readonly options: GivenCluster;
+  readonly spec: ClusterSpec;
+  /** The user's objects. Undefined: each run has workloads of its own. */
+  readonly objects: readonly unknown[] | undefined;
+  /** The processes that run the user's program, and those that clients ask. */
+  readonly ids: readonly ProcessId[];
+  readonly asked: readonly ProcessId[];
+  readonly faults?: readonly Fault["kind"][];
+  readonly settleMs: number;
+}
+
+/** Kinds of fault that strike the programs and the API servers on which they depend. */
+const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
+
+/** Faults strike when a program has just sent something, and last about as long as the timers of controllers. */
+const HABITS: Habits = {
+  points: [
+    { effect: "send", detail: "data" },
+    { effect: "send", detail: "connect" },
+  ],
+  timersMs: [100, 1000, 5000],
+};
+
+/** A cluster with people who use it, whose parts fail, and programs beside it that fail as well. */
+export function generated(profile: Profile, ground: Ground): Arbitrary<OperatedScenario> {
+  const { suite, options, spec, objects, ids, asked, faults, settleMs } = ground;
+  const flavour = {
+    workloads: WORKLOAD_KINDS,
+    episodes: EPISODE_KINDS,
+    sizes: sizesOf(options, spec),
+    pace: SHORT,
+    ...(faults === undefined ? {} : { faults }),
+  };
+  return generatedScenario(profile, objects, flavour).chain((drawn) => {
+    const { chaosMs, stayDown } = drawn.phases;
+    // The generated workloads need the programs in their images.
+    const images = [...spec.images, ...drawn.system.images];
+    const system = { ...drawn.system, ...givenFields(options, spec), images };
+    const { apiServers, nodes } = castOf(system);
+    const scenario: OperatedScenario = {
+      ...drawn,
+      suite,
+      system,
+      // An operator may wait forever for the answer of a master that is gone.
+      phases: { ...drawn.phases, settleMs, stayDown: stayDown.filter((name) => nodes.includes(name)) },
+    };
+    if (ids.length === 0) return fc.constant(scenario);
+    const struck = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: HABITS };
+    return trouble({ ...profile, chaosMsMax: chaosMs }, struck).map((more) => {
+      const { workload, faults } = more as Pick<OperatedScenario, "faults"> & { readonly workload: ClientRequest[] };
+      return {
+        ...scenario,
+        workload: inOrder([...scenario.workload, ...workload], chaosMs),
+        faults: inOrder([...scenario.faults, ...faults], chaosMs),
+      };
+    });
+  });
+}
+
+/** The size of a cluster, as far as the user has not decided it. */
+function sizesOf(options: GivenCluster, spec: ClusterSpec): Arbitrary<Size> {
+  const or = <K extends Exclude<keyof Size, "snapshots">>(field: K, drawn: Arbitrary<Size[K]>): Arbitrary<Size[K]> =>
+    options[field] === undefined ? drawn : fc.constant((spec as unknown as Size)[field]);
+  return fc.record({
+    masters: or("masters", weighted([2, 1], [1, 3])),
+    nodes: or("nodes", fc.constantFrom(1, 2, 3)),
+    etcd: or("etcd", fc.constant("stacked")),
+    etcdMembers: or("etcdMembers", fc.constant(1)),
+    zones: or("zones", fc.constant(1)),
+    runtime: or("runtime", fc.constant("containerd")),
+    liveRestore: or("liveRestore", fc.constant(false)),
+    snapshots: fc.constant(false),
+  });
+}
+
+/** The fields that the user has given, with defaults inside them. Objects are those of the run. */
+function givenFields(options: GivenCluster, spec: ClusterSpec): Partial<ClusterSpec> {
+  const names = Object.keys(options).filter((name) => name !== "objects" && name !== "manifests");
+  return Object.fromEntries(names.map((name) => [name, spec[name as keyof ClusterSpec]]));
+}

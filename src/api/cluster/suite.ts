@@ -1,0 +1,218 @@
+import * as Schema from "effect/Schema";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { clusterLedgerOf } from "../../../properties/cluster/ledger.ts";
+import type { Monitor, MonitorContext, Property } from "../../checkers/property.ts";
+import type { ClusterOptions } from "../../cluster/index.ts";
+import { manifestsNamed } from "../../cluster/manifests/files.ts";
+import { JSON_CHARACTERS_MAX } from "../../cluster/manifests/index.ts";
+import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
+import { type ClusterScenario, clusterFields } from "../../cluster/scenario/scenario.ts";
+import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts";
+import { lostProcessesExcuse } from "../../cluster/system/exemptions.ts";
+import { castOf } from "../../cluster/system/process-ids.ts";
+import { perform } from "../../cluster/system/requests.ts";
+import { contradiction } from "../../cluster/system/validation.ts";
+import { requestId } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { check, defaulting, renderPath } from "../../harness/schema.ts";
+import type { Profile, Suite } from "../../harness/suite.ts";
+import { bundled } from "../../sandbox/node/bundle.ts";
+import type { HttpRequest, ProgramConfig } from "../../sandbox/node/machine.ts";
+import { checkPlatform } from "../../sandbox/node/self-test.ts";
+import type { Fault } from "../../simulator/faults.ts";
+import type { ProcessView } from "../../simulator/system.ts";
+import type { World } from "../../simulator/world.ts";
+import { CLUSTER_PARTS, type ClusterSuite } from "../../suites/kubernetes/suite-parts.ts";
+import { idOf } from "../names.ts";
+import { guardProperties } from "../obstacles.ts";
+import { applySettings, type ProgramSettings } from "../program-settings.ts";
+import { type ConditionContext, running } from "../properties.ts";
+import { type ClientRequest, requestSchema } from "../requests.ts";
+import type { ContainerTypes } from "./container.ts";
+import { generated } from "./generate.ts";
+import { OperatedNarrator } from "./narrator.ts";
+import { inCluster } from "./programs.ts";
+import { isProgram, type OperatedTypes, operatedSystem, PROGRAM_FIELD } from "./system.ts";
+import { viewOf } from "./view.ts";
+
+/** What a cluster is started with. What is left out differs from run to run. */
+export interface GivenCluster extends Omit<ClusterOptions, "manifests"> {
+  /** Manifests, or directories with manifests: paths from the directory in which the command runs, or URLs. */
+  readonly manifests?: string | URL | readonly (string | URL)[];
+}
+
+/** A Kubernetes cluster, and the user's own program beside it, such as an operator. Only `cluster` and `properties` are needed. */
+export interface ClusterSimulation<T extends OperatedTypes = OperatedTypes> extends ProgramSettings {
+  /** `nodes`, `masters`, `manifests`, and whatever else the field `system` of a scenario has. */
+  readonly cluster: GivenCluster;
+  /** What must hold. Conditions see the objects of the cluster, and the programs. */
+  readonly properties: readonly Property<T>[];
+  /** The main file of a program that uses the API: JavaScript or TypeScript, as a path or a URL. */
+  readonly program?: string | URL;
+  /** How many hosts run it [1]. They are called `operator-1`, `operator-2`, …, and find each other by these names. */
+  readonly nodes?: number;
+  /** The n-th request of a client, from 0, to the first port on which the program listens. Left out: nobody asks anything. */
+  readonly request?: (n: number) => HttpRequest;
+  /** The hosts that clients ask. Left out: all that run the program. */
+  readonly requestTo?: readonly ProcessId[];
+  /** Sent to every host that runs the program while the system settles. Properties find the answer in `state.seen`. */
+  readonly look?: HttpRequest;
+  /** Kinds of fault that strike (`seatrial list` shows them). Left out: all that every system supports. */
+  readonly faults?: readonly Fault["kind"][];
+  /** How long faults, requests and people with kubectl go on at most, in milliseconds of virtual time [30,000]. */
+  readonly chaosMs?: number;
+  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [120,000]. */
+  readonly settleMs?: number;
+}
+
+export type OperatedOperation = ClusterOperation | ClientRequest;
+export type OperatedScenario = Scenario<ClusterSpec, OperatedOperation>;
+export type OperatedSuite = Suite<OperatedTypes, ClusterSpec, OperatedOperation, OperatedScenario>;
+
+export function clusterSuite(name: string, simulation: ClusterSimulation): OperatedSuite {
+  const { cluster, program, nodes = 1, request, look, chaosMs = 30_000, settleMs = 120_000 } = simulation;
+  const id = idOf(name);
+  const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
+  const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
+  // Mistakes show at once, and not in the first run.
+  const { manifests = [], objects = [], ...options } = cluster;
+  const spec = specOf(options);
+  const own = objectsOf(name, objects, [manifests].flat());
+  if (program !== undefined) checkPlatform();
+  const bundle = program === undefined ? null : bundled(program);
+  const properties = simulation.properties.map(
+    (property): Property<OperatedTypes> => ({ ...property, monitor: (context) => watched(property, context) }),
+  );
+  const configOf = (own: ProcessId, scenario: OperatedScenario): ProgramConfig => {
+    const config = {
+      id: own,
+      program: bundle!.file,
+      root: bundle!.root,
+      seed: scenario.seed,
+      peers: ids,
+      ...applySettings(simulation, own, ids),
+    };
+    return inCluster(config, castOf(scenario.system).apiServers);
+  };
+  const schema = Schema.Struct({
+    ...clusterFields,
+    suite: Schema.Literal(id),
+    workload: defaulting(Schema.Array(Schema.Union([OperationSchema, requestSchema(asked)])), []),
+  });
+  return {
+    ...(CLUSTER_PARTS as unknown as OperatedSuite),
+    name: id,
+    summary: name,
+    schema: schema as unknown as OperatedSuite["schema"],
+    profiles: profilesOf(chaosMs),
+    properties: (bundle === null ? properties : guardProperties(properties)).map((property) => ({
+      ...property,
+      id: `${id}/${idOf(property.id)}`,
+    })),
+    rules: [],
+    settle: { pollMs: 1000, stayPolls: 10 },
+    arbitrary: (profile, given = own) =>
+      generated(profile, {
+        suite: id,
+        options,
+        spec,
+        objects: given,
+        ids,
+        asked,
+        settleMs,
+        ...kindsOf(simulation),
+      }),
+    contradiction: (scenario) => contradiction(ofCluster(scenario), ids),
+    system: (scenario) =>
+      operatedSystem(
+        scenario.system,
+        ids.map((own) => configOf(own, scenario)),
+      ),
+    perform(world, operation, index) {
+      if (operation.kind === "request") world.request(operation.to, requestId(index, 0), request!(operation.n));
+      else perform(world as unknown as World<ClusterTypes>, operation, index);
+    },
+    probe(world, poll) {
+      CLUSTER_PARTS.probe(world as unknown as World<ClusterTypes>, poll);
+      if (look !== undefined) for (const own of ids) world.request(own, `look${poll}.${own}`, { look });
+    },
+    excuse: (world) => lostProcessesExcuse(world.processes as unknown as readonly ProcessView<ClusterTypes>[]),
+    narrator: () => new OperatedNarrator(),
+  };
+}
+
+/** The cluster that the options describe, with defaults. Throws an error that names the first mistake in them. */
+function specOf(options: Omit<GivenCluster, "manifests" | "objects">): ClusterSpec {
+  const checked = check(SystemSchema, options);
+  if (checked.kind === "fits") return checked.value;
+  const { path, message } = checked.flaws[0]!;
+  throw new Error(`${renderPath(["cluster", ...path])}: ${message}`);
+}
+
+/**
+ * The objects that the cluster begins with. Undefined: there are none.
+ *
+ * @throws Error that names the mistakes in them, as the API server would
+ */
+function objectsOf(
+  name: string,
+  objects: readonly unknown[],
+  manifests: readonly (string | URL)[],
+): readonly unknown[] | undefined {
+  const inCode = objects.map((object, i) => ({ path: `objects[${i}]`, text: JSON.stringify(object, null, 2) }));
+  const files = [...inCode, ...manifestsNamed(manifests, JSON_CHARACTERS_MAX * 2)];
+  if (files.length === 0) return undefined;
+  const { objects: read, flaws } = CLUSTER_PARTS.manifests.read(files);
+  if (flaws.length > 0) throw new Error(`the cluster of ${JSON.stringify(name)}:\n${flaws.join("\n")}`);
+  return read;
+}
+
+function kindsOf({ faults }: ClusterSimulation): { readonly faults?: readonly Fault["kind"][] } {
+  return faults === undefined ? {} : { faults };
+}
+
+/** The scenario without the requests to programs. */
+function ofCluster(scenario: OperatedScenario): ClusterScenario {
+  const isOfCluster = (operation: OperatedOperation): operation is ClusterOperation => operation.kind !== "request";
+  return { ...scenario, workload: scenario.workload.filter(isOfCluster) };
+}
+
+/** The monitor of a property whose condition sees the cluster. */
+function watched(property: Property<OperatedTypes>, context: MonitorContext<OperatedTypes>): Monitor<OperatedTypes> {
+  // The ledger only looks at members of the store.
+  const ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
+  const programs = () =>
+    running(
+      context.processes.filter(
+        ({ state }) => state !== null && isProgram(state),
+      ) as unknown as readonly ProcessView<ContainerTypes>[],
+    );
+  const view = { content: viewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
+  const seen: ConditionContext<OperatedTypes> = { ...context, view };
+  const own = property.monitor(seen);
+  return ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatedTypes>;
+}
+
+function profilesOf(chaosMsMax: number): ClusterSuite["profiles"] {
+  const profile = (
+    name: string,
+    runs: number,
+    operationsMax: number,
+    faultsMax: number,
+    episodesMax: number,
+  ): Profile => ({
+    name,
+    runs,
+    chaosMsMax,
+    operationsMax,
+    faultsMax,
+    episodesMax,
+  });
+  return {
+    smoke: profile("smoke", 30, 8, 4, 2),
+    quick: profile("quick", 300, 8, 4, 2),
+    ci: profile("ci", 1000, 12, 6, 3),
+    long: profile("long", 20_000, 30, 15, 8),
+  };
+}

@@ -1,0 +1,85 @@
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import { strategyWithRules } from "../../cluster/http/validation-rules.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { apiServerWith, clusterSystem } from "../../cluster/system/system.ts";
+import type { ProgramConfig, ProgramTypes } from "../../sandbox/node/machine.ts";
+import { refusalOf } from "../../sandbox/node/machine.ts";
+import { hashData } from "../../simulator/hash.ts";
+import type { ProcessSpec, ProcessView, System } from "../../simulator/system.ts";
+import { servedOverHttp } from "./api-server.ts";
+import { type ContainerState, container, digestContainer } from "./container.ts";
+import type { ClusterView } from "./view.ts";
+import { WEBHOOKS } from "./webhook-calls.ts";
+
+/** The types of all processes of a cluster, and of the programs beside it. */
+export interface OperatedTypes extends MachineTypes {
+  readonly state: ClusterTypes["state"] | ContainerState;
+  readonly message: ClusterTypes["message"] | ProgramTypes["message"];
+  readonly request: ClusterTypes["request"] | ProgramTypes["request"];
+  readonly response: ClusterTypes["response"] | ProgramTypes["response"];
+  readonly record: ClusterTypes["record"] | ProgramTypes["record"];
+  readonly durable: ClusterTypes["durable"] | ProgramTypes["durable"];
+  readonly config: ClusterTypes["config"] | ProgramConfig;
+  /** What conditions see. */
+  readonly view: ClusterView;
+}
+
+/** The field whose changes are those of programs. */
+export const PROGRAM_FIELD = "program";
+
+export function isProgram(state: OperatedTypes["state"]): state is ContainerState {
+  return state.kind === "program";
+}
+
+/** The packets of programs. Messages of the models have other kinds. */
+const PACKETS: ReadonlySet<string> = new Set([
+  ..."connect accept refused data end reset gone durable datagram".split(" "),
+] satisfies string[]);
+
+export function isPacket(message: OperatedTypes["message"]): message is ProgramTypes["message"] {
+  return PACKETS.has(message.kind);
+}
+
+const SERVER = apiServerWith({ strategyFor: strategyWithRules });
+
+/** A cluster whose API servers also speak http, and programs on hosts of their own. */
+export function operatedSystem(spec: ClusterSpec, programs: readonly ProgramConfig[]): System<OperatedTypes> {
+  // The types of the cluster's own processes are among those of all.
+  const cluster = clusterSystem(spec) as unknown as System<OperatedTypes>;
+  const ids = programs.map(({ id }) => id);
+  const isOfProgram = new Set<ProcessId>(ids);
+  const served = (process: ProcessSpec<OperatedTypes>): ProcessSpec<OperatedTypes> => {
+    if ((process.config as ClusterTypes["config"]).kind !== "apiServer") return process;
+    const config = { ...process.config, webhooks: WEBHOOKS } as OperatedTypes["config"];
+    return { ...process, config, machine: servedOverHttp(SERVER, ids) as unknown as Machine<OperatedTypes> };
+  };
+  const machine = container as unknown as Machine<OperatedTypes>;
+  const fields = [...cluster.fields!, PROGRAM_FIELD];
+  const programBit = 1 << (fields.length - 1);
+  const isTcp = (from: ProcessId, to: ProcessId) => isOfProgram.has(from) || isOfProgram.has(to);
+  return {
+    ...cluster,
+    processes: [
+      ...cluster.processes.map(served),
+      ...programs.map((config) => ({ id: config.id, host: config.id, machine, config })),
+    ],
+    connected: (from, to) => isTcp(from, to) || cluster.connected!(from, to),
+    retransmits: isTcp,
+    isDatagram: ({ kind }) => kind === "datagram",
+    refusal: (message) => (isPacket(message) ? refusalOf(message) : cluster.refusal!(message)),
+    reset: (ended, told) => (isTcp(ended, told) ? { kind: "gone" } : cluster.reset!(ended, told)),
+    passesDisk: (message) => !isPacket(message) && cluster.passesDisk!(message),
+    digestMessage: (message) => (isPacket(message) ? hashData(message) : cluster.digestMessage(message)),
+    digestState: (state) => (isProgram(state) ? digestContainer(state) : cluster.digestState(state)),
+    fields,
+    changed: (before, after) =>
+      isProgram(after) ? (before === after ? 0 : programBit) : cluster.changed!(before, after),
+    survives: (lost, processes) =>
+      !ids.some((id) => lost.has(id)) && cluster.survives(lost, processes.filter(isOfCluster)),
+  };
+}
+
+function isOfCluster({ config }: ProcessView<OperatedTypes>): boolean {
+  return "kind" in config;
+}

@@ -1,0 +1,131 @@
+import type { ProcessId } from "../../models/kernel/index.ts";
+import { type Arbitrary, fc } from "../harness/fast-check.ts";
+import type { Profile } from "../harness/suite.ts";
+import type { Fault } from "../simulator/faults.ts";
+import { driftMax, inOrder, schedule, surroundings } from "../suites/shared/arbitrary.ts";
+import { type FaultSetting, faultOf } from "../suites/shared/fault-arbitrary.ts";
+import type { Habits } from "./fault-points.ts";
+
+/** What trouble strikes. */
+export interface Struck {
+  readonly ids: readonly ProcessId[];
+  /** The processes that clients ask; none, if nobody asks anything. */
+  readonly asked: readonly ProcessId[];
+  readonly kinds: readonly Fault["kind"][];
+  readonly habits: Habits;
+}
+
+/**
+ * Requests and faults. Each run has some of the kinds of fault, and faults often come together: a system that survives each of
+ * them alone may not survive two at once.
+ */
+export function trouble(profile: Profile, struck: Struck): Arbitrary<object> {
+  const { chaosMsMax: chaosMs, operationsMax, faultsMax } = profile;
+  const { asked, kinds } = struck;
+  const atMs = fc.integer({ min: 0, max: chaosMs });
+  const request =
+    asked.length === 0 ? null : fc.record({ kind: fc.constant("request"), atMs, to: fc.constantFrom(...asked) });
+  const { network, disk } = surroundings;
+  return fc
+    .record({
+      workload: request === null ? fc.constant([]) : fc.array(request, { maxLength: operationsMax, size: "max" }),
+      faults: kinds.length === 0 ? fc.constant([]) : faultsOf(struck, chaosMs, faultsMax),
+      // Storms are what loses messages. Without them, only delays differ.
+      network: network.map(({ latencyMinUs, latencyJitterUs, tailDoublingsMax }) => ({
+        latencyMinUs,
+        latencyJitterUs,
+        tailDoublingsMax,
+      })),
+      disk,
+      clock: fc.record({ driftMax }),
+      schedule,
+    })
+    .map(({ workload, faults, ...rest }) => ({
+      ...rest,
+      workload: inOrder(workload, chaosMs).map((one, n) => ({ ...one, n })),
+      faults: inOrder(faults, chaosMs),
+    }));
+}
+
+function faultsOf(struck: Struck, chaosMs: number, faultsMax: number): Arbitrary<readonly Fault[]> {
+  return fc.subarray([...struck.kinds], { minLength: 1 }).chain((kinds) => {
+    const single = oneOf(struck, kinds, chaosMs).map((fault) => [fault]);
+    const group = fc
+      .constantFrom(...struck.habits.timersMs)
+      .chain((timerMs) => together(struck, kinds, chaosMs, timerMs));
+    return fc
+      .array(fc.oneof(single, group), { maxLength: faultsMax, size: "max" })
+      .map((parts) => parts.flat().slice(0, faultsMax * 2));
+  });
+}
+
+/** A fault at any time, which lasts about as long as one of the system's timers. */
+function oneOf(
+  { ids, habits }: Struck,
+  kinds: readonly Fault["kind"][],
+  chaosMs: number,
+  timersMs = habits.timersMs,
+): Arbitrary<Fault> {
+  const target = fc.constantFrom(...ids);
+  const { points } = habits;
+  const setting: Omit<FaultSetting, "electionTimeoutMs"> = {
+    chaosMs,
+    processes: ids,
+    target,
+    diskTarget: target,
+    // Without anything in flight to strike at, faults wait for any message.
+    points: points.length > 0 ? points : [{ effect: "send", detail: "message" }],
+    clockRates: [0.9, 1.1],
+  };
+  return fc.oneof(
+    ...timersMs.flatMap((electionTimeoutMs) => kinds.map((kind) => faultOf(kind, { ...setting, electionTimeoutMs }))),
+  );
+}
+
+/** Several faults within the time of a few timers, or one that strikes several processes. */
+function together(
+  struck: Struck,
+  kinds: readonly Fault["kind"][],
+  chaosMs: number,
+  timerMs: number,
+): Arbitrary<readonly Fault[]> {
+  const lengthMs = Math.min(chaosMs, timerMs * 3);
+  // Much happens for the first time as a system starts.
+  const startMs = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: chaosMs - lengthMs }));
+  const fault = oneOf(struck, kinds, lengthMs, [timerMs]);
+  const several = fc.array(fault, { minLength: 2, maxLength: 4 });
+  const everywhere = fc
+    .tuple(fault, fc.shuffledSubarray([...struck.ids], { minLength: 1 }))
+    .map(([fault, ids]) =>
+      "target" in fault && fault.on === undefined ? ids.map((id) => ({ ...fault, target: id })) : [fault],
+    );
+  const restarts = kinds.filter((kind) => kind === "kill" || kind === "crash");
+  const apart = kinds.includes("partition") && restarts.length > 0 ? [restartApart(struck, restarts, timerMs)] : [];
+  return fc
+    .tuple(startMs, fc.oneof(several, everywhere, ...apart))
+    .map(([start, faults]) => faults.map((fault) => ({ ...fault, atMs: fault.atMs + start })));
+}
+
+/** Some processes restart while they are cut off from the others: what they have forgotten, nobody tells them. */
+function restartApart(
+  { ids }: Struck,
+  kinds: readonly ("kill" | "crash")[],
+  timerMs: number,
+): Arbitrary<readonly Fault[]> {
+  const soon = fc.integer({ min: 0, max: timerMs });
+  return fc
+    .record({
+      order: fc.shuffledSubarray([...ids], { minLength: ids.length }),
+      cutOff: fc.integer({ min: 1, max: Math.max(1, ids.length - 1) }),
+      kind: fc.constantFrom(...kinds),
+      durationMs: fc.integer({ min: timerMs, max: timerMs * 6 }),
+      times: fc.array(fc.record({ atMs: soon, downMs: soon }), { minLength: ids.length, maxLength: ids.length }),
+    })
+    .map(({ order, cutOff, kind, durationMs, times }) => [
+      { kind: "partition", atMs: 0, durationMs, direction: "both", side: order.slice(0, cutOff) },
+      ...order.slice(cutOff).map((target, i): Fault => {
+        const restart = { ...times[i]!, target };
+        return kind === "kill" ? { kind, ...restart } : { kind, ...restart, torn: false };
+      }),
+    ]);
+}

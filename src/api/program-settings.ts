@@ -1,0 +1,39 @@
+import type { ProcessId } from "../../models/kernel/index.ts";
+import type { ProgramConfig } from "../sandbox/node/machine.ts";
+
+type Variables = Readonly<Record<string, string>>;
+
+/** How a program is run, on its own or beside a cluster. */
+export interface ProgramSettings {
+  /**
+   * The environment of all hosts, or a function that gives that of each. `PEERS` has all names, with commas between them, and
+   * `HOSTNAME` the own one.
+   */
+  readonly env?: Variables | ((id: ProcessId) => Variables);
+  /** The CPU time after which a step counts as one that does not return, in milliseconds [5000]. A start may take three times that. */
+  readonly stepLimitMs?: number;
+  /**
+   * Calls that cannot be simulated, and that the program can do without: `["child_process.execSync"]`. They throw an error. Any
+   * other such call also leaves the run undecided.
+   */
+  readonly allowUnsupported?: readonly string[];
+}
+
+/** The part of a host's config that the settings decide. */
+export function applySettings(
+  { env, stepLimitMs, allowUnsupported }: ProgramSettings,
+  id: ProcessId,
+  peers: readonly ProcessId[],
+): Pick<ProgramConfig, "env" | "stepLimitMs" | "allowUnsupported"> {
+  return {
+    env: { PEERS: peers.join(","), ...stringifyValues(typeof env === "function" ? env(id) : env) },
+    ...(stepLimitMs !== undefined && { stepLimitMs }),
+    ...(allowUnsupported !== undefined && { allowUnsupported }),
+  };
+}
+
+/** Variables are always texts, also where JavaScript gives `{ PORT: 3000 }`. */
+export function stringifyValues(variables: Variables | undefined): Variables {
+  const set = Object.entries(variables ?? {}).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(set.map(([name, value]) => [name, String(value)]));
+}

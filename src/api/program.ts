@@ -1,0 +1,136 @@
+import type { ProcessId } from "../../models/kernel/index.ts";
+import type { Property } from "../checkers/property.ts";
+import { bundled } from "../sandbox/node/bundle.ts";
+import { digestProgram, type HttpRequest, nodeProgram, type ProgramTypes, refusalOf } from "../sandbox/node/machine.ts";
+import { residentOf } from "../sandbox/node/resident.ts";
+import { checkPlatform } from "../sandbox/node/self-test.ts";
+import type { Neighbour } from "../sandbox/service.ts";
+import type { Fault } from "../simulator/faults.ts";
+import type { World } from "../simulator/world.ts";
+import { guardProperties } from "./obstacles.ts";
+import { ProgramNarrator } from "./program-narrator.ts";
+import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
+import type { ConditionContext } from "./properties.ts";
+import type { Definition } from "./simulate.ts";
+
+/** An ordinary Node program on several hosts. Only `program`, `nodes` and `properties` are needed. */
+export interface ProgramSimulation extends ProgramSettings {
+  /**
+   * The main file: JavaScript or TypeScript. A path is taken from the directory in which the command runs, and a URL, as of
+   * `new URL("./server.ts", import.meta.url)`, from wherever it leads.
+   */
+  readonly program: string | URL;
+  /** How many hosts run it. They are called `n1`, `n2`, …, and find each other by these names. */
+  readonly nodes: number;
+  /** What must hold. `state.exports` is what the program exports, `state.seen` what it answered to `look`. */
+  readonly properties: readonly Property<ProgramTypes>[];
+  /** The n-th request of a client, from 0, to the first port on which the program listens. Left out: nobody asks anything. */
+  readonly request?: (n: number) => HttpRequest;
+  /** The hosts that clients ask. Left out: all. */
+  readonly requestTo?: readonly ProcessId[];
+  /** Sent to every host while the system settles. Properties find the answer in `state.seen`. */
+  readonly look?: HttpRequest;
+  /**
+   * What runs beside the program, each on a host of its own that has the name of its key: `{ cache: redis() }` is found at
+   * `cache:6379`.
+   */
+  readonly neighbours?: Readonly<Record<ProcessId, Neighbour>>;
+  /** Kinds of fault that strike (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog]. */
+  readonly faults?: readonly Fault["kind"][];
+  /** A program may end by itself. Left out: that is a violation. */
+  readonly mayExit?: boolean;
+  /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
+  readonly chaosMs?: number;
+  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [30,000]. */
+  readonly settleMs?: number;
+}
+
+/** The definition of a suite that runs a program. */
+export function ofProgram(simulation: ProgramSimulation): Definition<ProgramTypes> {
+  const { program, nodes, look, mayExit = false, settleMs = 30_000, neighbours = {}, ...rest } = simulation;
+  const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+  const beside = Object.keys(neighbours);
+  const wordings = Object.fromEntries(beside.map((name) => [name, neighbours[name]!.wording]));
+  const spared = beside.filter((name) => neighbours[name]!.mayFail === false);
+  for (const name of beside) checkName(name, ids);
+  const properties = simulation.properties.map((property) => onNodes(property, ids));
+  // Whoever defines a simulation learns at once what cannot run.
+  checkPlatform();
+  const own = bundled(program);
+  const bundles = new Map(beside.map((name) => [name, bundled(neighbours[name]!.program)]));
+  return {
+    ...rest,
+    settleMs,
+    machine: nodeProgram,
+    properties: guardProperties(mayExit ? properties : [...properties, staysUp]),
+    // What others need starts before them.
+    ids: [...beside, ...ids],
+    ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
+    requestTo: simulation.requestTo ?? ids,
+    configOf(id, seed) {
+      const neighbour = neighbours[id];
+      const { file, root } = bundles.get(id) ?? own;
+      const settings =
+        neighbour === undefined
+          ? applySettings(simulation, id, ids)
+          : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(neighbour.env) };
+      const config = { id, program: file, root, seed, peers: [...ids, ...beside], ...settings };
+      const { resident } = neighbour ?? {};
+      return resident === undefined ? config : { ...config, resident: () => residentOf(id, resident()) };
+    },
+    system: {
+      connected: () => true,
+      retransmits: () => true,
+      isDatagram: ({ kind }) => kind === "datagram",
+      refusal: refusalOf,
+      reset: () => ({ kind: "gone" }),
+      digestState: digestProgram,
+    },
+    more: {
+      probe: (world: World<ProgramTypes>, poll) => {
+        if (look === undefined || poll % LOOK_POLLS !== 0) return;
+        for (const id of ids) world.request(id, `look${poll}.${id}`, { look });
+      },
+      narrator: () => new ProgramNarrator(wordings),
+    },
+  };
+}
+
+function checkName(name: string, ids: readonly ProcessId[]): void {
+  if (ids.includes(name)) throw new Error(`neighbours: ${name} is the name of a host that runs the program`);
+  if (!/^[a-z][a-z0-9-]*$/.test(name))
+    throw new Error(`neighbours: ${JSON.stringify(name)} is no name of a host: use a-z, 0-9 and -`);
+}
+
+/** A property sees the hosts that run the program apart from what runs beside them. */
+function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): Property<ProgramTypes> {
+  return {
+    ...property,
+    monitor(context) {
+      const processes = context.processes.filter(({ id }) => ids.includes(id));
+      const neighbours = context.processes.filter(({ id }) => !ids.includes(id));
+      const seen: ConditionContext<ProgramTypes> = { ...context, processes, neighbours };
+      return property.monitor(seen);
+    },
+  };
+}
+
+/** Polls of a settling system between two looks at it. */
+const LOOK_POLLS = 5;
+
+const staysUp: Property<ProgramTypes> = {
+  id: "no process ends by itself",
+  kind: "always",
+  source: "an uncaught error ends a Node process",
+  monitor: ({ violate }) => {
+    const look = ({ id }: { readonly id: string }, { exitCode, printed }: ProgramTypes["state"]) => {
+      if (exitCode === null) return;
+      const why = printed.find((line) => line.startsWith("Uncaught ")) ?? printed.at(-1) ?? "";
+      violate(`${id} ended with exit code ${exitCode}: ${why}`.slice(0, 500));
+    };
+    return {
+      onBoot: (process) => look(process, process.state),
+      onStep: (process, _before, after) => look(process, after),
+    };
+  },
+};

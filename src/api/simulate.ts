@@ -1,0 +1,203 @@
+import * as Schema from "effect/Schema";
+import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import type { Property } from "../checkers/property.ts";
+import { requestId } from "../harness/run.ts";
+import { type Scenario, scenarioFields } from "../harness/scenario.ts";
+import { defaulting, fitting } from "../harness/schema.ts";
+import type { AnySuite, Profile, Suite } from "../harness/suite.ts";
+import type { ProgramTypes } from "../sandbox/node/machine.ts";
+import type { Fault } from "../simulator/faults.ts";
+import { hashData } from "../simulator/hash.ts";
+import type { System } from "../simulator/system.ts";
+import { type ClusterSimulation, clusterSuite, type OperatedSuite } from "./cluster/suite.ts";
+import type { OperatedTypes } from "./cluster/system.ts";
+import { type Habits, habitsOf, pointsIn } from "./fault-points.ts";
+import { trouble } from "./faults.ts";
+import { idOf } from "./names.ts";
+import { checkOptions } from "./options.ts";
+import { ofProgram, type ProgramSimulation } from "./program.ts";
+import { register } from "./registry.ts";
+import { type ClientRequest, requestSchema } from "./requests.ts";
+
+/** Kinds of fault that strike unless a simulation names its own. */
+const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
+
+/** What is simulated, and what must hold. Only `machine`, `processes` and `properties` are needed. */
+export interface Simulation<T extends MachineTypes> {
+  /** A pure machine. Each process runs it. */
+  readonly machine: Machine<T>;
+  /** What each process is started with, by its name. */
+  readonly processes: Readonly<Record<ProcessId, T["config"]>>;
+  /** What must hold: `always`, `eventually` and `sometimes`, or properties with monitors of their own. */
+  readonly properties: readonly Property<T>[];
+  /** The n-th request of a client, from 0. Left out: nobody asks anything. */
+  readonly request?: (n: number) => T["request"];
+  /** The processes that clients ask. Left out: all. */
+  readonly requestTo?: readonly ProcessId[];
+  /** Kinds of fault that strike (`seatrial list` shows them). */
+  readonly faults?: readonly Fault["kind"][];
+  /** Messages arrive in order and at most once, as over TCP. Left out: they may be reordered and duplicated. */
+  readonly connected?: boolean;
+  /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
+  readonly chaosMs?: number;
+  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [10,000]. */
+  readonly settleMs?: number;
+}
+
+type SimulationScenario = Scenario<Readonly<Record<string, never>>, ClientRequest>;
+
+/** A suite that was made by {@link simulate}. */
+export type SimulationSuite<T extends MachineTypes> = Suite<
+  T,
+  Readonly<Record<string, never>>,
+  ClientRequest,
+  SimulationScenario
+>;
+
+/**
+ * Runs an ordinary Node program, unchanged, on several hosts.
+ *
+ *     simulate("replicas agree", {
+ *       program: "./server.ts",
+ *       nodes: 3,
+ *       request: (n) => ({ method: "PUT", path: `/k${n % 2}`, body: `v${n}` }),
+ *       properties: [eventually("agree", (nodes) => differenceBetween(nodes))],
+ *     });
+ */
+export function simulate(name: string, simulation: ProgramSimulation): SimulationSuite<ProgramTypes>;
+/**
+ * Runs a Kubernetes cluster, with people who use it, and an operator or another program that uses its API, unchanged.
+ *
+ *     simulate<Cluster>("every deployment has a config map", {
+ *       cluster: { manifests: "k8s/" },
+ *       program: "./operator.ts",
+ *       properties: [
+ *         eventually("each has one", (cluster) =>
+ *           cluster.list("deployments").every(({ metadata }) => cluster.get("configmaps", metadata.name)),
+ *         ),
+ *       ],
+ *     });
+ *
+ * @typeParam T always `Cluster`; with it, TypeScript knows what conditions see
+ */
+export function simulate<T extends OperatedTypes>(name: string, simulation: ClusterSimulation<T>): OperatedSuite;
+/**
+ * Runs processes through crashes, partitions and lost messages, and checks what must hold. `npx seatrial run FILE` runs all
+ * simulations that a file defines.
+ *
+ *     simulate<TwoPhaseCommit>("two-phase commit", {
+ *       machine,
+ *       processes: { coordinator: { participants }, a: {}, b: {} },
+ *       request: (n) => ({ kind: "begin", transaction: `t${n}` }),
+ *       requestTo: ["coordinator"],
+ *       properties: [always("atomic", (nodes) => splitOutcome(nodes))],
+ *     });
+ *
+ * @typeParam T the types of the machine; name them, so that requests and properties are checked
+ * @param name what is simulated, in a few words
+ * @returns the suite, for whoever wants to run it from code
+ */
+export function simulate<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T>;
+export function simulate(
+  name: string,
+  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
+): AnySuite {
+  checkOptions({ ...simulation });
+  const suite = madeOf(name, simulation);
+  register(suite);
+  return suite;
+}
+
+function madeOf(name: string, simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation): AnySuite {
+  if ("cluster" in simulation) return clusterSuite(name, simulation);
+  if ("program" in simulation) return suiteOf(name, ofProgram(simulation));
+  return suiteOf(name, ofMachine(simulation));
+}
+
+function ofMachine<T extends MachineTypes>({ processes, ...simulation }: Simulation<T>): Definition<T> {
+  return { ...simulation, ids: Object.keys(processes), configOf: (id) => processes[id] };
+}
+
+/** What a suite is made of, whatever runs in its processes. */
+export interface Definition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
+  readonly ids: readonly ProcessId[];
+  /** The processes that faults strike. Left out: all. */
+  readonly struck?: readonly ProcessId[];
+  /** @param seed that of the scenario */
+  configOf(id: ProcessId, seed: number): T["config"];
+  /** What the simulator has to know beside the defaults. */
+  readonly system?: Partial<System<T>>;
+  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator">>;
+}
+
+export function suiteOf<T extends MachineTypes>(name: string, simulation: Definition<T>): SimulationSuite<T> {
+  const id = idOf(name);
+  const { machine, ids, request, chaosMs = 5000, settleMs = 10_000 } = simulation;
+  const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
+  const schema = Schema.Struct({
+    ...scenarioFields,
+    suite: Schema.Literal(id),
+    system: defaulting(Schema.Struct({}), {}),
+    workload: defaulting(Schema.Array(requestSchema(ids)), []),
+  });
+  const scenarioWith = (parts: object): SimulationScenario => {
+    const defaults = { suite: id, phases: { chaosMs, settleMs } };
+    return fitting(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
+  };
+  const requests = (atMs: readonly number[]) =>
+    asked.length === 0 ? [] : atMs.map((at, n) => ({ kind: "request", atMs: at, to: asked[n % asked.length], n }));
+  let habits: Habits | null = null;
+  const suite: SimulationSuite<T> = {
+    name: id,
+    summary: name,
+    schema: schema as unknown as SimulationSuite<T>["schema"],
+    profiles: profilesOf(chaosMs, asked.length > 0),
+    properties: simulation.properties.map((property) => ({
+      ...(property.kind === "sometimes" && { required: true }),
+      ...property,
+      id: `${id}/${idOf(property.id)}`,
+    })),
+    rules: [],
+    arbitrary(profile) {
+      habits ??= habitsOf(suite, scenarioWith({ workload: requests([0.1, 0.2, 0.3, 0.4].map((x) => x * chaosMs)) }));
+      const { faults: kinds = DEFAULT_FAULTS, struck } = simulation;
+      const struckThere = struck === undefined ? habits : { ...habits, points: pointsIn(habits.points, struck) };
+      return trouble(profile, { ids: struck ?? ids, asked, kinds, habits: struckThere }).map(scenarioWith);
+    },
+    contradiction: () => null,
+    system: ({ seed }): System<T> => ({
+      processes: ids.map((process) => ({
+        id: process,
+        host: process,
+        machine,
+        config: simulation.configOf(process, seed),
+      })),
+      connected: () => simulation.connected === true,
+      messageKind: (message) => String((message as { readonly kind?: unknown } | null)?.kind ?? "message"),
+      digestMessage: hashData,
+      digestState: hashData,
+      resolve: () => null,
+      survives: () => false,
+      ...simulation.system,
+    }),
+    perform: (world, { to, n }, index) => world.request(to, requestId(index, 0), request?.(n)),
+    probe() {},
+    excuse: () => null,
+    *simplify() {},
+    ...simulation.more,
+  };
+  return suite;
+}
+
+function profilesOf(chaosMs: number, hasRequests: boolean): Readonly<Record<string, Profile>> {
+  const profile = (name: string, runs: number, operations: number, faultsMax: number) => [
+    name,
+    { name, runs, chaosMsMax: chaosMs, operationsMax: hasRequests ? operations : 0, faultsMax, episodesMax: 0 },
+  ];
+  return Object.fromEntries([
+    profile("smoke", 100, 6, 4),
+    profile("quick", 1000, 8, 5),
+    profile("ci", 10_000, 12, 8),
+    profile("long", 100_000, 30, 20),
+  ]);
+}

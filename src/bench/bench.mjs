@@ -1,6 +1,0 @@
-#!/usr/bin/env node
-// Lets Node read TypeScript, then runs the benchmarks.
-import { acceptOwnSources } from "../cli/typescript.mjs";
-
-acceptOwnSources();
-await import("./main.ts");

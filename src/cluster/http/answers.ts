@@ -1,0 +1,150 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Form } from "./content-types.ts";
+import { toAsked } from "./conversions.ts";
+import type { ServedResource } from "./discovery/resources.ts";
+import { type HttpResponse, jsonResponse, statusAnswer, statusObject } from "./http.ts";
+import { usageAnswer } from "./metrics.ts";
+import { logAnswer } from "./pods.ts";
+import { tokenAnswer } from "./reviews.ts";
+import { tableOf } from "./tables/index.ts";
+
+/** A request of the API, and how its client wants the answer. */
+export interface AskedCall {
+  readonly kind: "call";
+  readonly request: ApiRequest;
+  readonly resource: ServedResource;
+  readonly form: Form;
+  /** What the client should hear besides the answer. */
+  readonly warnings: readonly string[];
+}
+
+export interface AskedWatch {
+  readonly kind: "watch";
+  readonly request: ApiWatchRequest;
+  readonly resource: ServedResource;
+  readonly form: Form;
+}
+
+/**
+ * The answer over http to a request of the API.
+ *
+ * @param wallUs the calendar time at the server, in microseconds since 2026 began
+ */
+export function answerTo(asked: AskedCall, response: ApiResponse, wallUs: Micros): HttpResponse {
+  const { request, resource, form } = asked;
+  const more = response.kind === "object" ? response.warnings : [];
+  const warnings = [...asked.warnings, ...more].map((text) => `299 - ${JSON.stringify(text)}`);
+  const headers = warnings.length === 0 ? {} : { warning: warnings.join(", ") };
+  switch (response.kind) {
+    case "status": {
+      const answer = statusAnswer(response.status, resource);
+      return { ...answer, headers: { ...answer.headers, ...headers } };
+    }
+    case "object": {
+      if (form.kind === "log") return logAnswer(response.object, form);
+      if (form.kind === "token") return tokenAnswer(response.object, form, wallUs);
+      const status = request.verb === "create" || response.isNew === true ? 201 : 200;
+      const content = inForm(resource, form, [toAsked(resource, response.object)], wallUs, {}, false);
+      return jsonResponse(status, content, headers);
+    }
+    case "list":
+      if (form.kind === "usage") return usageAnswer(response, form, wallUs);
+      return jsonResponse(200, listOf(asked, response, wallUs));
+  }
+}
+
+type List = Extract<ApiResponse, { readonly kind: "list" }>;
+
+function listOf({ resource, form }: AskedCall, list: List, wallUs: Micros): object {
+  const { resourceVersion, continue: token, remainingItemCount } = list;
+  const items = list.items.map((item) => toAsked(resource, item));
+  const metadata = {
+    resourceVersion,
+    ...(token === "" ? {} : { continue: token }),
+    ...(remainingItemCount > 0 ? { remainingItemCount } : {}),
+  };
+  if (form.kind === "table") return inForm(resource, form, items, wallUs, metadata, false);
+  if (form.kind === "metadata")
+    return {
+      kind: "PartialObjectMetadataList",
+      apiVersion: "meta.k8s.io/v1",
+      metadata,
+      items: items.map(metadataOf),
+    };
+  return {
+    kind: resource.defined?.listKind ?? `${resource.kind}List`,
+    apiVersion: resource.apiVersion,
+    metadata,
+    // Only custom resources say in a list what they are.
+    items: resource.defined === undefined ? items.map(withoutKind) : items,
+  };
+}
+
+function withoutKind({ apiVersion: _, kind: __, ...rest }: KubeObject): object {
+  return rest;
+}
+
+function metadataOf({ metadata }: KubeObject): object {
+  return { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata };
+}
+
+/** Objects as the client wants to see them: one as it is, or any number as a table. */
+function inForm(
+  resource: ServedResource,
+  form: Form,
+  objects: readonly KubeObject[],
+  wallUs: Micros,
+  list: object,
+  noHeaders: boolean,
+): object {
+  if (form.kind === "table") {
+    const { apiVersion, kind, defined } = resource;
+    const { includeObject } = form;
+    const definition = defined === undefined ? {} : { definition: defined.definition };
+    return tableOf(objects, { apiVersion, kind, wallUs, includeObject, noHeaders, list, ...definition });
+  }
+  return form.kind === "metadata" ? metadataOf(objects[0]!) : objects[0]!;
+}
+
+/** The beginning of the answer to a watch. Its body is a stream of {@link watchLines}. */
+export const WATCH_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
+
+/**
+ * Events of a watch as lines of its answer.
+ *
+ * @param isFirst whether they are the first ones: a table has its columns only once
+ */
+export function watchLines(
+  { resource, form }: AskedWatch,
+  events: readonly WatchEvent[],
+  isFirst: boolean,
+  wallUs: Micros,
+): string {
+  return events
+    .map(({ type, object }, i) => {
+      const told = toAsked(resource, type === "BOOKMARK" ? bookmark(resource, object) : object);
+      return `${JSON.stringify({ type, object: inForm(resource, form, [told], wallUs, {}, !isFirst || i > 0) })}\n`;
+    })
+    .join("");
+}
+
+function bookmark({ apiVersion, kind }: ServedResource, { metadata }: KubeObject): KubeObject {
+  const { resourceVersion, annotations } = metadata;
+  const told = { resourceVersion, ...(annotations === undefined ? {} : { annotations }) };
+  return { kind, apiVersion, metadata: told as KubeObject["metadata"] };
+}
+
+/** The last line of a watch that an error has ended. */
+export function errorLine(status: Status): string {
+  return `${JSON.stringify({ type: "ERROR", object: statusObject(status) })}\n`;
+}
+
+/**
+ * Whether a watch that the server refuses begins like any other, and says so in its first event: the client asked for a version that
+ * is too old (apiserver storage/cacher, newErrWatcher).
+ */
+export function isToldAsEvent({ reason }: Status): boolean {
+  return reason === "Expired" || reason === "Gone";
+}

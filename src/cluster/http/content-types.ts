@@ -1,0 +1,44 @@
+import type { Json } from "../../../models/machinery/kinds/index.ts";
+import type { HttpRequest } from "./http.ts";
+import { headerOf } from "./http.ts";
+
+/** How a client wants to see objects. */
+export type Form =
+  | { readonly kind: "objects" }
+  /** Only their metadata. */
+  | { readonly kind: "metadata" }
+  /** As `kubectl get` prints them. */
+  | { readonly kind: "table"; readonly includeObject: "None" | "Metadata" | "Object" }
+  /** The log of a container of a pod; empty: of its only one. */
+  | { readonly kind: "log"; readonly container: string }
+  /** What these pods, or their nodes, use. `name` empty: all of them. */
+  | { readonly kind: "usage"; readonly of: string; readonly name: string }
+  /** A token of a service account, for this TokenRequest. */
+  | { readonly kind: "token"; readonly request: Json };
+
+const OBJECTS: Form = { kind: "objects" };
+
+const TYPES = ["", "*/*", "application/*", "application/json"];
+
+/**
+ * The form that a client asks for in the header `Accept`: the first one that there is (apiserver endpoints/handlers/negotiation). Null:
+ * there is none.
+ */
+export function formOf(http: HttpRequest, query: URLSearchParams): Form | null {
+  for (const clause of headerOf(http, "accept").split(",")) {
+    const [type = "", ...parameters] = clause.split(";").map((part) => part.trim());
+    if (!TYPES.includes(type)) continue;
+    const values = new Map(parameters.map((parameter) => parameter.split("=") as [string, string]));
+    const as = values.get("as");
+    if (as === undefined) return OBJECTS;
+    if (values.get("g") !== "meta.k8s.io" || values.get("v") !== "v1") continue;
+    if (as === "PartialObjectMetadata" || as === "PartialObjectMetadataList") return { kind: "metadata" };
+    if (as === "Table") return { kind: "table", includeObject: includedBy(query) };
+  }
+  return null;
+}
+
+function includedBy(query: URLSearchParams): "None" | "Metadata" | "Object" {
+  const wanted = query.get("includeObject");
+  return wanted === "None" || wanted === "Object" ? wanted : "Metadata";
+}

@@ -1,0 +1,102 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { ResourceInfo } from "../../../models/machinery/resources.ts";
+
+/**
+ * Objects of one resource in several versions. The API server of the models has each in one version only, and here they are converted. The
+ * versions of a custom resource differ in nothing else than their names (`strategy: None`).
+ */
+
+type Loose = { readonly [key: string]: unknown };
+
+/** Fields of an event, by their names in events.k8s.io/v1 (apis/events/v1/conversion.go). */
+const OF_EVENTS: Readonly<Record<string, string>> = {
+  regarding: "involvedObject",
+  note: "message",
+  reportingController: "reportingComponent",
+  deprecatedSource: "source",
+  deprecatedFirstTimestamp: "firstTimestamp",
+  deprecatedLastTimestamp: "lastTimestamp",
+  deprecatedCount: "count",
+};
+const FROM_EVENTS = Object.fromEntries(Object.entries(OF_EVENTS).map(([one, two]) => [two, one]));
+
+const EVENTS = "events.k8s.io/v1";
+const AUTOSCALERS = "autoscaling/v1";
+
+/** The version in which the API server has the objects of a resource. */
+export function storedVersion(resource: Versioned): string {
+  if (resource.apiVersion === EVENTS) return "v1";
+  if (resource.apiVersion === AUTOSCALERS && resource.kind === "HorizontalPodAutoscaler") return "autoscaling/v2";
+  return resource.defined?.storedVersion ?? resource.apiVersion;
+}
+
+type Versioned = ResourceInfo & { readonly defined?: { readonly storedVersion: string } };
+
+/** An object, or a patch of one, in the version that the API server has. */
+export function toStored<T>(resource: Versioned, object: T): T {
+  const stored = storedVersion(resource);
+  if (stored === resource.apiVersion) return object;
+  return withVersion(converted(resource, object as Loose, "stored"), stored) as T;
+}
+
+/** An object in the version for which the client has asked. */
+export function toAsked(resource: Versioned, object: KubeObject): KubeObject {
+  if (object.apiVersion === resource.apiVersion || object.apiVersion !== storedVersion(resource)) return object;
+  return withVersion(
+    converted(resource, object as unknown as Loose, "asked"),
+    resource.apiVersion,
+  ) as unknown as KubeObject;
+}
+
+/** A field selector, with the fields as the API server names them. */
+export function toStoredFields({ apiVersion }: Versioned, selector: string): string {
+  if (apiVersion !== EVENTS) return selector;
+  return selector.replace(/(^|,)(\w+)/g, (_all, comma: string, name: string) => comma + (OF_EVENTS[name] ?? name));
+}
+
+function withVersion(object: Loose, apiVersion: string): Loose {
+  return object["apiVersion"] === undefined ? object : { ...object, apiVersion };
+}
+
+function converted({ apiVersion }: Versioned, object: Loose, to: "stored" | "asked"): Loose {
+  if (apiVersion === EVENTS) return renamed(object, to === "stored" ? OF_EVENTS : FROM_EVENTS);
+  if (apiVersion === AUTOSCALERS) return to === "stored" ? withMetrics(object) : withPercentage(object);
+  return object;
+}
+
+function renamed(object: Loose, names: Readonly<Record<string, string>>): Loose {
+  return Object.fromEntries(Object.entries(object).map(([name, value]) => [names[name] ?? name, value]));
+}
+
+// ---- Autoscalers: version 1 knows only the usage of processors (apis/autoscaling/v1/conversion.go)
+
+function withMetrics(object: Loose): Loose {
+  const { targetCPUUtilizationPercentage: percentage, ...spec } = (object["spec"] ?? {}) as Loose;
+  if (percentage === undefined) return object;
+  const target = { type: "Utilization", averageUtilization: percentage };
+  return { ...object, spec: { ...spec, metrics: [{ type: "Resource", resource: { name: "cpu", target } }] } };
+}
+
+interface Metric {
+  readonly resource?: {
+    readonly name?: string;
+    readonly target?: { readonly averageUtilization?: number };
+    readonly current?: { readonly averageUtilization?: number };
+  };
+}
+
+function withPercentage(object: Loose): Loose {
+  const { metrics, behavior: _, ...spec } = (object["spec"] ?? {}) as Loose;
+  const { currentMetrics, conditions: __, ...status } = (object["status"] ?? {}) as Loose;
+  const cpu = (list: unknown) =>
+    (list as readonly Metric[] | undefined)?.find(({ resource }) => resource?.name === "cpu");
+  const target = cpu(metrics)?.resource?.target?.averageUtilization;
+  const current = cpu(currentMetrics)?.resource?.current?.averageUtilization;
+  return {
+    ...object,
+    spec: { ...spec, ...(target === undefined ? {} : { targetCPUUtilizationPercentage: target }) },
+    ...(object["status"] === undefined
+      ? {}
+      : { status: { ...status, ...(current === undefined ? {} : { currentCPUUtilizationPercentage: current }) } }),
+  };
+}

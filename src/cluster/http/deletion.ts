@@ -1,0 +1,36 @@
+import type { DeleteOptions } from "../../../models/machinery/kinds/index.ts";
+import { badRequest } from "../../../models/machinery/status.ts";
+import { isDryRun, isObject, notSupported, Refused, wholeNumber } from "./status-errors.ts";
+
+export interface Deletion {
+  readonly options: DeleteOptions;
+  readonly isDry: boolean;
+}
+
+/** Options are in the body or in the query; the body counts (apiserver endpoints/handlers/delete.go). */
+export function deletionOf(body: unknown, query: URLSearchParams): Deletion {
+  if (!isObject(body)) throw new Refused(badRequest("the body of a deletion has to be DeleteOptions"));
+  const { gracePeriodSeconds, propagationPolicy, preconditions, orphanDependents, dryRun } = body;
+  const seconds = gracePeriodSeconds ?? query.get("gracePeriodSeconds");
+  const orphans = orphanDependents ?? query.get("orphanDependents");
+  const policy = propagationPolicy ?? query.get("propagationPolicy") ?? (orphans === null ? null : policyOf(orphans));
+  return {
+    options: {
+      ...(seconds === null ? {} : { gracePeriodSeconds: wholeNumber(String(seconds)) }),
+      ...(policy === null ? {} : { propagationPolicy: propagation(policy) }),
+      ...(isObject(preconditions) ? { preconditions } : {}),
+    },
+    isDry: Array.isArray(dryRun) && isDryRun(dryRun.map(String)),
+  };
+}
+
+type Propagation = NonNullable<DeleteOptions["propagationPolicy"]>;
+
+function policyOf(orphans: unknown): Propagation {
+  return String(orphans) === "true" ? "Orphan" : "Background";
+}
+
+function propagation(policy: unknown): Propagation {
+  if (policy === "Orphan" || policy === "Background" || policy === "Foreground") return policy;
+  throw notSupported("DeleteOptions", "propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]);
+}

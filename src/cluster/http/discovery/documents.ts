@@ -1,0 +1,170 @@
+import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse } from "../http.ts";
+import { openapiDocument } from "./openapi.ts";
+import { BUILT_IN, type KindName, type ServedResource } from "./resources.ts";
+
+/** The version of Kubernetes whose behaviour the models have. */
+const VERSION = {
+  major: "1",
+  minor: "36",
+  gitVersion: "v1.36.3",
+  gitTreeState: "clean",
+  compiler: "gc",
+  platform: "linux/amd64",
+};
+
+const HEALTH = ["healthz", "livez", "readyz"];
+
+/**
+ * The documents in which an API server tells what it has: its health, its version, its groups and resources, and OpenAPI. Null: the
+ * path names none.
+ *
+ * @param parts the parts of the path, decoded
+ * @param custom the custom resources that are defined
+ */
+export function documentAt(
+  http: HttpRequest,
+  parts: readonly string[],
+  custom: readonly ServedResource[],
+): HttpResponse | null {
+  const [first = "", second, third] = parts;
+  if (HEALTH.includes(first)) return health(http, parts);
+  if (first === "openapi") return openapiDocument(parts.slice(1), custom);
+  if (parts.length > 1 && first !== "api" && first !== "apis") return null;
+  const all = [...BUILT_IN, ...custom];
+  switch (first) {
+    case "":
+      return jsonResponse(200, { paths: pathsOf(all) });
+    case "version":
+      return jsonResponse(200, VERSION);
+    case "api":
+      if (second !== undefined) return parts.length > 2 ? null : resourceList(second, all);
+      return (
+        aggregated(http, [{ name: "", resources: all.filter(({ group }) => group === "") }]) ??
+        jsonResponse(200, { kind: "APIVersions", versions: ["v1"], serverAddressByClientCIDRs: [] })
+      );
+    case "apis": {
+      if (third !== undefined) return parts.length > 3 ? null : resourceList(`${second}/${third}`, all);
+      const groups = groupsOf(all);
+      if (second === undefined)
+        return (
+          aggregated(http, groups) ??
+          jsonResponse(200, { kind: "APIGroupList", apiVersion: "v1", groups: groups.map(groupObject) })
+        );
+      const group = groups.find(({ name }) => name === second);
+      return group === undefined
+        ? null
+        : jsonResponse(200, { kind: "APIGroup", apiVersion: "v1", ...groupObject(group) });
+    }
+    default:
+      return null;
+  }
+}
+
+function health({ url }: HttpRequest, parts: readonly string[]): HttpResponse {
+  if (parts.length > 1 || !/[?&]verbose/.test(url)) return textResponse(200, "ok");
+  return textResponse(200, `[+]ping ok\n[+]etcd ok\n${parts[0]} check passed\n`);
+}
+
+function pathsOf(all: readonly ServedResource[]): readonly string[] {
+  const versions = all.filter(({ group }) => group !== "").map(({ apiVersion }) => `/apis/${apiVersion}`);
+  const groups = all.filter(({ group }) => group !== "").map(({ group }) => `/apis/${group}`);
+  const others = ["/livez", "/openapi/v2", "/openapi/v3", "/readyz", "/version"];
+  return ["/api", "/api/v1", "/apis", ...new Set([...groups, ...versions].toSorted()), "/healthz", ...others];
+}
+
+interface Group {
+  readonly name: string;
+  readonly resources: readonly ServedResource[];
+}
+
+function groupsOf(resources: readonly ServedResource[]): readonly Group[] {
+  const names = [...new Set(resources.map(({ group }) => group))].filter((group) => group !== "");
+  return names.map((name) => ({ name, resources: resources.filter(({ group }) => group === name) }));
+}
+
+/** Its versions, the preferred one first. */
+function versionsOf({ resources }: Group): readonly string[] {
+  return [...new Set(resources.map(({ version }) => version))];
+}
+
+function groupObject(group: Group): object {
+  const versions = versionsOf(group).map((version) => ({ groupVersion: `${group.name}/${version}`, version }));
+  return { name: group.name, versions, preferredVersion: versions[0] };
+}
+
+// ---- All resources at once (apidiscovery.k8s.io/v2)
+
+/** The aggregated form, or null if the client does not ask for it. */
+function aggregated(http: HttpRequest, groups: readonly Group[]): HttpResponse | null {
+  if (!/g=apidiscovery\.k8s\.io;v=v2;as=APIGroupDiscoveryList/.test(headerOf(http, "accept").replaceAll(" ", "")))
+    return null;
+  const items = groups.map((group) => ({
+    metadata: group.name === "" ? {} : { name: group.name },
+    versions: versionsOf(group).map((version) => ({
+      version,
+      resources: group.resources.filter((resource) => resource.version === version).map(discovered),
+      freshness: "Current",
+    })),
+  }));
+  const list = { kind: "APIGroupDiscoveryList", apiVersion: "apidiscovery.k8s.io/v2", metadata: {}, items };
+  return jsonResponse(200, list, {
+    "content-type": "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
+    vary: "Accept",
+  });
+}
+
+function discovered(resource: ServedResource): object {
+  const { plural, singular, namespaced, verbs, shortNames, categories, subresources } = resource;
+  return {
+    resource: plural,
+    responseKind: ownKind(resource),
+    scope: namespaced ? "Namespaced" : "Cluster",
+    singularResource: singular,
+    verbs,
+    ...(shortNames.length === 0 ? {} : { shortNames }),
+    ...(categories.length === 0 ? {} : { categories }),
+    ...(subresources.length === 0
+      ? {}
+      : {
+          subresources: subresources.map(({ name, kind, verbs }) => ({
+            subresource: name,
+            responseKind: kind,
+            verbs,
+          })),
+        }),
+  };
+}
+
+function ownKind({ group, version, kind }: ServedResource): KindName {
+  return { group, version, kind };
+}
+
+// ---- One version of a group
+
+function resourceList(groupVersion: string, all: readonly ServedResource[]): HttpResponse | null {
+  const own = all.filter(({ apiVersion }) => apiVersion === groupVersion);
+  if (own.length === 0) return null;
+  const resources = own.flatMap((resource) => {
+    const { plural, singular, namespaced, kind, verbs, shortNames, categories, group, version } = resource;
+    return [
+      {
+        name: plural,
+        singularName: singular,
+        namespaced,
+        kind,
+        verbs,
+        ...(shortNames.length === 0 ? {} : { shortNames }),
+        ...(categories.length === 0 ? {} : { categories }),
+      },
+      ...resource.subresources.map((part) => ({
+        name: `${plural}/${part.name}`,
+        singularName: "",
+        namespaced,
+        ...(part.kind.group === group && part.kind.version === version ? {} : part.kind),
+        kind: part.kind.kind,
+        verbs: part.verbs,
+      })),
+    ];
+  });
+  return jsonResponse(200, { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources });
+}

@@ -1,0 +1,144 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
+import { internalError } from "../../../models/machinery/status.ts";
+import { answerTo, errorLine, isToldAsEvent, WATCH_HEADERS, watchLines } from "./answers.ts";
+import type { ServedResource } from "./discovery/resources.ts";
+import { type HttpRequest, type HttpResponse, headerOf, statusAnswer } from "./http.ts";
+import { askedBy } from "./requests.ts";
+import { withTimesLater } from "./timestamps.ts";
+
+/** Whoever carries out the requests of the API: one API server, or a client that knows several. */
+export interface Executor {
+  /** @param answer gets the response; null: the connection to the API server broke, and nobody knows what has happened */
+  call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void;
+  /** Opens a watch, and returns a function that ends it. */
+  watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void;
+  /** The calendar time at the API server, in microseconds since 2026 began. */
+  wallUs(): Micros;
+  /** The calendar time of the clients. Left out: the same. */
+  clientsWallUs?(): Micros;
+  /** The custom resources that are defined; see `customResources`. Left out: none. */
+  custom?(): readonly ServedResource[];
+}
+
+/** Gets what happens to a watch. */
+export interface Watcher {
+  /** The watch is open. */
+  opened(): void;
+  events(events: readonly WatchEvent[]): void;
+  /** The API server has ended or refused the watch. `status` null: its time is over. */
+  ended(status: Status | null): void;
+  /** The connection to the API server broke. */
+  broken(): void;
+}
+
+/** What is needed of an `IncomingMessage` of node:http. */
+interface Incoming {
+  readonly method?: string | undefined;
+  readonly url?: string | undefined;
+  readonly headers: HttpRequest["headers"];
+  setEncoding(encoding: "latin1"): unknown;
+  on(event: "data", listener: (text: string) => void): unknown;
+  on(event: "end", listener: () => void): unknown;
+}
+
+/** What is needed of a `ServerResponse` of node:http. */
+interface Outgoing {
+  writeHead(status: number, headers: HttpResponse["headers"]): unknown;
+  flushHeaders(): void;
+  write(text: string): unknown;
+  end(text?: string): unknown;
+  destroy(): unknown;
+  on(event: "close", listener: () => void): unknown;
+}
+
+/**
+ * The API of Kubernetes as a listener for `createServer` of node:http.
+ *
+ *     createServer(apiOverHttp(executor)).listen(8001);
+ */
+export function apiOverHttp(executor: Executor): (request: Incoming, response: Outgoing) => void {
+  return (request, response) => {
+    let body = "";
+    request.setEncoding("latin1");
+    request.on("data", (text) => {
+      body += text;
+    });
+    request.on("end", () => {
+      const { method = "GET", url = "/", headers } = request;
+      answer(executor, { method, url, headers, body }, response);
+    });
+  };
+}
+
+/** The commands of kubectl that work out ages by themselves. For others, the server does it. */
+const SHOWS_AGES = /^kubectl (describe|events)$/;
+
+/** For people who look at ages, all times of an answer are by the clock of their machine. */
+function onClientsClock(http: HttpRequest, response: HttpResponse, executor: Executor): HttpResponse {
+  if (executor.clientsWallUs === undefined || !SHOWS_AGES.test(headerOf(http, "kubectl-command"))) return response;
+  return { ...response, body: withTimesLater(response.body, executor.clientsWallUs() - executor.wallUs()) };
+}
+
+function answer(executor: Executor, http: HttpRequest, response: Outgoing): void {
+  const send = ({ status, headers, body }: HttpResponse) => {
+    response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body)) });
+    response.end(http.method === "HEAD" ? undefined : body);
+  };
+  const fail = (error: unknown) => statusAnswer(flawOf(error));
+  const asked = attempt(
+    () => askedBy(http, executor.custom?.()),
+    (error) => ({ kind: "answered", response: fail(error) }) as const,
+  );
+  switch (asked.kind) {
+    case "answered":
+      send(asked.response);
+      return;
+    case "call":
+      executor.call(http, asked.request, (given) => {
+        if (given === null) response.destroy();
+        else send(attempt(() => onClientsClock(http, answerTo(asked, given, executor.wallUs()), executor), fail));
+      });
+      return;
+    case "watch": {
+      let isOpen = false;
+      let isFirst = true;
+      const open = () => {
+        if (isOpen) return;
+        isOpen = true;
+        response.writeHead(200, WATCH_HEADERS);
+        response.flushHeaders();
+      };
+      const stop = executor.watch(http, asked.request, {
+        opened: open,
+        events(events) {
+          open();
+          if (events.length === 0) return;
+          const lines = () => watchLines(asked, events, isFirst, executor.wallUs());
+          response.write(attempt(lines, (error) => errorLine(flawOf(error))));
+          isFirst = false;
+        },
+        ended(status) {
+          if (!isOpen && status !== null && !isToldAsEvent(status)) return send(statusAnswer(status));
+          open();
+          response.end(status === null ? undefined : errorLine(status));
+        },
+        broken: () => void response.destroy(),
+      });
+      response.on("close", stop);
+    }
+  }
+}
+
+/** A flaw of ours in one request or answer must not end the server and all its other clients. */
+function attempt<T>(make: () => T, failed: (error: unknown) => T): T {
+  try {
+    return make();
+  } catch (error) {
+    return failed(error);
+  }
+}
+
+function flawOf(error: unknown): Status {
+  return internalError(`this request has shown a flaw of seatrial: ${(error as Error)?.stack ?? error}`);
+}

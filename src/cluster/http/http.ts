@@ -1,0 +1,73 @@
+import type { Status } from "../../../models/machinery/api.ts";
+import { type ResourceInfo, resourceNamed } from "../../../models/machinery/resources.ts";
+
+/** A request as it came over http. */
+export interface HttpRequest {
+  readonly method: string;
+  /** Path and query. */
+  readonly url: string;
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  /** One character stands for one byte. */
+  readonly body: string;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+export function headerOf({ headers }: HttpRequest, name: string): string {
+  const value = headers[name];
+  return (typeof value === "string" ? value : value?.[0]) ?? "";
+}
+
+export function jsonResponse(status: number, content: unknown, headers: HttpResponse["headers"] = {}): HttpResponse {
+  return { status, headers: { ...JSON_HEADERS, ...headers }, body: `${JSON.stringify(content)}\n` };
+}
+
+export function textResponse(status: number, text: string): HttpResponse {
+  return { status, headers: { "content-type": "text/plain; charset=utf-8" }, body: text };
+}
+
+const JSON_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
+
+/**
+ * A status as the answer to a request.
+ *
+ * @param of the resource that the request was about
+ */
+export function statusAnswer(status: Status, of?: ResourceInfo): HttpResponse {
+  const seconds = status.details?.retryAfterSeconds ?? 0;
+  return jsonResponse(status.code, statusObject(status, of), seconds > 0 ? { "retry-after": String(seconds) } : {});
+}
+
+/** A status as the API writes it: without empty fields, and with the group of the resource in a field of its own. */
+export function statusObject({ status, message, reason, details, code }: Status, of?: ResourceInfo): object {
+  return {
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: {},
+    status,
+    ...(message === "" ? {} : { message }),
+    ...(reason === "" ? {} : { reason }),
+    ...(details === undefined ? {} : { details: detailsOf(details, of) }),
+    code,
+  };
+}
+
+function detailsOf(details: NonNullable<Status["details"]>, of: ResourceInfo | undefined): object {
+  const { name, kind = "", ...rest } = details;
+  const group =
+    of !== undefined && (of.kind === kind || of.name.startsWith(`${kind}.`))
+      ? { kind, group: of.group }
+      : groupOf(kind);
+  return Object.fromEntries(Object.entries({ name, ...group, ...rest }).filter(([, value]) => value !== ""));
+}
+
+/** `widgets.example.com` is the resource `widgets` of the group `example.com`, and so is the kind `Widget.example.com`. */
+function groupOf(kind: string): { readonly kind: string; readonly group: string } {
+  const { group } = resourceNamed(kind);
+  return { group, kind: kind.endsWith(`.${group}`) ? kind.slice(0, -group.length - 1) : kind };
+}

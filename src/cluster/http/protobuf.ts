@@ -1,0 +1,208 @@
+import { microTimeOf, timeOf, UNIX_EPOCH_US } from "../../../models/machinery/time.ts";
+import { type Field, type FieldType, type Struct, structOfKind } from "../../../models/machinery/types/index.ts";
+
+/**
+ * Objects of built-in kinds in protobuf, as Go's clients send them (apimachinery runtime/serializer/protobuf). The bytes are those of the
+ * messages in Kubernetes' `generated.proto` files; numbers and types come from the table of all types.
+ */
+
+/** Each body begins with these bytes. The message `runtime.Unknown` follows. */
+const MAGIC = [0x6b, 0x38, 0x73, 0x00];
+
+type Loose = Record<string, unknown>;
+
+/** The object in a body. Throws an error that says what is wrong with it. */
+export function fromProtobuf(bytes: Uint8Array): unknown {
+  if (MAGIC.some((byte, i) => bytes[i] !== byte))
+    throw new Error("the body does not begin as Kubernetes' protobuf does");
+  let apiVersion = "";
+  let kind = "";
+  let raw = new Uint8Array();
+  for (const { number, value } of partsOf(bytes.subarray(MAGIC.length))) {
+    if (number === 2) raw = bytesIn(value) as typeof raw;
+    if (number !== 1) continue;
+    for (const part of partsOf(bytesIn(value)))
+      if (part.number === 1) apiVersion = textIn(part.value);
+      else if (part.number === 2) kind = textIn(part.value);
+  }
+  // Every group also has the kinds that all requests use, such as DeleteOptions.
+  const struct = structOfKind(apiVersion, kind) ?? structOfKind("v1", kind);
+  if (struct === undefined) throw new Error(`no kind ${JSON.stringify(kind)} is registered for version ${apiVersion}`);
+  return { kind, apiVersion, ...structIn(struct, raw) };
+}
+
+// ---- The wire format
+
+interface Part {
+  readonly number: number;
+  /** A whole number, the eight bytes of a fractional one, or bytes. */
+  readonly value: bigint | Uint8Array;
+}
+
+function* partsOf(bytes: Uint8Array): Generator<Part> {
+  const reader = new Reader(bytes);
+  while (reader.at < bytes.length) {
+    const tag = Number(reader.varint());
+    const number = tag >>> 3;
+    switch (tag & 7) {
+      case 0:
+        yield { number, value: reader.varint() };
+        break;
+      case 1:
+        yield { number, value: reader.take(8) };
+        break;
+      case 2:
+        yield { number, value: reader.take(Number(reader.varint())) };
+        break;
+      case 5:
+        yield { number, value: reader.take(4) };
+        break;
+      default:
+        throw new Error(`the field ${number} has an unknown wire type`);
+    }
+  }
+}
+
+class Reader {
+  at = 0;
+  readonly #bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+  }
+
+  varint(): bigint {
+    let value = 0n;
+    for (let shift = 0n; ; shift += 7n) {
+      const byte = this.#bytes[this.at++];
+      if (byte === undefined || shift > 63n) throw new Error("the message ends in the middle of a number");
+      value |= BigInt(byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+  }
+
+  take(length: number): Uint8Array {
+    const end = this.at + length;
+    if (end > this.#bytes.length) throw new Error("the message ends in the middle of a field");
+    const part = this.#bytes.subarray(this.at, end);
+    this.at = end;
+    return part;
+  }
+}
+
+function bytesIn(value: Part["value"]): Uint8Array {
+  if (typeof value === "bigint") throw new Error("a number is in the place of a text or a message");
+  return value;
+}
+
+function textIn(value: Part["value"]): string {
+  return new TextDecoder().decode(bytesIn(value));
+}
+
+// ---- Structs
+
+function structIn(struct: Struct, bytes: Uint8Array): Loose {
+  const result: Loose = {};
+  for (const { number, value } of partsOf(bytes)) {
+    const field = struct.numbers.get(number);
+    // A later version of Kubernetes may have more fields.
+    if (field === undefined) continue;
+    if ("fields" in field) Object.assign(result, structIn(field, bytesIn(value)));
+    else addTo(result, field, value);
+  }
+  return result;
+}
+
+function addTo(result: Loose, { name, type, isPointer, isRequired }: Field, value: Part["value"]): void {
+  if (type.kind === "list") {
+    result[name] ??= [];
+    const list = result[name] as unknown[];
+    // Numbers may come packed.
+    if (type.of.kind === "basic" && WHOLE.includes(type.of.name) && typeof value !== "bigint") {
+      const reader = new Reader(value);
+      while (reader.at < value.length) list.push(signed(reader.varint()));
+    } else list.push(valueIn(type.of, value));
+    return;
+  }
+  if (type.kind === "map") {
+    let key = "";
+    let inner: unknown = type.of.kind === "basic" ? emptyOf(type.of.name) : {};
+    for (const part of partsOf(bytesIn(value)))
+      if (part.number === 1) key = textIn(part.value);
+      else inner = type.of.kind === "list" ? itemsIn(type.of.of, bytesIn(part.value)) : valueIn(type.of, part.value);
+    result[name] = { ...(result[name] as Loose | undefined), [key]: inner };
+    return;
+  }
+  const decoded = valueIn(type, value);
+  // Go sends empty values too, unless they are behind a pointer.
+  if (decoded === undefined || (!isPointer && !isRequired && isEmpty(decoded))) return;
+  result[name] = decoded;
+}
+
+function isEmpty(value: unknown): boolean {
+  if (typeof value === "object" && value !== null) return Object.keys(value).length === 0;
+  return value === "" || value === 0 || value === false;
+}
+
+/** A list as a value of a map is a message with the one field `items`. */
+function itemsIn(type: FieldType, bytes: Uint8Array): unknown[] {
+  return Array.from(partsOf(bytes), ({ value }) => valueIn(type, value));
+}
+
+const WHOLE: readonly string[] = ["int32", "int64"];
+
+function emptyOf(name: string): unknown {
+  return WHOLE.includes(name) ? 0 : name === "bool" ? false : "";
+}
+
+function signed(value: bigint): number {
+  return Number(BigInt.asIntN(64, value));
+}
+
+function valueIn(type: FieldType, value: Part["value"]): unknown {
+  if (type.kind === "struct") return structIn(type.of, bytesIn(value));
+  return type.kind === "basic" ? basicIn(type.name, value) : undefined;
+}
+
+function basicIn(name: string, value: Part["value"]): unknown {
+  switch (name) {
+    case "string":
+      return textIn(value);
+    case "bytes":
+      return Buffer.from(bytesIn(value)).toString("base64");
+    case "bool":
+      return value !== 0n;
+    case "int32":
+    case "int64":
+      return typeof value === "bigint" ? signed(value) : 0;
+    case "float64": {
+      const bytes = bytesIn(value);
+      return new DataView(bytes.buffer, bytes.byteOffset, 8).getFloat64(0, true);
+    }
+    default:
+      return messageIn(name, new Map(Array.from(partsOf(bytesIn(value)), (part) => [part.number, part.value])));
+  }
+}
+
+/** Types that are messages in protobuf, and plain values in JSON. */
+function messageIn(name: string, parts: ReadonlyMap<number, Part["value"]>): unknown {
+  const whole = (number: number) => signed((parts.get(number) ?? 0n) as bigint);
+  const text = (number: number) => textIn(parts.get(number) ?? new Uint8Array());
+  switch (name) {
+    case "Quantity":
+      return text(1);
+    case "IntOrString":
+      return whole(1) === 1 ? text(3) : whole(2);
+    case "Time":
+      return parts.size === 0 ? undefined : timeOf(UNIX_EPOCH_US + whole(1) * 1_000_000);
+    case "MicroTime":
+      return parts.size === 0
+        ? undefined
+        : microTimeOf(UNIX_EPOCH_US + whole(1) * 1_000_000 + Math.floor(whole(2) / 1000));
+    case "Duration":
+      return `${whole(1) / 1e9}s`;
+    default:
+      // A raw object.
+      return parts.has(1) ? JSON.parse(text(1)) : undefined;
+  }
+}

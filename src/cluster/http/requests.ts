@@ -1,0 +1,257 @@
+import type { ApiRequest, ApiWatchRequest, Subresource, UserName } from "../../../models/machinery/api.ts";
+import type { Json } from "../../../models/machinery/kinds/index.ts";
+import { badRequest, failure, notFound } from "../../../models/machinery/status.ts";
+import type { AskedCall, AskedWatch } from "./answers.ts";
+import { type Form, formOf } from "./content-types.ts";
+import { toStoredFields } from "./conversions.ts";
+import { deletionOf } from "./deletion.ts";
+import { documentAt } from "./discovery/documents.ts";
+import { BUILT_IN, type ServedResource } from "./discovery/resources.ts";
+import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, statusAnswer, textResponse } from "./http.ts";
+import { podsFor } from "./metrics.ts";
+import { type Place, placeOf } from "./resource-paths.ts";
+import { reviewed } from "./reviews.ts";
+import { isDryRun, isTrue, Refused, wholeNumber, wrongOption } from "./status-errors.ts";
+import { bodyOf, objectIn, patchIn, patchType } from "./write-requests.ts";
+
+/** What a request over http asks for. */
+export type Asked =
+  /** Something that needs no API server: a document, a review, or a request that is wrong in itself. */
+  { readonly kind: "answered"; readonly response: HttpResponse } | AskedCall | AskedWatch;
+
+const SUBRESOURCES: readonly string[] = [
+  "",
+  "status",
+  "scale",
+  "binding",
+  "eviction",
+  "finalize",
+] satisfies Subresource[];
+
+/** Subresources that need a program in a container, or that no model has. */
+const REFUSED = ["exec", "attach", "portforward", "proxy", "ephemeralcontainers", "resize", "approval"];
+
+/**
+ * The request of the API that a request over http stands for.
+ *
+ * @param custom the custom resources that are defined; see `customResources`
+ * @param user who asks
+ */
+export function askedBy(
+  http: HttpRequest,
+  custom: readonly ServedResource[] = [],
+  user: UserName = "kubernetes-admin",
+): Asked {
+  try {
+    return asked(http, custom, user);
+  } catch (error) {
+    if (error instanceof Refused) return answered(statusAnswer(error.status));
+    throw error;
+  }
+}
+
+function asked(http: HttpRequest, custom: readonly ServedResource[], user: UserName): Asked {
+  const question = http.url.indexOf("?");
+  const path = question < 0 ? http.url : http.url.slice(0, question);
+  const query = new URLSearchParams(question < 0 ? "" : http.url.slice(question + 1));
+  const parts = partsOf(path);
+  const document = documentAt(http, parts, custom);
+  if (document !== null) {
+    if (http.method === "GET" || http.method === "HEAD") return answered(document);
+    throw NOT_ALLOWED;
+  }
+  const isObject = (parts[0] === "api" && parts.length > 2) || (parts[0] === "apis" && parts.length > 3);
+  const place = isObject ? placeOf(parts, custom) : null;
+  if (place === null) return answered(nothingAt(parts, custom));
+  const { resource, subresource } = place;
+  if (REFUSED.includes(subresource))
+    throw new Refused(failure("", 501, `${resource.name}/${subresource} cannot be simulated`));
+  const form = formOf(http, query);
+  if (form === null)
+    throw new Refused(failure("NotAcceptable", 406, "only the following media types are accepted: application/json"));
+  const review = resource.verbs.includes("create") && !resource.verbs.includes("get") && http.method === "POST";
+  const answer = review ? reviewed(resource.kind, objectIn(http, query, place).value, user) : null;
+  if (answer !== null) return answered(answer);
+  if (resource.group === "metrics.k8s.io") {
+    if (http.method !== "GET") throw NOT_ALLOWED;
+    const usage: Form = { kind: "usage", of: resource.plural, name: place.name };
+    const request = podsFor(place, query.get("labelSelector") ?? "");
+    return { kind: "call", request, resource, form: usage, warnings: [] };
+  }
+  if (subresource === "log" || subresource === "token") return ofPart(http, place, query);
+  const isKnown = subresource === "" || resource.subresources.some(({ name }) => name === subresource);
+  if (!isKnown && resource.defined !== undefined) throw new Refused(notFound(resource.name, place.name));
+  if (!isKnown || !SUBRESOURCES.includes(subresource)) return answered(jsonResponse(404, NOT_HERE));
+  return requested(http, place, query, form);
+}
+
+const NOT_ALLOWED = new Refused(
+  failure("MethodNotAllowed", 405, "the server does not allow this method on the requested resource", {}),
+);
+
+const NOT_HERE = {
+  kind: "Status",
+  apiVersion: "v1",
+  metadata: {},
+  status: "Failure",
+  message: "the server could not find the requested resource",
+  reason: "NotFound",
+  details: {},
+  code: 404,
+};
+
+/** A group that the server has answers in JSON, everything else is a path without a handler. */
+function nothingAt([first, group, version]: readonly string[], custom: readonly ServedResource[]): HttpResponse {
+  const apiVersion = first === "api" ? group : `${group}/${version}`;
+  const isServed = [...BUILT_IN, ...custom].some((resource) => resource.apiVersion === apiVersion);
+  return isServed || first === "api" ? jsonResponse(404, NOT_HERE) : textResponse(404, "404 page not found\n");
+}
+
+function partsOf(path: string): readonly string[] {
+  try {
+    return path.split("/").filter(Boolean).map(decodeURIComponent);
+  } catch {
+    throw new Refused(badRequest(`the path ${path} is not valid`));
+  }
+}
+
+function answered(response: HttpResponse): Asked {
+  return { kind: "answered", response };
+}
+
+/** Parts of an object whose answer follows from the object itself: the log of a pod, a token of a service account. */
+function ofPart(http: HttpRequest, place: Place, query: URLSearchParams): Asked {
+  const { resource, namespace, name, subresource } = place;
+  const request: ApiRequest = {
+    verb: "get",
+    resource: resource.name,
+    namespace,
+    name,
+    subresource: "",
+    resourceVersion: "",
+  };
+  const call = (form: Form): Asked => ({ kind: "call", request, resource, form, warnings: [] });
+  if (subresource === "log") return call({ kind: "log", container: query.get("container") ?? "" });
+  return call({ kind: "token", request: objectIn(http, query, place).value as unknown as Json });
+}
+
+function requested(http: HttpRequest, place: Place, query: URLSearchParams, form: Form): Asked {
+  const { resource, namespace, name } = place;
+  const subresource = place.subresource as Subresource;
+  const at = { resource: resource.name, namespace, name };
+  const call = (request: ApiRequest, warnings: readonly string[] = []): Asked => ({
+    kind: "call",
+    request,
+    resource,
+    form,
+    warnings,
+  });
+  const text = (key: string) => query.get(key) ?? "";
+  const fieldSelector = toStoredFields(resource, text("fieldSelector"));
+  const selection = { labelSelector: text("labelSelector"), fieldSelector };
+  const resourceVersion = text("resourceVersion");
+  const dryRun = isDryRun(query.getAll("dryRun"));
+  switch (http.method) {
+    case "GET":
+    case "HEAD": {
+      if (isTrue(text("watch"))) return { kind: "watch", request: watchOf(place, query, selection), resource, form };
+      if (name !== "") return call({ verb: "get", ...at, subresource, resourceVersion });
+      const match = text("resourceVersionMatch");
+      if (match !== "" && match !== "Exact" && match !== "NotOlderThan")
+        throw new Refused(badRequest(`resourceVersionMatch: Unsupported value: ${JSON.stringify(match)}`));
+      return call({
+        verb: "list",
+        resource: resource.name,
+        namespace,
+        ...selection,
+        resourceVersion,
+        resourceVersionMatch: match,
+        limit: wholeNumber(text("limit")),
+        continue: text("continue"),
+      });
+    }
+    case "POST": {
+      if ((name === "") !== (subresource === "")) break;
+      const { value, warnings } = objectIn(http, query, place);
+      const fieldManager = managerOf(http, query);
+      return call({ verb: "create", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
+    }
+    case "PUT": {
+      if (name === "") break;
+      const { value, warnings } = objectIn(http, query, place);
+      const fieldManager = managerOf(http, query);
+      return call({ verb: "update", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
+    }
+    case "PATCH": {
+      if (name === "") break;
+      const type = patchType(http, place);
+      if (type === "apply" && text("fieldManager") === "")
+        throw wrongOption(
+          "PatchOptions",
+          "fieldManager",
+          "FieldValueRequired",
+          "Required value: is required for apply patch",
+        );
+      if (type !== "apply" && query.has("force"))
+        throw wrongOption(
+          "PatchOptions",
+          "force",
+          "FieldValueForbidden",
+          "Forbidden: may not be specified for non-apply patch",
+        );
+      const { value, warnings } = patchIn(http, query, place, type);
+      const force = isTrue(text("force"));
+      const fieldManager = managerOf(http, query);
+      return call({ verb: "patch", ...at, subresource, type, patch: value, dryRun, fieldManager, force }, warnings);
+    }
+    case "DELETE": {
+      if (subresource !== "") break;
+      const { options, isDry } = deletionOf(bodyOf(http) ?? {}, query);
+      // Nothing is deleted, and the answer is what would be.
+      if (dryRun || isDry)
+        return name === ""
+          ? call({ verb: "list", ...at, ...selection, resourceVersion: "", resourceVersionMatch: "", ...ALL })
+          : call({ verb: "get", ...at, subresource: "", resourceVersion: "" });
+      if (name === "")
+        return call({ verb: "deletecollection", resource: resource.name, namespace, ...selection, options });
+      return call({ verb: "delete", ...at, options });
+    }
+  }
+  throw NOT_ALLOWED;
+}
+
+const ALL = { limit: 0, continue: "" };
+const MANAGER_MAX = 128;
+
+/** Who changes the object: the client says so, or has a name before the first slash of its user agent (managerOrUserAgent). */
+function managerOf(http: HttpRequest, query: URLSearchParams): string {
+  return query.get("fieldManager") || headerOf(http, "user-agent").split("/")[0]!.slice(0, MANAGER_MAX) || "unknown";
+}
+
+interface Selection {
+  readonly labelSelector: string;
+  readonly fieldSelector: string;
+}
+
+function watchOf({ resource, namespace, name }: Place, query: URLSearchParams, selection: Selection): ApiWatchRequest {
+  const only = name === "" ? "" : `metadata.name=${name}`;
+  const sendInitialEvents = isTrue(query.get("sendInitialEvents"));
+  if (sendInitialEvents && query.get("resourceVersionMatch") !== "NotOlderThan")
+    throw wrongOption(
+      "ListOptions",
+      "resourceVersionMatch",
+      "FieldValueForbidden",
+      "Forbidden: sendInitialEvents requires setting resourceVersionMatch to NotOlderThan",
+    );
+  return {
+    verb: "watch",
+    resource: resource.name,
+    namespace,
+    labelSelector: selection.labelSelector,
+    fieldSelector: [only, selection.fieldSelector].filter(Boolean).join(","),
+    resourceVersion: query.get("resourceVersion") ?? "",
+    allowWatchBookmarks: isTrue(query.get("allowWatchBookmarks")),
+    timeoutSeconds: wholeNumber(query.get("timeoutSeconds") ?? ""),
+    ...(sendInitialEvents ? { sendInitialEvents } : {}),
+  };
+}

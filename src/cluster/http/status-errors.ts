@@ -1,0 +1,44 @@
+import type { Status } from "../../../models/machinery/api.ts";
+import { badRequest, invalid } from "../../../models/machinery/status.ts";
+
+/** Ends the reading of a request that is wrong in itself. */
+export class Refused extends Error {
+  readonly status: Status;
+
+  constructor(status: Status) {
+    super(status.message);
+    this.status = status;
+  }
+}
+
+/** An option of a request is wrong: `DeleteOptions`, `PatchOptions`, … */
+export function wrongOption(options: string, field: string, reason: string, message: string): Refused {
+  return new Refused(invalid("", `${options}.meta.k8s.io`, "", [{ field, reason, message }]));
+}
+
+export function notSupported(options: string, field: string, value: unknown, supported: readonly string[]): Refused {
+  const values = supported.map((one) => JSON.stringify(one)).join(", ");
+  const message = `Unsupported value: ${JSON.stringify(value)}: supported values: ${values}`;
+  return wrongOption(options, field, "FieldValueNotSupported", message);
+}
+
+export function isDryRun(values: readonly string[]): boolean {
+  const wrong = values.find((value) => value !== "All");
+  if (wrong !== undefined) throw notSupported("CreateOptions", "dryRun", wrong, ["All"]);
+  return values.length > 0;
+}
+
+export function isTrue(text: string | null): boolean {
+  return text === "true" || text === "1";
+}
+
+export function wholeNumber(text: string): number {
+  if (!/^-?\d{0,15}$/.test(text))
+    throw new Refused(badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: invalid syntax`));
+  // Nobody can ask for less than nothing.
+  return Math.max(0, Number(text));
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,138 @@
+/** The tables of `kubectl get`, with the columns and cells that the API server of Kubernetes gives. */
+
+import type { Micros } from "../../../../models/kernel/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { agesAt } from "./age.ts";
+import { COLUMNS, PLAIN } from "./columns.ts";
+import { customTable } from "./custom.ts";
+import * as network from "./network.ts";
+import * as nodes from "./nodes.ts";
+import { podCells, podConditions } from "./pods.ts";
+import * as small from "./small-kinds.ts";
+import type { Age, Cell, Table, TableColumn, TableMeta } from "./table.ts";
+import * as workloads from "./workloads.ts";
+
+export { agesAt, humanDuration } from "./age.ts";
+export { valuesAt } from "./custom.ts";
+export type { Cell, Table, TableColumn, TableMeta, TableRow } from "./table.ts";
+export { labelsText, quantityText, selectorText } from "./text.ts";
+
+type Cells = (object: never, age: Age) => readonly Cell[];
+
+const CELLS: Readonly<Record<string, Cells>> = {
+  APIService: small.apiServiceCells,
+  CSIDriver: small.csiDriverCells,
+  CSINode: small.csiNodeCells,
+  ClusterRoleBinding: small.roleBindingCells,
+  ConfigMap: small.configMapCells,
+  ControllerRevision: workloads.revisionCells,
+  CronJob: workloads.cronJobCells,
+  DaemonSet: workloads.daemonSetCells,
+  Deployment: workloads.deploymentCells,
+  EndpointSlice: network.endpointSliceCells,
+  Endpoints: network.endpointsCells,
+  Event: nodes.eventCells,
+  HorizontalPodAutoscaler: workloads.autoscalerCells,
+  IPAddress: network.ipAddressCells,
+  Ingress: network.ingressCells,
+  IngressClass: network.ingressClassCells,
+  Job: workloads.jobCells,
+  Lease: nodes.leaseCells,
+  MutatingAdmissionPolicy: small.admissionPolicyCells,
+  MutatingAdmissionPolicyBinding: small.admissionPolicyBindingCells,
+  MutatingWebhookConfiguration: small.webhookCells,
+  Namespace: small.namespaceCells,
+  NetworkPolicy: network.networkPolicyCells,
+  Node: nodes.nodeCells,
+  PersistentVolume: nodes.volumeCells,
+  PersistentVolumeClaim: nodes.claimCells,
+  Pod: podCells,
+  PodDisruptionBudget: workloads.budgetCells,
+  PodTemplate: small.podTemplateCells,
+  PriorityClass: small.priorityClassCells,
+  ReplicaSet: workloads.replicaSetCells,
+  ReplicationController: small.replicationControllerCells,
+  ResourceQuota: nodes.quotaCells,
+  RoleBinding: small.roleBindingCells,
+  Secret: small.secretCells,
+  Service: network.serviceCells,
+  ServiceAccount: small.nameAndAge,
+  ServiceCIDR: network.serviceCidrCells,
+  StatefulSet: workloads.statefulSetCells,
+  StorageClass: nodes.storageClassCells,
+  ValidatingAdmissionPolicy: small.admissionPolicyCells,
+  ValidatingAdmissionPolicyBinding: small.admissionPolicyBindingCells,
+  ValidatingWebhookConfiguration: small.webhookCells,
+  VolumeAttachment: small.volumeAttachmentCells,
+  VolumeAttributesClass: small.volumeAttributesClassCells,
+};
+
+export interface TableRequest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** The calendar time at the server, in microseconds since 2026 began: all ages end there. */
+  readonly wallUs: Micros;
+  /** What a row has of its object [Metadata]. */
+  readonly includeObject?: "None" | "Metadata" | "Object";
+  /** Whether to leave out the columns: the request says so, or an earlier event of the same watch had them. */
+  readonly noHeaders?: boolean;
+  /** What the table repeats of its list. */
+  readonly list?: TableMeta;
+  /** The CustomResourceDefinition of a custom resource. */
+  readonly definition?: KubeObject;
+}
+
+/** The table that the API server gives for objects of one kind. It always has the columns for `-o wide`, at priority 1. */
+export function tableOf(objects: readonly KubeObject[], request: TableRequest): Table {
+  const { wallUs, includeObject = "Metadata", noHeaders = false, list = {} } = request;
+  const { columns, cells } = printerOf(request);
+  const age = agesAt(wallUs);
+  return {
+    kind: "Table",
+    apiVersion: "meta.k8s.io/v1",
+    metadata: list,
+    columnDefinitions: noHeaders ? null : columns,
+    rows: objects.map((object) => {
+      const conditions = request.kind === "Pod" ? podConditions(object as never) : undefined;
+      return {
+        cells: isBookmark(object)
+          ? columns.map(({ type }) => (type === "string" ? "" : 0))
+          : cells(object as never, age),
+        ...(conditions === undefined ? {} : { conditions }),
+        object: objectIn(object, includeObject),
+      };
+    }),
+  };
+}
+
+function printerOf({ apiVersion, kind, definition }: TableRequest): {
+  readonly columns: readonly TableColumn[];
+  readonly cells: Cells;
+} {
+  if (definition === undefined && isBuiltIn(apiVersion)) {
+    const cells = CELLS[kind];
+    return cells === undefined ? { columns: PLAIN, cells: plainCells } : { columns: COLUMNS[kind]!, cells };
+  }
+  return customTable(definition, apiVersion.slice(apiVersion.indexOf("/") + 1));
+}
+
+/** A bookmark of a watch has the kind of its objects, but nothing else of them. */
+function isBookmark({ metadata }: KubeObject): boolean {
+  return metadata.name === undefined;
+}
+
+/** Groups of Kubernetes have no dot, or end in `.k8s.io`. */
+function isBuiltIn(apiVersion: string): boolean {
+  const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
+  return !group.includes(".") || group.endsWith(".k8s.io");
+}
+
+function plainCells({ metadata }: KubeObject): readonly Cell[] {
+  return [metadata.name, metadata.creationTimestamp ?? null];
+}
+
+function objectIn(object: KubeObject, include: "None" | "Metadata" | "Object"): object | null {
+  if (include === "None") return null;
+  if (include === "Object") return object;
+  return { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata };
+}

@@ -1,0 +1,63 @@
+import { API_RULES, type ApiServerConfig, apiServerConfig, apiServerOf } from "../../../models/apiserver/index.ts";
+import { ServerWorld } from "../../../models/apiserver/testing/world.ts";
+import { listRequest } from "../../../models/machinery/client/requests.ts";
+import { raftRules } from "../../../models/raft/index.ts";
+import { storeMember } from "../../../models/store/index.ts";
+import { testConfig } from "../../../models/store/testing/cluster.ts";
+import { answerTo, askedBy, customResources } from "./index.ts";
+import { holds, strategyWithRules } from "./validation-rules.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: answers are looked at as they come
+type Loose = any;
+
+export interface TestAnswer {
+  readonly code: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Loose;
+}
+
+const PATCHES: Readonly<Record<string, string>> = {
+  merge: "application/merge-patch+json",
+  strategic: "application/strategic-merge-patch+json",
+  json: "application/json-patch+json",
+  apply: "application/apply-patch+yaml",
+};
+
+const SERVER = apiServerOf({ ...API_RULES, strategyFor: strategyWithRules, holds });
+
+/** An API server of the models that is asked over http, without sockets. */
+export class TestApi {
+  readonly world = new ServerWorld();
+
+  /** @param config of the API server */
+  constructor(config: Partial<ApiServerConfig> = {}) {
+    this.world.start("m1", storeMember(raftRules), testConfig("m1", ["m1"], { watchWindow: 1000 }));
+    this.world.start("a", SERVER, apiServerConfig("a", ["m1"], config));
+    this.world.advance(5_000_000);
+  }
+
+  /** @param method `GET`, `POST`, …, or the type of a patch: `merge`, `strategic`, `json`, `apply` */
+  ask(method: string, url: string, body?: unknown, headers: Readonly<Record<string, string>> = {}): TestAnswer {
+    const type = PATCHES[method];
+    const request = {
+      method: type === undefined ? method : "PATCH",
+      url,
+      headers: { "content-type": type ?? "application/json", "user-agent": "test/1", ...headers },
+      body:
+        body === undefined
+          ? ""
+          : Buffer.from(typeof body === "string" ? body : JSON.stringify(body)).toString("latin1"),
+    };
+    const definitions = this.world.call("a", listRequest("customresourcedefinitions.apiextensions.k8s.io"));
+    const asked = askedBy(request, definitions.kind === "list" ? customResources(definitions.items) : []);
+    if (asked.kind === "watch") throw new Error("a watch has no answer");
+    const response =
+      asked.kind === "answered" ? asked.response : answerTo(asked, this.world.call("a", asked.request), 3_600_000_000);
+    const isJson = response.headers["content-type"]?.startsWith("application/json");
+    return {
+      code: response.status,
+      headers: response.headers,
+      body: isJson ? JSON.parse(response.body) : response.body,
+    };
+  }
+}

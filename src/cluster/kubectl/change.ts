@@ -1,0 +1,212 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { ResourceInfo } from "../../../models/machinery/resources.ts";
+import type { ServedResource } from "../http/discovery/resources.ts";
+import type { KubectlCommand } from "../index.ts";
+import { FLAG } from "./flags.ts";
+import { objectsInFiles } from "./manifests.ts";
+import { kindName, nameOf, namespaceFor, notFound, objectsMeant, pickedIn, resourceMeant } from "./resources.ts";
+import { type Answer, CommandError, type Given, type Step } from "./types.ts";
+
+export const DELETE_FLAGS = [
+  ...[FLAG.all, FLAG.cascade, FLAG.filename, FLAG.force, FLAG.gracePeriod, FLAG.namespace, FLAG.selector, FLAG.wait],
+];
+export const SCALE_FLAGS = [FLAG.namespace, FLAG.replicas];
+export const SET_FLAGS = [FLAG.namespace];
+export const LABEL_FLAGS = [FLAG.all, FLAG.namespace, FLAG.overwrite, FLAG.selector];
+export const PATCH_FLAGS = [FLAG.namespace, FLAG.patch, FLAG.type];
+
+/** Names one object for a command of the cluster's kubectl, whether it exists or not. */
+interface Target {
+  readonly resource: ServedResource;
+  readonly name: string;
+  readonly namespace: string;
+}
+
+function targetsOf(given: Given, words: readonly string[]): readonly Target[] {
+  const picked = pickedIn(given.view, words);
+  return picked.flatMap(({ resource, names }) => {
+    if (names !== null)
+      return names.map((name) => ({ resource, name, namespace: namespaceFor(resource, given.flags) }));
+    if (given.flags.text(FLAG.selector) === null && !given.flags.isOn(FLAG.all))
+      throw new CommandError("error: resource(s) were provided, but no name was specified");
+    return objectsMeant(given, { resource, names }).objects.map((object) => ({
+      resource,
+      ...nameIn(resource, object),
+    }));
+  });
+}
+
+function nameIn(resource: ResourceInfo, object: KubeObject) {
+  const { name, namespace } = nameOf(resource, object);
+  return { name, namespace };
+}
+
+/** A command for one object, which then says `deployment.apps/web scaled`. */
+function stepFor(target: Target, command: KubectlCommand, verb: string | Step["says"]): Step {
+  const { resource, name, namespace } = target;
+  const about = { resource: resource.name, namespace, name };
+  const says = typeof verb === "string" ? () => `${kindName(resource)}/${name} ${verb}` : verb;
+  return { command, about, says };
+}
+
+function fields({ resource, name, namespace }: Target) {
+  return { resource: resource.name, name, namespace };
+}
+
+function steps(all: readonly Step[], text = ""): Answer {
+  return all.length === 0
+    ? { kind: "printed", text: text || "No resources found" }
+    : { kind: "steps", text, steps: all };
+}
+
+export function remove(given: Given): Answer {
+  const { words, flags, view } = given;
+  const inFiles =
+    flags.all(FLAG.filename).length === 0
+      ? null
+      : objectsInFiles(given).objects.map((object) => {
+          const resource = resourceMeant(view, kindName({ kind: object.kind, group: groupOf(object) }));
+          return { resource, ...nameIn(resource, object) };
+        });
+  const targets = inFiles ?? targetsOf(given, words);
+  const isForced = flags.isOn(FLAG.force);
+  const gracePeriodSeconds = flags.whole(FLAG.gracePeriod) ?? (isForced ? 0 : null);
+  if (gracePeriodSeconds === 0 && !isForced)
+    throw new CommandError(
+      "error: --grace-period=0 needs --force: the object would be deleted without waiting for its programs to end",
+    );
+  const propagation = cascade(flags.text(FLAG.cascade));
+  return steps(
+    targets.map((target) => {
+      const { resource, name, namespace } = target;
+      const command: KubectlCommand = {
+        kind: "delete",
+        ...fields(target),
+        ...(propagation === null ? {} : { propagation }),
+        ...(gracePeriodSeconds === null ? {} : { gracePeriodSeconds }),
+        wait: flags.isOn(FLAG.wait, !isForced),
+      };
+      const where = resource.namespaced ? ` from ${namespace} namespace` : "";
+      // kubectl would report a missing object; that of the models takes it as deleted.
+      return stepFor(target, command, (before) =>
+        before === null
+          ? notFound(resource, name)
+          : `${kindName(resource)} "${name}" ${isForced ? "force " : ""}deleted${where}`,
+      );
+    }),
+  );
+}
+
+function groupOf({ apiVersion }: KubeObject): string {
+  return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
+}
+
+function cascade(text: string | null): "Orphan" | "Background" | "Foreground" | null {
+  if (text === null) return null;
+  const found = (["Orphan", "Background", "Foreground"] as const).find((one) => one.toLowerCase() === text);
+  if (found === undefined)
+    throw new CommandError(`error: invalid cascade value (${text}). Must be "background", "foreground", or "orphan"`);
+  return found;
+}
+
+export function scale(given: Given): Answer {
+  const replicas = given.flags.whole(FLAG.replicas);
+  if (replicas === null || replicas < 0)
+    throw new CommandError(
+      "error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
+    );
+  return steps(
+    targetsOf(given, given.words).map((target) =>
+      stepFor(target, { kind: "scale", ...fields(target), replicas }, "scaled"),
+    ),
+  );
+}
+
+/** kubectl set image deployment/web main=app:v2 */
+export function set(given: Given): Answer {
+  const [what, ...words] = given.words;
+  if (what !== "image") throw new CommandError("error: expected set image TYPE/NAME CONTAINER=IMAGE");
+  const images = words.filter((word) => word.includes("="));
+  const targets = targetsOf(
+    given,
+    words.filter((word) => !word.includes("=")),
+  );
+  if (images.length === 0) throw new CommandError("error: at least one image update is required");
+  return steps(
+    targets.flatMap((target) =>
+      images.map((text) => {
+        const at = text.indexOf("=");
+        const [container, image] = [text.slice(0, at), text.slice(at + 1)];
+        return stepFor(target, { kind: "setImage", ...fields(target), container, image }, (before, after) =>
+          before !== null && before.metadata.generation === after?.metadata.generation
+            ? ""
+            : `${kindName(target.resource)}/${target.name} image updated`,
+        );
+      }),
+    ),
+  );
+}
+
+/** kubectl label and kubectl annotate: `key=value` sets, `key-` removes. */
+export function mark(kind: "label" | "annotate", given: Given): Answer {
+  const isChange = (word: string) => /^[^=]+=/.test(word) || /^[^=]+-$/.test(word);
+  const first = given.words.findIndex((word, i) => i > (given.words[0]?.includes("/") ? 0 : 1) - 1 && isChange(word));
+  const changes = first < 0 ? [] : given.words.slice(first);
+  if (changes.length === 0) throw new CommandError(`error: at least one ${kind} update is required`);
+  const values = Object.fromEntries(
+    changes.map((word) => {
+      const at = word.indexOf("=");
+      return at < 0 ? [word.slice(0, -1), null] : [word.slice(0, at), word.slice(at + 1)];
+    }),
+  );
+  const field = kind === "label" ? "labels" : "annotations";
+  const verb = kind === "label" ? "labeled" : "annotated";
+  const targets = targetsOf(given, given.words.slice(0, first));
+  for (const { resource, name, namespace } of given.flags.isOn(FLAG.overwrite) ? [] : targets) {
+    const { metadata } =
+      given.view
+        .objects(resource.name)
+        .find((one) => one.metadata.name === name && (one.metadata.namespace ?? "") === namespace) ?? {};
+    for (const [key, value] of Object.entries(values)) {
+      const known = metadata?.[field]?.[key];
+      if (value !== null && known !== undefined && known !== value)
+        throw new CommandError(`error: '${key}' already has a value (${known}), and --overwrite is false`);
+    }
+  }
+  const isRemoval = Object.values(values).every((value) => value === null);
+  return steps(
+    targets.map((target) =>
+      stepFor(target, { kind, ...fields(target), values }, kind === "label" && isRemoval ? "unlabeled" : verb),
+    ),
+  );
+}
+
+export function patch(given: Given): Answer {
+  const { flags } = given;
+  const type = flags.text(FLAG.type) ?? "strategic";
+  if (type !== "merge" && type !== "strategic")
+    throw new CommandError(`error: --type must be one of [merge strategic], not "${type}"`);
+  const content = jsonOf(flags.text(FLAG.patch));
+  return steps(
+    targetsOf(given, given.words).map((target) =>
+      stepFor(
+        target,
+        { kind: "patch", ...fields(target), type, patch: content },
+        (before, after) =>
+          `${kindName(target.resource)}/${target.name} patched${before?.metadata.resourceVersion === after?.metadata.resourceVersion ? " (no change)" : ""}`,
+      ),
+    ),
+  );
+}
+
+function jsonOf(text: string | null): Readonly<Record<string, unknown>> {
+  if (text === null) throw new CommandError("error: must specify --patch or -p containing the contents of the patch");
+  try {
+    const content: unknown = JSON.parse(text);
+    if (typeof content === "object" && content !== null && !Array.isArray(content))
+      return content as Readonly<Record<string, unknown>>;
+  } catch {
+    // The message is the same.
+  }
+  throw new CommandError(`error: unable to parse "${text}": expected a JSON object`);
+}

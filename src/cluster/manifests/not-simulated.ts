@@ -1,0 +1,138 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { POD_SPECS } from "./pod-specs.ts";
+
+/**
+ * Kinds and fields that the API accepts, but that no model uses. A run warns about them, because its verdict says nothing about
+ * them. `not-simulated.test.ts` compares the fields with those that the models read.
+ */
+
+/** Kinds that no model uses, and the consequence. */
+const KINDS: Readonly<Record<string, string>> = {
+  HorizontalPodAutoscaler: "replicas stay as they are, unless it is written as autoscaling/v2",
+  Ingress: "no requests come in through it",
+  NetworkPolicy: "all pods reach each other",
+  CustomResourceDefinition: "rules in CEL are not checked, and no webhook converts its versions",
+  Role: "everybody may do everything",
+  ClusterRole: "everybody may do everything",
+  RoleBinding: "everybody may do everything",
+  ClusterRoleBinding: "everybody may do everything",
+  ReplicationController: "it starts no pods",
+  Endpoints: "services do not use it",
+  ValidatingWebhookConfiguration: "it refuses nothing",
+  MutatingWebhookConfiguration: "it changes nothing",
+  ValidatingAdmissionPolicy: "it refuses nothing",
+  ValidatingAdmissionPolicyBinding: "it refuses nothing",
+  MutatingAdmissionPolicy: "it changes nothing",
+  MutatingAdmissionPolicyBinding: "it changes nothing",
+};
+
+/** Kinds that pods and their clients would not notice in a real cluster either. */
+const PASSIVE: readonly string[] = ["ServiceAccount", "PodTemplate", "IngressClass", "CSIDriver", "CSINode"];
+
+/** Custom resources that one of the modelled controllers acts on. */
+const OPERATED: readonly string[] = ["Database"];
+
+const NO_CONTROLLER = "no controller acts on it";
+
+/** For each struct of the API, the fields that no model reads, and the consequence. */
+export const IGNORED_FIELDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  PodSpec: {
+    runtimeClassName: "its overhead and its node selector are ignored",
+    schedulingGroup: "each pod is scheduled on its own",
+  },
+  Lifecycle: { stopSignal: "containers get SIGTERM" },
+  CronJobSpec: { timeZone: "the schedule is read as UTC" },
+  PersistentVolumeClaimSpec: {
+    dataSource: "the volume starts empty",
+    dataSourceRef: "the volume starts empty",
+    volumeAttributesClassName: "the volume has no such attributes",
+  },
+};
+
+type Path = readonly string[];
+
+/** The paths of the other structs of {@link IGNORED_FIELDS} in each kind. `*` stands for each item of a list. */
+const PLACES: Readonly<Record<string, Readonly<Record<string, readonly Path[]>>>> = {
+  CronJob: { CronJobSpec: [["spec"]] },
+  PersistentVolumeClaim: { PersistentVolumeClaimSpec: [["spec"]] },
+  StatefulSet: { PersistentVolumeClaimSpec: [["spec", "volumeClaimTemplates", "*", "spec"]] },
+};
+
+/** A kind or field that is accepted but has no effect. */
+export interface Ignored {
+  /** Identifies the warning: objects with the same text here share one warning. */
+  readonly what: string;
+  readonly why: string;
+  /** `spec.containers[0].lifecycle.stopSignal`; empty for the whole object. */
+  readonly field: string;
+}
+
+export function ignoredIn(object: KubeObject): readonly Ignored[] {
+  const { kind } = object;
+  const why = whyKindIsIgnored(object);
+  if (why !== null) return [{ what: kind, why, field: "" }];
+  const found = [...structsIn(object)].flatMap(([struct, path]) => ignoredFields(object, struct, path));
+  return kind === "Namespace" ? [...found, ...podSecurityOf(object)] : found;
+}
+
+/** Kinds that could change or refuse a pod before a scheduler sees it. */
+const BEFORE_SCHEDULING: Readonly<Record<string, string>> = {
+  ResourceQuota: "it refuses nothing",
+  LimitRange: "containers get no requests or limits from it",
+};
+
+/** As {@link ignoredIn}, but only kinds that matter to the question which node a pod gets. */
+export function ignoredByScheduling({ kind }: KubeObject): readonly Ignored[] {
+  const why = BEFORE_SCHEDULING[kind];
+  return why === undefined ? [] : [{ what: kind, why, field: "" }];
+}
+
+function whyKindIsIgnored({ apiVersion, kind }: KubeObject): string | null {
+  if (KNOWN_RESOURCES.some((resource) => resource.apiVersion === apiVersion && resource.kind === kind)) return null;
+  if (PASSIVE.includes(kind) || OPERATED.includes(kind)) return null;
+  const isOfKubernetes = !apiVersion.includes(".") || apiVersion.includes(".k8s.io/");
+  return (isOfKubernetes ? KINDS[kind] : undefined) ?? NO_CONTROLLER;
+}
+
+/** Each struct of an object that may have ignored fields, with its path. */
+function* structsIn(object: KubeObject): Generator<readonly [struct: string, path: Path]> {
+  const pods = POD_SPECS[object.kind];
+  if (pods !== undefined) {
+    yield ["PodSpec", pods];
+    for (const list of ["containers", "initContainers"]) yield ["Lifecycle", [...pods, list, "*", "lifecycle"]];
+  }
+  for (const [struct, paths] of Object.entries(PLACES[object.kind] ?? {}))
+    for (const path of paths) yield [struct, path];
+}
+
+function ignoredFields(object: KubeObject, struct: string, path: Path): readonly Ignored[] {
+  return Object.entries(IGNORED_FIELDS[struct]!).flatMap(([name, why]) => {
+    const field = firstPlace(object, [...path, name], "");
+    return field === null ? [] : [{ what: `${object.kind} ${name}`, why, field }];
+  });
+}
+
+/** The first field with a value that matches a path; null if there is none. */
+function firstPlace(value: unknown, [name, ...rest]: Path, at: string): string | null {
+  if (value === undefined || value === null) return null;
+  if (name === undefined) return at;
+  if (name !== "*") return firstPlace((value as Fields)[name], rest, at === "" ? name : `${at}.${name}`);
+  if (!Array.isArray(value)) return null;
+  for (const [index, item] of value.entries()) {
+    const place = firstPlace(item, rest, `${at}[${index}]`);
+    if (place !== null) return place;
+  }
+  return null;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const ENFORCED = "pod-security.kubernetes.io/enforce";
+
+/** In a real cluster, PodSecurity admission refuses some pods in a namespace with this label. */
+function podSecurityOf({ metadata }: KubeObject): readonly Ignored[] {
+  const level = metadata.labels?.[ENFORCED];
+  if (level === undefined || level === "privileged") return [];
+  return [{ what: ENFORCED, why: "it refuses no pod", field: `metadata.labels[${ENFORCED}]` }];
+}

@@ -1,0 +1,37 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+
+export interface ManifestFile {
+  /** The path that messages show. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/** An object as `kubectl apply` would send it: without what a server sets, and with a namespace if its kind has one. */
+export interface ManifestObject {
+  readonly object: KubeObject;
+  readonly file: string;
+  /** Its first line; lines count from 1. */
+  readonly line: number;
+}
+
+/** An error or a warning about a manifest. */
+export interface ManifestFlaw {
+  /** The object that is meant; left out: none can be named. */
+  readonly object?: { readonly kind: string; readonly namespace: string; readonly name: string };
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** `spec.containers[0].image`; empty for the whole file or object. */
+  readonly field: string;
+  /** In the words of the API or of kubectl: `Deployment.apps "web" is invalid: spec.replicas: Invalid value: …`. */
+  readonly message: string;
+}
+
+export interface Manifests {
+  /** The objects without errors, in the order of the files and of their lines. */
+  readonly objects: readonly ManifestObject[];
+  readonly warnings: readonly ManifestFlaw[];
+  readonly flaws: readonly ManifestFlaw[];
+  /** Whether no model acts on any of the objects. */
+  readonly nothingRuns: boolean;
+}

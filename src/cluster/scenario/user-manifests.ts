@@ -1,0 +1,124 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Given, GivenFile, Manifests } from "../../harness/suite.ts";
+import { describeFlaws, placesNeeded, readManifests, surroundingsOf } from "../manifests/index.ts";
+import type { ManifestSpec } from "./schema.ts";
+import { withoutSecrets } from "./secrets.ts";
+import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
+
+/** Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets. */
+export const manifests: Manifests = {
+  read(files: readonly GivenFile[]): Given {
+    const { objects: read, warnings, flaws, nothingRuns } = readManifests(files);
+    const objects = read.map(({ object }) => object);
+    const surroundings = surroundingsOf(objects);
+    return {
+      objects: [...surroundings, ...objects].map(withoutSecrets),
+      warnings: [...describeFlaws(warnings), ...surroundings.map(taken)],
+      flaws: describeFlaws(flaws),
+      nothingRuns,
+    };
+  },
+  inline(scenario, read) {
+    if (!isRecord(scenario)) return scenario;
+    const { system, workload } = scenario;
+    const inlined = { ...scenario };
+    if (isRecord(system)) inlined["system"] = withObjects(system, (names) => read(names, ["system", "manifests"]));
+    if (Array.isArray(workload))
+      inlined["workload"] = workload.map((operation: unknown, i) =>
+        isRecord(operation) ? withObjects(operation, (names) => read(names, ["workload", i, "manifests"])) : operation,
+      );
+    return inlined;
+  },
+};
+
+function taken({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.name} is not among the manifests: it is taken to exist`;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Replaces the field `manifests` by the objects of those files, which follow those in `objects`. */
+function withObjects(holder: Fields, read: (names: readonly string[]) => readonly unknown[]): Fields {
+  const { manifests: names, objects = [], ...rest } = holder;
+  if (!Array.isArray(names) || names.length === 0 || !names.every((name) => typeof name === "string")) return holder;
+  if (!Array.isArray(objects)) return holder;
+  return { ...rest, objects: [...objects, ...read(names)] };
+}
+
+function isRecord(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The user's own objects, with the plans that generated scenarios need for them. */
+export interface GivenObjects {
+  readonly objects: readonly ManifestSpec[];
+  readonly plans: readonly WorkloadPlan[];
+  /** How many nodes and zones a cluster needs for them, also during a rollout and without a lost node. */
+  readonly nodesMin: number;
+  readonly zonesMin: number;
+}
+
+/** One place for the additional pod of a rollout, and one for a place that is lost. */
+const SPARE = 2;
+
+/** @param given the objects that {@link manifests} has read */
+export function givenObjects(given: readonly unknown[]): GivenObjects {
+  const objects = given as readonly KubeObject[];
+  const { nodes, zones } = placesNeeded(objects);
+  return {
+    objects: inOrderOfKinds(objects as unknown as readonly ManifestSpec[]),
+    plans: objects.flatMap(planOf),
+    nodesMin: nodes === 1 ? 1 : nodes + SPARE,
+    zonesMin: zones === 1 ? 1 : zones + SPARE,
+  };
+}
+
+function planOf(object: KubeObject): readonly WorkloadPlan[] {
+  if (!(WORKLOAD_KINDS as readonly string[]).includes(object.kind)) return [];
+  const { name, namespace = "default" } = object.metadata;
+  const { replicas } = (object as unknown as { readonly spec: { readonly replicas?: number } }).spec;
+  return [
+    {
+      kind: object.kind as WorkloadKind,
+      name,
+      namespace,
+      replicas: replicas ?? 1,
+      image: "",
+      graceSeconds: 30,
+      tolerationSeconds: 300,
+      minReadySeconds: 0,
+      readinessProbe: false,
+      livenessProbe: false,
+      surge: "25%",
+      unavailable: "25%",
+      recreate: false,
+      parallel: false,
+      budget: null,
+      service: false,
+      claims: "none",
+      given: object as unknown as ManifestSpec,
+    },
+  ];
+}
+
+/** Sorts objects so that those that others refer to come first, such as namespaces and classes. */
+export function inOrderOfKinds(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
+  const rank = ({ kind }: ManifestSpec) => {
+    const at = FIRST.indexOf(String(kind));
+    return at < 0 ? FIRST.length : at;
+  };
+  return objects.toSorted((a, b) => rank(a) - rank(b));
+}
+
+const FIRST = [
+  "Namespace",
+  "CustomResourceDefinition",
+  "PriorityClass",
+  "StorageClass",
+  "PersistentVolume",
+  "ConfigMap",
+  "Secret",
+  "PersistentVolumeClaim",
+  "Service",
+  "PodDisruptionBudget",
+];

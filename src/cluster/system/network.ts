@@ -1,0 +1,26 @@
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { TrafficPlan } from "../../../models/network/index.ts";
+import type { System } from "../../simulator/system.ts";
+import { us } from "../etcd/raft-config.ts";
+import { clusterOf, type NetworkScenario, type PlanSpec } from "../scenario/network.ts";
+import { inMicros } from "../scenario/settings.ts";
+import { clusterSystem } from "./system.ts";
+import { withNetwork } from "./with-network.ts";
+
+/** The cluster of a scenario, with the network of its nodes and the clients of services. */
+export function networkSystem(scenario: NetworkScenario): System<ClusterTypes> {
+  const { config, proxy, traffic } = scenario.system;
+  return withNetwork(
+    clusterSystem(clusterOf(scenario).system),
+    {
+      onNodes: traffic.onNodes.map(planOf),
+      outside: traffic.outside.map(planOf),
+      timeoutUs: us(traffic.timeoutMs),
+    },
+    { client: inMicros(config.client), proxy: inMicros(proxy) },
+  );
+}
+
+function planOf(plan: PlanSpec): TrafficPlan {
+  return inMicros(plan);
+}

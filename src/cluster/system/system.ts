@@ -1,0 +1,242 @@
+import { API_RULES, type ApiRules, type ApiServerTypes, apiServerOf } from "../../../models/apiserver/index.ts";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { controllerManager } from "../../../models/controllers/index.ts";
+import { type Machine, unreachable } from "../../../models/kernel/index.ts";
+import { kubectl } from "../../../models/kubectl/index.ts";
+import { kubelet } from "../../../models/kubelet/index.ts";
+import { dnsServer, trafficClient } from "../../../models/network/index.ts";
+import { proxy } from "../../../models/proxy/index.ts";
+import { raftRules } from "../../../models/raft/index.ts";
+import { runtime } from "../../../models/runtime/index.ts";
+import { scheduler } from "../../../models/scheduler/index.ts";
+import { storeMember } from "../../../models/store/index.ts";
+import type { StoreMessage } from "../../../models/store/types.ts";
+import { STORED_OBJECTS } from "../../../properties/cluster/stored-objects.ts";
+import { COMMANDS } from "../../../properties/store/commands.ts";
+import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../../simulator/system.ts";
+import { CONNECTION_RESET, storeRefusal } from "../etcd/connections.ts";
+import { passesDisk } from "../etcd/disk-bypass.ts";
+import { quorumLost } from "../etcd/raft-members.ts";
+import type { ClusterSpec } from "../scenario/schema.ts";
+import { concealed } from "../scenario/secrets.ts";
+import { digestMessage, digestState, messageDetail } from "./digest.ts";
+import { ProcessConfigs } from "./process-configs.ts";
+import { ADMIN, castOf, KUBECTL } from "./process-ids.ts";
+import { membersOf, resolveClusterRole } from "./roles.ts";
+
+/** An API server as in all clusters, with some rules of its own. */
+export function apiServerWith(rules: Partial<ApiRules>): Machine<ApiServerTypes> {
+  return apiServerOf({ ...API_RULES, ...STORED_OBJECTS, ...rules });
+}
+
+// These casts are safe: a process only gets its own messages, records and configuration. The types of the world are unions over
+// all kinds of process, which cannot express this.
+const MACHINES = {
+  member: storeMember(raftRules, COMMANDS) as unknown as Machine<ClusterTypes>,
+  apiServer: apiServerWith({}) as unknown as Machine<ClusterTypes>,
+  controllerManager: controllerManager as unknown as Machine<ClusterTypes>,
+  scheduler: scheduler as unknown as Machine<ClusterTypes>,
+  kubelet: kubelet as unknown as Machine<ClusterTypes>,
+  runtime: runtime as unknown as Machine<ClusterTypes>,
+  kubectl: kubectl as unknown as Machine<ClusterTypes>,
+  proxy: proxy as unknown as Machine<ClusterTypes>,
+  dns: dnsServer as unknown as Machine<ClusterTypes>,
+  trafficClient: trafficClient as unknown as Machine<ClusterTypes>,
+} as const satisfies Record<ClusterTypes["config"]["kind"], Machine<ClusterTypes>>;
+
+/** The processes of a cluster, and their properties for the simulator. */
+export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
+  const cast = castOf(spec);
+  const configs = new ProcessConfigs(spec, cast);
+  const processes: ProcessSpec<ClusterTypes>[] = [];
+  const add = (host: string, id: string, config: ClusterTypes["config"]) =>
+    processes.push({ id, host, machine: MACHINES[config.kind], config });
+  for (const [i, id] of cast.members.entries()) add(cast.memberHosts[i]!, id, configs.member(id));
+  for (const [i, id] of cast.apiServers.entries()) add(cast.masters[i]!, id, configs.apiServer(id, i));
+  for (const [i, id] of cast.managers.entries()) add(cast.masters[i]!, id, configs.controllerManager(id, i));
+  for (const [i, id] of cast.schedulers.entries()) add(cast.masters[i]!, id, configs.scheduler(id, i));
+  for (const [i, node] of cast.nodes.entries()) {
+    add(node, cast.kubelets[i]!, configs.kubelet(cast.kubelets[i]!, i));
+    add(node, cast.runtimes[i]!, configs.runtime(cast.runtimes[i]!, i));
+  }
+  add(ADMIN, KUBECTL, configs.kubectl(KUBECTL));
+  const members = new Set(cast.members);
+  const apiServers = new Set(cast.apiServers);
+  const runtimes = new Set(cast.runtimes);
+  const kubelets = new Set(cast.kubelets);
+  return {
+    processes,
+    // Members reconnect to each other on their own.
+    connected: (from, to) => !(members.has(from) && members.has(to)),
+    refusal: refusalOf,
+    reset: (ended, told) => {
+      const isServed =
+        members.has(ended) ||
+        (apiServers.has(ended) && !members.has(told)) ||
+        (runtimes.has(ended) && kubelets.has(told));
+      return isServed ? CONNECTION_RESET : null;
+    },
+    passesDisk,
+    messageKind: (message) => message.kind,
+    messageDetail,
+    concealed,
+    digestMessage,
+    digestState,
+    fields: FIELDS,
+    changed,
+    resolve: resolveClusterRole,
+    survives,
+  };
+}
+
+/** The answer to a client of the store, the API or a runtime if the process at the other end does not run. */
+function refusalOf(message: ClusterTypes["message"]): ClusterTypes["message"] | null {
+  switch (message.kind) {
+    case "apiCall":
+    case "criCall":
+      return { kind: "connectionRefused", id: message.id };
+    case "apiWatch":
+    case "apiPing":
+      return { kind: "connectionRefused", id: message.watchId };
+    default:
+      return storeRefusal(message as StoreMessage);
+  }
+}
+
+/**
+ * Whether a cluster must survive the loss of these processes: a minority of the store, all but one of each kind of process on the
+ * masters, and all but one of the nodes, each as a whole.
+ */
+function survives(lost: ReadonlySet<string>, processes: readonly ProcessView<ClusterTypes>[]): boolean {
+  if (quorumLost(lost, membersOf(processes)) !== null) return false;
+  const left = new Set<string>();
+  for (const { id, host, config } of processes) {
+    if (!lost.has(id)) left.add(config.kind);
+    else if (config.kind === "kubectl") return false;
+    else if (config.kind === "runtime" && !kubeletLost(host, lost, processes)) return false;
+  }
+  // Clients of services may all be lost, because nothing depends on them.
+  return processes.every(({ config }) => left.has(config.kind) || config.kind === "trafficClient");
+}
+
+function kubeletLost(host: string, lost: ReadonlySet<string>, processes: readonly ProcessView<ClusterTypes>[]) {
+  return processes.some(({ id, host: other, config }) => other === host && config.kind === "kubelet" && lost.has(id));
+}
+
+/** The fields of states whose changes observers can subscribe to. */
+const FIELDS = [
+  /** Member: the state of its store. */
+  "application",
+  /** API server. */
+  "caches",
+  /** All clients of the API. */
+  "informers",
+  /** Controller manager. */
+  "slots",
+  /** Kubelet. */
+  "workers",
+  /** Runtime. */
+  "containers",
+  /** Controller manager and scheduler. */
+  "election",
+  /** kubectl. */
+  "sessions",
+  /** Kubelet: the statuses that it reports for its pods. */
+  "reports",
+  /** Proxy: the rules and flows in the kernel of its node. */
+  "kernel",
+  /** Client of services: the outcomes of its requests. */
+  "results",
+  /** Scheduler: its last decision. */
+  "decision",
+  /** Scheduler: its cache, its queue and its current attempt. */
+  "scheduling",
+] as const;
+
+const BIT = fieldBits(FIELDS);
+
+type State = ClusterTypes["state"];
+type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
+
+/** Which of {@link FIELDS} differ. */
+export function changed(before: State, after: State): number {
+  if (before === after) return 0;
+  switch (after.kind) {
+    case "member":
+      return (before as Of<"member">).raft.application === after.raft.application ? 0 : BIT.application;
+    case "apiServer":
+      return (before as Of<"apiServer">).caches === after.caches ? 0 : BIT.caches;
+    case "controllerManager": {
+      const old = before as Of<"controllerManager">;
+      return (
+        informersChanged(old, after) |
+        (old.slots === after.slots ? 0 : BIT.slots) |
+        (old.election === after.election ? 0 : BIT.election)
+      );
+    }
+    case "scheduler": {
+      const old = before as Of<"scheduler">;
+      return (
+        informersChanged(old, after) |
+        (old.election === after.election ? 0 : BIT.election) |
+        (isSameDecision(old, after) ? 0 : BIT.decision) |
+        (isSameScheduling(old, after) ? 0 : BIT.scheduling)
+      );
+    }
+    case "kubelet": {
+      const old = before as Of<"kubelet">;
+      return (
+        informersChanged(old, after) |
+        (old.workers === after.workers ? 0 : BIT.workers) |
+        (old.reports === after.reports ? 0 : BIT.reports)
+      );
+    }
+    case "runtime":
+      return (before as Of<"runtime">).containers === after.containers ? 0 : BIT.containers;
+    case "kubectl":
+      return (before as Of<"kubectl">).sessions === after.sessions ? 0 : BIT.sessions;
+    case "proxy": {
+      const old = before as Of<"proxy">;
+      const isSame = old.kernel === after.kernel && old.syncs === after.syncs;
+      return informersChanged(old, after) | (isSame ? 0 : BIT.kernel);
+    }
+    case "dns":
+      return informersChanged(before as Of<"dns">, after);
+    case "trafficClient":
+      return (before as Of<"trafficClient">).results === after.results ? 0 : BIT.results;
+    default:
+      return unreachable(after);
+  }
+}
+
+/** The fields of a scheduler's state that count as `decision` or `scheduling`. */
+interface Scheduling {
+  readonly lastDecision?: unknown;
+  readonly cache: unknown;
+  readonly queue: unknown;
+  readonly attempt?: unknown;
+  readonly bindings: unknown;
+  readonly waiting: unknown;
+}
+
+function isSameDecision(before: Scheduling, after: Scheduling): boolean {
+  return before.lastDecision === after.lastDecision;
+}
+
+function isSameScheduling(before: Scheduling, after: Scheduling): boolean {
+  return (
+    before.cache === after.cache &&
+    before.queue === after.queue &&
+    before.attempt === after.attempt &&
+    before.bindings === after.bindings &&
+    before.waiting === after.waiting
+  );
+}
+
+interface Client {
+  readonly api: { readonly informers: unknown };
+}
+
+function informersChanged(before: Client, after: Client): number {
+  return before.api.informers === after.api.informers ? 0 : BIT.informers;
+}

@@ -1,0 +1,141 @@
+import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { type Contradiction, Names } from "../etcd/name-checks.ts";
+import { raftConfigContradiction } from "../etcd/raft-config.ts";
+import type { ClusterOperation } from "../scenario/operations.ts";
+import type { ClusterScenario } from "../scenario/scenario.ts";
+import type { ClusterSpec, ManifestSpec } from "../scenario/schema.ts";
+import { type Cast, castOf, hostsOf, KUBECTL, processIdsOf } from "./process-ids.ts";
+import { CLUSTER_ROLES, isKubeletOf } from "./roles.ts";
+
+/**
+ * The first mistake that the schema cannot find, such as an unknown process or contradictory durations.
+ *
+ * @param others processes that are not of the cluster
+ */
+export function contradiction(
+  { system, workload, faults, phases }: ClusterScenario,
+  others: readonly string[] = [],
+): Contradiction | null {
+  const cast = castOf(system);
+  const hosts = hostsOf(cast);
+  const all = new ClusterNames([...hosts, ...processIdsOf(cast), ...CLUSTER_ROLES, ...others]);
+  const inSystem = systemContradiction(system, cast);
+  if (inSystem !== null) return inSystem;
+  for (const [index, operation] of workload.entries()) {
+    const found =
+      operationContradiction(operation, index, cast, system) ??
+      all.unknown(["workload", index, "on", "process"], operation.on?.process);
+    if (found !== null) return found;
+  }
+  return all.unknownInFaults(faults) ?? stayDownContradiction(phases.stayDown, cast, hosts);
+}
+
+/** Names of processes and hosts, roles, and `kubeletOf/namespace/pod`. */
+class ClusterNames extends Names {
+  override unknown(path: readonly (string | number)[], name: string | undefined, self = false): Contradiction | null {
+    return name !== undefined && isKubeletOf(name) ? null : super.unknown(path, name, self);
+  }
+}
+
+/** Only a whole node may stay down. If only its kubelet did, its containers would run forever. */
+function stayDownContradiction(list: readonly string[], cast: Cast, hosts: readonly string[]): Contradiction | null {
+  const { members, apiServers, managers, schedulers } = cast;
+  const known = new Names([
+    ...hosts.filter((host) => host !== "admin"),
+    ...members,
+    ...apiServers,
+    ...managers,
+    ...schedulers,
+  ]);
+  return known.unknownInList(["phases", "stayDown"], list);
+}
+
+function systemContradiction(system: ClusterSpec, cast: Cast): Contradiction | null {
+  const { config, etcd, etcdMembers, nodeOverrides, objects, manifests } = system;
+  const inRaft = raftConfigContradiction(config.store);
+  if (inRaft !== null) return { ...inRaft, path: ["system", "config", "store", ...inRaft.path.slice(2)] };
+  if (etcd === "stacked" && etcdMembers !== 0)
+    return {
+      path: ["system", "etcdMembers"],
+      message: "Only valid with `etcd: external`: a stacked store has one member per master",
+    };
+  const { leaseDurationMs, renewDeadlineMs, retryPeriodMs } = config.election;
+  const election = ["system", "config", "election"];
+  if (leaseDurationMs <= renewDeadlineMs)
+    return { path: [...election, "leaseDurationMs"], message: "Expected more than renewDeadlineMs" };
+  if (renewDeadlineMs <= retryPeriodMs * 1.2)
+    return { path: [...election, "renewDeadlineMs"], message: "Expected more than 1.2 times retryPeriodMs" };
+  const nodes = new Names(cast.nodes);
+  for (const [i, { name }] of nodeOverrides.entries()) {
+    const found = nodes.unknown(["system", "nodeOverrides", i, "name"], name);
+    if (found !== null) return found;
+  }
+  return (
+    manifestsContradiction(objects, ["system", "objects"]) ?? filesContradiction(manifests, ["system", "manifests"])
+  );
+}
+
+function operationContradiction(
+  operation: ClusterOperation,
+  index: number,
+  cast: Cast,
+  { config }: ClusterSpec,
+): Contradiction | null {
+  const path = ["workload", index];
+  if (operation.session >= config.kubectl.sessions)
+    return {
+      path: [...path, "session"],
+      message: `Expected less than ${config.kubectl.sessions} (system.config.kubectl.sessions)`,
+    };
+  if ("resource" in operation) {
+    const message = resourceFlaw(operation.resource);
+    if (message !== null) return { path: [...path, "resource"], message };
+  }
+  if ("node" in operation) return new Names(cast.nodes).unknown([...path, "node"], operation.node);
+  if ("objects" in operation)
+    return (
+      manifestsContradiction(operation.objects, [...path, "objects"]) ??
+      filesContradiction(operation.manifests, [...path, "manifests"])
+    );
+  if (operation.kind === "replace") return manifestContradiction(operation.object, [...path, "object"]);
+  return null;
+}
+
+/** A resource has a plural name, and a custom one also its group: `widgets.example.com`. */
+function resourceFlaw(resource: string): string | null {
+  if (resource.includes(".") || KNOWN_RESOURCES.some(({ name }) => name === resource)) return null;
+  const singular = resource.toLowerCase();
+  const meant = KNOWN_RESOURCES.find(({ name, kind }) => kind.toLowerCase() === singular || name === singular);
+  const hint = meant === undefined ? "" : ` (did you mean ${meant.name}?)`;
+  return `Expected the plural name of a resource, such as deployments, not ${resource}${hint}`;
+}
+
+function filesContradiction(files: readonly string[], path: readonly (string | number)[]): Contradiction | null {
+  if (files.length === 0) return null;
+  return {
+    path,
+    message: "Only valid in a scenario file, where loading replaces the paths by the objects of the manifests",
+  };
+}
+
+function manifestsContradiction(
+  objects: readonly ManifestSpec[],
+  path: readonly (string | number)[],
+): Contradiction | null {
+  for (const [i, object] of objects.entries()) {
+    const found = manifestContradiction(object, [...path, i]);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+function manifestContradiction(object: ManifestSpec, path: readonly (string | number)[]): Contradiction | null {
+  for (const field of ["apiVersion", "kind"])
+    if (typeof object[field] !== "string")
+      return { path: [...path, field], message: `Expected text: every object needs ${field}` };
+  const name = (object["metadata"] as { readonly name?: unknown } | undefined)?.name;
+  if (typeof name === "string" && name !== "") return null;
+  return { path: [...path, "metadata", "name"], message: "Expected text: every object needs a name" };
+}
+
+export { KUBECTL };

@@ -1,0 +1,35 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import process from "node:process";
+import { UsageError } from "../loader/usage-error.ts";
+
+/**
+ * Lets all worker threads that start from now on count which lines run.
+ *
+ * @returns prints the report of c8. To be called when the threads have ended
+ * @throws UsageError when the project has no c8
+ */
+export function countLines(): () => void {
+  const { env } = process;
+  // Whoever has asked Node for coverage also reports it.
+  if (env["NODE_V8_COVERAGE"]) return () => {};
+  const c8 = installedC8();
+  const directory = mkdtempSync(join(tmpdir(), "seatrial-coverage-"));
+  env["NODE_V8_COVERAGE"] = directory;
+  return () => {
+    delete env["NODE_V8_COVERAGE"];
+    spawnSync(process.execPath, [c8, "report", "--temp-directory", directory], { stdio: "inherit" });
+    rmSync(directory, { recursive: true, force: true });
+  };
+}
+
+function installedC8(): string {
+  try {
+    return createRequire(resolve("package.json")).resolve("c8/bin/c8.js");
+  } catch {
+    throw new UsageError("--coverage needs the package c8: npm install --save-dev c8");
+  }
+}

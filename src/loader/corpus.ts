@@ -1,0 +1,176 @@
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import process from "node:process";
+import { shownPath } from "../cluster/manifests/files.ts";
+import type { RunResult, Violation } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { readDocument } from "./document.ts";
+import { libraryRoots } from "./project.ts";
+import { type LoadedFailure, type LoadedScenario, loadEither, loadFailure, loadScenario } from "./scenarios.ts";
+import { UsageError } from "./usage-error.ts";
+
+/** A file that is run before the generated scenarios. */
+export type CorpusEntry = LoadedScenario | LoadedFailure;
+
+/** The named scenarios of a suite, in the order of their names. Throws UsageError when one is flawed. */
+export function namedScenarios(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  regressionsOnly = false,
+): readonly LoadedScenario[] {
+  const name = regressionsOnly ? /^regression-.*\.(ya?ml|json)$/ : /\.(ya?ml|json)$/;
+  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), name));
+  return files.map((file) => loadScenario(suites, shownPath(file))).filter((entry) => entry.suite === suite);
+}
+
+/** Whether a file is one of the named scenarios of a suite, which every checkout of the project has. */
+export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
+  return (
+    kind === "scenario" && libraryRoots().some((root) => join(root, "scenarios", suite.name) === dirname(resolve(file)))
+  );
+}
+
+/**
+ * The failures that earlier runs of a suite have saved, in the order of their names, and the files that cannot be read.
+ * Failures of seeded bugs and of suites that are not loaded are left out.
+ */
+export function earlierFailures(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  reports: string,
+): { readonly entries: readonly LoadedFailure[]; readonly unreadable: readonly string[] } {
+  const entries: LoadedFailure[] = [];
+  const unreadable: string[] = [];
+  for (const file of filesIn(join(reports, "failures"), /\.json$/)) {
+    try {
+      const entry = loadFailure(suites, shownPath(file));
+      if (entry.suite === suite && entry.failure.bug === null) entries.push(entry);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      if (isOfOtherSuite(suites, file)) continue;
+      process.stderr.write(
+        `${error.lines.join("\n")}\nseatrial: this earlier failure is skipped: ${shownPath(file)}\n`,
+      );
+      unreadable.push(shownPath(file));
+    }
+  }
+  return { entries, unreadable };
+}
+
+/** Whether a failure file names a suite that is not loaded. */
+function isOfOtherSuite(suites: readonly AnySuite[], file: string): boolean {
+  try {
+    const { suite } = (readDocument(file).value ?? {}) as { readonly suite?: unknown };
+    return typeof suite === "string" && suites.every(({ name }) => name !== suite);
+  } catch {
+    return false;
+  }
+}
+
+/** The scenario and failure files at paths that the user names: files, or directories of files. */
+export function givenFiles(suites: readonly AnySuite[], paths: readonly string[]): readonly CorpusEntry[] {
+  return filesAt(paths).map((file) => loadEither(suites, file, warn));
+}
+
+/** The files at paths that the user names: files, or directories of YAML and JSON files. */
+export function filesAt(paths: readonly string[]): readonly string[] {
+  return paths.flatMap((path) => {
+    if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
+    if (!statSync(path).isDirectory()) return [path];
+    const files = filesIn(path, /\.(ya?ml|json)$/);
+    if (files.length > 0) return files;
+    const below = readdirSync(path, { withFileTypes: true }).find((entry) => entry.isDirectory());
+    const hint =
+      below === undefined ? "" : `; subdirectories are not searched, so name one, such as ${join(path, below.name)}`;
+    throw new UsageError(`${path}: expected a directory with .yaml or .json files in it${hint}`);
+  });
+}
+
+function warn(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+/** The files of a directory whose names match, sorted by name. */
+export function filesIn(directory: string, name: RegExp): readonly string[] {
+  if (!existsSync(directory) || !statSync(directory).isDirectory()) return [];
+  return readdirSync(directory)
+    .filter((file) => name.test(file))
+    .sort()
+    .map((file) => join(directory, file));
+}
+
+export function scenarioOfEntry(entry: CorpusEntry): Scenario {
+  return entry.kind === "failure" ? entry.failure.scenario : entry.scenario;
+}
+
+/** Whether `replay --save` wrote a scenario, to judge by its expectation or by the digest in its default name. */
+export function isSavedRegression(entry: LoadedScenario): boolean {
+  return entry.scenario.expect?.regressionOf !== undefined || /^regression-(.+-)?[0-9a-f]{6}$/.test(nameOf(entry));
+}
+
+/** The name of an entry: its file name without the extension. */
+export function nameOf({ file }: CorpusEntry): string {
+  return (file.split(/[/\\]/).at(-1) ?? file).replace(/\.(ya?ml|json)$/, "");
+}
+
+/** A way in which the run of a corpus file differs from what the file expects. */
+export interface Mismatch {
+  readonly property: string;
+  readonly explanation: string;
+}
+
+/** The violation of a corpus file that known findings may explain, or null: a violation that the file expects needs no explanation. */
+export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): Violation | null {
+  const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
+  const isExpected = expect?.verdict === "violated" && expect.finding === undefined;
+  return verdict.kind === "violated" && !isExpected ? verdict.violation : null;
+}
+
+/**
+ * How the run of a corpus file differs from what the file expects, or null if it does not.
+ *
+ * @param findings the known findings that explain its violation; null if none does, undefined if nobody has checked
+ */
+export function mismatchOf(
+  entry: CorpusEntry,
+  { verdict, reached, excuse }: RunResult,
+  findings?: readonly string[] | null,
+): Mismatch | null {
+  const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
+  const wanted = expect?.verdict ?? "holds";
+  const name = nameOf(entry);
+  const property = `scenario/${name}`;
+  if (verdict.kind === "unknown") return null;
+  const guarded = expect?.regressionOf;
+  if (guarded !== undefined && !entry.suite.properties.some(({ id }) => id === guarded))
+    return {
+      property,
+      explanation: `it is a regression test of ${guarded}, and the suite no longer has that property`,
+    };
+  if (verdict.kind === "violated") {
+    const { violation } = verdict;
+    if (wanted === "holds" && findings) return null;
+    if (wanted === "holds") return { property: violation.property, explanation: `${name}: ${violation.explanation}` };
+    if (expect?.property !== undefined && expect.property !== violation.property)
+      return {
+        property,
+        explanation: `expected it to violate ${expect.property}; it violates ${violation.property}: ${violation.explanation}`,
+      };
+    if (expect?.finding !== undefined && findings !== undefined && !findings?.includes(expect.finding))
+      return {
+        property,
+        explanation: `expected the known finding ${expect.finding} to explain its violation; ${findings === null ? "no known finding does" : `${findings.join(" and ")} does`}`,
+      };
+  } else if (wanted === "violated")
+    return { property, explanation: `expected it to violate ${expect?.property ?? "a property"}; it holds` };
+  const missing = expect?.reached.filter((id) => !reached.includes(id)) ?? [];
+  if (missing.length > 0) return { property, explanation: `expected it to reach ${missing.join(", ")}; it does not` };
+  const unwanted = expect?.notReached.filter((id) => reached.includes(id)) ?? [];
+  if (unwanted.length > 0) return { property, explanation: `expected it not to reach ${unwanted.join(", ")}; it does` };
+  if (expect?.excused === true && excuse === null)
+    return { property, explanation: "expected its faults to keep the system from recovering; it recovers" };
+  if (expect?.excused === false && excuse !== null)
+    return { property, explanation: `expected the system to recover; its faults prevent that: ${excuse}` };
+  return null;
+}

@@ -1,0 +1,112 @@
+import { readFileSync } from "node:fs";
+import { type Document, LineCounter, parseDocument } from "yaml";
+import { decoded, reasonOf } from "../cluster/manifests/files.ts";
+import { type Flaw, renderPath } from "../harness/schema.ts";
+import { type Place, placeOf } from "../harness/source-positions.ts";
+import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
+import { improve } from "./schema-errors.ts";
+import { UsageError } from "./usage-error.ts";
+
+/** A YAML or JSON file: its value, and the line and column of each part of the value. */
+export class SourceDocument {
+  readonly file: string;
+  readonly value: unknown;
+  readonly #text: string;
+  #parsed: { readonly document: Document.Parsed; readonly lines: LineCounter } | null = null;
+
+  /**
+   * @param file the path that messages show
+   * @throws UsageError when the text is neither YAML nor JSON
+   */
+  constructor(file: string, text: string) {
+    this.file = file;
+    const json = file.toLowerCase().endsWith(".json") ? jsonIn(text) : undefined;
+    this.#text = json === undefined ? withoutPasteMarks(text) : text;
+    this.value = json ?? this.#yaml();
+  }
+
+  /** `file:line:column: field: what was expected`, for each flaw, in the order of the lines. */
+  describe(flaws: readonly Flaw[], under: readonly (string | number)[] = []): readonly string[] {
+    return flaws
+      .map((flaw) => ({ ...improve(flaw, valueAt(this.value, [...under, ...flaw.path])) }))
+      .map(({ path, message }) => ({ path: [...under, ...path], message }))
+      .map(({ path, message }) => ({ path, message, at: this.#placeOf(path) }))
+      .sort((a, b) => a.at.line - b.at.line || a.at.col - b.at.col)
+      .map(({ path, message, at }) => {
+        const field = path.length === 0 ? "" : `${renderPath(path)}: `;
+        return `${this.file}:${at.line}:${at.col}: ${field}${message}`;
+      });
+  }
+
+  /** The line of a part of the value; lines count from 1. */
+  lineOf(path: readonly (string | number)[]): number {
+    return this.#placeOf(path).line;
+  }
+
+  /** @throws UsageError that describes the flaws */
+  reject(flaws: readonly Flaw[], under: readonly (string | number)[] = []): never {
+    throw new UsageError(...this.describe(flaws, under));
+  }
+
+  #yaml(): unknown {
+    const { document } = this.#parse();
+    try {
+      return document.toJS({ maxAliasCount: 100 });
+    } catch (error) {
+      // An alias without an anchor, or too many aliases.
+      throw new UsageError(`${this.file}: not well-formed: ${reasonOf(error)}`);
+    }
+  }
+
+  #placeOf(path: readonly (string | number)[]): Place {
+    const { document, lines } = this.#parse();
+    return placeOf(document, lines, path);
+  }
+
+  #parse(): { readonly document: Document.Parsed; readonly lines: LineCounter } {
+    if (this.#parsed !== null) return this.#parsed;
+    const lines = new LineCounter();
+    const document = parseDocument(this.#text, { lineCounter: lines, prettyErrors: false });
+    const foreign = document.errors.length > 0 ? foreignLineIn(this.#text) : null;
+    if (foreign !== null) throw new UsageError(`${this.file}:${foreign.line}:1: not well-formed: ${foreign.message}`);
+    if (document.errors.length > 0)
+      throw new UsageError(
+        ...document.errors.slice(0, 10).map(({ pos, code, message }) => {
+          const { line, col } = lines.linePos(pos[0]);
+          const cause = code === "MULTIPLE_DOCS" ? "a second document begins here: expected only one" : message;
+          return `${this.file}:${line}:${col}: not well-formed: ${cause}`;
+        }),
+      );
+    this.#parsed = { document, lines };
+    return this.#parsed;
+  }
+}
+
+/** Reads a YAML or JSON file. Throws UsageError when it cannot be read or parsed. */
+export function readDocument(file: string): SourceDocument {
+  let text: string;
+  try {
+    text = decoded(readFileSync(file));
+  } catch (error) {
+    throw new UsageError(`${file}: cannot be read: ${reasonOf(error)}`);
+  }
+  return new SourceDocument(file, text);
+}
+
+/** JSON has a parser of its own here, because the YAML parser is slow and failure files are large. Undefined: it is no JSON. */
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function valueAt(value: unknown, path: readonly (string | number)[]): unknown {
+  let at = value;
+  for (const key of path) {
+    if (typeof at !== "object" || at === null) return undefined;
+    at = (at as Record<string | number, unknown>)[key];
+  }
+  return at;
+}

@@ -1,0 +1,76 @@
+import { readFileSync } from "node:fs";
+import { applyEdits, type Patch } from "../harness/bugs.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { compileForPackage } from "./compile.ts";
+import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
+import { moduleOf } from "./project.ts";
+import { loadSuites, suiteNamed } from "./suites.ts";
+
+/** The suites of a worker, with and without patches in their models. Each is loaded when it is first needed. */
+export class Editions {
+  readonly #modules: readonly string[];
+  readonly #suites = new Map<string, Promise<AnySuite>>();
+  #last = 0;
+
+  /** @param modules the user's own modules of suites */
+  constructor(modules: readonly string[]) {
+    this.#modules = modules;
+  }
+
+  /**
+   * The suite of that name, with patches in its models.
+   *
+   * @throws EditError when an edit no longer applies after the edits before it
+   * @throws Error when the suite does not use an edited file
+   */
+  suite(name: string, patches: readonly Patch[] = []): Promise<AnySuite> {
+    const key = JSON.stringify([name, ...patches.map((patch) => patch.name)]);
+    const known = this.#suites.get(key);
+    if (known !== undefined) return known;
+    const loading = patches.length === 0 ? this.#load(name) : this.#loadEdited(name, patches);
+    this.#suites.set(key, loading);
+    return loading;
+  }
+
+  async #load(name: string): Promise<AnySuite> {
+    return suiteNamed(await loadSuites(this.#modules, [name]), name);
+  }
+
+  async #loadEdited(name: string, patches: readonly Patch[]): Promise<AnySuite> {
+    // The edited suite shares modules with the original, which has to be loaded first.
+    await this.suite(name);
+    const edition = String(++this.#last);
+    await prepareEdition(edition, Object.fromEntries(await modulesWith(patches)));
+    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${edition}`), name);
+    const unused = await unusedEdits(edition);
+    if (unused.length === 0) return suite;
+    throw new Error(
+      `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${name} does not use: ${unused.join(", ")}`,
+    );
+  }
+}
+
+/** The code of the modules that patches edit, by the URL that they are loaded from: TypeScript, where they are not compiled. */
+async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<string, string>> {
+  const modules = new Map<string, string>();
+  for (const [file, source] of sourcesWith(patches)) {
+    const url = moduleOf(file);
+    modules.set(url, url === file ? source : await compileForPackage(source));
+  }
+  return modules;
+}
+
+/**
+ * The edited source of each file that the patches change, by the URL of the file.
+ *
+ * @throws EditError when an edit does not apply
+ */
+export function sourcesWith(patches: readonly Patch[]): ReadonlyMap<string, string> {
+  const files = new Set(patches.flatMap(({ edits }) => edits.map(({ file }) => file)));
+  return new Map(
+    [...files].map((file) => {
+      const source = readFileSync(new URL(file), "utf8");
+      return [file, patches.reduce((text, patch) => applyEdits(patch, file, text), source)];
+    }),
+  );
+}

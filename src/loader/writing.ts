@@ -1,0 +1,103 @@
+import { appendFileSync, lstatSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import process from "node:process";
+import { reasonOf } from "../cluster/manifests/files.ts";
+import { UsageError } from "./usage-error.ts";
+
+/**
+ * Creates a directory and its parents. mkdirSync with `recursive` would never return where the file system reports an
+ * existing parent as missing, as /proc does.
+ */
+export function makeDirectory(directory: string): void {
+  if (isDirectory(directory)) return;
+  const parent = dirname(directory);
+  if (parent !== directory) makeDirectory(parent);
+  try {
+    mkdirSync(directory);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "EEXIST" && isDirectory(directory)) return;
+    throw code === "ENOENT" ? new Error(`no directory can be created in ${parent}`) : error;
+  }
+}
+
+/**
+ * Writes a complete file or nothing. To a terminal or a pipe, it writes directly. To the job summary of GitHub Actions, it
+ * appends, because other commands of the same step write there too.
+ *
+ * @param options.mode the permissions of a new file
+ */
+export function writeWhole(file: string, text: string, options: { readonly mode?: number } = {}): void {
+  if (isJobSummary(file)) {
+    const isEmpty = (statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0;
+    appendFileSync(file, isEmpty ? text : `\n${text}`);
+    return;
+  }
+  if (!isReplaceable(file)) {
+    writeFileSync(file, text);
+    return;
+  }
+  const part = partOf(file);
+  makeDirectory(dirname(file));
+  try {
+    writeFileSync(part, text, options);
+    renameSync(part, file);
+  } catch (error) {
+    rmSync(part, { force: true });
+    throw error;
+  }
+}
+
+function isJobSummary(file: string): boolean {
+  const { GITHUB_STEP_SUMMARY: summary = "" } = process.env;
+  return summary !== "" && resolve(summary) === resolve(file);
+}
+
+/** The temporary name of a file that is not yet complete. */
+export function partOf(file: string): string {
+  return `${file}.${process.pid}.part`;
+}
+
+/**
+ * Checks that the output files can be written, so that the user learns it before hours of work.
+ *
+ * @param outputs the file of each option, such as `--json`
+ * @throws UsageError that names option and file
+ */
+export function mustBeWritable(outputs: Readonly<Record<string, string | undefined>>): void {
+  const lines: string[] = [];
+  for (const [option, file] of Object.entries(outputs)) {
+    if (file === undefined) continue;
+    try {
+      tryOut(file);
+    } catch (error) {
+      lines.push(`${option} ${file}: cannot be written: ${reasonOf(error)}`);
+    }
+  }
+  if (lines.length > 0) throw new UsageError(...lines);
+}
+
+function tryOut(file: string): void {
+  if (isDirectory(file)) throw new Error("it is a directory");
+  if (!isReplaceable(file)) return;
+  makeDirectory(dirname(file));
+  const part = partOf(file);
+  writeFileSync(part, "");
+  rmSync(part);
+}
+
+/** Whether a new file may replace it: nothing exists there, or an ordinary file other than the job summary. */
+export function isReplaceable(file: string): boolean {
+  if (isJobSummary(file)) return false;
+  // A link such as /dev/stdout must stay, even if it leads to an ordinary file.
+  return lstatSync(file, { throwIfNoEntry: false })?.isFile() ?? true;
+}
+
+function isDirectory(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  } catch {
+    // A part of the path is a file.
+    return false;
+  }
+}

@@ -1,0 +1,97 @@
+import { existsSync, readFileSync } from "node:fs";
+import { isAbsolute, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { applyEdits, type Bug, BugSchema, type Edit, EditError, type Patch } from "../../harness/bugs.ts";
+import { check } from "../../harness/schema.ts";
+import { filesIn } from "../../loader/corpus.ts";
+import { readDocument, type SourceDocument } from "../../loader/document.ts";
+import { libraryRoots } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { didYouMean } from "../../narration/nearest.ts";
+import type { PatchedBug } from "../tasks/judge.ts";
+
+/** A seeded bug and the file that describes it. */
+export interface CataloguedBug {
+  readonly bug: Bug;
+  /** The directory from which its edits name files. */
+  readonly root: string;
+  readonly document: SourceDocument;
+}
+
+/** All seeded bugs, in the order of their ids. Throws UsageError when a file is flawed. */
+export function loadCatalogue(): readonly CataloguedBug[] {
+  const byId = new Map<string, CataloguedBug>();
+  for (const root of libraryRoots())
+    for (const file of filesIn(join(root, "scenarios", "bugs"), /\.ya?ml$/)) {
+      const entry = loadBug(root, shownPath(file));
+      if (!byId.has(entry.bug.id)) byId.set(entry.bug.id, entry);
+    }
+  return [...byId.values()].sort((a, b) => a.bug.id.localeCompare(b.bug.id, "en", { numeric: true }));
+}
+
+/** A message lists at most this many ids. */
+const IDS_SHOWN_MAX = 20;
+
+/** The bug of that id. Throws UsageError when there is none. */
+export function bugNamed(catalogue: readonly CataloguedBug[], id: string): CataloguedBug {
+  const entry = catalogue.find(({ bug }) => bug.id.toLowerCase() === id.toLowerCase());
+  if (entry !== undefined) return entry;
+  const ids = catalogue.map(({ bug }) => bug.id);
+  const known =
+    ids.length === 0
+      ? "there are none in scenarios/bugs"
+      : ids.length > IDS_SHOWN_MAX
+        ? `seatrial list shows all ${ids.length}`
+        : `expected one of ${ids.join(", ")}`;
+  throw new UsageError(`no seeded bug ${JSON.stringify(id)}${didYouMean(id, ids)}: ${known}`);
+}
+
+/** Reads the file of one bug. Throws UsageError that names file, line and field of each flaw. */
+export function loadBug(root: string, file: string): CataloguedBug {
+  const document: SourceDocument = readDocument(file);
+  const checked = check(BugSchema, document.value);
+  if (checked.kind === "flawed") document.reject(checked.flaws);
+  const bug = checked.value;
+  const name = (file.split(/[/\\]/).at(-1) ?? "").replace(/\.ya?ml$/, "");
+  if (bug.id !== name) document.reject([{ path: ["id"], message: `expected ${name}, the name of the file` }]);
+  return { bug, root, document };
+}
+
+/** A bug in the form that workers need. Throws UsageError when an edit does not apply. */
+export function patchedBug({ bug, root, document }: CataloguedBug): PatchedBug {
+  const patch = patchOf(`bug ${bug.id}`, bug.edits, [root], document);
+  return { patch, properties: bug.properties ?? null };
+}
+
+/**
+ * Edits with the URLs of their files.
+ *
+ * @param name names the edits in messages
+ * @param roots the directories to look for their files in
+ * @param document the file that has the edits, at the path `under`
+ * @throws UsageError when a file does not exist, or an edit does not apply
+ */
+export function patchOf(
+  name: string,
+  edits: readonly Edit[],
+  roots: readonly string[],
+  document: SourceDocument,
+  under: readonly (string | number)[] = [],
+): Patch {
+  const located = edits.map((edit, i) => {
+    const outside = isAbsolute(edit.file) || edit.file.split("/").includes("..");
+    const root = outside ? undefined : roots.find((candidate) => existsSync(join(candidate, edit.file)));
+    if (root !== undefined) return { ...edit, path: join(root, edit.file) };
+    const message = `expected a file below ${roots.join(" or ")}, not ${edit.file}`;
+    return document.reject([{ path: ["edits", i, "file"], message }], under);
+  });
+  for (const { file, path } of located)
+    try {
+      applyEdits({ name, edits }, file, readFileSync(path, "utf8"));
+    } catch (error) {
+      if (!(error instanceof EditError)) throw error;
+      document.reject([{ path: ["edits"], message: error.message }], under);
+    }
+  return { name, edits: located.map(({ path, find, replace }) => ({ file: pathToFileURL(path).href, find, replace })) };
+}

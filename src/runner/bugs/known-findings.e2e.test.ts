@@ -1,0 +1,129 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { COUNTER, FIXTURES, inProcess, Reports, seedWith } from "../../../test/cli.ts";
+import type { Failure } from "../../harness/failure.ts";
+import type { CampaignResult } from "../../harness/result.ts";
+import { runScenario } from "../../harness/run.ts";
+
+let reports: Reports;
+
+beforeEach(() => {
+  reports = new Reports();
+});
+
+afterEach(() => reports.remove());
+
+const FINDINGS = ["--findings", "findings.yaml"];
+
+/** A seed with which run 1, but neither run 0 nor run 2, shows the finding of the fixtures: a counter that exceeds three. */
+const SEED = seedWith("limited", 3, [1], (scenario) => runScenario(COUNTER, scenario).verdict.kind === "violated");
+const LIMITED = ["--profile", "limited", "--seed", String(SEED), "--runs", "3", "--no-corpus"];
+
+function run(...args: readonly string[]) {
+  return inProcess(["run", "counter", "--suites", "suites.ts", "--reports", reports.path, "--workers", "1", ...args]);
+}
+
+function lastRun(): CampaignResult {
+  return reports.json<CampaignResult>("last-run.json");
+}
+
+/** A list of findings with one line of the fixtures' finding changed. */
+function findingWith(line: RegExp, changed: string): string {
+  const lines = [
+    "id: own",
+    "title: A counter that has reached three does not stop",
+    "reference: unreported",
+    "affects: all versions",
+    "suites: [counter]",
+    "properties: [counter/within-limit]",
+    "edits:",
+    "  - file: counter.ts",
+    '    find: "const count = state.count + 1"',
+    '    replace: "const count = Math.min(state.count + 1, 3)"',
+  ];
+  return lines.map((text) => (line.test(text) ? text.replace(line, changed) : text)).join("\n");
+}
+
+describe("a run that violates a property only because of a known finding", () => {
+  test("does not count as a violation: the campaign holds, names the finding and saves one example", async () => {
+    const { status, stdout } = await run(...LIMITED, ...FINDINGS, "--bail");
+    expect(status).toBe(0);
+    expect(stdout).toContain("Known finding counter#3, 1 run: A counter that has reached three does not stop");
+    const { knownFindings, violations, runs, hash } = lastRun();
+    expect({ violations, runs }).toEqual({ violations: [], runs: 3 });
+    const example = reports.at("findings", "counter-counts-beyond-three.json");
+    expect(knownFindings).toMatchObject([
+      { id: "counts-beyond-three", runs: 1, files: 0, properties: ["counter/within-limit"], example },
+    ]);
+    expect(reports.json<Failure>("findings", "counter-counts-beyond-three.json").origin).toMatchObject({ run: 1 });
+
+    const without = await run(...LIMITED, "--no-shrink");
+    expect(without.status).toBe(1);
+    // Known findings do not change the runs.
+    expect(lastRun().hash).toBe(hash);
+  });
+
+  test("is also recognized in failure files, and in scenario files that expect the finding", async () => {
+    await run(...LIMITED, "--no-shrink");
+    const odd = reports.at("odd.yaml");
+    const scenario = "suite: counter\nsystem: {counters: 1, limit: 1}\nphases: {chaosMs: 100}\nworkload: ";
+    writeFileSync(odd, `${scenario}[{kind: add, atMs: 10}, {kind: add, atMs: 20}]\n`);
+    const { status } = await run("--scenario", reports.at("failures"), odd, ...FINDINGS);
+    // Even with the fix, the counter exceeds a limit of one.
+    expect(status).toBe(1);
+    expect(lastRun().knownFindings).toMatchObject([{ id: "counts-beyond-three", runs: 0, files: 1, example: null }]);
+    expect(lastRun().violations).toMatchObject([{ property: "counter/within-limit", occurrences: 1 }]);
+    writeFileSync(odd, `${scenario}[]\nexpect: {verdict: violated, finding: counts-beyond-three}\n`);
+    await run("--scenario", odd, ...FINDINGS);
+    expect(lastRun().violations).toMatchObject([
+      { explanation: "expected it to violate a property; it holds", occurrences: 1 },
+    ]);
+  });
+
+  test("is recognized by replay", async () => {
+    const args = ["replay", String(SEED), "--suite", "counter", "--run", "1", "--profile", "limited"];
+    const known = await inProcess([...args, "--suites", "suites.ts", ...FINDINGS]);
+    expect(known.stdout).toContain("Known finding counter#3: A counter that has reached three does not stop");
+    expect(known.status).toBe(0);
+  });
+
+  test("is recognized without --findings if the finding is in scenarios/findings", async () => {
+    mkdirSync(reports.at("scenarios", "findings"), { recursive: true });
+    writeFileSync(
+      reports.at("scenarios", "findings", "own.yaml"),
+      findingWith(/counter\.ts/, "test/fixtures/counter.ts"),
+    );
+    const args = ["run", "counter", "--suites", `${FIXTURES}suites.ts`, "--workers", "1", ...LIMITED];
+    const { status, stdout } = await inProcess([...args, "--reports", reports.path], reports.path);
+    expect(stdout).toContain("Known finding own, 1 run");
+    expect(status).toBe(0);
+  });
+});
+
+test.each([
+  [/^title:.*/, "titel: x", /own\.yaml:2:8: titel: unknown field/],
+  [
+    /\[counter\]/,
+    "[countre]",
+    /own\.yaml:5:10: suites\[0\]: expected one of .*, not countre \(did you mean counter\?\)/,
+  ],
+  [
+    /within-limit/,
+    "within-limits",
+    /own\.yaml:6:14: properties\[0\]: expected a property of counter, not counter\/within-l/,
+  ],
+  [/counter\.ts/, "counters.ts", /own\.yaml:8:11: edits\[0\]\.file: expected a file below .*, not counters\.ts/],
+  [/state\.count/, "state.number", /own\.yaml:7:1: edits: finding own: expected this text exactly once in counter\.ts/],
+])("refuses a findings file with a mistake, and says where it is: %s", async (line, changed, message) => {
+  writeFileSync(reports.at("own.yaml"), findingWith(line, changed));
+  const { status, stderr } = await run(...LIMITED, "--findings", reports.at("own.yaml"));
+  expect(stderr).toMatch(message);
+  expect(status).toBe(2);
+});
+
+test("list shows known findings", async () => {
+  const { stdout } = await inProcess(["list", "counter", "--suites", "suites.ts", ...FINDINGS]);
+  expect(stdout).toContain(
+    "counts-beyond-three\n        A counter that has reached three does not stop (counter#3; all",
+  );
+});

@@ -1,0 +1,126 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { type Finding, FindingSchema } from "../../harness/known-findings.ts";
+import type { KnownFindingRow } from "../../harness/result.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { check } from "../../harness/schema.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { filesAt, filesIn } from "../../loader/corpus.ts";
+import { readDocument, type SourceDocument } from "../../loader/document.ts";
+import { libraryRoots } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { didYouMean } from "../../narration/nearest.ts";
+import { replayCommand } from "../failure-files.ts";
+import type { PatchedFinding } from "../tasks/judge.ts";
+import { patchOf } from "./catalogue.ts";
+
+/** A known finding and the file that describes it. */
+export interface KnownFinding extends PatchedFinding {
+  readonly finding: Finding;
+  readonly file: string;
+}
+
+const YAML_OR_JSON = /\.(ya?ml|json)$/;
+
+/**
+ * The known findings of some suites, in the order of their ids: those in scenarios/findings, and the user's own. A finding of
+ * the user replaces one of seatrial with the same id.
+ *
+ * @param paths files with one finding or a list of them, or directories of such files
+ * @throws UsageError that names file, line and field when a file is flawed, or an edit does not apply
+ */
+export function loadFindings(suites: readonly AnySuite[], paths: readonly string[] = []): readonly KnownFinding[] {
+  const byId = new Map<string, KnownFinding>();
+  const own = filesAt(paths).flatMap((file) => findingsIn(file, suites, true));
+  for (const [i, entry] of own.entries()) {
+    const before = own.slice(0, i).find(({ finding }) => finding.id === entry.finding.id);
+    if (before !== undefined)
+      throw new UsageError(`${entry.file}: the finding ${entry.finding.id} is in ${before.file}, too`);
+    byId.set(entry.finding.id, entry);
+  }
+  for (const root of libraryRoots())
+    for (const file of filesIn(join(root, "scenarios", "findings"), YAML_OR_JSON))
+      for (const entry of findingsIn(file, suites, false))
+        if (!byId.has(entry.finding.id)) byId.set(entry.finding.id, entry);
+  return [...byId.values()].sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
+}
+
+/** @param isNamed whether the user named the file, and so wants it to apply to this run */
+function findingsIn(file: string, suites: readonly AnySuite[], isNamed: boolean): readonly KnownFinding[] {
+  const document = readDocument(shownPath(file));
+  const { value } = document;
+  if (Array.isArray(value)) return value.flatMap((_, i) => findingIn(document, [i], suites, isNamed));
+  return findingIn(document, [], suites, isNamed);
+}
+
+function findingIn(
+  document: SourceDocument,
+  under: readonly number[],
+  suites: readonly AnySuite[],
+  isNamed: boolean,
+): readonly KnownFinding[] {
+  const value = under.reduce<unknown>((at, i) => (at as readonly unknown[])[i], document.value);
+  const checked = check(FindingSchema, value);
+  if (checked.kind === "flawed") return document.reject(checked.flaws, under);
+  const finding = checked.value;
+  const loaded = suites.filter(({ name }) => finding.suites.includes(name));
+  const names = suites.map(({ name }) => name);
+  const missing = finding.suites.findIndex((name) => !names.includes(name));
+  // A file in scenarios/findings may be about a suite that this run does not load. A file that the user named may not.
+  if (missing >= 0 && isNamed) {
+    const name = finding.suites[missing]!;
+    const message = `expected one of ${names.join(", ")}, not ${name}${didYouMean(name, names)}`;
+    document.reject([{ path: ["suites", missing], message }], under);
+  }
+  if (loaded.length === 0) return [];
+  const ids = loaded.flatMap(({ properties }) => properties.map(({ id }) => id));
+  const unknown = finding.properties.findIndex((id) => !ids.includes(id));
+  if (unknown >= 0 && missing < 0) {
+    const id = finding.properties[unknown]!;
+    const message = `expected a property of ${finding.suites.join(" or ")}, not ${id}${didYouMean(id, ids)}`;
+    document.reject([{ path: ["properties", unknown], message }], under);
+  }
+  const patch = patchOf(`finding ${finding.id}`, finding.edits, libraryRoots(), document, under);
+  const { id, properties } = finding;
+  return [{ id, suites: finding.suites, properties, patch, finding, file: document.file }];
+}
+
+/** The findings without the parts that workers do not need. */
+export function forWorkers(findings: readonly KnownFinding[]): readonly PatchedFinding[] {
+  return findings.map(({ id, suites, properties, patch }) => ({ id, suites, properties, patch }));
+}
+
+/** How often the runs of a suite have shown a finding. */
+export interface Sightings {
+  readonly properties: readonly string[];
+  readonly runs: number;
+  readonly files: number;
+  /** A failure file of one such run. */
+  readonly example: string | null;
+}
+
+/** The row of a result for a finding that runs have shown. */
+export function findingRow({ finding }: KnownFinding, seen: Sightings, modules: readonly string[]): KnownFindingRow {
+  const { id, title, reference, affects } = finding;
+  const scenario = scenarioOf(finding);
+  const shown = scenario ?? seen.example;
+  const replay = shown === null ? null : replayCommand(shown, modules);
+  return { id, title, reference, affects, ...seen, scenario, replay };
+}
+
+/** The properties that the scenarios of known findings violate, without any seeded bug. */
+export function propertiesBroken(findings: readonly KnownFinding[]): readonly string[] {
+  return findings.flatMap(({ finding }) => {
+    const scenario = scenarioOf(finding);
+    const value = scenario === null ? null : (readDocument(scenario).value as Partial<Scenario> | null);
+    return value?.expect?.property ?? [];
+  });
+}
+
+/** The scenario file that a finding names, or null if there is none. */
+function scenarioOf({ scenario }: Finding): string | null {
+  const files = scenario === undefined ? [] : libraryRoots().map((root) => join(root, scenario));
+  const file = files.find((candidate) => existsSync(candidate));
+  return file === undefined ? null : shownPath(file);
+}

@@ -1,0 +1,126 @@
+/** Line, branch and function coverage of `run --coverage`. */
+import { readFileSync } from "node:fs";
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
+import { fillLayout, toCoverage } from "../coverage/hits.ts";
+import { layoutOf } from "../coverage/instrument.ts";
+import { listModels, Selection } from "../coverage/selection.ts";
+import { readSettings } from "../coverage/settings.ts";
+import { hashSource, locateSource, type SourceFile } from "../coverage/sources.ts";
+import type { Pool } from "../workers/pool.ts";
+
+export { writeCoverageFiles } from "../coverage/formats.ts";
+export { readSource } from "../coverage/sources.ts";
+
+/**
+ * What the runs in a pool have executed since the last call, in the files that a suite tests: the models that a built-in suite
+ * imports, or the files of the project that a user's suite imports or has loaded.
+ *
+ * Only runs of the corpus and of batches count. Shrinking does not, nor do runs with seeded bugs or fixes of known findings.
+ *
+ * @param modules the user's own modules of suites
+ * @throws SourceMismatchError when a file was edited during the runs, and workers have loaded both versions
+ */
+export function collectCoverage(
+  pool: Pool,
+  suite: AnySuite,
+  modules: readonly string[],
+): Promise<readonly FileCoverage[]> {
+  return coverageOfSuite(toCoverage(pool.takeHits()), suite, modules);
+}
+
+/** Forgets what has run since the last call of {@link collectCoverage}. */
+export function discardCoverage(pool: Pool): void {
+  pool.takeHits();
+}
+
+/** Of all files that were hit, those that a suite tests. Adds the files that it imports, but has not hit. */
+export async function coverageOfSuite(
+  hit: readonly FileCoverage[],
+  suite: AnySuite,
+  modules: readonly string[],
+): Promise<readonly FileCoverage[]> {
+  const module = await findModule(suite, modules);
+  if (module === null) {
+    const models = hit.filter(({ origin }) => origin === "seatrial");
+    return mergeCodeCoverage([models, uncovered(await listModelsOf(suite), models)]);
+  }
+  // Node can load what a bundler cannot follow. Then only the files with hits are known.
+  const imports = await listImports([module]).catch(() => null);
+  const foreign = imports === null ? new Set() : await listForeignFiles(suite, imports, modules);
+  const own = hit.filter((file) => file.origin === "project" && !foreign.has(locateSource(file)));
+  return mergeCodeCoverage([own, uncovered(selectProjectFiles(imports ?? []), own)]);
+}
+
+/** Workers load all modules of a campaign. These are the files that only the other ones import. */
+async function listForeignFiles(
+  suite: AnySuite,
+  imports: readonly string[],
+  modules: readonly string[],
+): Promise<ReadonlySet<string>> {
+  if (modules.length === 1) return new Set();
+  const own = new Set([...imports, ...listProgramFilesIfAny(suite)]);
+  return new Set((await listImports(modules).catch(() => [])).filter((file) => !own.has(file)));
+}
+
+function selectProjectFiles(
+  paths: readonly string[],
+  selection = new Selection(readSettings()),
+): readonly SourceFile[] {
+  return [...new Set(paths)]
+    .flatMap((path) => selection.select(path) ?? [])
+    .filter(({ origin }) => origin === "project");
+}
+
+/**
+ * Entries without hits for the code that a campaign has not measured: if a built-in suite ran, all other models; if a user's
+ * suite ran, the files of its programs that were never loaded, and with c8's setting `all`, all other files of the project.
+ *
+ * @param suites those that ran
+ * @param measured the coverage of all of them
+ */
+export async function unusedCode(
+  suites: readonly AnySuite[],
+  measured: readonly FileCoverage[],
+  modules: readonly string[],
+): Promise<readonly FileCoverage[]> {
+  const own: AnySuite[] = [];
+  for (const suite of suites) if ((await findModule(suite, modules)) !== null) own.push(suite);
+  const files = own.length < suites.length ? [...listModels()] : [];
+  if (own.length > 0) {
+    const selection = new Selection(readSettings());
+    files.push(...selectProjectFiles([...own.flatMap(listProgramFilesIfAny), ...selection.listAll()], selection));
+  }
+  return mergeCodeCoverage([uncovered(files, measured)]);
+}
+
+function listProgramFilesIfAny(suite: AnySuite): readonly string[] {
+  try {
+    return listProgramFiles(suite);
+  } catch {
+    // The runs of the suite have reported the same error.
+    return [];
+  }
+}
+
+/** Entries without hits for those of some files that have executable code, and were not measured. */
+function uncovered(files: readonly SourceFile[], measured: readonly FileCoverage[]): readonly FileCoverage[] {
+  const known = new Set(measured.map(({ origin, path }) => `${origin}:${path}`));
+  return files
+    .filter(({ origin, path }) => !known.has(`${origin}:${path}`))
+    .map(withoutHits)
+    .filter(({ lines, branches, functions }) => lines.length + branches.length + functions.length > 0);
+}
+
+function withoutHits(file: SourceFile): FileCoverage {
+  const source = readFileSync(file.file, "utf8");
+  try {
+    return fillLayout(layoutOf(file, source));
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    // Nothing has loaded this file, so it may be broken. Each line with text counts as not covered.
+    const lines = source.split("\n").flatMap((text, i) => (text.trim() === "" ? [] : [[i + 1, 0] as const]));
+    return { origin: file.origin, path: file.path, sourceHash: hashSource(source), lines, branches: [], functions: [] };
+  }
+}

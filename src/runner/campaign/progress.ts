@@ -1,0 +1,95 @@
+import { performance } from "node:perf_hooks";
+import process from "node:process";
+import { printable, shortened } from "../../narration/text.ts";
+import { count, counted, duration, short } from "../../reporters/format.ts";
+
+/** The progress of a campaign. */
+export interface ProgressState {
+  readonly done: number;
+  /** The planned number of runs; null if only time limits them. */
+  readonly total: number | null;
+  readonly events: number;
+  readonly virtualSeconds: number;
+  readonly violations: number;
+  readonly faults: number;
+}
+
+const LINE_LENGTH_MAX = 2000;
+const LINE_SECONDS = 10;
+const REDRAW_SECONDS = 0.1;
+
+/**
+ * Shows progress on standard error: on a terminal one line that is redrawn, elsewhere a new line every ten seconds, so that
+ * a log stays readable.
+ */
+export class Progress {
+  readonly #stream = process.stderr;
+  readonly #secondsMax: number;
+  #label = "";
+  #started = performance.now();
+  #told = performance.now();
+  #drawn = false;
+
+  /** @param secondsMax the time limit of a campaign */
+  constructor(secondsMax = Number.POSITIVE_INFINITY) {
+    this.#secondsMax = secondsMax;
+  }
+
+  /** Starts a new piece of work, and the clock for its time left. */
+  begin(label: string): void {
+    this.#label = label;
+    this.#started = performance.now();
+    this.#told = this.#started;
+    if (this.#stream.isTTY) this.#draw(`${label} ...`);
+  }
+
+  /** Shows the state, unless it was shown a moment ago. */
+  update(state: ProgressState): void {
+    const now = performance.now();
+    const seconds = this.#stream.isTTY ? REDRAW_SECONDS : LINE_SECONDS;
+    if ((now - this.#told) / 1000 < seconds) return;
+    this.#told = now;
+    const text = `${this.#label}: ${describe(state, (now - this.#started) / 1000, this.#secondsMax)}`;
+    if (this.#stream.isTTY) this.#draw(text);
+    else this.#stream.write(`${text}\n`);
+  }
+
+  /** Prints a line that stays on the screen. It may quote users' text. */
+  say(text: string): void {
+    this.clear();
+    this.#stream.write(`${shortened(printable(text), LINE_LENGTH_MAX)}\n`);
+  }
+
+  /** Removes the redrawn line. */
+  clear(): void {
+    if (!this.#drawn) return;
+    this.#stream.write("\r\u001b[2K");
+    this.#drawn = false;
+  }
+
+  #draw(text: string): void {
+    const width = this.#stream.columns || 80;
+    this.#stream.write(`\r\u001b[2K${text.length < width ? text : text.slice(0, width - 1)}`);
+    this.#drawn = true;
+  }
+}
+
+function describe(state: ProgressState, seconds: number, secondsMax: number): string {
+  const { done, total, events, virtualSeconds, violations, faults } = state;
+  const perSecond = (number: number) => short(number / Math.max(seconds, 0.001));
+  const unmade = total === null ? Number.POSITIVE_INFINITY : (seconds / Math.max(done, 1)) * (total - done);
+  const left = Math.min(unmade, Math.max(0, secondsMax - seconds));
+  // The most important figures come first, because a narrow terminal cuts off the end.
+  const standing = [
+    total === null ? counted(done, "run") : `${count(done)}/${count(total)} runs`,
+    counted(violations, "violation"),
+    ...(faults > 0 ? [counted(faults, "internal error")] : []),
+    ...(Number.isFinite(left) ? [`${duration(left)} left`] : []),
+  ];
+  const speed = [
+    `${perSecond(done)} runs/s`,
+    `${perSecond(events)} events/s`,
+    `${(virtualSeconds / 3600).toFixed(1)} virtual h`,
+  ];
+  return `${standing.join(", ")}; ${speed.join(", ")}`;
+}

@@ -1,0 +1,40 @@
+/** The file of `bugs --record` and `bugs --recorded`: for each seeded bug, the number of a run that found it. */
+import * as Schema from "effect/Schema";
+import { check, whole } from "../../harness/schema.ts";
+import { readDocument, type SourceDocument } from "../../loader/document.ts";
+import { RUNS_UNBOUNDED } from "./batches.ts";
+
+/** The options that decide which scenario a run's number stands for. */
+interface Search {
+  readonly seed: number;
+  readonly profile: string;
+}
+
+/** By the id of the bug. */
+export type RecordedRuns = ReadonlyMap<string, number>;
+
+const RecordedRunsSchema = Schema.Struct({
+  format: Schema.Literal(1),
+  seed: Schema.Int,
+  profile: Schema.String,
+  runs: Schema.Record(Schema.String, whole(0, RUNS_UNBOUNDED - 1)),
+});
+
+/** Throws UsageError when the file is invalid, or was recorded with another seed or profile. */
+export function readRecordedRuns(file: string, search: Search): RecordedRuns {
+  const document: SourceDocument = readDocument(file);
+  const checked = check(RecordedRunsSchema, document.value);
+  if (checked.kind === "flawed") document.reject(checked.flaws);
+  for (const field of ["seed", "profile"] as const) {
+    const [recorded, asked] = [checked.value[field], search[field]].map((value) => JSON.stringify(value));
+    const message = `these runs were recorded with --${field} ${recorded}, and this command has ${asked}`;
+    if (recorded !== asked) document.reject([{ path: [field], message }]);
+  }
+  return new Map(Object.entries(checked.value.runs));
+}
+
+/** The text of the file, with one line for each bug in the order of the ids. */
+export function renderRecordedRuns(runs: RecordedRuns, { seed, profile }: Search): string {
+  const sorted = [...runs].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
+  return `${JSON.stringify({ format: 1, seed, profile, runs: Object.fromEntries(sorted) }, null, 2)}\n`;
+}

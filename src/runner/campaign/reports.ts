@@ -1,0 +1,116 @@
+/** The reports of a campaign, which `run` and `report` make in the same way. */
+import { dirname, join, relative, sep } from "node:path";
+import process from "node:process";
+import { reasonOf, shownPath } from "../../cluster/manifests/files.ts";
+import { type CampaignResult, CampaignResultSchema } from "../../harness/result.ts";
+import { check } from "../../harness/schema.ts";
+import { decide } from "../../harness/verdict.ts";
+import { readDocument } from "../../loader/document.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { coverageFailures, parseThresholds, type Thresholds } from "../../reporters/coverage/gate.ts";
+import { renderCoverageMarkdown } from "../../reporters/coverage/markdown.ts";
+import { renderCoverageSummary } from "../../reporters/coverage/summary.ts";
+import { type FileFormat, REPORTERS } from "../../reporters/index.ts";
+import * as markdown from "../../reporters/markdown.ts";
+import * as text from "../../reporters/text.ts";
+import { renderCampaignPage } from "../../web/campaign/index.ts";
+import { writeCoverageFiles } from "../coverage/formats.ts";
+import { readSource } from "../coverage/sources.ts";
+import type { Output } from "../failure-files.ts";
+
+/** The options that `run` and `report` share. */
+export interface ReportingOptions {
+  readonly reports: string;
+  readonly minCoverage?: string;
+  readonly baseline?: string;
+  readonly verbose?: boolean;
+}
+
+/** Reads a result that `run` has written. Throws UsageError that names file, line and field of each mistake. */
+export function readResult(path: string): CampaignResult {
+  const document = readDocument(path);
+  const checked = check(CampaignResultSchema, document.value);
+  return checked.kind === "flawed" ? document.reject(checked.flaws) : checked.value;
+}
+
+/** Judges the coverage of a campaign, and renders its result. */
+export class CampaignReports {
+  readonly #options: ReportingOptions;
+  readonly #thresholds: Thresholds | undefined;
+  readonly #baseline: CampaignResult | undefined;
+
+  /** @throws UsageError if the thresholds or the baseline cannot be read */
+  constructor(options: ReportingOptions) {
+    this.#options = options;
+    this.#thresholds = options.minCoverage === undefined ? undefined : thresholdsIn(options.minCoverage);
+    this.#baseline = options.baseline === undefined ? undefined : readResult(options.baseline);
+  }
+
+  /** Whether coverage can keep the campaign from passing. */
+  get hasGate(): boolean {
+    return this.#thresholds !== undefined || this.#baseline !== undefined;
+  }
+
+  /** Whether a threshold is about code, which only `--coverage` measures. */
+  get needsCode(): boolean {
+    return (["lines", "branches", "functions"] as const).some((measure) => this.#thresholds?.[measure] !== undefined);
+  }
+
+  /** The result with its final verdict. */
+  judge(result: CampaignResult): CampaignResult {
+    const decided = decide(result);
+    if (!this.hasGate) return decided;
+    const gate = { thresholds: this.#thresholds, baseline: this.#baseline };
+    return decide({ ...decided, coverageFailures: coverageFailures(decided, gate) });
+  }
+
+  /** @param shown the part of the result whose coverage is shown; null for none */
+  text(result: CampaignResult, shown: CampaignResult | null, paint: text.Paint, page?: string): string {
+    const width = process.stdout.columns || undefined;
+    const layout = { paint, width: Math.min(width ?? 100, 100), baseline: this.#baseline };
+    const coverage = shown === null ? undefined : renderCoverageSummary(shown, layout);
+    return text.render(result, paint, { verbose: this.#options.verbose, width, coverage, page });
+  }
+
+  file(format: FileFormat, result: CampaignResult): string {
+    if (format !== "markdown") return REPORTERS.find(({ name }) => name === format)!.render(result);
+    const isShown = this.hasGate || hasCode(result);
+    const coverage = isShown ? renderCoverageMarkdown(result, { baseline: this.#baseline }) : undefined;
+    return markdown.render(result, { coverage });
+  }
+
+  /** @param file where the page goes; its links start there */
+  page(result: CampaignResult, file: string): string {
+    const linkTo = (path: string) => relative(dirname(file), path).split(sep).map(encodeURIComponent).join("/");
+    return renderCampaignPage(result, { baseline: this.#baseline, sourceOf: readSource, linkTo });
+  }
+
+  /**
+   * Writes the campaign page and, if code was measured, the files for other coverage tools.
+   *
+   * @returns the path of the page; undefined if it could not be written
+   */
+  writeArtifacts(result: CampaignResult, output: Output): string | undefined {
+    const { reports } = this.#options;
+    if (hasCode(result)) {
+      const files = [...result.suites.flatMap(({ code = [] }) => code), ...(result.unusedCode ?? [])];
+      const directory = join(reports, "coverage");
+      output.attempt(directory, () => writeCoverageFiles(files, directory));
+    }
+    const page = join(reports, "campaign.html");
+    return output.write(page, this.page(result, page)) ? shownPath(page) : undefined;
+  }
+}
+
+/** Whether a campaign has measured lines and branches. */
+export function hasCode({ suites }: CampaignResult): boolean {
+  return suites.some(({ code }) => code !== undefined);
+}
+
+function thresholdsIn(option: string): Thresholds {
+  try {
+    return parseThresholds(option);
+  } catch (error) {
+    throw new UsageError(`--min-coverage: ${reasonOf(error)}`);
+  }
+}

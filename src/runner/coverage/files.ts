@@ -1,0 +1,49 @@
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { BuildOptions } from "esbuild";
+import { scenarioOf } from "../../harness/campaign.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { followImports } from "../../loader/imports.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import { suitesIn } from "../../loader/suites.ts";
+import { isProgramConfig } from "../../sandbox/node/machine.ts";
+import { mapIn } from "../../sandbox/node/stack-frames.ts";
+import { selectModel } from "./selection.ts";
+import type { SourceFile } from "./sources.ts";
+
+/** Which files belong to a suite. That is read from the sources, so it does not depend on what a worker has loaded. */
+
+/** The user's module that defines a suite; null if it is built in. */
+export async function findModule(suite: AnySuite, modules: readonly string[]): Promise<string | null> {
+  // A later module replaces the suite of an earlier one.
+  for (const module of modules.toReversed())
+    if ((await suitesIn(module)).some(({ name }) => name === suite.name)) return module;
+  return null;
+}
+
+/** The models that a built-in suite imports. */
+export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
+  // A package has no tsconfig.json, and has to find the same files as a checkout.
+  const files = await listImports([join(PROJECT_ROOT, "src", "suites", name, "suite.ts")], { tsconfigRaw: {} });
+  return files.flatMap((file) => selectModel(file) ?? []);
+}
+
+/** The absolute paths of some modules, and of the files that they import, directly or not. Packages are left out. */
+export async function listImports(modules: readonly string[], options: BuildOptions = {}): Promise<readonly string[]> {
+  const entries = modules.map((module) => realpathSync(module));
+  const inputs = await followImports(entries, PROJECT_ROOT, { ...options, external: ["seatrial", "seatrial/*"] });
+  return Object.keys(inputs).map((path) => resolve(PROJECT_ROOT, path));
+}
+
+/** The absolute paths of the files in the bundles of a suite's programs. */
+export function listProgramFiles(suite: AnySuite): readonly string[] {
+  const [profile] = Object.values(suite.profiles);
+  const { processes } = suite.system(scenarioOf(suite, { seed: 1, profile: profile! }, 0));
+  const bundles = new Set(processes.flatMap(({ config }) => (isProgramConfig(config) ? [config.program] : [])));
+  return [...bundles].flatMap((bundle) =>
+    (mapIn(readFileSync(bundle, "utf8"))?.sources ?? [])
+      .map((source) => (source.startsWith("file:") ? fileURLToPath(source) : resolve(dirname(bundle), source)))
+      .filter(existsSync),
+  );
+}

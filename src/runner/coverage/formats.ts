@@ -1,0 +1,154 @@
+import { join, posix, relative } from "node:path";
+import process from "node:process";
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import { VERSION } from "../../loader/project.ts";
+import { writeWhole } from "../../loader/writing.ts";
+import { printable } from "../../narration/text.ts";
+import { escaped } from "../../reporters/junit.ts";
+import { locateSource } from "./sources.ts";
+
+/**
+ * Writes `lcov.info` and `cobertura.xml`. Entries of the same file are added up. Paths start at the current directory.
+ *
+ * @returns the paths of the two files
+ */
+export function writeCoverageFiles(files: readonly FileCoverage[], directory: string): readonly string[] {
+  const placed = mergeCodeCoverage([files]).map((file) => ({
+    ...file,
+    path: relative(process.cwd(), locateSource(file)).replaceAll("\\", "/"),
+  }));
+  const texts = {
+    "lcov.info": renderLcov(placed),
+    "cobertura.xml": renderCobertura(placed, process.cwd(), Date.now()),
+  };
+  return Object.entries(texts).map(([name, text]) => {
+    const path = join(directory, name);
+    writeWhole(path, text);
+    return path;
+  });
+}
+
+/** The tracefile format of geninfo(1). */
+export function renderLcov(files: readonly FileCoverage[]): string {
+  const records = files.flatMap((file) => {
+    const functions = withUniqueNames(file);
+    const { lines, branches } = totalsOf([file]);
+    return [
+      "TN:",
+      `SF:${printable(file.path)}`,
+      ...functions.map(([line, name]) => `FN:${line},${name}`),
+      ...functions.map(([, name, calls]) => `FNDA:${calls},${name}`),
+      `FNF:${functions.length}`,
+      `FNH:${functions.filter(([, , calls]) => calls > 0).length}`,
+      ...file.branches.flatMap(([line, arms], block) => {
+        // A dash says that the decision itself was never reached.
+        const isReached = arms.some((hits) => hits > 0);
+        return arms.map((hits, arm) => `BRDA:${statementLineOf(file, line)},${block},${arm},${isReached ? hits : "-"}`);
+      }),
+      `BRF:${branches.total}`,
+      `BRH:${branches.covered}`,
+      ...file.lines.map(([line, hits]) => `DA:${line},${hits}`),
+      `LF:${lines.total}`,
+      `LH:${lines.covered}`,
+      "end_of_record",
+    ];
+  });
+  return records.map((record) => `${record}\n`).join("");
+}
+
+/** Cobertura's coverage-04.dtd: a package for each folder, and a class for each file. */
+export function renderCobertura(files: readonly FileCoverage[], root: string, timestampMs: number): string {
+  const { lines, branches } = totalsOf(files);
+  const folders = [...new Set(files.map(({ path }) => posix.dirname(path)))];
+  const counts = `lines-covered="${lines.covered}" lines-valid="${lines.total}" branches-covered="${branches.covered}" branches-valid="${branches.total}"`;
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<coverage ${ratesOf(files)} ${counts} version="${VERSION}" timestamp="${timestampMs}">`,
+    `  <sources><source>${escaped(root)}</source></sources>`,
+    "  <packages>",
+    ...folders.flatMap((folder) => {
+      const inside = files.filter(({ path }) => posix.dirname(path) === folder);
+      return [
+        `    <package name="${escaped(folder)}" ${ratesOf(inside)}>`,
+        "      <classes>",
+        ...inside.flatMap(classElement).map((line) => `        ${line}`),
+        "      </classes>",
+        "    </package>",
+      ];
+    }),
+    "  </packages>",
+    "</coverage>\n",
+  ].join("\n");
+}
+
+function classElement(file: FileCoverage): readonly string[] {
+  const armsByLine = new Map<number, number[]>();
+  for (const [line, arms] of file.branches) {
+    const owner = statementLineOf(file, line);
+    armsByLine.set(owner, [...(armsByLine.get(owner) ?? []), ...arms]);
+  }
+  return [
+    `<class name="${escaped(posix.basename(file.path))}" filename="${escaped(file.path)}" ${ratesOf([file])}>`,
+    "  <methods>",
+    ...withUniqueNames(file).map(([line, name, calls]) => {
+      const rate = calls > 0 ? 1 : 0;
+      const rates = `line-rate="${rate}" branch-rate="${rate}" complexity="0"`;
+      return `    <method name="${escaped(name)}" signature="" ${rates}><lines><line number="${line}" hits="${calls}"/></lines></method>`;
+    }),
+    "  </methods>",
+    "  <lines>",
+    ...file.lines.map(([line, hits]) => {
+      const arms = armsByLine.get(line);
+      if (arms === undefined) return `    <line number="${line}" hits="${hits}" branch="false"/>`;
+      const { covered, total } = ratioOf(arms);
+      const conditions = `${Math.floor((100 * covered) / total)}% (${covered}/${total})`;
+      return `    <line number="${line}" hits="${hits}" branch="true" condition-coverage="${conditions}"/>`;
+    }),
+    "  </lines>",
+    "</class>",
+  ];
+}
+
+/**
+ * Both formats attach branches to executable lines, and a decision may be on a later line of its statement. This is the nearest
+ * executable line above it, or the first of the file.
+ */
+function statementLineOf({ lines }: FileCoverage, line: number): number {
+  return (lines.findLast(([start]) => start <= line) ?? lines[0])?.[0] ?? line;
+}
+
+/** Both formats identify a function by its name. */
+function withUniqueNames({ functions }: FileCoverage): FileCoverage["functions"] {
+  const seen = new Map<string, number>();
+  return functions.map(([line, given, calls]) => {
+    // A comma ends a field of lcov.
+    const name = printable(given).replaceAll(",", " ") || "(anonymous)";
+    const count = (seen.get(name) ?? 0) + 1;
+    seen.set(name, count);
+    return [line, count === 1 ? name : `${name}~${count}`, calls];
+  });
+}
+
+interface Ratio {
+  readonly covered: number;
+  readonly total: number;
+}
+
+function ratioOf(hits: readonly number[]): Ratio {
+  return { covered: hits.filter((count) => count > 0).length, total: hits.length };
+}
+
+function totalsOf(files: readonly FileCoverage[]): { readonly lines: Ratio; readonly branches: Ratio } {
+  return {
+    lines: ratioOf(files.flatMap(({ lines }) => lines.map(([, hits]) => hits))),
+    branches: ratioOf(files.flatMap(({ branches }) => branches.flatMap(([, arms]) => arms))),
+  };
+}
+
+function ratesOf(files: readonly FileCoverage[]): string {
+  const { lines, branches } = totalsOf(files);
+  const rateOf = ({ covered, total }: Ratio, ofNone: number) =>
+    total === 0 ? ofNone : Math.floor((10_000 * covered) / total) / 10_000;
+  // Code without branches has covered all of them only if it ran.
+  return `line-rate="${rateOf(lines, 0)}" branch-rate="${rateOf(branches, lines.covered > 0 ? 1 : 0)}" complexity="0"`;
+}

@@ -1,0 +1,33 @@
+// Module hooks that instrument ES modules. They run in a thread of their own, and are asked after tsx, which compiles what they return.
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { compileForPackage } from "../../loader/compile.ts";
+import { isOwnSource, transformOwnSources } from "../../loader/hooks/source-hooks.mjs";
+import { sourceOfModule } from "../../loader/project.ts";
+import { instrument } from "./instrument.ts";
+import { Selection } from "./selection.ts";
+
+let selection;
+
+/** @param {import("./settings.ts").CoverageSettings} settings */
+export function initialize(settings) {
+  selection = new Selection(settings);
+  transformOwnSources((path, source) => {
+    const file = selection.select(path);
+    return file === null ? source : instrument(file, source);
+  });
+}
+
+export async function load(url, context, nextLoad) {
+  // An edition has edited sources, which do not count.
+  if (!url.startsWith("file:") || /[?&]edits=/.test(url) || isOwnSource(url)) return nextLoad(url, context);
+  const file = selection.select(fileURLToPath(sourceOfModule(url)));
+  if (file === null) return nextLoad(url, context);
+  const instrumented = () => instrument(file, readFileSync(file.file, "utf8"));
+  // A package measures the sources of its models, as a checkout does, and not what is in `dist`.
+  if (file.origin === "seatrial")
+    return { format: "module", source: await compileForPackage(instrumented()), shortCircuit: true };
+  const loaded = await nextLoad(url, context);
+  // Without a source, Node's loader of CommonJS reads the file: see meter.ts.
+  return loaded.source === null || loaded.source === undefined ? loaded : { ...loaded, source: instrumented() };
+}

@@ -1,0 +1,92 @@
+import { readFileSync } from "node:fs";
+import Module from "node:module";
+import type { FileCoverage } from "../../harness/code-coverage.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { registerHooks } from "../../loader/hooks/typescript.mjs";
+import { type FileHits, startCounting, takeHits } from "../../sandbox/node/counters.ts";
+import { forgetAllRemembered } from "../../simulator/remembered.ts";
+import { HitSum } from "./hits.ts";
+import { instrument } from "./instrument.ts";
+import { Selection } from "./selection.ts";
+import type { CoverageSettings } from "./settings.ts";
+
+/** Measures the tasks of a worker thread. It has to be created before the thread loads a model or a user's module. */
+export class Meter {
+  /** What the user's modules did when they were loaded. */
+  readonly #loading = new HitSum();
+  #sum = new HitSum();
+  #runs = 0;
+
+  constructor(settings: CoverageSettings) {
+    const selection = new Selection(settings);
+    const instrumentFile = (path: string) => {
+      const file = selection.select(path);
+      return file?.origin === "project" ? instrument(file, readFileSync(path, "utf8")) : null;
+    };
+    startCounting(instrumentFile);
+    registerHooks("./coverage/hooks.mjs", { data: settings });
+    instrumentCommonJs(instrumentFile);
+  }
+
+  /** Starts a task, and forgets the one before. Calls a function that loads the suite, unless it is loaded. */
+  async begin(load: () => Promise<unknown>): Promise<void> {
+    takeHits();
+    this.#sum = new HitSum();
+    this.#runs = 0;
+    await load();
+    this.#loading.add(takeHits().filter(({ layout }) => (JSON.parse(layout) as FileCoverage).origin === "project"));
+  }
+
+  /** The same suite, whose runs the meter notices. */
+  watch(suite: AnySuite): AnySuite {
+    return {
+      ...suite,
+      // A simulation makes a run without faults here, once in each worker.
+      arbitrary: (...given) => {
+        this.#sum.add(takeHits());
+        const arbitrary = suite.arbitrary(...given);
+        takeHits();
+        return arbitrary;
+      },
+      system: (scenario) => {
+        this.#runs++;
+        // Otherwise a run would have fewer hits after some runs than after others.
+        forgetAllRemembered();
+        return suite.system(scenario);
+      },
+    };
+  }
+
+  /** Does work that does not count. */
+  async skip<T>(work: () => Promise<T>): Promise<T> {
+    this.#sum.add(takeHits());
+    try {
+      return await work();
+    } finally {
+      takeHits();
+    }
+  }
+
+  /**
+   * The hits of the task. Each worker loads the user's modules once. That counts once for each run instead, so that hits do not
+   * depend on the number of workers.
+   */
+  end(): readonly FileHits[] {
+    this.#sum.add(takeHits());
+    if (this.#runs > 0) this.#sum.add(this.#loading.hits, this.#runs);
+    return this.#sum.hits;
+  }
+}
+
+/** `require` does not ask the hooks of ES modules. */
+function instrumentCommonJs(instrumentFile: (path: string) => string | null): void {
+  type Compile = (this: Module, source: string, path: string, ...rest: readonly unknown[]) => unknown;
+  const prototype = Module.prototype as unknown as { _compile: Compile };
+  const compile = prototype._compile;
+  prototype._compile = function (source, path, ...rest) {
+    // What differs from the file has passed through the hooks.
+    const isAsWritten = () => readFileSync(path, "utf8").endsWith(source);
+    const instrumented = instrumentFile(path);
+    return compile.call(this, instrumented !== null && isAsWritten() ? instrumented : source, path, ...rest);
+  };
+}

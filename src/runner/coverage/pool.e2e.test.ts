@@ -1,0 +1,122 @@
+import process from "node:process";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { FIXTURES, has, seedWith } from "../../../test/cli.ts";
+import type { CampaignPlan, Tally } from "../../harness/campaign.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { loadSuites, suiteNamed } from "../../loader/suites.ts";
+import { forWorkers, loadFindings } from "../bugs/known-findings.ts";
+import { workOf } from "../campaign/batches.ts";
+import { collectCoverage, discardCoverage, readSource, unusedCode } from "../campaign/coverage.ts";
+import { Pool, type PoolOptions } from "../workers/pool.ts";
+
+const MODULES = ["suites.ts"];
+const before = process.cwd();
+const pools: Pool[] = [];
+let counter: AnySuite;
+let raft: AnySuite;
+let one: Pool;
+
+function openPool(options: Partial<PoolOptions>): Pool {
+  pools.push(new Pool({ workers: 1, suites: MODULES, coverage: true, ...options }));
+  return pools.at(-1)!;
+}
+
+beforeAll(async () => {
+  process.chdir(FIXTURES);
+  const suites = await loadSuites(MODULES, ["counter", "raft"]);
+  [counter, raft] = [suiteNamed(suites, "counter"), suiteNamed(suites, "raft")];
+  one = openPool({});
+});
+
+afterAll(async () => {
+  process.chdir(before);
+  await Promise.all(pools.map((pool) => pool.close()));
+});
+
+type Wishes = Partial<Pick<CampaignPlan, "seed" | "runs" | "shard">> & { profile?: string; bail?: boolean };
+
+async function measure(
+  pool: Pool,
+  suite: AnySuite,
+  { profile = "quick", bail = false, ...wishes }: Wishes = {},
+): Promise<{ readonly tally: Tally; readonly code: readonly FileCoverage[] }> {
+  const plan = {
+    suite: suite.name,
+    profile: suite.profiles[profile]!,
+    seed: 3,
+    runs: 8,
+    shard: { index: 0, of: 1 },
+    ...wishes,
+  };
+  const limits = { runSecondsMax: 300, secondsMax: Number.POSITIVE_INFINITY, signal: new AbortController().signal };
+  const { tally } = await workOf(pool).campaign(plan, { bail, selfCheck: false, ...limits });
+  return { tally, code: await collectCoverage(pool, suite, MODULES) };
+}
+
+/** The hits of the first line of a file that has a text. */
+function hitsOf(code: readonly FileCoverage[], path: string, text: string): number | undefined {
+  const file = code.find((found) => found.path === path)!;
+  const line = readSource(file)!
+    .split("\n")
+    .findIndex((found) => found.includes(text));
+  return new Map(file.lines).get(line + 1);
+}
+
+test("workers and shards change no hit, and coverage changes no hash", async () => {
+  const [two, plain] = [openPool({ workers: 2 }), openPool({ coverage: false })];
+  for (const suite of [raft, counter]) {
+    const whole = await measure(one, suite);
+    expect((await measure(plain, suite)).tally.hash()).toBe(whole.tally.hash());
+    const parts = [];
+    for (const index of [0, 1]) parts.push((await measure(two, suite, { shard: { index, of: 2 } })).code);
+    expect(mergeCodeCoverage(parts)).toEqual(whole.code);
+  }
+  const stopped = { profile: "limited", runs: 40, bail: true };
+  const first = await measure(one, counter, stopped);
+  expect(first.tally.sums.runs).toBeLessThan(40);
+  expect((await measure(two, counter, stopped)).code).toEqual(first.code);
+});
+
+test("a built-in suite has the models that it imports, and all others have no hit", async () => {
+  const { code } = await measure(one, raft);
+  expect(new Set(code.map(({ path }) => path.split("/")[1]))).toEqual(new Set(["kernel", "raft"]));
+  expect(code.find(({ path }) => path === "models/raft/step.ts")!.lines.some(([, hits]) => hits > 0)).toBe(true);
+  const unused = await unusedCode([raft], code, MODULES);
+  expect(unused.filter(({ path }) => path.startsWith("models/controllers/deployment/")).length).toBeGreaterThan(3);
+  expect(unused.filter(({ path }) => path.startsWith("models/raft/step") || path.includes("test"))).toEqual([]);
+  const hits = unused.flatMap(({ lines, branches }) => [...lines.map(([, n]) => n), ...branches.flatMap(([, n]) => n)]);
+  expect(new Set(hits)).toEqual(new Set([0]));
+});
+
+test("a user's suite has the files of the project", async () => {
+  const { code, tally } = await measure(one, counter);
+  expect(code.map(({ origin, path }) => `${origin} ${path}`)).toEqual(["project counter.ts", "project suites.ts"]);
+  expect(hitsOf(code, "counter.ts", "const TICK")).toBe(8);
+  expect(hitsOf(code, "counter.ts", "state.count + 1")).toBe(
+    tally.sums.coverage["added"]!.reduce((sum, count) => sum + count),
+  );
+  expect(await unusedCode([counter], code, MODULES)).toEqual([]);
+});
+
+test("neither runs with fixes nor shrinking count", async () => {
+  const { code, tally } = await measure(one, counter, { profile: "limited" });
+  const judging = openPool({ findings: forWorkers(loadFindings([counter], ["findings.yaml"])) });
+  const judged = await measure(judging, counter, { profile: "limited" });
+  expect(judged.tally.known.size).toBe(1);
+  expect(judged.code).toEqual(code);
+
+  const task = { suite: "counter", scenario: tally.violations[0]!.scenario };
+  await one.run("finish", { ...task, shrink: true });
+  expect(one.takeHits()).toEqual([]);
+  await one.run("scenario", { ...task, selfCheck: false });
+  discardCoverage(one);
+  expect((await measure(one, counter, { profile: "limited" })).code).toEqual(code);
+});
+
+test("the runs beside one that kills its worker count once", async () => {
+  const seed = seedWith("deadly", 8, [5], has("exit"));
+  const { code, tally } = await measure(one, counter, { profile: "deadly", seed });
+  expect(tally.faults.map(({ run }) => run)).toEqual([5]);
+  expect(hitsOf(code, "counter.ts", "const TICK")).toBe(7);
+});

@@ -1,0 +1,79 @@
+import { readdirSync } from "node:fs";
+import { createRequire } from "node:module";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { CoverageSettings } from "./settings.ts";
+import type { SourceFile } from "./sources.ts";
+
+/** The matcher of c8's `include` and `exclude`. */
+interface Matcher {
+  shouldInstrument(file: string): boolean;
+  globSync(directory: string): readonly string[];
+}
+
+const TestExclude: new (options: object) => Matcher = createRequire(import.meta.url)("test-exclude");
+
+const CODE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/;
+const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
+/** These fill tables that last as long as a thread. Their hits would depend on the number of workers, and not on the runs. */
+const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/machinery/types/index.ts"];
+/** seatrial's own code. */
+const OWN = /^(?:dist|models|properties|src)\//;
+
+/** Decides which files are measured: seatrial's models, and the files of the project. */
+export class Selection {
+  readonly #settings: CoverageSettings;
+  readonly #inside: Matcher;
+  readonly #outside: Matcher;
+
+  constructor(settings: CoverageSettings) {
+    const { root, include, exclude, extension = [] } = settings;
+    // c8's default lacks these two.
+    const more = extension.includes(".ts") ? [".mts", ".cts"] : [];
+    const options = { cwd: root, include, exclude, extension: [...extension, ...more] };
+    this.#settings = settings;
+    this.#inside = new TestExclude(options);
+    this.#outside = new TestExclude({ ...options, relativePath: false });
+  }
+
+  /** @returns null if the file at this absolute path is not measured */
+  select(file: string): SourceFile | null {
+    if (!CODE.test(file)) return null;
+    if (OWN.test(pathFrom(PROJECT_ROOT, file))) return selectModel(file);
+    const { root, allowExternal, copies = [] } = this.#settings;
+    const copy = copies.find(({ here }) => file.startsWith(here + sep));
+    const original = copy === undefined ? file : join(copy.there, relative(copy.here, file));
+    const path = pathFrom(root, original);
+    if (/(?:^|\/)node_modules\//.test(path)) return null;
+    const isOutside = path.startsWith("../") || isAbsolute(path);
+    const isMeasured = isOutside
+      ? allowExternal && this.#outside.shouldInstrument(original)
+      : this.#inside.shouldInstrument(original);
+    return isMeasured ? { origin: "project", path, file } : null;
+  }
+
+  /** With c8's setting `all`: the absolute paths of all files that match. Otherwise none. */
+  listAll(): readonly string[] {
+    const { root, all, src = ["."] } = this.#settings;
+    const directories = all ? src.map((path) => resolve(root, path)) : [];
+    return directories.flatMap((directory) => this.#inside.globSync(directory).map((path) => join(directory, path)));
+  }
+}
+
+/** @returns null if the file is not one of seatrial's models */
+export function selectModel(file: string): SourceFile | null {
+  const path = pathFrom(PROJECT_ROOT, file);
+  const isModel =
+    path.startsWith("models/") && CODE.test(path) && !TEST_SUPPORT.test(path) && !ONCE_PER_THREAD.includes(path);
+  return isModel ? { origin: "seatrial", path, file } : null;
+}
+
+export function listModels(): readonly SourceFile[] {
+  const folder = join(PROJECT_ROOT, "models");
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  return names.flatMap((name) => selectModel(join(folder, name)) ?? []);
+}
+
+function pathFrom(directory: string, file: string): string {
+  return relative(directory, file).replaceAll("\\", "/");
+}

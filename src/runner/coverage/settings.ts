@@ -1,0 +1,68 @@
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import process from "node:process";
+import { UsageError } from "../../loader/usage-error.ts";
+import { printable } from "../../narration/text.ts";
+
+/** Which files of a project are measured. All fields but `root` and `copies` are settings of c8; one that is left out has its default. */
+export interface CoverageSettings {
+  /** The directory of the command. Patterns and reported paths start there. */
+  readonly root: string;
+  readonly include?: readonly string[];
+  readonly exclude?: readonly string[];
+  readonly extension?: readonly string[];
+  /** Whether files outside `root` count. */
+  readonly allowExternal: boolean;
+  /** Whether files that no simulation imports count as not covered. */
+  readonly all: boolean;
+  /** The directories in which `all` looks. */
+  readonly src?: readonly string[];
+  /** On a worker of a queue: folders of this machine, and where the command has the same files. */
+  readonly copies?: readonly { readonly here: string; readonly there: string }[];
+}
+
+/** What c8's parser of arguments makes of its settings. A single pattern may be a string. */
+type C8Settings = Pick<CoverageSettings, "allowExternal" | "all"> &
+  Partial<Record<"include" | "exclude" | "extension" | "src", string | readonly string[]>>;
+
+/**
+ * The settings of the project in the current directory. c8 reads them, so that they mean the same for both.
+ *
+ * @throws UsageError when there are settings, but c8 is missing or cannot read them
+ */
+export function readSettings(): CoverageSettings {
+  const root = process.cwd();
+  const require = createRequire(join(root, "package.json"));
+  const file = findSettings(root);
+  const defaults = { root, allowExternal: true, all: false };
+  if (file === null) return defaults;
+  let parser: string;
+  try {
+    parser = join(dirname(require.resolve("c8/package.json")), "lib", "parse-args.js");
+  } catch {
+    // c8 also reads the file of nyc, but a project without c8 means it for nyc alone.
+    if (/\.nycrc(\.json)?$/.test(file)) return defaults;
+    throw new UsageError(`${printable(file)}: --coverage needs c8 to read these settings: npm install --save-dev c8`);
+  }
+  try {
+    // yargs would not say what is wrong with the file.
+    JSON.parse(readFileSync(file, "utf8"));
+    const found: C8Settings = require(parser).buildYargs().fail(false).parse(["report"]);
+    const lists = (["include", "exclude", "extension", "src"] as const).flatMap((name) =>
+      found[name] === undefined ? [] : [[name, [found[name]].flat().map(String)]],
+    );
+    return { root, allowExternal: found.allowExternal, all: found.all, ...Object.fromEntries(lists) };
+  } catch (error) {
+    throw new UsageError(`${printable(file)}: c8 cannot read these settings: ${printable((error as Error).message)}`);
+  }
+}
+
+/** The nearest file upwards that has settings for c8. */
+function findSettings(directory: string): string | null {
+  const file = [".c8rc", ".c8rc.json", ".nycrc", ".nycrc.json"].map((name) => join(directory, name)).find(existsSync);
+  if (file !== undefined) return file;
+  const manifest = join(directory, "package.json");
+  if (existsSync(manifest) && /"c8"\s*:\s*\{\s*"(?!optional")/.test(readFileSync(manifest, "utf8"))) return manifest;
+  return dirname(directory) === directory ? null : findSettings(dirname(directory));
+}

@@ -1,0 +1,31 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import process from "node:process";
+import type { FileCoverage } from "../../harness/code-coverage.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+
+/** A file that is measured. */
+export interface SourceFile extends Pick<FileCoverage, "origin" | "path"> {
+  /** Its absolute path on this machine. */
+  readonly file: string;
+}
+
+export function hashSource(source: string): string {
+  return createHash("sha256").update(source).digest("hex").slice(0, 16);
+}
+
+/** The absolute path of a measured file on this machine. */
+export function locateSource({ origin, path }: Pick<FileCoverage, "origin" | "path">): string {
+  return resolve(origin === "seatrial" ? PROJECT_ROOT : process.cwd(), path);
+}
+
+/** The source that was measured; null if the file is missing, or has changed since. */
+export function readSource(file: FileCoverage): string | null {
+  try {
+    const source = readFileSync(locateSource(file), "utf8");
+    return hashSource(source) === file.sourceHash ? source : null;
+  } catch {
+    return null;
+  }
+}

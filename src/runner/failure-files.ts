@@ -1,0 +1,149 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import process from "node:process";
+import { reasonOf, shownPath } from "../cluster/manifests/files.ts";
+import { FAILURE_FORMAT, type Failure } from "../harness/failure.ts";
+import type { Violation } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import { NODE_VERSION, VERSION } from "../loader/project.ts";
+import { makeDirectory, writeWhole } from "../loader/writing.ts";
+import type { FinishedViolation } from "./tasks/tasks.ts";
+
+/** A violation as it was found. */
+export interface Found {
+  readonly suite: string;
+  readonly bug: string | null;
+  readonly origin: Failure["origin"];
+  readonly scenario: Scenario;
+  readonly violation: Violation;
+  readonly hash: string;
+  readonly events: number;
+  /** The user's own modules of suites. */
+  readonly modules?: readonly string[];
+}
+
+/**
+ * The content of a failure file.
+ *
+ * @param finished the violation after shrinking; null if it was not shrunk, or not yet
+ * @param replay the command that replays the file
+ */
+export function failureOf(found: Found, finished: FinishedViolation | null, replay: string): Failure {
+  const shown = finished ?? { ...found, eventHashes: "", shrinking: null };
+  const { scenario, violation, hash, events, eventHashes, shrinking } = shown;
+  const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
+  const { modules = [] } = found;
+  return {
+    format: FAILURE_FORMAT,
+    seatrial: VERSION,
+    node: NODE_VERSION,
+    suite: found.suite,
+    ...(modules.length > 0 && { modules: modules.map(projectPath) }),
+    bug: found.bug,
+    property: violation.property,
+    explanation: violation.explanation,
+    evidence: violation.evidence,
+    origin: found.origin,
+    scenario: rest as Scenario,
+    traceHash: hash,
+    events,
+    atUs: violation.atUs,
+    eventHashes,
+    original:
+      shrinking === null
+        ? null
+        : {
+            scenario: found.scenario,
+            traceHash: found.hash,
+            events: found.events,
+            explanation: found.violation.explanation,
+          },
+    shrinking,
+    replay,
+  };
+}
+
+/** The name of a failure file. The same run always gets the same name. */
+export function failureFileName({ suite, violation, hash }: Pick<Found, "suite" | "violation" | "hash">): string {
+  return `${suite}-${propertySlug(suite, violation.property)}-${hash.slice(0, 8)}.json`;
+}
+
+/** The id of a property as a part of a file name. */
+export function propertySlug(suite: string, id: string): string {
+  return (id.startsWith(`${suite}/`) ? id.slice(suite.length + 1) : id).replace(/[^A-Za-z0-9_-]+/g, "-");
+}
+
+/** The page of a failure file. */
+export function pageBeside(file: string): string {
+  return file.replace(/\.json$/, ".html");
+}
+
+/** The command that replays a file. */
+export function replayCommand(file: string, suites: readonly string[]): string {
+  return `npx seatrial replay ${quoted(shownPath(file))}${suitesOptions(suites)}`;
+}
+
+/** The `--suites` options that a command needs to load the same modules, with a space before each. */
+export function suitesOptions(modules: readonly string[]): string {
+  return modules.map((module) => ` --suites ${quoted(projectPath(module))}`).join("");
+}
+
+/** A path from the current directory, with slashes, so that it also fits a checkout in another place. */
+export function projectPath(path: string): string {
+  return relative(process.cwd(), path).replaceAll(sep, "/") || ".";
+}
+
+/** An argument for a shell. */
+export function quoted(path: string): string {
+  return /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+}
+
+/** Writes files. An error is printed and remembered but not thrown, so that a full disk does not end a campaign. */
+export class Output {
+  readonly #failed: string[] = [];
+
+  /** Whether everything could be written. */
+  get complete(): boolean {
+    return this.#failed.length === 0;
+  }
+
+  /** Creates a directory if necessary, and checks that files can be written to it. */
+  prepare(directory: string): boolean {
+    const probe = join(directory, `.seatrial-${process.pid}`);
+    return this.attempt(directory, () => {
+      makeDirectory(directory);
+      writeFileSync(probe, "");
+      rmSync(probe);
+    });
+  }
+
+  /** Writes a file as a whole or not at all. */
+  write(file: string, text: string, options: { readonly mode?: number } = {}): boolean {
+    return this.attempt(file, () => writeWhole(file, text, options));
+  }
+
+  /** Writes a failure file. If that is impossible, prints its content on one line, so that the failure is not lost. */
+  writeFailure(file: string, failure: Failure): boolean {
+    if (this.write(file, `${JSON.stringify(failure, null, 2)}\n`)) return true;
+    process.stdout.write(`${JSON.stringify(failure)}\n`);
+    return false;
+  }
+
+  /** Removes a failure file that a better one has replaced, and its page. */
+  remove(file: string): void {
+    for (const one of [file, pageBeside(file)]) rmSync(one, { force: true });
+  }
+
+  /** Performs an action that writes to `what`, and remembers if it fails. */
+  attempt(what: string, action: () => void): boolean {
+    try {
+      action();
+      return true;
+    } catch (error) {
+      const line = `${shownPath(what)}: cannot be written: ${reasonOf(error)}`;
+      if (!this.#failed.includes(line)) process.stderr.write(`seatrial: ${line}\n`);
+      this.#failed.push(line);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import { availableParallelism } from "node:os";
+import { setImmediate } from "node:timers/promises";
+import type { Node } from "../../../models/machinery/kinds/index.ts";
+import type { Manifests } from "../../cluster/manifests/index.ts";
+import { takeTurns } from "../../tools/outages/experiment-tasks.ts";
+import { type Calm, type Incident, type IncidentResult, ordealsOf } from "../../tools/outages/index.ts";
+import { Pool } from "../workers/pool.ts";
+
+/** What strikes what. */
+interface Given {
+  readonly manifests: Manifests;
+  readonly nodes: readonly Node[];
+  readonly incidents: readonly Incident[];
+  /** Whether to keep what happened to each service, node and pod. */
+  readonly isFilmed: boolean;
+}
+
+/** Another thread needs some seconds to start, and then a calm run of its own. */
+const ORDEALS_A_THREAD = 12;
+
+/**
+ * Lets each incident strike everything that it can strike, and gives the results in that order. Several threads share the work:
+ * each has a calm cluster of its own, and takes the next incident when it is done with one.
+ *
+ * @param workers how many threads there may be, with this one; left out: one per core
+ * @param tell is called before each incident of this thread
+ */
+export async function tryAll(
+  calm: Calm,
+  { manifests, nodes, incidents, isFilmed }: Given,
+  workers = availableParallelism(),
+  tell: (incident: string, target: string) => void = () => {},
+): Promise<readonly IncidentResult[]> {
+  const ordeals = ordealsOf(calm, manifests, incidents, isFilmed);
+  const helpers = Math.min(workers, Math.floor(ordeals.length / ORDEALS_A_THREAD)) - 1;
+  const results = new Map<number, IncidentResult>();
+  const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
+  const pool = helpers > 0 ? new Pool({ workers: helpers, suites: [] }) : null;
+  try {
+    const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
+    // If a helper fails, what it has taken is done below.
+    const others = Array.from({ length: Math.max(0, helpers) }, () => pool!.run("ordeals", task).catch(() => []));
+    for (const [i, result] of takeTurns(ordeals, taken, tell)) {
+      results.set(i, result);
+      // The pool can only hand out its tasks in between.
+      await setImmediate();
+    }
+    for (const share of await Promise.all(others)) for (const [i, result] of share) results.set(i, result);
+  } finally {
+    await pool?.close();
+  }
+  return ordeals.map((ordeal, i) => results.get(i) ?? ordeal.tryOut());
+}

@@ -1,0 +1,401 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { CHROMIUM, QUIET } from "../../../test/browser.ts";
+import { COUNTER, inProcess, seedWith } from "../../../test/cli.ts";
+import { BROKEN_RULES, ONE_POD_TOO_FEW, STALE_READ } from "../../../test/fixtures/broken-rules.ts";
+import { HOSTILE, suite } from "../../../test/fixtures/restarts.ts";
+import {
+  canariesIn,
+  KUBECTL_WITH_SECRETS,
+  OPERATED_WITH_SECRETS,
+  PROGRAM_WITH_SECRETS,
+  suiteWithSecrets,
+} from "../../../test/fixtures/secrets.ts";
+import { InstalledProject } from "../../../test/package.ts";
+import type { HistoryResult } from "../../harness/histories.ts";
+import { runScenario } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { check, fitting } from "../../harness/schema.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { Line } from "../../narration/story.ts";
+import { SUITES } from "../../suites/index.ts";
+import type { IncidentResult } from "../../tools/outages/index.ts";
+import { recorded } from "../tasks/recorded.ts";
+import { type PageOf, pageOf, pageOfCheck, pageOfHistories } from "./html.ts";
+
+/** What the page shows until it has made the run. */
+const LED: readonly Line[] = [
+  { event: 1, atUs: 20_000, number: 0, who: "", what: `FAULT b is killed ${HOSTILE}`, weight: 3, about: ["b"] },
+];
+
+/** The page only makes its run when it is told to. */
+const HOLD = `if (location.pathname.endsWith("/run.html")) {
+  const next = window.requestAnimationFrame.bind(window);
+  window.requestAnimationFrame = (work) => {
+    window.requestAnimationFrame = next;
+    window.goOn = work;
+  };
+}`;
+
+const RESTARTS = new URL("../../../test/fixtures/restarts.ts", import.meta.url).pathname;
+
+describe.skipIf(CHROMIUM === "")("the page of a run", () => {
+  const directory = mkdtempSync(join(tmpdir(), "seatrial-page-"));
+  let browser: Browser;
+  let page: Page;
+  const faults: string[] = [];
+  const inPage = {
+    record: () => Promise.reject(new Error("this suite needs no Node")),
+    story: () => Promise.resolve(LED),
+  };
+  let run: PageOf;
+  /** The lines before the run. */
+  let early: readonly string[];
+
+  beforeAll(async () => {
+    const scenario = check(suite.schema, {
+      suite: "restarts",
+      phases: { chaosMs: 500, settleMs: 1000 },
+      workload: [{ kind: "request", atMs: 10, to: "a" }],
+      faults: [{ kind: "kill", atMs: 20, target: "b", downMs: 30 }],
+    });
+    if (!("value" in scenario)) throw new Error(JSON.stringify(scenario));
+    const file = join(directory, "run.html");
+    run = { title: HOSTILE, suite, scenario: scenario.value as Scenario, modules: [RESTARTS], bug: null };
+    writeFileSync(file, await pageOf(run, inPage));
+    browser = await chromium.launch({ executablePath: CHROMIUM, args: QUIET });
+    page = await browser.newPage();
+    page.on("pageerror", (error) => faults.push(String(error)));
+    page.on("console", (message) => message.type() === "error" && faults.push(message.text()));
+    page.on("request", (request) => request.url().startsWith("file:") || faults.push(request.url()));
+    await page.addInitScript(HOLD);
+    await page.goto(`file://${file}`);
+    early = await page.locator(".waiting .log li").allTextContents();
+    await page.evaluate("goOn()");
+    await page.waitForSelector(".row");
+  }, 60_000);
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  test("makes the run again, and shows what led to the violation", async () => {
+    expect(await page.textContent("h1")).toBe(`b started 2 times ${HOSTILE}`);
+    const rows = await page.locator(".row .text").allTextContents();
+    expect(rows.map((text) => text.trim())).toEqual([
+      expect.stringContaining("a is asked op0"),
+      expect.stringContaining("a answers op0"),
+      "FAULT b is killed, and stays down for 30 ms",
+      "b starts",
+      expect.stringContaining("VIOLATED restarts/no-process-restarts"),
+      "b writes start (2 times in 50 ms)",
+    ]);
+  });
+
+  const tab = (name: string) => page.getByRole("tab", { name }).click();
+  const texts = (selector: string) => page.locator(selector).allTextContents();
+  /** The marked line of the first excerpt, after a check that the file has it at the line that the page names. */
+  const markedLine = async (root = PROJECT_ROOT) => {
+    const [path, line] = (await page.locator(".excerpt figcaption").first().textContent())!.split(":");
+    const text = (await page.locator(".excerpt [aria-current=true] code").first().textContent())!.trim();
+    expect(readFileSync(join(root, path!), "utf8").split("\n")[Number(line) - 1]!.trim()).toBe(text);
+    return `${path} ${text}`;
+  };
+  /** Opens the page of a scenario of a built-in suite, with two rules broken. */
+  const openBroken = async (name: string, given: { readonly suite: string }) => {
+    const builtIn = SUITES.find((one) => one.name === given.suite)!;
+    const scenario = fitting(builtIn.schema, given, name);
+    const bug = { patch: BROKEN_RULES, properties: null };
+    const html = await pageOf({ title: name, suite: builtIn, scenario, modules: [], bug }, inPage);
+    writeFileSync(join(directory, name), html);
+    await page.goto(`file://${join(directory, name)}`);
+    await page.waitForSelector(".row");
+    return html;
+  };
+
+  test("shows the line of the user's property that has failed", async () => {
+    await page.locator(".row", { hasText: "VIOLATED" }).click();
+    await tab("Code");
+    expect(await markedLine()).toMatch(/^test\/fixtures\/restarts.ts return again === undefined/);
+    await tab("Processes");
+  });
+
+  test("has no values of Secrets, also if somebody wrote them into the scenario", async () => {
+    const secret = { kind: "Secret", metadata: { name: "db" }, data: { password: "aHVudGVyMg==" } };
+    const scenario = { ...run.scenario, system: { objects: [secret] } };
+    const html = await pageOf({ ...run, scenario }, inPage);
+    expect(html).toContain('"name":"db"');
+    expect(html).not.toContain("aHVudGVyMg");
+  });
+
+  test("steps through the run with the keyboard, and shows what changed in a state", async () => {
+    await page.keyboard.press("ArrowUp");
+    expect(await page.textContent(".row[aria-current=true] .text")).toBe("b starts");
+    expect(await page.textContent(".changes")).toBe("starts: 1 2");
+  });
+
+  test("keeps what is chosen when more events are shown, and fewer again", async () => {
+    const chosen = () => page.textContent(".row[aria-current=true] .text");
+    await page.getByRole("button", { name: "Everything" }).click();
+    expect(await chosen()).toBe("b starts");
+    await page.getByRole("button", { name: "What led to it" }).click();
+    expect(await chosen()).toBe("b starts");
+    await page.keyboard.press("Home");
+    expect(await chosen()).toContain("a is asked");
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("ArrowDown");
+    expect(await chosen()).toContain("b is killed");
+    await page.keyboard.press("End");
+    expect(await chosen()).toBe("b writes start (2 times in 50 ms)");
+  });
+
+  test("shows what led to the violation before it has made the run", () => {
+    expect(early).toEqual([`0.020  FAULT b is killed ${HOSTILE}`]);
+  });
+
+  test("runs again without a fault, and shows what differs", async () => {
+    await page.getByText("What if …").click();
+    await page.getByLabel("kill takes place").uncheck();
+    await page.getByText("Run again").click();
+    expect(await page.textContent("[role=status]")).toMatch(
+      /^Everything holds\. The first event that differs is number \d+, at 0\.020 s\.$/,
+    );
+    expect(await page.textContent("h1")).toBe("Holds");
+    expect(await page.locator(".outcome .old").allTextContents()).toEqual([
+      expect.stringContaining("b is killed"),
+      "before 0.050 b starts",
+      expect.stringContaining("VIOLATED"),
+    ]);
+  });
+
+  test("says how often a change helps", async () => {
+    await page.getByText("100 runs from the start").click();
+    await page.locator(".odds p", { hasText: "violated in 0 of 100 runs" }).waitFor();
+    await page.getByLabel("kill takes place").check();
+    await page.getByText("Find the moment").waitFor({ state: "detached" });
+    await page.getByText("100 runs from the start").click();
+    await page.locator(".odds p", { hasText: "violated in 100 of 100 runs" }).waitFor();
+    await page.getByText("Find the moment").click();
+    await page.getByText("Chance does not decide it").waitFor();
+  });
+
+  test("runs again with another setting, or says what is wrong with it", async () => {
+    await page.getByText("Manifests and settings").click();
+    await page.getByLabel("What to edit").selectOption("phases");
+    const phases = page.getByRole("textbox", { name: "phases" });
+    await phases.fill("chaosMs: soon\nsettleMs: 1000\nstayDown: []");
+    await page.getByText("Run again").click();
+    await page.getByText("phases.chaosMs: ").waitFor();
+    // The fault strikes, and the run ends before the process is back.
+    await phases.fill("chaosMs: 500\nsettleMs: 1000\nstayDown: [b]");
+    await page.getByText("Run again").click();
+    await page.getByText("phases.chaosMs: ").waitFor({ state: "detached" });
+  });
+
+  test("lies beside each failure file that a campaign saves with --html", async () => {
+    const reports = join(directory, "reports");
+    const seed = seedWith("limited", 1, [0], (one) => runScenario(COUNTER, one).verdict.kind === "violated");
+    const args = ["run", "counter", "--suites", "suites.ts", "--seed", String(seed), "--workers", "1", "--runs", "1"];
+    const options = ["--profile", "limited", "--no-corpus", "--html", "--reports", reports];
+    const { stdout } = await inProcess([...args, ...options]);
+    const name = basename(/Open in a browser: (.*\.html)/.exec(stdout)![1]!);
+    expect(readdirSync(join(reports, "failures")).sort()).toEqual([name, name.replace("html", "json")]);
+    await page.goto(`file://${join(reports, "failures", name)}`);
+    // The suite imports a module of Node, so the page has the run and not the simulator.
+    await page.getByText("This run was recorded").waitFor({ state: "attached" });
+    expect(await page.textContent("h1")).toContain("counted to");
+    await page.locator(".row", { hasText: "VIOLATED" }).click();
+    await tab("Code");
+    expect(await markedLine()).toMatch(/^test\/fixtures\/.* id: "counter\//);
+  }, 120_000);
+
+  test("leads from a stale read to the broken rule, and shows the logs of Raft side by side", async () => {
+    await openBroken("raft.html", STALE_READ);
+    expect(await page.textContent("h1")).toMatch(/^read op0 at m3 sees index 3, but clients had been told of index 5/);
+    expect(await texts(".row.world .text")).toEqual(expect.arrayContaining([expect.stringContaining("m4 cut off")]));
+    const column = (number: number) => texts(`.members td:nth-child(${number})`);
+    expect(await column(2)).toEqual(["follower", "down, was leader", "leader", "follower", "follower"]);
+    expect(await column(3)).toEqual(["4", "3", "4", "4", "4"]);
+    const ofLeader = page.locator(".logs tr", { hasText: "m3" });
+    expect(await ofLeader.locator(".entry").allTextContents()).toEqual(["1", "2", "3", "3", "3", "4"]);
+    expect(await ofLeader.locator(".committed").count()).toBe(3);
+    await page.getByLabel("m3, entry 4 of term 3").click();
+    expect(await page.textContent(".chosen-entry")).toBe("m3, entry 4 of term 3: x");
+
+    await page.locator(".where button", { hasText: "properties/" }).click();
+    expect(await markedLine()).toBe("properties/raft/linearizable-reads.ts context.violate(");
+    await page.locator(".where button", { hasText: "answerReads" }).click();
+    await page.getByText("it took the request").click();
+    expect(await markedLine()).toBe("models/raft/read.ts effects.push(note.readRoundStarted);");
+    expect(await texts(".excerpt .ran code")).toContain("  if (commitIndex === 0) {");
+    expect(await texts(".excerpt .skipped code")).toContain("    effects.push(note.readWaitsForCommit);");
+
+    await tab("What if …");
+    expect((await texts(".action > span")).slice(4).map((text) => text.trim())).toEqual([
+      "15.000 network from m2 to m3: all messages are held up for 1 s",
+      "15.001 m2 is killed, and stays down for 1 s",
+      "that process is paused for 1 ms (did not take place)",
+      '15.000 client → m2 asks to append "x" (op1)',
+      "15.595 client → m3 asks for a read (op0)",
+    ]);
+    expect((await texts(".action small"))[5]).toMatch(/^just after a process answers .*"committed" for the 2nd time/);
+  });
+
+  test("searches all events, filters them, and links to one", async () => {
+    await page.keyboard.press("/");
+    // The story has no such line, so the search goes on in all events.
+    await page.keyboard.type("vote/granted");
+    await expect.poll(() => page.textContent("nav [aria-pressed=true]")).not.toContain("What led to it");
+    await page.getByRole("searchbox").fill('"becomes leader"');
+    await page.getByRole("button", { name: "Everything" }).click();
+    await expect.poll(() => texts(".row mark")).toEqual(Array(4).fill("becomes leader"));
+    const first = await page.locator(".row .text").first().textContent();
+    await page.getByLabel("Only events of this process").selectOption("m3");
+    expect(await texts(".row .text b")).toEqual(["m3", "m3"]);
+    await page.locator(".row").first().click();
+    await page.getByRole("button", { name: "Clear" }).click();
+    await tab("Code");
+    const link = await page.getAttribute(".where a", "href");
+    await page.goto("about:blank");
+    await page.goto(`file://${join(directory, "raft.html")}${link}`);
+    expect(await page.textContent(".row[aria-current=true] .text")).toBe(first);
+    expect(await markedLine()).toContain("note.electionWon");
+  });
+
+  test("emphasizes the write that breaks a rollout, and shows its objects and its rule", async () => {
+    await openBroken("rollout.html", ONE_POD_TOO_FEW);
+    expect(await texts(".row.violating .text")).toEqual([
+      expect.stringMatching(/update ReplicaSet .*: replicas 1 → 0/),
+    ]);
+    expect(await texts(".lanes b")).toContain("controller-manager-1");
+    const objects = async () =>
+      (await texts(".objects .named summary")).map((text) => text.replace(/-\w{8,}/, "").trim());
+    expect(await objects()).toEqual([
+      "Deployment web ready 1/1 up-to-date 1 available 1",
+      "ReplicaSet web desired 1 current 1 ready 1",
+    ]);
+    expect(await page.textContent(".film")).toMatch(/0 s5 s10 s.*healthy.*1 other service, node or pod did not change/);
+    await page.locator(".where button", { hasText: "decide.ts" }).click();
+    await page.getByRole("button", { name: "↳ reconcileOld" }).click();
+    expect((await texts(".excerpt .ran code")).join("\n")).toContain("maxUnavailableOf(deployment) - 1;");
+
+    await page.getByLabel("Only events of this object").selectOption("default/web");
+    // A write has its line when the store commits it, but its rule is the controller's.
+    await page.locator(".row", { hasText: "create ReplicaSet" }).first().click();
+    expect(await markedLine()).toMatch(/^models\/controllers\/deployment\/.*createRequest/);
+    await tab("Cluster");
+    expect((await objects())[0]).toBe("Deployment web ready 0/1 up-to-date 0 available 0");
+  });
+
+  test("has no value of a Secret in the file or in any view", async () => {
+    expect(canariesIn(await openBroken("secrets.html", KUBECTL_WITH_SECRETS), 1)).toEqual([]);
+    await page.getByRole("searchbox").fill('"Secret default/s"');
+    await page.locator(".row").last().click();
+    await page.locator(".objects summary", { hasText: "Secret s" }).click();
+    expect(await page.textContent(".objects pre")).toMatch(/data:\s+a: "\*\*\*"/);
+
+    writeFileSync(join(directory, "program.mjs"), PROGRAM_WITH_SECRETS);
+    const operated = suiteWithSecrets(join(directory, "program.mjs"));
+    const scenario = fitting(operated.schema, OPERATED_WITH_SECRETS, "a scenario");
+    const violation = { property: "secrets/not-done", explanation: "values CANARY-early", atUs: 0 };
+    const module = join(directory, "own.mjs");
+    writeFileSync(module, 'always("not done", () => password !== "CANARY-early");');
+    const html = await pageOf(
+      { title: "", suite: operated, scenario, modules: [module], bug: null, violation },
+      { ...inPage, record: async () => recorded(operated, scenario) },
+    );
+    expect(html).toContain("values ***");
+    expect(canariesIn(html, 1)).toEqual([]);
+  });
+
+  test("has the sources in a project that has installed the package", async () => {
+    const project = await InstalledProject.create();
+    project.write("restarts.mts", readFileSync(RESTARTS, "utf8"));
+    project.write("own.json", JSON.stringify(run.scenario));
+    project.write("raft.json", JSON.stringify(STALE_READ));
+    const open = async (...args: readonly string[]) => {
+      project.seatrial(["replay", ...args, "--html", `${args[0]}.html`]);
+      await page.goto(`file://${project.at(`${args[0]}.html`)}#tab=code`);
+    };
+    await open("own.json", "--suites", "restarts.mts");
+    expect(await markedLine(project.path)).toMatch(/^restarts.mts return again/);
+    await open("raft.json");
+    await page.locator(".row", { hasText: "becomes leader" }).first().click();
+    expect(await markedLine(project.at("node_modules", "seatrial"))).toMatch(
+      /^models\/raft\/election.ts .*electionWon/,
+    );
+  });
+
+  test("shows what each incident of a check did, and when", async () => {
+    const service = { namespace: "default", name: "web", outageSeconds: 40, failedShare: 1, recoveredAfterSeconds: 40 };
+    const changes = [
+      { atSeconds: -10, tone: "good" as const, text: "all requests answered" },
+      { atSeconds: 0, tone: "bad" as const, text: HOSTILE },
+    ];
+    const lost: IncidentResult = {
+      ...{ incident: "node-lost", target: "node-1", equalTargets: [], services: [service], workloads: [], blocked: [] },
+      timeline: [{ atSeconds: 0, what: "node-1 node-lost" }],
+      film: { untilSeconds: 70, tracks: [{ kind: "service", name: "default/web", changes }], unchanged: 2 },
+    };
+    const calm = { ...lost, incident: "rollout", services: [{ ...service, outageSeconds: 0, failedShare: 0 }] };
+    const result = { verdict: "holds" as const, loaded: [], findings: [], incidents: [lost, calm] };
+    const path = join(directory, "check.html");
+    const data = { paths: [HOSTILE], result, problems: [], summaries: { "node-lost": "A node loses power." } };
+    writeFileSync(path, await pageOfCheck(data));
+    expect(statSync(path).size).toBeLessThan(300_000);
+    await page.goto(`file://${path}`);
+    expect(await page.locator(".table td").allTextContents()).toEqual(["40", "0"]);
+    expect(await page.textContent(".incident h2")).toBe("default/web when node-lost strikes node-1");
+    expect(await page.textContent(".now.bad")).toBe(HOSTILE);
+    await page.getByRole("slider").fill("-5");
+    expect(await page.textContent(".now.good")).toBe("all requests answered");
+    await page.getByRole("button", { name: "0", exact: true }).click();
+    expect(await page.textContent(".incident h2")).toBe("default/web when rollout strikes node-1");
+    expect(await texts(".tick")).toEqual(["0 s", "20 s", "40 s", "60 s"]);
+
+    const patch = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: 2 } };
+    const workload = { kind: "Deployment", namespace: "default", name: "web", changes: ["2 replicas instead of 1"] };
+    const fix = {
+      ...{ patches: [patch], resources: [], isSmallest: true },
+      workloads: [{ ...workload, cautions: [], unblocked: [], left: [], leftOut: "" }],
+      incidents: [{ ...lost, services: [{ ...service, outageSeconds: 3 }] }],
+    };
+    writeFileSync(path, await pageOfCheck({ ...data, result: { ...result, fix } }));
+    await page.reload();
+    expect(await page.textContent(".fix")).toMatch(/web: 2 replicas instead of 1.*spec:\s+replicas: 2/s);
+    await page.locator(".table .fixed").getByRole("button", { name: "3" }).click();
+    expect(await page.textContent(".incident h2")).toBe("default/web when node-lost strikes node-1, with the fix");
+  });
+
+  test("shows the calls of a recorded history around a violation", async () => {
+    const call = { process: "c1", operation: `write("${HOSTILE}")`, line: 1, answeredLine: 3, state: HOSTILE };
+    const stuck = { process: "c2", operation: "read() = 1", line: 4, answeredLine: null, reason: "its answer is old" };
+    const evidence = { partition: "k", calls: 2, ordered: 1, last: [call], stuck: [stuck] };
+    const file: HistoryResult = {
+      ...{
+        file: HOSTILE,
+        verdict: "notLinearizable" as const,
+        claim: "linearizable",
+        format: "edn" as const,
+        operations: 2,
+        failed: 0,
+      },
+      ...{ unanswered: 1, milliseconds: 1, reason: null, evidence, explanation: [], isolation: null, hint: null },
+      ...{ warnings: [], flaws: [], flawsFound: 0 },
+    };
+    const path = join(directory, "history.html");
+    writeFileSync(path, await pageOfHistories({ format: 1, seatrial: "1", node: "20", model: "kv", files: [file] }));
+    await page.goto(`file://${path}`);
+    expect(await page.textContent("h1")).toBe(`${HOSTILE}: not linearizable`);
+    expect(await page.locator(".calls rect").count()).toBe(2);
+    expect(await page.textContent("tr.violated")).toContain("its answer is old");
+  });
+
+  test("shows the texts of others as text, and asks for nothing from outside", async () => {
+    expect(await page.evaluate("window.broken")).toBeUndefined();
+    expect(faults).toEqual([]);
+  });
+});

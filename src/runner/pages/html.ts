@@ -1,0 +1,202 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
+import type { HistoriesResult } from "../../harness/histories.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { Line } from "../../narration/story.ts";
+import { escaped } from "../../reporters/junit.ts";
+import { type CheckData, type PageData, rulesOf } from "../../web/data.ts";
+import type { Opening } from "../../web/play/journal.ts";
+import type { Packed } from "../../web/recording.ts";
+import type { PatchedBug } from "../tasks/judge.ts";
+import { programsOf } from "../tasks/recorded.ts";
+import { redactedPage } from "../tasks/redaction.ts";
+import { builtInFile, definitionsOf, type OwnFile, ownFiles, packSources, withoutSeatrial } from "./files.ts";
+import { PROBES } from "./instrument.ts";
+import { type Simulator, scriptOf, simulatorOf } from "./script.ts";
+
+/** A run that is to become a page. */
+export interface PageOf extends Pick<PageData, "violation" | "isShrunk"> {
+  readonly title: string;
+  readonly suite: AnySuite;
+  readonly scenario: Scenario;
+  /** The user's own modules of suites. */
+  readonly modules: readonly string[];
+  /** A seeded bug; null: the models are as they are. */
+  readonly bug: PatchedBug | null;
+}
+
+/** What a page needs of its run, and how to get it. */
+export interface RunOf {
+  /** Makes the whole run, for a page that cannot. */
+  readonly record: () => Promise<Packed>;
+  /** What led to the violation. The page shows it until it has made the run. */
+  readonly story: () => Promise<readonly Line[]>;
+}
+
+const APP = `${PROJECT_ROOT}/src/web/app`;
+
+/**
+ * One file that holds a scenario and the whole simulator. It runs the scenario when it is opened, without a network. Programs,
+ * and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a suite whose source may
+ * hold a Secret.
+ */
+export async function pageOf(
+  { title, suite, scenario, modules, bug, ...known }: PageOf,
+  { record, story }: RunOf,
+): Promise<string> {
+  const own = await ownFiles(modules, scenario);
+  const needsRecording = programsOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);
+  const simulator = needsRecording ? null : await simulatorWith(modules, bug);
+  const run =
+    simulator === null
+      ? recordedRun(suite, await record(), own)
+      : { story: await story(), rules: rulesOf(suite.properties, simulator.files), sources: simulator.sources };
+  const data = redactedPage<PageData>({
+    ...{ title, suite: suite.name, summary: suite.summary, scenario, ...known, ...run },
+    ...(bug === null || bug.properties === null ? {} : { properties: bug.properties }),
+  });
+  // A browser shows this while it still reads the script.
+  const headline = data.violation?.explanation ?? "";
+  const first = `<main class="waiting"><header><p class="title">${escaped(title)}</p><h1 class="violated">${escaped(headline)}</h1></header></main>`;
+  return documentOf(title, simulator?.script ?? (await scriptOf(ONLY_SHOWN)), data, { ...PLAIN, first });
+}
+
+/** A recorded run, with the definition of the property that it violates. */
+function recordedRun({ properties }: AnySuite, recorded: Packed, own: readonly OwnFile[]) {
+  const { verdict } = recorded.result;
+  const violated = properties.filter(({ id }) => verdict.kind === "violated" && id === verdict.violation.property);
+  const builtIn = violated.flatMap(({ id }) => builtInFile(id));
+  // A property may quote a value that a program writes, and only the run knew those.
+  const hasSecrets = recorded.rows.some(({ what }) => /\bSecret\b|\/secrets\b/.test(what));
+  const shown = [...own.filter(({ mayHoldSecret }) => !mayHoldSecret && !hasSecrets), ...builtIn];
+  const rules = rulesOf(properties, [...own, ...builtIn]);
+  return { recorded, rules, sources: packSources(definitionsOf(violated, shown), []) };
+}
+
+/** The simulator with the user's own modules; null: they import what no browser has. */
+async function simulatorWith(modules: readonly string[], bug: PatchedBug | null): Promise<Simulator | null> {
+  if (modules.length > 0 && (await importNode(modules))) return null;
+  try {
+    return await simulatorOf(simulating(modules), bug === null ? [] : [bug.patch]);
+  } catch (error) {
+    if (modules.length === 0) throw error;
+    return null;
+  }
+}
+
+/** Whether these modules import what no browser has, apart from seatrial itself. That is known long before a bundle is built. */
+async function importNode(modules: readonly string[]): Promise<boolean> {
+  const { build } = await import("esbuild");
+  const entryPoints = modules.map((module) => resolve(module));
+  const options = { entryPoints, bundle: true, write: false, outdir: "/", logLevel: "silent" } as const;
+  return build({ ...options, platform: "browser", plugins: [withoutSeatrial] }).then(
+    () => false,
+    () => true,
+  );
+}
+
+/** A page about the verdicts on recorded histories. */
+export async function pageOfHistories(result: HistoriesResult): Promise<string> {
+  const script = await scriptOf(showing("history.tsx", "startHistories"));
+  return documentOf(result.files.map(({ file }) => file).join(", "), script, result);
+}
+
+/** A page about what incidents do to somebody's manifests. */
+export async function pageOfCheck(data: CheckData): Promise<string> {
+  return documentOf("seatrial check", await scriptOf(showing("check.tsx", "startCheck")), data);
+}
+
+/**
+ * A page with a cluster that people use and break. Its script runs twice: on the page, and in a worker that has the cluster. It also
+ * shows a run of what people did, in another tab.
+ *
+ * @param opening the cluster
+ */
+export async function pageOfPlay(opening: Opening): Promise<string> {
+  const script = await scriptOf(PLAYING);
+  return documentOf(opening.title ?? "", script, opening, {
+    ...PLAIN,
+    style: "/../play/app/style.css",
+    workers: "worker-src blob:",
+  });
+}
+
+/** The page that shows a served cluster. It asks its own address for what there is to show. */
+export async function pageOfServed(): Promise<string> {
+  const title = "A served cluster";
+  const more = { ...PLAIN, style: "/../play/app/style.css", workers: "connect-src 'self'" };
+  return documentOf(title, await scriptOf(SERVED), { title }, more);
+}
+
+const PLAIN = { style: "", workers: "", first: "" };
+
+/**
+ * One file that needs nothing else, and may load nothing.
+ *
+ * @param more a style sheet that follows the common one, what the page may start, and its content before the script runs
+ */
+function documentOf(title: string, script: string, content: object, more: typeof PLAIN = PLAIN): string {
+  const sheets = ["/style.css", "/run.css", more.style].filter(Boolean);
+  const style = sheets.map((sheet) => readFileSync(`${APP}${sheet}`, "utf8")).join("");
+  const data = JSON.stringify(withoutSecretValues(content)).replace(/</g, "\\u003c");
+  const hashOf = (text: string) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+  const policy = `default-src 'none'; script-src ${hashOf(script)}; style-src ${hashOf(style)}; ${more.workers}`;
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width">
+<title>${escaped(title)}</title>
+<style>${style}</style>
+<div id="app">${more.first}</div>
+<script type="application/json" id="data">${data}</script>
+<script>${script}</script>
+</html>
+`;
+}
+
+const DATA = 'JSON.parse(document.getElementById("data").textContent)';
+
+function showing(file: string, start: string): string {
+  return `
+    import { ${start} } from "${APP}/${file}";
+    ${start}(${DATA});`;
+}
+
+const PLAYING = `
+  import { serve } from "${PROJECT_ROOT}/src/web/play/worker.ts";
+  import { startPlay } from "${PROJECT_ROOT}/src/web/play/app/main.tsx";
+  import { networkSuite } from "${PROJECT_ROOT}/src/suites/network/suite.ts";
+  import { start } from "${APP}/main.tsx";
+  const data = typeof document === "undefined" ? null : ${DATA};
+  if (data === null) serve(self);
+  else if ("scenario" in data) start([networkSuite], data);
+  else {
+    const script = new Blob([document.currentScript.textContent], { type: "text/javascript" });
+    startPlay(data, new Worker(URL.createObjectURL(script)));
+  }`;
+
+const SERVED = `
+  import { Remote } from "${PROJECT_ROOT}/src/web/play/app/remote.ts";
+  import { startPlay } from "${PROJECT_ROOT}/src/web/play/app/main.tsx";
+  startPlay(${DATA}, new Remote("page"), true);`;
+
+const ONLY_SHOWN = `
+  import { start } from "${APP}/main.tsx";
+  start([], ${DATA});`;
+
+/** Starts the page with all suites, those of the user first. The same script serves every page. */
+function simulating(modules: readonly string[]): string {
+  const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);
+  return `
+    ${own.join("\n")}
+    import { takeRegistered } from "${PROJECT_ROOT}/src/api/registry.ts";
+    import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
+    import { start } from "${APP}/main.tsx";
+    const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeRegistered()];
+    start([...own, ...SUITES], ${DATA}, ${PROBES});`;
+}

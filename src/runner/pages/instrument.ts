@@ -1,0 +1,158 @@
+/**
+ * Adds probes to a bundle, so that a page can tell which functions and statements a step ran.
+ *
+ * It reads the output of esbuild, which has one statement a line and indents by two spaces. The source map tells code from the
+ * content of template literals, and gives the file and line of each statement.
+ */
+import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
+import type { SourceFile, SourceFunction } from "../../web/code/sources.ts";
+
+/** The name under which the bundle finds its `Probes`. */
+export const PROBES = "__seatrialProbes";
+const PROBE = "__seatrialProbe";
+
+/** Room for the probes of the longest steps, such as a list of a thousand pods. */
+const RING_LENGTH = 2 ** 21;
+
+const PRELUDE = `const ${PROBES} = { ring: new Int32Array(${RING_LENGTH}), count: 0 };
+function ${PROBE}(probe) {
+  ${PROBES}.ring[${PROBES}.count & ${RING_LENGTH - 1}] = probe;
+  ${PROBES}.count = (${PROBES}.count + 1) | 0;
+}`;
+
+/** A line of the bundle that has the lines below it indented. */
+interface Opening {
+  readonly indent: number;
+  /** Its position in the bundle. */
+  readonly at: number;
+  /** `head` is the start of a statement whose body follows without braces. */
+  readonly kind: "block" | "switch" | "head" | "other";
+  /** The first line of the construct: the same, unless parameters or a condition take several lines. */
+  readonly first: Code;
+  /** The function that the lines below belong to; null: they get no probes. */
+  readonly within: Draft | null;
+  readonly isFunction: boolean;
+}
+
+interface Draft extends Omit<SourceFunction, "statements" | "lastLine"> {
+  /** The positions of its statements in the bundle, with their lines in the source. */
+  readonly statements: { readonly at: number; readonly line: number; readonly hasBraces: boolean }[];
+}
+
+/** A line of code in the bundle. */
+interface Code {
+  readonly text: string;
+  /** Null: its file gets no probes. */
+  readonly file: SourceFile | null;
+  readonly line: number;
+}
+
+/**
+ * @param bundle what esbuild writes in the format `iife`, not minified
+ * @param files the sources in the order of the source map; null for those that get no probes
+ */
+export function instrument(
+  bundle: string,
+  mappings: string,
+  files: readonly (SourceFile | null)[],
+): { readonly script: string; readonly functions: readonly SourceFunction[] } {
+  const lines = bundle.split("\n");
+  const segments = decode(mappings);
+  const functions: SourceFunction[] = [];
+  const stack: Opening[] = [];
+  const close = ({ at: start, within }: Opening, end: number, lastLine: number) => {
+    const { statements, ...draft } = within!;
+    const own = [...new Set(statements.map(({ line }) => line))].sort((a, b) => a - b);
+    functions.push({ ...draft, lastLine: Math.max(lastLine, ...own), statements: own });
+    lines[start] += `${PROBE}(-${functions.length}); try {`;
+    lines[end] = `} finally { ${PROBE}(0); } ${lines[end]}`;
+    // A probe returns nothing. With its own `else`, this `if` cannot take that of another.
+    for (const { at, line, hasBraces } of statements)
+      lines[at] = `${hasBraces ? `${PROBE}(${line});` : `if (${PROBE}(${line})); else`} ${lines[at]}`;
+  };
+  const original = [...lines];
+  let previous: SourceMapSegment | undefined;
+  for (const [at, whole] of original.entries()) {
+    const indent = whole.search(/\S/);
+    const segment = indent > 0 ? startOf(whole, indent, segments[at] ?? [], previous) : undefined;
+    previous = segments[at]?.at(-1) ?? previous;
+    if (segment === undefined || segment.length === 1) continue;
+    const code: Code = { text: whole.slice(indent), file: files[segment[1]] ?? null, line: segment[2] + 1 };
+    let sibling: Opening | undefined;
+    while (stack.length > 0 && stack.at(-1)!.indent >= indent) sibling = stack.pop();
+    if (sibling?.indent !== indent) sibling = undefined;
+    const parent = stack.at(-1);
+    const isClosing = /^[)\]}]/.test(code.text);
+    if (sibling?.isFunction && sibling.within !== null && code.text.startsWith("}")) close(sibling, at, code.line);
+    const followsHead = at - 1 === parent?.at || original[at - 1]?.trim() === "else";
+    if (parent?.within && indent === parent.indent + 2 && !isClosing && isStatement(code, parent, followsHead))
+      parent.within.statements.push({ at, line: code.line, hasBraces: parent.kind === "block" });
+    const first = isClosing && sibling?.kind === "other" ? sibling.first : code;
+    stack.push({ indent, at, first, ...openedBy(code, first, parent) });
+  }
+  return { script: `(() => {\n${PRELUDE}\n${lines.join("\n")}\n})();`, functions };
+}
+
+/**
+ * The mapping of the start of a line; undefined for a line inside a template literal. esbuild maps a statement from the first
+ * column, `else` not at all, and everything else from its first character. Any other line starts with a copy of the last mapping.
+ */
+function startOf(
+  line: string,
+  indent: number,
+  segments: readonly SourceMapSegment[],
+  previous: SourceMapSegment | undefined,
+): SourceMapSegment | undefined {
+  const start = indent + (/^else (if \()?/.exec(line.slice(indent))?.[0].length ?? 0);
+  const [first] = segments;
+  if (first?.[0] === 0 && [1, 2, 3].some((field) => first[field] !== previous?.[field])) return first;
+  return segments.find(([column]) => column === start || (start > indent && column === indent + "else ".length));
+}
+
+function isStatement({ text, file }: Code, parent: Opening, followsHead: boolean): boolean {
+  if (file?.path !== parent.within?.path) return false;
+  if (parent.kind === "head") return followsHead;
+  return parent.kind === "block" && !/^(else\b|function\b|class\b)/.test(text);
+}
+
+function openedBy(
+  { text }: Code,
+  first: Code,
+  parent: Opening | undefined,
+): Pick<Opening, "kind" | "within" | "isFunction"> {
+  const plain = (kind: Opening["kind"]) => ({ kind, within: parent?.within ?? null, isFunction: false });
+  if (parent?.kind === "switch") return plain(/:( \{)?$/.test(text) ? "block" : "other");
+  const isInBlock = parent === undefined || parent.kind === "block" || parent.kind === "head";
+  if (text.endsWith("=> {") || (text.endsWith(") {") && isFunctionHead(text, first.text, isInBlock)))
+    return { kind: "block", within: draftOf(text, first), isFunction: true };
+  if (!isInBlock) return plain("other");
+  if (/^(\} )?(else )?switch \(/.test(first.text) && text.endsWith(") {")) return plain("switch");
+  if (/^(\} )?(else|try|do|finally|catch) \{$|^\{$/.test(text)) return plain("block");
+  if (text.endsWith(") {") && CONTROL.test(first.text)) return plain("block");
+  const isHead = /^(\} else|do)$/.test(text) || (text === first.text && text.endsWith(")") && CONTROL.test(text));
+  return plain(isHead ? "head" : "other");
+}
+
+const CONTROL = /^(\} )?(else )?([\w$]+: )?(if|for|for await|while|catch) \(/;
+const METHOD = /^(?:(?:static|get|set|async) )*\*?(#?[\w$]+)\(/;
+
+function isFunctionHead(text: string, first: string, isInBlock: boolean): boolean {
+  if (/\bfunction\b/.test(text)) return true;
+  return !CONTROL.test(first) && (/\bfunction\b/.test(first) || (!isInBlock && METHOD.test(first)));
+}
+
+/** Null for a function that gets no probes. Generators and async functions get none: they end out of order. */
+function draftOf(text: string, { text: head, file, line }: Code): Draft | null {
+  if (file === null || /\basync\b|\bfunction\*|^(static )?\*/.test(`${head} ${text}`)) return null;
+  const name =
+    /\bfunction ([\w$]+)\(/.exec(head)?.[1] ??
+    /^(?:(?:const|let|var) )?(#?[\w$]+)(?::| =) (?:function)?\(/.exec(head)?.[1] ??
+    (text.endsWith("=> {") || /\bfunction\b/.test(text) ? undefined : METHOD.exec(head)?.[1]);
+  return { name: nameInSource(name, file, line), path: file.path, line, statements: [] };
+}
+
+/** esbuild adds a number to a name that another module has, too. */
+function nameInSource(name: string | undefined, { text }: SourceFile, line: number): string {
+  if (name === undefined) return "callback";
+  return /\d$/.test(name) && !text.split("\n", line).at(-1)!.includes(name) ? name.replace(/\d+$/, "") : name;
+}

@@ -1,0 +1,26 @@
+import { runInThisContext } from "node:vm";
+import { expect, test } from "vitest";
+import { scenarioOf } from "../../harness/campaign.ts";
+import { runScenario } from "../../harness/run.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import { SUITES } from "../../suites/index.ts";
+import { locateProperty } from "../../web/code/sources.ts";
+import { simulatorOf } from "./script.ts";
+
+test("with probes, every suite has the same run, and the page finds each invariant", async () => {
+  const { script, files } = await simulatorOf(
+    `import { runScenario } from "${PROJECT_ROOT}/src/harness/run.ts";
+     import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
+     exported.run = (one, options) => runScenario(SUITES.find(({ name }) => name === one.suite), one, options);`,
+    [],
+  );
+  const exported: { run?: (...given: readonly unknown[]) => unknown } = {};
+  runInThisContext(`(exported) => { ${script} }`)(exported);
+  for (const suite of SUITES) {
+    const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["quick"]!, focus: {} }, 0);
+    const options = { eventsMax: 5000 };
+    expect(exported.run!(scenario, options)).toEqual(runScenario(suite, scenario, options));
+    const invariants = suite.properties.filter(({ kind }) => kind !== "sometimes");
+    expect(invariants.filter((one) => locateProperty(files, one) === null).map(({ id }) => id)).toEqual([]);
+  }
+});

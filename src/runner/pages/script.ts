@@ -1,0 +1,123 @@
+import { relative, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { BuildOptions, Plugin } from "esbuild";
+import type { Patch } from "../../harness/bugs.ts";
+import { sourcesWith } from "../../loader/patched-suites.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { PackedSources } from "../../web/code/sources.ts";
+import { type PageFile, packSources, pageFileOf } from "./files.ts";
+import { instrument } from "./instrument.ts";
+
+/** The script of a page that shows the code behind its events. */
+export interface Simulator {
+  readonly script: string;
+  readonly files: readonly PageFile[];
+  readonly sources: PackedSources;
+}
+
+/** What was built before: a campaign writes many pages. */
+const SCRIPTS = new Map<string, Promise<string>>();
+const SIMULATORS = new Map<string, Promise<Simulator>>();
+
+/** Bundles the script of a page, given the source of its main module. */
+export function scriptOf(contents: string): Promise<string> {
+  const script = SCRIPTS.get(contents) ?? buildScript(contents);
+  SCRIPTS.set(contents, script);
+  return script;
+}
+
+/** The same with edits, and with probes in the models, the properties and the user's files. */
+export function simulatorOf(contents: string, patches: readonly Patch[]): Promise<Simulator> {
+  const key = JSON.stringify([contents, patches]);
+  const simulator = SIMULATORS.get(key) ?? buildSimulator(contents, patches);
+  SIMULATORS.set(key, simulator);
+  return simulator;
+}
+
+async function buildScript(contents: string): Promise<string> {
+  const { build } = await import("esbuild");
+  const { outputFiles } = await build({ ...optionsFor(contents, []), minify: true });
+  return embeddable(outputFiles[0]!.text);
+}
+
+interface SourceMap {
+  readonly sources: readonly string[];
+  readonly sourcesContent: readonly (string | null)[];
+  readonly mappings: string;
+}
+
+async function buildSimulator(contents: string, patches: readonly Patch[]): Promise<Simulator> {
+  const { build, transform } = await import("esbuild");
+  const outfile = resolve(PROJECT_ROOT, "page.js");
+  const { outputFiles } = await build({ ...optionsFor(contents, patches), sourcemap: "external", outfile });
+  const textOf = (ending: string) => outputFiles.find(({ path }) => path.endsWith(ending))!.text;
+  const map = JSON.parse(textOf(".map")) as SourceMap;
+  const inMap = map.sources.map((source, i) =>
+    source.startsWith(NEEDS_NODE_NAMESPACE)
+      ? null
+      : pageFileOf(resolve(PROJECT_ROOT, decodeURI(source)), map.sourcesContent[i] ?? ""),
+  );
+  const withProbesIn = async (probed: readonly (PageFile | null)[]): Promise<Simulator> => {
+    const { script, functions } = instrument(textOf(".js"), map.mappings, probed);
+    const { code } = await transform(script, { minify: true, target: TARGET, logLevel: "silent" });
+    const files = inMap.filter((file) => file !== null);
+    return { script: embeddable(code), files, sources: packSources(files, functions) };
+  };
+  // A few valid functions are not valid inside `try`, such as one that declares a function twice.
+  return withProbesIn(inMap).catch(() => withProbesIn(inMap.map((file) => (file?.isOwn ? null : file))));
+}
+
+const TARGET = "es2023";
+
+function optionsFor(contents: string, patches: readonly Patch[]) {
+  return {
+    stdin: { contents, resolveDir: PROJECT_ROOT, loader: "js" },
+    bundle: true,
+    write: false,
+    format: "iife",
+    platform: "browser",
+    target: TARGET,
+    jsx: "automatic",
+    jsxImportSource: "preact",
+    logLevel: "silent",
+    plugins: [edited(patches), withoutNode],
+  } satisfies BuildOptions;
+}
+
+/** A script without the texts that end its element. */
+function embeddable(script: string): string {
+  return script.replace(/<\/(script)/gi, "<\\/$1").replace(/<!--/g, "<\\!--");
+}
+
+/** Loads the models with the edits of a bug. */
+function edited(patches: readonly Patch[]): Plugin {
+  const sources = new Map([...sourcesWith(patches)].map(([url, source]) => [fileURLToPath(url), source]));
+  return {
+    name: "edits",
+    setup(bundler) {
+      bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+        const contents = sources.get(path);
+        return contents === undefined ? undefined : { contents, loader: "ts" };
+      });
+    },
+  };
+}
+
+const NEEDS_NODE_NAMESPACE = "needs-node";
+const NEEDS_NODE = `module.exports = new Proxy({}, {
+  get: (_, name) => function missing() { throw new Error(String(name) + " needs Node"); },
+});`;
+
+/** Programs on simulated hosts need Node. What `seatrial` exports beside them does not. */
+const withoutNode: Plugin = {
+  name: "without-node",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
+      const file = relative(PROJECT_ROOT, resolve(resolveDir, path));
+      return /^(dist\/)?src\/(sandbox\/|api\/cluster\/|cluster\/manifests\/files)/.test(file)
+        ? { path, namespace: NEEDS_NODE_NAMESPACE }
+        : undefined;
+    });
+    bundler.onLoad({ filter: /./, namespace: NEEDS_NODE_NAMESPACE }, () => ({ contents: NEEDS_NODE }));
+  },
+};

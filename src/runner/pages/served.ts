@@ -1,0 +1,49 @@
+import type { Control, ServedCluster } from "../../tools/serve/index.ts";
+import type { Listener } from "../../tools/serve/server/server.ts";
+import { LiveCluster } from "../../web/play/live.ts";
+import type { Request } from "../../web/play/protocol.ts";
+
+const PAGES_MAX = 10;
+
+/** Answers the page that shows a served cluster: GET has the page itself, and POST what the page asks for. */
+export function pageListener(cluster: ServedCluster, control: Control): Listener {
+  /** By the names that pages give themselves, the one that was heard of last at the end. */
+  const pages = new Map<string, LiveCluster>();
+  const pageNamed = (name: string) => {
+    const live = pages.get(name) ?? new LiveCluster(cluster, control);
+    pages.delete(name);
+    pages.set(name, live);
+    const [oldest] = pages.keys();
+    if (pages.size > PAGES_MAX && oldest !== undefined) {
+      pages.get(oldest)!.close();
+      pages.delete(oldest);
+    }
+    return live;
+  };
+  let page: Promise<string> | null = null;
+  return (request, response) => {
+    const send = (status: number, type: string, text: string) => {
+      response.writeHead(status, { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" });
+      response.end(text);
+    };
+    const fail = (error: unknown) => send(500, "text/plain", String((error as Error)?.stack ?? error));
+    if (request.method === "GET") {
+      // It is made when somebody wants to see it.
+      page ??= import("./html.ts").then(({ pageOfServed }) => pageOfServed());
+      page.then((html) => send(200, "text/html", html), fail);
+      return;
+    }
+    let body = "";
+    request.setEncoding("utf8");
+    request.on("data", (text: string) => {
+      body += text;
+    });
+    request.on("end", () => {
+      try {
+        send(200, "application/json", JSON.stringify(pageNamed(request.url ?? "").handle(JSON.parse(body) as Request)));
+      } catch (error) {
+        fail(error);
+      }
+    });
+  };
+}

@@ -1,0 +1,42 @@
+/** The options that decide the generated scenarios of a campaign. `run` and `replay` read them in the same way. */
+import process from "node:process";
+import type { CampaignPlan } from "../harness/campaign.ts";
+import type { AnySuite, Profile } from "../harness/suite.ts";
+import { manifestsBelow } from "../loader/manifests.ts";
+import { UsageError } from "../loader/usage-error.ts";
+
+/** The schedule that each value of `--schedule` puts into every generated scenario. */
+export const SCHEDULES = {
+  timed: { kind: "timed" },
+  pct: { kind: "pct", depth: 3, windowMs: 20, steps: 5000 },
+  random: { kind: "random", windowMs: 20 },
+} as const;
+
+export interface PlanOptions {
+  readonly profile: string;
+  readonly schedule?: keyof typeof SCHEDULES;
+  readonly manifests?: string;
+}
+
+/** The part of a plan that, with a seed and a number, decides a scenario. Warnings about manifests go to standard error. */
+export function scenarioSettings(
+  suite: AnySuite,
+  { profile, schedule, manifests }: PlanOptions,
+): Pick<CampaignPlan, "profile" | "focus" | "given"> {
+  const warn = (line: string) => process.stderr.write(`${line}\n`);
+  return {
+    profile: profileOf(suite, profile),
+    ...(schedule !== undefined && { focus: { schedule: SCHEDULES[schedule] } }),
+    ...(manifests !== undefined && { given: manifestsBelow(suite, manifests, warn) }),
+  };
+}
+
+/** The profile of that name. Throws UsageError when the suite does not have it. */
+export function profileOf(suite: AnySuite, name: string): Profile {
+  const profile = Object.hasOwn(suite.profiles, name) ? suite.profiles[name] : undefined;
+  if (profile === undefined)
+    throw new UsageError(
+      `--profile ${name}: suite ${suite.name} has no such profile; expected one of ${Object.keys(suite.profiles).join(", ")}`,
+    );
+  return profile;
+}

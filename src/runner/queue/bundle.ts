@@ -1,0 +1,198 @@
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { isBuiltin } from "node:module";
+import { tmpdir, userInfo } from "node:os";
+import { dirname, join, relative, resolve, sep } from "node:path";
+import process from "node:process";
+import { deserialize, serialize } from "node:v8";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { shownPath } from "../../cluster/manifests/files.ts";
+import { followImports } from "../../loader/imports.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { counted } from "../../reporters/format.ts";
+import { rootOf } from "../../sandbox/node/bundle.ts";
+
+/** The user's own files, as they travel to other machines: those of their projects, and the packages that they import. */
+export interface Parcel {
+  /** The folder that has all of them. */
+  readonly base: string;
+  readonly hash: string;
+  readonly bytes: Buffer;
+  /** What is in it, for people. */
+  readonly summary: string;
+}
+
+/** The content of a parcel, with paths from its base. */
+interface Content {
+  readonly files: readonly (readonly [path: string, bytes: Buffer])[];
+  /** Packages that npm or pnpm has linked. */
+  readonly links: readonly (readonly [path: string, target: string])[];
+}
+
+/** A queue is no file server. */
+const MEGABYTES_MAX = 200;
+
+/** Whether a file is a part of seatrial, which every worker has. */
+export function isSeatrials(file: string): boolean {
+  return file.startsWith(PROJECT_ROOT + sep) && rootOf(dirname(file)) === PROJECT_ROOT;
+}
+
+/**
+ * Packs what a worker needs to load some modules.
+ *
+ * @param entries the modules, and the main files of the programs that they simulate
+ * @param others single files that have to come along
+ * @param results files and folders that change with each run
+ * @returns null if everything is a part of seatrial
+ * @throws UsageError when an import cannot be found, or the parcel would be too large
+ */
+export async function pack(
+  entries: readonly string[],
+  others: readonly string[],
+  results: readonly string[],
+): Promise<Parcel | null> {
+  const own = entries.filter((file) => !isSeatrials(file));
+  if (own.length + others.length === 0) return null;
+  const { files, imports } = await importsOf(own);
+  const roots = [...new Set([...files, ...others].map((file) => rootOf(dirname(file))))];
+  const isResult = (file: string) => results.some((path) => file === path || file.startsWith(path + sep));
+  const ofProjects = roots.flatMap(filesOfProject).filter((file) => !isResult(file));
+  const packages = new Packages();
+  for (const [name, from] of imports) packages.add(name, from);
+  const all = [...new Set([...files, ...others, ...ofProjects, ...packages.files()])].sort();
+  const base = commonFolder([...all, ...packages.links.keys()]);
+  const path = (file: string) => relative(base, file).replaceAll("\\", "/");
+  let size = 0;
+  const contents = all.map((file): [string, Buffer] => {
+    const bytes = readFileSync(file);
+    size += bytes.length;
+    if (size > MEGABYTES_MAX * 1e6)
+      throw new UsageError(
+        `${roots.map(shownPath).join(", ")}: has more than ${MEGABYTES_MAX} MB, which is too much for a queue: move the simulation into a folder with a package.json of its own`,
+      );
+    return [path(file), bytes];
+  });
+  const links = [...packages.links].map(([link, target]): [string, string] => [path(link), path(target)]).sort();
+  const bytes = serialize({ files: contents, links } satisfies Content);
+  const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 24);
+  const summary = `the files of ${roots.join(", ")} and ${counted(packages.count, "package")}: ${(size / 1e6).toFixed(1)} MB`;
+  return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
+}
+
+/** Unpacks a parcel, unless that was done before. Returns the folder that takes the place of its base. */
+export function unpack(hash: string, bytes: Buffer): string {
+  const folder = join(tmpdir(), `seatrial-parcels-${userInfo().uid}`, hash);
+  if (existsSync(folder)) return folder;
+  const part = `${folder}.${process.pid}`;
+  const { files, links } = deserialize(gunzipSync(bytes)) as Content;
+  const place = (path: string) => {
+    const file = join(part, path);
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    return file;
+  };
+  for (const [path, content] of files) writeFileSync(place(path), content);
+  for (const [path, target] of links) symlinkSync(relative(dirname(path), target), place(path), "dir");
+  symlinkSync(PROJECT_ROOT, place("node_modules/seatrial"), "dir");
+  try {
+    renameSync(part, folder);
+  } catch (error) {
+    // Another worker was faster.
+    rmSync(part, { recursive: true });
+    if (!existsSync(folder)) throw error;
+  }
+  return folder;
+}
+
+/** The user's own files that some modules import, and the packages, each with the folder of the file that imports it. */
+async function importsOf(entries: readonly string[]): Promise<{
+  readonly files: ReadonlySet<string>;
+  readonly imports: readonly (readonly [name: string, from: string])[];
+}> {
+  const found = await followImports(entries, process.cwd()).catch(
+    (error: { readonly errors?: readonly { readonly text: string }[] }) => {
+      throw new UsageError(`The simulation cannot travel to workers: ${error.errors?.[0]?.text ?? String(error)}`);
+    },
+  );
+  const inputs = Object.entries(found).map(([path, input]) => ({ file: resolve(path), ...input }));
+  const imports = inputs.flatMap(({ file, imports }) =>
+    imports.flatMap(({ path, external }): [string, string][] => {
+      const name = /^(@[^/]+\/)?[^/#.:]+/.exec(path)?.[0];
+      return external === true && name !== undefined && !isBuiltin(path) ? [[name, dirname(file)]] : [];
+    }),
+  );
+  return { files: new Set(inputs.map(({ file }) => file)), imports };
+}
+
+/** Installed packages with everything that they depend on. */
+class Packages {
+  readonly links = new Map<string, string>();
+  readonly #folders = new Set<string>();
+
+  get count(): number {
+    return this.#folders.size;
+  }
+
+  /** @param from the folder of who imports it */
+  add(name: string, from: string): void {
+    const link = installed(name, from);
+    if (link === null || name === "seatrial") return;
+    const folder = realpathSync(link);
+    if (folder !== link) this.links.set(link, folder);
+    if (this.#folders.has(folder)) return;
+    this.#folders.add(folder);
+    const known = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Record<string, object | undefined>;
+    for (const kind of ["dependencies", "optionalDependencies", "peerDependencies"])
+      for (const needed of Object.keys(known[kind] ?? {})) this.add(needed, folder);
+  }
+
+  files(): readonly string[] {
+    return [...this.#folders].flatMap((folder) => [...filesBelow(folder)]);
+  }
+}
+
+/** Where Node finds a package. */
+function installed(name: string, from: string): string | null {
+  for (let at = from; ; at = dirname(at)) {
+    const folder = join(at, "node_modules", name);
+    if (existsSync(join(folder, "package.json"))) return folder;
+    if (dirname(at) === at) return null;
+  }
+}
+
+/** The files of a project that Git does not ignore. Without Git: all but hidden ones and packages. */
+function filesOfProject(root: string): readonly string[] {
+  const how = { cwd: root, encoding: "utf8", maxBuffer: 2 ** 28 } as const;
+  const { status, stdout } = spawnSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], how);
+  if (status !== 0) return [...filesBelow(root)];
+  const files = stdout.split("\0").filter((name) => name !== "" && !/(^|\/)node_modules\//.test(name));
+  return files.map((name) => join(root, name)).filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
+}
+
+function* filesBelow(folder: string): Generator<string> {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    if (entry.name === "node_modules" || entry.name.startsWith(".")) continue;
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) yield* filesBelow(path);
+    else if (entry.isFile()) yield path;
+  }
+}
+
+function commonFolder(files: readonly string[]): string {
+  let folder = dirname(files[0]!);
+  while (!files.every((file) => file.startsWith(folder.endsWith(sep) ? folder : folder + sep)))
+    folder = dirname(folder);
+  return folder;
+}

@@ -1,0 +1,66 @@
+import { createHash } from "node:crypto";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+import type { BatchResult, CampaignPlan } from "../../harness/campaign.ts";
+import type { Making } from "../campaign/batch-runner.ts";
+import type { CoverageSettings } from "../coverage/settings.ts";
+import type { PackedHits } from "./batch-hits.ts";
+import { PREFIX } from "./connection.ts";
+import type { OwnCode } from "./own-code.ts";
+
+/** Everything that a worker has to know of a campaign. */
+export interface Order {
+  readonly plan: CampaignPlan;
+  readonly making: Making;
+  readonly own: OwnCode;
+  /** Every batch has this many runs, so that a command that starts again finds those that are done. */
+  readonly batchRuns: number;
+  /** Left out: coverage is not measured. */
+  readonly coverage?: OrderedCoverage;
+}
+
+/** Which files workers measure. All paths are those of the command's machine. */
+export interface OrderedCoverage {
+  readonly settings: CoverageSettings;
+  /** The top of seatrial. */
+  readonly seatrial: string;
+  /** The base of the parcel; null: there is none. */
+  readonly parcel: string | null;
+}
+
+/** What a worker hands in for a batch. Hits travel with the runs, so a batch that was made twice still counts once. */
+export interface FinishedBatch extends BatchResult {
+  readonly hits?: PackedHits;
+}
+
+/** A batch of an order: the number of its first run, and how many there are. */
+export interface Batch {
+  readonly first: number;
+  readonly count: number;
+}
+
+/** How long Redis keeps what nobody asks for. */
+export const KEPT_SECONDS = 7 * 24 * 3600;
+
+export const KEYS = {
+  /** All campaigns, with the time at which their command was last there. */
+  campaigns: `${PREFIX}:campaigns`,
+  /** Written and deleted at once, to see whether Redis takes writes. */
+  probe: `${PREFIX}:probe`,
+  order: (campaign: string) => `${PREFIX}:orders:${campaign}`,
+  parcel: (hash: string) => `${PREFIX}:parcels:${hash}`,
+  finished: (hash: string) => `${PREFIX}:finished:${hash}`,
+} as const;
+
+/** Names plain data by its content. */
+export function nameOf(data: object): string {
+  return createHash("sha256").update(JSON.stringify(data)).digest("hex").slice(0, 24);
+}
+
+/** Results repeat themselves: they get about ten times smaller. */
+export function compressed(data: object): string {
+  return deflateRawSync(JSON.stringify(data)).toString("base64");
+}
+
+export function decompressed<T>(text: string): T {
+  return JSON.parse(inflateRawSync(Buffer.from(text, "base64")).toString()) as T;
+}

@@ -1,0 +1,296 @@
+import { performance } from "node:perf_hooks";
+import { type CampaignPlan, joinBatches, runCount, runsOf, scenarioOf, Tally } from "../../harness/campaign.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import type { FileHits } from "../../sandbox/node/counters.ts";
+import { unlessAborted } from "../abort.ts";
+import { type Crew, PoolCrew } from "../campaign/batch-runner.ts";
+import { type CampaignOptions, type CampaignOutcome, runCampaign, type Work } from "../campaign/batches.ts";
+import { coverageOfSuite } from "../campaign/coverage.ts";
+import { toCoverage } from "../coverage/hits.ts";
+import { readSettings } from "../coverage/settings.ts";
+import { programsOf } from "../tasks/recorded.ts";
+import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
+import type { Pool } from "../workers/pool.ts";
+import { prepareLayouts } from "./batch-hits.ts";
+import type { Parcel } from "./bundle.ts";
+import {
+  compressed,
+  decompressed,
+  KEPT_SECONDS,
+  KEYS,
+  nameOf,
+  type Order,
+  type OrderedCoverage,
+} from "./campaign-spec.ts";
+import { Channel } from "./channel.ts";
+import { type Connection, connect, describeRefusal, ignoreRefusal, PREFIX, toUsageError } from "./connection.ts";
+import { type OwnCode, type OwnFiles, packed } from "./own-code.ts";
+import { RemoteCrew } from "./remote-batch-runner.ts";
+import { type Needs, needsOf } from "./requirements.ts";
+
+/** Hands the runs of campaigns out to workers on any machine, and shrinks on this one. */
+export class Foreman implements Work {
+  readonly #connection: Connection;
+  readonly #channel: Channel;
+  readonly #pool: Pool;
+  readonly #own: OwnCode;
+  readonly #parcel: Parcel | null;
+  readonly #say: (line: string) => void;
+  readonly #needs: Needs;
+  readonly #campaigns: string[] = [];
+  readonly #suites: readonly AnySuite[];
+  readonly #modules: readonly string[];
+  readonly #coverage = new Map<string, readonly FileCoverage[]>();
+  #threads = 0;
+
+  constructor(connection: Connection, channel: Channel, setting: ForemanSetting) {
+    this.#connection = connection;
+    this.#channel = channel;
+    this.#pool = setting.pool;
+    this.#own = setting.own;
+    this.#parcel = setting.parcel;
+    this.#say = setting.say;
+    this.#suites = setting.suites ?? [];
+    this.#modules = setting.modules ?? [];
+    this.#needs = needsOf(setting.own.modules.length > 0);
+  }
+
+  /** The most threads that have worked at once. */
+  get threads(): number {
+    return this.#threads;
+  }
+
+  /** If the queue cannot make the runs, the outcome has those that were made, and an undecided one that says why. */
+  async campaign(plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome> {
+    const stop = new AbortController();
+    const signal = AbortSignal.any([options.signal, stop.signal]);
+    const outcome = await this.#campaign(plan, { ...options, signal }, (why) => stop.abort(why));
+    if (!stop.signal.aborted || options.signal.aborted) return outcome;
+    const reason = String(stop.signal.reason);
+    this.#say(`! ${plan.suite}: ${reason}`);
+    outcome.tally.add({ ...joinBatches([]), unknown: [{ run: runsOf(plan, outcome.tally.sums.runs, 1)[0]!, reason }] });
+    return { tally: outcome.tally, stoppedBy: null };
+  }
+
+  /** What workers have executed for a suite since the last call. Each run counts once, even if its batch was made twice. */
+  takeCoverage(suite: string): readonly FileCoverage[] {
+    const files = this.#coverage.get(suite) ?? [];
+    this.#coverage.delete(suite);
+    return files;
+  }
+
+  /** @param giveUp aborts the signal of the options */
+  async #campaign(
+    plan: CampaignPlan,
+    options: CampaignOptions,
+    giveUp: (why: string) => void,
+  ): Promise<CampaignOutcome> {
+    const { bail, selfCheck, runSecondsMax, secondsMax } = options;
+    const coverage = options.coverage === true ? this.#orderedCoverage() : undefined;
+    const restoreLayouts = coverage === undefined ? null : prepareLayouts();
+    const making = { bail, selfCheck, runSecondsMax, ...(coverage !== undefined && { coverage: true }) };
+    const campaign = nameOf({ plan, making, own: this.#own, needs: this.#needs, coverage });
+    const draft = { plan, making, own: this.#own, ...(coverage !== undefined && { coverage }) };
+    const order = await this.#place(campaign, draft, options, giveUp);
+    if (order === null) return { tally: new Tally(), stoppedBy: "interrupt" };
+    const crew = new RemoteCrew(this.#connection, this.#channel, campaign, {
+      batchRuns: order.batchRuns,
+      keep: () => this.#keep(campaign, order),
+      needs: this.#needs,
+      say: this.#say,
+      secondsMax,
+      bail,
+      onGiveUp: giveUp,
+    });
+    const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
+      this.#threads = Math.max(this.#threads, crew.threads);
+      options.onBatch?.(batch, tally);
+    };
+    const outcome = await runCampaign(crew, plan, { ...options, onBatch }).finally(() => crew.dismiss());
+    if (restoreLayouts !== null) await this.#keepCoverage(plan.suite, restoreLayouts(crew.takeHits()));
+    return outcome;
+  }
+
+  /** Puts an order into the queue. Returns null after an interrupt, or after a call of `giveUp`. */
+  async #place(
+    campaign: string,
+    draft: Draft,
+    options: CampaignOptions,
+    giveUp: (why: string) => void,
+  ): Promise<Order | null> {
+    const { redis, shown } = this.#connection;
+    const started = performance.now();
+    // While Redis is away, its commands wait without a limit.
+    const timer = setInterval(() => {
+      const isOver = (performance.now() - started) / 1000 > options.secondsMax;
+      if (isOver && redis.status !== "ready") giveUp(`the time is over, and ${shown} does not answer`);
+    }, 1000);
+    const place = async () => {
+      const order = await this.#orderOf(campaign, draft, options);
+      this.#campaigns.push(campaign);
+      await this.#keep(campaign, order);
+      return order;
+    };
+    try {
+      return await unlessAborted(place(), options.signal);
+    } catch (error) {
+      const refusal = describeRefusal(error);
+      if (refusal === null) throw error;
+      giveUp(`${shown} cannot be used as a queue: ${refusal}`);
+      return null;
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  #orderedCoverage(): OrderedCoverage {
+    const settings = this.#pool.coverage ?? readSettings();
+    return { settings, seatrial: PROJECT_ROOT, parcel: this.#parcel?.base ?? null };
+  }
+
+  async #keepCoverage(name: string, hits: readonly FileHits[]): Promise<void> {
+    const suite = this.#suites.find((one) => one.name === name);
+    const hit = toCoverage(hits);
+    const files = suite === undefined ? hit : await coverageOfSuite(hit, suite, this.#modules);
+    this.#coverage.set(name, mergeCodeCoverage([this.takeCoverage(name), files]));
+  }
+
+  /** Whoever finds the same violation again, in another campaign or after an interrupt, gets it shrunk. */
+  async finish(task: FinishTask): Promise<FinishedViolation> {
+    const { redis } = this.#connection;
+    const key = KEYS.finished(nameOf({ task, own: this.#own, needs: this.#needs }));
+    const known = redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
+    if (known !== null) return decompressed<FinishedViolation>(known);
+    const finished = await this.#pool.run("finish", task);
+    if (redis.status === "ready") await redis.set(key, compressed(finished), "EX", KEPT_SECONDS).catch(ignoreRefusal);
+    return finished;
+  }
+
+  /** @param isDone whether everything was reported. If not, the queue keeps what was made for the next start. */
+  async close(isDone: boolean): Promise<void> {
+    const { redis } = this.#connection;
+    if (isDone && redis.status === "ready")
+      for (const campaign of this.#campaigns) await this.#forget(campaign).catch(ignoreRefusal);
+    this.#channel.close();
+    redis.disconnect();
+  }
+
+  /** The order of a campaign that has begun before, or a new one. */
+  async #orderOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<Order> {
+    const { plan, making } = draft;
+    const { redis } = this.#connection;
+    const key = KEYS.order(campaign);
+    const known = await redis.get(key);
+    if (known !== null) return JSON.parse(known) as Order;
+    // Workers make the runs of the trial again, so its hits do not count.
+    const trial = await this.#pool.measure(() => fittingRuns(new PoolCrew(this.#pool, plan, making), plan, options));
+    await redis.set(key, JSON.stringify({ ...draft, batchRuns: trial.value }), "EX", KEPT_SECONDS, "NX");
+    // Somebody else may have begun the same campaign at the same moment.
+    return JSON.parse((await redis.get(key))!) as Order;
+  }
+
+  /** Makes sure that Redis knows what workers need: it may have started without its data. */
+  async #keep(campaign: string, order: Order): Promise<void> {
+    const { redis } = this.#connection;
+    if (redis.status !== "ready") return;
+    await redis.zadd(KEYS.campaigns, Date.now(), campaign);
+    const orderKey = KEYS.order(campaign);
+    if ((await redis.expire(orderKey, KEPT_SECONDS)) === 0)
+      await redis.set(orderKey, JSON.stringify(order), "EX", KEPT_SECONDS);
+    if (this.#parcel === null) return;
+    const parcelKey = KEYS.parcel(this.#parcel.hash);
+    if ((await redis.expire(parcelKey, KEPT_SECONDS)) === 0)
+      await redis.set(parcelKey, this.#parcel.bytes, "EX", KEPT_SECONDS);
+  }
+
+  /** Removes campaigns that nobody has gone on with for a week. */
+  async forgetAbandoned(): Promise<void> {
+    const before = Date.now() - KEPT_SECONDS * 1000;
+    for (const campaign of await this.#connection.redis.zrangebyscore(KEYS.campaigns, 0, before))
+      await this.#forget(campaign);
+  }
+
+  async #forget(campaign: string): Promise<void> {
+    const { redis, bullmq } = this.#connection;
+    const queue = new bullmq.Queue(campaign, { connection: redis, prefix: PREFIX });
+    await queue.obliterate({ force: true }).finally(() => queue.close());
+    await redis.del(KEYS.order(campaign));
+    await redis.zrem(KEYS.campaigns, campaign);
+  }
+}
+
+interface ForemanSetting {
+  readonly pool: Pool;
+  readonly own: OwnCode;
+  readonly parcel: Parcel | null;
+  readonly say: (line: string) => void;
+  /** The suites and the user's modules, which decide whose files count as coverage. */
+  readonly suites?: readonly AnySuite[];
+  readonly modules?: readonly string[];
+}
+
+/** An order before the size of its batches is known. */
+type Draft = Omit<Order, "batchRuns">;
+
+/**
+ * Connects to the queue at an address, and makes the user's own code ready to travel.
+ *
+ * @param pool calibrates and shrinks on this machine
+ * @param parts what the campaigns will run
+ * @param say tells people about workers, and what travels
+ * @throws UsageError when the queue cannot be used
+ */
+export async function openForeman(
+  address: string,
+  pool: Pool,
+  parts: readonly { readonly suite: AnySuite; readonly plan: CampaignPlan }[],
+  { modules, findings, results }: OwnFiles,
+  say: (line: string) => void,
+): Promise<Foreman> {
+  const connection = await connect(address, say);
+  let channel: Channel | null = null;
+  try {
+    channel = await Channel.open(connection.redis);
+    // Some suites bundle their programs only for their first run.
+    if (modules.length > 0) for (const { suite, plan } of parts) programsOf(suite, scenarioOf(suite, plan, 0));
+    const { own, parcel } = await packed({ modules, findings, results });
+    if (parcel !== null) say(`Workers get ${parcel.summary}`);
+    const suites = parts.map(({ suite }) => suite);
+    const foreman = new Foreman(connection, channel, { pool, own, parcel, say, suites, modules });
+    await foreman.forgetAbandoned();
+    // A Redis that is full, or a replica, still answers PING.
+    await connection.redis.set(KEYS.probe, "", "EX", 1);
+    await connection.redis.del(KEYS.probe);
+    return foreman;
+  } catch (error) {
+    channel?.close();
+    connection.redis.disconnect();
+    throw toUsageError(error, connection.shown);
+  }
+}
+
+/** A batch should take this part of all runs, within these limits: a lost batch costs little, and so does asking for one. */
+const SHARE = 1 / 200;
+const SECONDS_MIN = 0.5;
+const SECONDS_MAX = 5;
+/** Workers wait for the trial, so one of this length is always enough. */
+const TRIAL_SECONDS = 1;
+
+/**
+ * How many runs a batch should have. Makes the first runs, more each time, until they take half as long as a batch should. A
+ * shorter trial would measure code that V8 has not compiled yet, and batches would be ten times too small.
+ */
+async function fittingRuns(crew: Crew, plan: CampaignPlan, { secondsMax, signal }: CampaignOptions): Promise<number> {
+  const total = runCount(plan);
+  for (let runs = 1; ; runs *= 2) {
+    const some = runsOf(plan, 0, Math.min(runs, total));
+    const started = performance.now();
+    if ((await crew.make(some, signal)) === null) return 1;
+    const seconds = (performance.now() - started) / 1000;
+    const each = seconds / some.length;
+    const wanted = Math.min(Math.max(SECONDS_MIN, each * total * SHARE), SECONDS_MAX, secondsMax * SHARE * 4);
+    if (seconds >= Math.min(wanted / 2, TRIAL_SECONDS) || runs >= total) return Math.max(1, Math.round(wanted / each));
+  }
+}

@@ -1,0 +1,77 @@
+import { realpathSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import { bundledPrograms } from "../../sandbox/node/bundle.ts";
+import type { PatchedFinding } from "../tasks/judge.ts";
+import { isSeatrials, type Parcel, pack } from "./bundle.ts";
+
+/** The user's own part of a campaign. Files have places that mean the same on all machines. */
+export interface OwnCode {
+  /** Modules of suites. */
+  readonly modules: readonly string[];
+  readonly findings: readonly PatchedFinding[];
+  /** The hash of the parcel with the user's files; null: there are none. */
+  readonly parcel: string | null;
+}
+
+/** The same on the machine of the command. */
+export interface OwnFiles {
+  readonly modules: readonly string[];
+  readonly findings: readonly PatchedFinding[];
+  /** Files and folders that change with each run, and stay here. */
+  readonly results: readonly string[];
+}
+
+const OF_SEATRIAL = "seatrial:";
+const OF_PARCEL = "parcel:";
+
+/**
+ * Makes the user's own part of a campaign ready to travel. The suites must have been loaded: only then is it known which
+ * programs they simulate.
+ */
+export async function packed({
+  modules,
+  findings,
+  results,
+}: OwnFiles): Promise<{ readonly own: OwnCode; readonly parcel: Parcel | null }> {
+  const files = modules.map((module) => realpathSync(module));
+  const edited = findings.flatMap(({ patch }) => patch.edits.map(({ file }) => fileURLToPath(file)));
+  const others = edited.filter((file) => !isSeatrials(file));
+  const entries = files.length === 0 ? [] : [...files, ...bundledPrograms()];
+  const parcel = await pack(
+    entries,
+    others,
+    results.map((path) => resolve(path)),
+  );
+  const placed = (file: string) => {
+    const [kind, base] = isSeatrials(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_PARCEL, parcel!.base];
+    return kind + relative(base, file).replaceAll("\\", "/");
+  };
+  const moved = findings.map((finding) => withFiles(finding, (file) => placed(fileURLToPath(file))));
+  return { own: { modules: files.map(placed), findings: moved, parcel: parcel?.hash ?? null }, parcel };
+}
+
+/**
+ * Modules and findings with the paths of this machine.
+ *
+ * @param folder where the parcel was unpacked
+ */
+export function unpacked(
+  { modules, findings }: OwnCode,
+  folder: string,
+): { readonly suites: readonly string[]; readonly findings: readonly PatchedFinding[] } {
+  const found = (place: string) =>
+    place.startsWith(OF_SEATRIAL)
+      ? join(PROJECT_ROOT, place.slice(OF_SEATRIAL.length))
+      : join(folder, place.slice(OF_PARCEL.length));
+  return {
+    suites: modules.map(found),
+    findings: findings.map((finding) => withFiles(finding, (place) => pathToFileURL(found(place)).href)),
+  };
+}
+
+function withFiles(finding: PatchedFinding, move: (file: string) => string): PatchedFinding {
+  const edits = finding.patch.edits.map((edit) => ({ ...edit, file: move(edit.file) }));
+  return { ...finding, patch: { ...finding.patch, edits } };
+}

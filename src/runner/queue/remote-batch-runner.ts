@@ -1,0 +1,220 @@
+import { setMaxListeners } from "node:events";
+import { performance } from "node:perf_hooks";
+import type { Queue, QueueEvents } from "bullmq";
+import type { BatchResult } from "../../harness/campaign.ts";
+import { counted } from "../../reporters/format.ts";
+import type { FileHits } from "../../sandbox/node/counters.ts";
+import { unlessAborted } from "../abort.ts";
+import { type Crew, faultOf } from "../campaign/batch-runner.ts";
+import { HitLedger } from "../coverage/hits.ts";
+import { type Batch, decompressed, type FinishedBatch } from "./campaign-spec.ts";
+import type { Channel, Message } from "./channel.ts";
+import { type Connection, describeRefusal, ignoreRefusal, PREFIX, unlessAway } from "./connection.ts";
+import type { Needs } from "./requirements.ts";
+
+const CALL_MS = 1000;
+/** A worker that has not answered so many calls is gone. */
+const CALLS_MISSED_MAX = 5;
+/** News may get lost, and so may the whole content of a Redis that is not persistent. */
+const RECHECK_MS = 2000;
+/** How many calls to wait before people are told that there is no worker. */
+const LONELY_CALLS = 3;
+/** For how many calls Redis may refuse commands before the campaign gives up. A failover takes a few seconds. */
+const REFUSED_CALLS_MAX = 10;
+
+export interface RemoteCrewSetting {
+  readonly batchRuns: number;
+  readonly needs: Needs;
+  /** Is called every second, and makes sure that Redis still knows the order. */
+  readonly keep: () => Promise<void>;
+  readonly say: (line: string) => void;
+  /** After this time, nobody waits for workers that are not there. */
+  readonly secondsMax?: number;
+  /** Whether the campaign stops at its first violation. */
+  readonly bail?: boolean;
+  /** Is called once, when waiting has no use. The crew makes no more runs. */
+  readonly onGiveUp?: (why: string) => void;
+}
+
+/** Workers on any machine that take the batches of one campaign from the queue. */
+export class RemoteCrew implements Crew {
+  readonly batchRuns: number;
+  readonly #connection: Connection;
+  readonly #channel: Channel;
+  readonly #campaign: string;
+  readonly #call: () => void;
+  readonly #say: (line: string) => void;
+  readonly #queue: Queue<Batch, string>;
+  readonly #events: QueueEvents;
+  /** Who waits for which batch. */
+  readonly #waiting = new Map<string, () => void>();
+  readonly #helpers = new Map<string, { readonly threads: number; readonly heardAt: number }>();
+  readonly #refusals = new Map<string, string>();
+  readonly #timer: NodeJS.Timeout;
+  readonly #deafen: () => void;
+  readonly #setting: RemoteCrewSetting;
+  readonly #started = performance.now();
+  readonly #ledger = new HitLedger();
+  readonly #hopeless = new AbortController();
+  /** The first and the last call during which Redis has refused commands without a longer pause. */
+  #refused: { readonly since: number; readonly last: number } | null = null;
+  #hadWorkers = false;
+  #calls = 0;
+  #told = 0;
+
+  constructor(connection: Connection, channel: Channel, campaign: string, setting: RemoteCrewSetting) {
+    const { redis, bullmq } = connection;
+    this.#connection = connection;
+    this.#channel = channel;
+    this.#campaign = campaign;
+    this.#say = setting.say;
+    this.#setting = setting;
+    setMaxListeners(0, this.#hopeless.signal);
+    this.batchRuns = setting.batchRuns;
+    const options = { connection: redis, prefix: PREFIX };
+    this.#queue = new bullmq.Queue(campaign, { ...options, streams: { events: { maxLen: 1000 } } });
+    this.#events = new bullmq.QueueEvents(campaign, options);
+    // The connection itself tells people when Redis is away.
+    this.#queue.on("error", () => {});
+    this.#events.on("error", () => {});
+    for (const event of ["completed", "failed"] as const)
+      this.#events.on(event, ({ jobId }: { readonly jobId: string }) => this.#waiting.get(jobId)?.());
+    this.#deafen = channel.listen((message) => this.#hear(message));
+    this.#call = () => {
+      this.#calls++;
+      setting.keep().catch((error) => this.#noteRefusal(error));
+      channel.say({ kind: "call", campaign, needs: setting.needs });
+      this.#tell();
+      this.#checkTime();
+    };
+    this.#timer = setInterval(this.#call, CALL_MS);
+    this.#call();
+  }
+
+  /** The worker threads that are there. */
+  get threads(): number {
+    return [...this.#helpers.values()].reduce((sum, { threads }) => sum + threads, 0);
+  }
+
+  /** Whoever has made a batch finds the next one without waiting. */
+  get places(): number {
+    return 4 + 2 * this.threads;
+  }
+
+  async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
+    const batch = { firstRun: runs[0]!, isViolated: false };
+    const addHits = this.#ledger.begin(this.#setting.bail === true ? batch : null);
+    // While Redis is away, its commands wait without a limit.
+    const finished = await unlessAborted(unlessAborted(this.#make(runs, giveUp), giveUp), this.#hopeless.signal);
+    if (finished === null) {
+      addHits([]);
+      return null;
+    }
+    const { hits = [], ...made } = finished;
+    batch.isViolated = made.violations.length > 0;
+    addHits(hits.map(({ layout, counts }) => ({ layout, counts: Float64Array.from(counts) })));
+    return made;
+  }
+
+  /** The hits of all batches so far, without the layouts of models. */
+  takeHits(): readonly FileHits[] {
+    return this.#ledger.take();
+  }
+
+  async #make(runs: readonly number[], giveUp: AbortSignal): Promise<FinishedBatch | null> {
+    const [first, count] = [runs[0]!, runs.length];
+    const id = `runs-${first}`;
+    while (!giveUp.aborted && !this.#hopeless.signal.aborted) {
+      try {
+        const job = await this.#queue.getJob(id);
+        if (job === undefined) await this.#queue.add("runs", { first, count }, { jobId: id, attempts: 3 });
+        else if (typeof job.returnvalue === "string") return decompressed<FinishedBatch>(job.returnvalue);
+        else if (job.finishedOn !== undefined)
+          return faultOf(first, `no worker could make the ${counted(count, "run")} from here on: ${job.failedReason}`);
+      } catch (error) {
+        if (!this.#noteRefusal(error)) throw error;
+      }
+      await this.#news(id, giveUp);
+    }
+    return null;
+  }
+
+  /** Gives up if Redis keeps refusing commands. Returns false if the error is not such a refusal. */
+  #noteRefusal(error: unknown): boolean {
+    const refusal = describeRefusal(error);
+    if (refusal === null) return false;
+    const why = `${this.#connection.shown} cannot be used as a queue: ${refusal}`;
+    const before = this.#refused;
+    const isNew = before === null || this.#calls - before.last > CALLS_MISSED_MAX;
+    this.#refused = { since: isNew ? this.#calls : before.since, last: this.#calls };
+    if (isNew) this.#say(`! ${why}. Trying again for ${(REFUSED_CALLS_MAX * CALL_MS) / 1000} s.`);
+    if (this.#calls - this.#refused.since >= REFUSED_CALLS_MAX) this.#giveUp(why);
+    return true;
+  }
+
+  /** Gives up if the time is over, and nobody is there to finish the batches under way. */
+  #checkTime(): void {
+    const { secondsMax = Number.POSITIVE_INFINITY } = this.#setting;
+    const isOver = (performance.now() - this.#started) / 1000 > secondsMax;
+    if (!isOver || this.#helpers.size > 0 || this.#calls <= CALLS_MISSED_MAX) return;
+    const { redis, shown } = this.#connection;
+    const [refusal] = this.#refusals.values();
+    if (redis.status !== "ready") this.#giveUp(`the time is over, and ${shown} does not answer`);
+    else if (this.#hadWorkers && refusal === undefined) this.#giveUp("the time is over, and no worker is left");
+    else if (refusal !== undefined) this.#giveUp(`the time is over, and no worker can help: ${refusal}`);
+    else this.#giveUp(`no worker came within ${secondsMax} s. On each machine: npx seatrial worker ${shown}`);
+  }
+
+  #giveUp(why: string): void {
+    if (this.#hopeless.signal.aborted) return;
+    this.#setting.onGiveUp?.(why);
+    this.#hopeless.abort();
+  }
+
+  /** Lets the workers go. What they have made stays in the queue. */
+  async dismiss(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#deafen();
+    for (const wake of [...this.#waiting.values()]) wake();
+    const { redis } = this.#connection;
+    if (redis.status === "ready") await unlessAway(redis, this.#queue.drain().catch(ignoreRefusal));
+    this.#channel.say({ kind: "over", campaign: this.#campaign });
+    await unlessAway(redis, Promise.all([this.#events.close(), this.#queue.close()]));
+  }
+
+  /** Waits until there may be something new about a batch. */
+  #news(id: string, giveUp: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const done = () => {
+        clearTimeout(timer);
+        this.#waiting.delete(id);
+        giveUp.removeEventListener("abort", done);
+        resolve();
+      };
+      const timer = setTimeout(done, RECHECK_MS);
+      this.#waiting.set(id, done);
+      giveUp.addEventListener("abort", done);
+    });
+  }
+
+  #hear(message: Message): void {
+    if (message.campaign !== this.#campaign) return;
+    if (message.kind === "here") this.#helpers.set(message.worker, { threads: message.threads, heardAt: this.#calls });
+    if (message.kind !== "refusal" || this.#refusals.has(message.worker)) return;
+    this.#refusals.set(message.worker, message.why);
+    this.#say(`! ${message.worker} cannot help: ${message.why}`);
+  }
+
+  /** Says how many workers there are, when that has changed. */
+  #tell(): void {
+    for (const [worker, { heardAt }] of this.#helpers)
+      if (this.#calls - heardAt > CALLS_MISSED_MAX) this.#helpers.delete(worker);
+    const { size } = this.#helpers;
+    this.#hadWorkers ||= size > 0;
+    if (size === 0 && this.#calls === LONELY_CALLS)
+      this.#say(`There is no worker yet. On each machine: npx seatrial worker ${this.#connection.shown}`);
+    if (size === this.#told) return;
+    this.#told = size;
+    this.#say(size === 0 ? "No worker is left" : `${counted(size, "worker")} with ${counted(this.threads, "thread")}`);
+  }
+}

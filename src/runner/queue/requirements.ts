@@ -1,0 +1,49 @@
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../../loader/project.ts";
+
+/** What a worker must have, so that its runs are those of the command. */
+export interface Needs {
+  readonly seatrial: string;
+  /** A hash of seatrial's sources: two checkouts may have the same version. */
+  readonly sources: string;
+  /** Node's own library is a part of runs with programs; null: any version. */
+  readonly node: string | null;
+}
+
+/** @param hasOwnCode whether the campaign has modules of the user */
+export function needsOf(hasOwnCode: boolean): Needs {
+  return { seatrial: VERSION, sources: sourcesHash(), node: hasOwnCode ? NODE_VERSION : null };
+}
+
+/** Why this process cannot make the runs of a campaign, or null if it can. */
+export function misfit(needs: Needs): string | null {
+  const own = needsOf(needs.node !== null);
+  if (own.seatrial !== needs.seatrial)
+    return `the campaign needs seatrial ${needs.seatrial}, and this is ${own.seatrial}: install the same version`;
+  if (own.sources !== needs.sources)
+    return `the campaign needs the sources ${needs.sources} of seatrial ${needs.seatrial}, and these are ${own.sources}: install seatrial from the same commit`;
+  if (own.node !== needs.node)
+    return `the campaign runs programs, which depend on Node's own library: it needs Node ${needs.node}, and this is ${own.node}`;
+  return null;
+}
+
+/** Files that only a checkout has, or that no run depends on. */
+const OTHERS =
+  /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|scheduling[\\/]tables|bench|node_modules)[\\/]|^packages[\\/]/;
+
+let hash: string | null = null;
+
+function sourcesHash(): string {
+  if (hash !== null) return hash;
+  const digest = createHash("sha256");
+  for (const folder of ["models", "properties", "src", "examples"]) {
+    const root = join(PROJECT_ROOT, folder);
+    const names = existsSync(root) ? readdirSync(root, { recursive: true, encoding: "utf8" }) : [];
+    for (const name of names.filter((file) => /\.(tsx?|m?js)$/.test(file) && !OTHERS.test(file)).sort())
+      digest.update(`${folder}/${name.replaceAll("\\", "/")}\n`).update(readFileSync(join(root, name)));
+  }
+  hash = digest.digest("hex").slice(0, 12);
+  return hash;
+}

@@ -1,0 +1,219 @@
+import { setMaxListeners } from "node:events";
+import { realpathSync } from "node:fs";
+import { hostname } from "node:os";
+import process from "node:process";
+import type { Worker } from "bullmq";
+import { runsOf } from "../../harness/campaign.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { counted } from "../../reporters/format.ts";
+import { PoolCrew } from "../campaign/batch-runner.ts";
+import type { CoverageSettings } from "../coverage/settings.ts";
+import { Pool } from "../workers/pool.ts";
+import { packHits } from "./batch-hits.ts";
+import { unpack } from "./bundle.ts";
+import { type Batch, compressed, type FinishedBatch, KEYS, type Order, type OrderedCoverage } from "./campaign-spec.ts";
+import { Channel } from "./channel.ts";
+import { type Connection, PREFIX, unlessAway } from "./connection.ts";
+import { unpacked } from "./own-code.ts";
+import { misfit } from "./requirements.ts";
+
+/** How long to look for another campaign after one that this worker cannot help. */
+const SECONDS_TO_FIND_ANOTHER = 3;
+/** A command that has not called for so long is gone. Its workers finish what is in the queue. */
+const SILENCE_SECONDS = 15;
+
+/**
+ * The batches of a worker that was killed go to others when their locks have expired. This is BullMQ's default: with a shorter
+ * one, a busy machine or a slow network makes batches run twice.
+ */
+const LOCK_MS = 30_000;
+const STALLED_CHECK_MS = 1000;
+/** How many workers may disappear with a batch before it counts as an error. */
+const LOSSES_MAX = 10;
+
+/** Makes runs for campaigns on a queue, one campaign after the other. */
+export class Helper {
+  readonly #connection: Connection;
+  readonly #channel: Channel;
+  readonly #threads: number;
+  readonly #signal: AbortSignal;
+  readonly #say: (line: string) => void;
+  readonly #name = `${hostname()}:${process.pid}`;
+  /** Campaigns that this worker cannot help, and why. */
+  readonly #refused = new Map<string, string>();
+
+  private constructor(connection: Connection, channel: Channel, threads: number, setting: HelperSetting) {
+    this.#connection = connection;
+    this.#channel = channel;
+    this.#threads = threads;
+    this.#signal = setting.signal;
+    this.#say = setting.say;
+  }
+
+  /**
+   * Works until the signal is aborted.
+   *
+   * @throws UsageError when there are only campaigns that this worker cannot help
+   */
+  static async work(connection: Connection, threads: number, setting: HelperSetting): Promise<void> {
+    const channel = await Channel.open(connection.redis);
+    try {
+      const helper = new Helper(connection, channel, threads, setting);
+      for (let next = await helper.#next(); next !== null; next = await helper.#next()) await helper.#help(next);
+    } finally {
+      channel.close();
+    }
+  }
+
+  /** Waits for a campaign that this worker can help. */
+  #next(): Promise<string | null> {
+    return new Promise((resolve, reject) => {
+      let timer: NodeJS.Timeout | undefined;
+      const end = (then: () => void) => {
+        clearTimeout(timer);
+        deafen();
+        this.#signal.removeEventListener("abort", onAbort);
+        then();
+      };
+      const onAbort = () => end(() => resolve(null));
+      const deafen = this.#channel.listen((message) => {
+        if (message.kind !== "call") return;
+        const { campaign, needs } = message;
+        const why = this.#refused.get(campaign) ?? misfit(needs);
+        if (why === null) return end(() => resolve(campaign));
+        if (!this.#refused.has(campaign)) this.#refuse(campaign, why);
+        const giveUp = () => end(() => reject(new UsageError(`This worker cannot help: ${why}`)));
+        timer ??= setTimeout(giveUp, SECONDS_TO_FIND_ANOTHER * 1000);
+      });
+      if (this.#signal.aborted) onAbort();
+      else this.#signal.addEventListener("abort", onAbort);
+    });
+  }
+
+  #refuse(campaign: string, why: string): void {
+    this.#refused.set(campaign, why);
+    this.#channel.say({ kind: "refusal", campaign, worker: this.#name, why });
+  }
+
+  async #help(campaign: string): Promise<void> {
+    const text = await this.#connection.redis.get(KEYS.order(campaign));
+    // It has ended in the meantime, or belongs to another database of this Redis.
+    if (text === null) return;
+    const order = JSON.parse(text) as Order;
+    let busy = 0;
+    const whileBusy = async <T>(work: () => Promise<T>): Promise<T> => {
+      busy++;
+      return work().finally(() => void busy--);
+    };
+    // The command should know that somebody comes, even while the suite loads.
+    const attendance = this.#attend(campaign, () => busy > 0);
+    try {
+      const pool = await whileBusy(() => this.#poolFor(order));
+      const crew = new PoolCrew(pool, order.plan, order.making);
+      const { index, of } = order.plan.shard;
+      const left = new AbortController();
+      setMaxListeners(0, left.signal);
+      const make = ({ first, count }: Batch) => crew.make(runsOf(order.plan, (first - index) / of, count), left.signal);
+      const worker = this.#workerOf(campaign, async (batch) => {
+        const { value: made, hits } = await whileBusy(() => pool.measure(() => make(batch)));
+        if (made === null) throw new Error("its worker has left");
+        return compressed({ ...made, ...(hits.length > 0 && { hits: packHits(hits) }) } satisfies FinishedBatch);
+      });
+      const { suite, seed } = order.plan;
+      this.#say(`${suite}, seed ${seed}: helping with ${counted(this.#threads, "thread")}`);
+      await attendance.over;
+      // Without Redis, no batch can be handed in. Others make them when it is back.
+      const { redis } = this.#connection;
+      await unlessAway(redis, worker.close(redis.status !== "ready"));
+      left.abort();
+      await pool.close();
+      this.#say(`${suite}: done`);
+    } catch (error) {
+      const [why] = (error as Error).message.split("\n");
+      this.#refuse(campaign, `it cannot load the suite ${order.plan.suite}: ${why}`);
+    } finally {
+      attendance.end();
+    }
+  }
+
+  /** Threads that have loaded the suite of an order. */
+  async #poolFor({ own, plan, coverage }: Order): Promise<Pool> {
+    const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(KEYS.parcel(own.parcel));
+    const folder = bytes === null ? "" : unpack(own.parcel!, bytes);
+    const pool = new Pool({
+      workers: this.#threads,
+      ...unpacked(own, folder),
+      coverage: coverage !== undefined && settingsOf(coverage, folder),
+    });
+    try {
+      await pool.load(plan.suite);
+      return pool;
+    } catch (error) {
+      await pool.close();
+      throw error;
+    }
+  }
+
+  /** Takes batches of a campaign from the queue, as many at once as there are threads. */
+  #workerOf(campaign: string, make: (batch: Batch) => Promise<string>): Worker<Batch, string> {
+    const { redis, bullmq } = this.#connection;
+    const worker = new bullmq.Worker<Batch, string>(campaign, ({ data }) => make(data), {
+      connection: redis,
+      prefix: PREFIX,
+      concurrency: this.#threads,
+      lockDuration: LOCK_MS,
+      stalledInterval: STALLED_CHECK_MS,
+      maxStalledCount: LOSSES_MAX,
+    });
+    const told = new Set<string>();
+    worker.on("error", ({ message }) => {
+      // The connection itself tells people when Redis is away.
+      if (redis.status !== "ready") return;
+      // Another worker has taken over, because Redis was away, or the campaign has ended.
+      if (/^(Missing (lock|key)|could not renew lock)/.test(message) || told.has(message)) return;
+      told.add(message);
+      this.#say(`! ${message}`);
+    });
+    return worker;
+  }
+
+  /** Answers the calls of a campaign until it is over, or until its command has disappeared and there is nothing to do. */
+  #attend(campaign: string, isBusy: () => boolean): { readonly over: Promise<void>; end(): void } {
+    let silence = 0;
+    let end = () => {};
+    const over = new Promise<void>((resolve) => {
+      const timer = setInterval(() => {
+        if (this.#connection.redis.status === "ready") silence++;
+        if (silence > SILENCE_SECONDS && !isBusy()) end();
+      }, 1000);
+      const deafen = this.#channel.listen((message) => {
+        if (message.campaign !== campaign) return;
+        if (message.kind === "over") end();
+        if (message.kind !== "call") return;
+        silence = 0;
+        this.#channel.say({ kind: "here", campaign, worker: this.#name, threads: this.#threads });
+      });
+      end = () => {
+        clearInterval(timer);
+        deafen();
+        this.#signal.removeEventListener("abort", end);
+        resolve();
+      };
+      if (this.#signal.aborted) end();
+      else this.#signal.addEventListener("abort", end);
+    });
+    return { over, end };
+  }
+}
+
+/** @param folder where the parcel was unpacked */
+function settingsOf({ settings, seatrial, parcel }: OrderedCoverage, folder: string): CoverageSettings {
+  const ofParcel = parcel === null ? [] : [{ here: realpathSync(folder), there: parcel }];
+  return { ...settings, copies: [...ofParcel, { here: PROJECT_ROOT, there: seatrial }] };
+}
+
+export interface HelperSetting {
+  readonly signal: AbortSignal;
+  readonly say: (line: string) => void;
+}

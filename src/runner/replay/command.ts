@@ -1,0 +1,106 @@
+/** The `seatrial replay` commands that reports print. None of them needs a file that the campaign wrote. */
+
+import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../../loader/corpus.ts";
+import { type Found, projectPath, quoted, suitesOptions } from "../failure-files.ts";
+import type { FinishedViolation } from "../tasks/tasks.ts";
+import { scenarioDigest, withoutDefaults } from "./compact.ts";
+import { encodeInline } from "./inline.ts";
+
+/** The options of a campaign that a replay must repeat. */
+export interface ReplaySettings {
+  /** The user's own modules of suites. */
+  readonly modules: readonly string[];
+  /** The paths of `--findings`. */
+  readonly findings?: readonly string[] | undefined;
+  readonly schedule?: string | undefined;
+  readonly manifests?: string | undefined;
+}
+
+/** A run whose scenario is known. Without `hash`, it ended with an error or was not recorded. */
+interface KnownRun {
+  readonly scenario: Scenario;
+  readonly hash?: string | undefined;
+}
+
+/** The longest scenario that is preferred to a seed: Windows' shell takes 8,191 characters. */
+const INLINE_LENGTH_PREFERRED = 7000;
+/** Linux takes 131,072 bytes in one argument. */
+const INLINE_LENGTH_MAX = 120_000;
+/** The digits of a trace hash in `--check`. */
+const TRACE_DIGITS = 8;
+
+/** Builds the replay commands of one suite in one campaign. */
+export class ReplayCommands {
+  readonly #suite: AnySuite;
+  readonly #settings: ReplaySettings;
+
+  constructor(suite: AnySuite, settings: ReplaySettings) {
+    this.#suite = suite;
+    this.#settings = settings;
+  }
+
+  /**
+   * The command for a violation. It names the seed where that alone decides the scenario. A user's simulation generates its
+   * faults from what the program does, so the same seed may give another scenario after a fix; and manifests may have been
+   * rendered on the machine of the campaign. These commands carry the scenario, as do those of scenarios that no seed gives.
+   *
+   * @param finished the violation after shrinking; null if it was not shrunk
+   * @returns null if the scenario has no seed, and a command cannot carry it
+   */
+  forViolation(found: Found, finished: FinishedViolation | null): string | null {
+    const { modules, manifests } = this.#settings;
+    const bySeed = found.origin === null ? null : this.forRun(found.origin, found, true);
+    if (bySeed !== null && modules.length === 0 && manifests === undefined) return bySeed;
+    const inline = finished?.shrinking ? this.#forScenario(finished, false) : this.#forScenario(found, true);
+    return inline === null || (bySeed !== null && inline.length > INLINE_LENGTH_PREFERRED) ? bySeed : inline;
+  }
+
+  /** @param run null if the scenario could not be generated, so that there is nothing to verify */
+  forRun({ seed, profile, run: number }: NonNullable<Found["origin"]>, run: KnownRun | null, shrink = false): string {
+    const { schedule, manifests } = this.#settings;
+    return this.#command(
+      [
+        `--suite ${quoted(this.#suite.name)} --seed ${seed} --profile ${quoted(profile)} --run ${number}`,
+        ...(schedule === undefined ? [] : [`--schedule ${schedule}`]),
+        ...(manifests === undefined ? [] : [`--manifests ${quoted(projectPath(manifests))}`]),
+      ].join(" "),
+      run,
+      shrink,
+    );
+  }
+
+  /** The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log. */
+  #forScenario(run: KnownRun, shrink: boolean): string | null {
+    if (holdsSecretValues(run.scenario)) return null;
+    const { title: _title, module: _module, ...scenario } = run.scenario;
+    const word = encodeInline(withoutDefaults(this.#suite, scenario));
+    if (word.length > INLINE_LENGTH_MAX) return null;
+    return this.#command(`--inline ${word}`, run, shrink);
+  }
+
+  /** The command for a file of the corpus. Only named scenarios are in every checkout; other files travel in the command. */
+  forEntry(entry: CorpusEntry, hash: string | undefined, shrink = false): string {
+    const run = { scenario: scenarioOfEntry(entry), hash };
+    const inline = isNamedScenario(entry) ? null : this.#forScenario(run, shrink);
+    return inline ?? this.#command(quoted(projectPath(entry.file)), run, shrink);
+  }
+
+  #command(subject: string, run: KnownRun | null, shrink: boolean): string {
+    const { modules, findings = [] } = this.#settings;
+    const findingsOption = findings.map((path) => ` --findings ${quoted(projectPath(path))}`).join("");
+    const trace = run?.hash === undefined ? "" : `.${run.hash.slice(0, TRACE_DIGITS)}`;
+    const check = run === null ? "" : ` --check ${scenarioDigest(this.#suite, run.scenario)}${trace}`;
+    return `npx seatrial replay ${subject}${suitesOptions(modules)}${findingsOption}${check}${shrink ? " --shrink" : ""}`;
+  }
+}
+
+/** What `replay --check` verifies. */
+export interface ReplayCheck {
+  /** The digest of the scenario. */
+  readonly scenario: string;
+  /** The beginning of the trace hash of the reported run. */
+  readonly trace: string | undefined;
+}

@@ -1,0 +1,83 @@
+/** Regression scenarios: what `replay --save` writes. */
+import { dirname, join, resolve } from "node:path";
+import { Document, isScalar, isSeq, visit } from "yaml";
+import type { Verdict } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { printable, shortened } from "../../narration/text.ts";
+import { wrapped } from "../../reporters/format.ts";
+import { projectPath, propertySlug } from "../failure-files.ts";
+import { scenarioDigest, withoutDefaults } from "./compact.ts";
+
+/** A scenario to keep, and what is known of it. */
+export interface Regression {
+  readonly suite: AnySuite;
+  readonly scenario: Scenario;
+  /** The verdict of its run today; null if the run ended with an error. */
+  readonly verdict: Verdict | null;
+  /** The known finding that explains its violation. */
+  readonly finding: string | undefined;
+  /** The property that it violated when its failure file was written. */
+  readonly formerly?: string | undefined;
+  /** The user's module that defines the suite. */
+  readonly module: string | undefined;
+}
+
+const LINE_WIDTH = 120;
+const EXPLANATION_LENGTH_MAX = 600;
+
+/** The directory whose scenarios every campaign of the suite tries first. */
+export function scenarioDirectory(suite: AnySuite): string {
+  return join("scenarios", suite.name);
+}
+
+/** Whether campaigns that start in the current directory try the file. */
+export function isInCorpus(suite: AnySuite, file: string): boolean {
+  return resolve(dirname(file)) === resolve(scenarioDirectory(suite)) && /\.(ya?ml|json)$/.test(file);
+}
+
+/** Where a regression is saved by default. The same scenario always gets the same name. */
+export function regressionFile({ suite, scenario, verdict }: Regression): string {
+  const property = verdict?.kind === "violated" ? `${propertySlug(suite.name, verdict.violation.property)}-` : "";
+  return join(scenarioDirectory(suite), `regression-${property}${scenarioDigest(suite, scenario).slice(0, 6)}.yaml`);
+}
+
+/** A short YAML scenario that fails until the violation is fixed. */
+export function renderRegression({ suite, scenario, verdict, finding, module, formerly }: Regression): string {
+  const violation = verdict?.kind === "violated" ? verdict.violation : null;
+  const property = violation?.property ?? formerly;
+  const { title, expect, module: _module, ...rest } = scenario;
+  const { suite: name, seed, system, workload, faults, phases, ...profiles } = withoutDefaults(suite, rest);
+  const document = new Document({
+    suite: name,
+    module: module === undefined ? undefined : projectPath(module),
+    title: title ?? (property === undefined ? "A replayed run" : `Regression of ${property}`),
+    ...{ seed, system, ...profiles, workload, faults, phases },
+    expect: expect ?? expectationOf(property, finding),
+  });
+  // One line for each fault, operation or small group of settings, as in the scenarios that people write.
+  visit(document, {
+    Collection(_key, node, path) {
+      const isListOfActions = isSeq(node) && path.length <= 3 && !node.items.every(isScalar);
+      const indentation = path.length + 12;
+      if (path.length > 1 && !isListOfActions && flowLength(node.toJSON()) + indentation <= LINE_WIDTH)
+        node.flow = true;
+    },
+  });
+  const explanation = violation === null ? null : shortened(printable(violation.explanation), EXPLANATION_LENGTH_MAX);
+  const comment = explanation === null ? "" : `${wrapped(`When it was saved: ${explanation}`, LINE_WIDTH, "# ")}\n`;
+  return comment + document.toString({ lineWidth: 0 });
+}
+
+function expectationOf(property: string | undefined, finding: string | undefined): object {
+  if (property === undefined) return { verdict: "holds" };
+  if (finding === undefined) return { verdict: "holds", regressionOf: property };
+  return { verdict: "violated", property, finding };
+}
+
+/** About how long a value is on one line of YAML. */
+function flowLength(value: unknown): number {
+  return JSON.stringify(value)
+    .replaceAll('"', "")
+    .replace(/[:,{}]/g, "$& ").length;
+}

@@ -1,0 +1,179 @@
+import { isConditionError } from "../../harness/condition-error.ts";
+import type { Failure } from "../../harness/failure.ts";
+import type { Finding } from "../../harness/known-findings.ts";
+import type { RunResult, Violation } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { mismatchOf } from "../../loader/corpus.ts";
+import { NODE_VERSION, VERSION } from "../../loader/project.ts";
+import type { LoadedScenario } from "../../loader/scenarios.ts";
+import { actorsOf, beforeText, Columns } from "../../narration/render.ts";
+import { printable, printableLines, shortened } from "../../narration/text.ts";
+import { count, counted, duration, wrapped } from "../../reporters/format.ts";
+import { nameOfFinding } from "../../reporters/known.ts";
+import type { Paint } from "../../reporters/text.ts";
+import { renderLine } from "../../simulator/trace.ts";
+import type { Retold } from "../tasks/replay.ts";
+
+/** The scenario that is replayed, and where it comes from. */
+export interface Subject {
+  readonly name: string;
+  readonly suite: AnySuite;
+  readonly scenario: Scenario;
+  /** The recorded failure, if the scenario comes from a failure file. */
+  readonly failure: Failure | null;
+  /** The scenario file, if it comes from one: it may say what it expects. */
+  readonly loaded: LoadedScenario | null;
+}
+
+/** The scenario, and the outcome of its run. */
+export interface Replayed extends Subject {
+  readonly retold: Retold;
+  /** The known findings that explain its violation. */
+  readonly known: readonly Finding[];
+  /** The maximum length of a line. */
+  readonly width: number;
+  readonly paint: Paint;
+}
+
+/** The first screen: the verdict, and the story of a violation. */
+export function verdictOf(replayed: Replayed): string[] {
+  const { name, failure, suite, retold, paint, width } = replayed;
+  const title = printable(
+    failure === null || failure.bug === null ? name : `${name}, with the seeded bug ${failure.bug}`,
+  );
+  const { outcome } = retold;
+  if (outcome.kind === "fault") {
+    const kind = isConditionError(outcome.message)
+      ? `${paint.bad("ERROR")} in a condition`
+      : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
+    const message = `  ${kind}: ${printableLines(outcome.message)}`;
+    const before = `  The trace has ${counted(retold.lines, "line")} before the error; --tail 40 shows the last ones.`;
+    return [title, message, ...(retold.lines > 0 ? [before] : [])];
+  }
+  const { verdict } = outcome.result;
+  switch (verdict.kind) {
+    case "holds":
+      return [title, `  ${paint.good("HOLDS")}: ${counted(suite.properties.length, "property", "properties")} checked`];
+    case "unknown":
+      return [title, `  ${paint.doubtful("UNDECIDED")}: ${printable(verdict.reason)}`];
+    case "violated":
+      return [
+        title,
+        ...violationText(verdict.violation, replayed),
+        ...storyText(retold, width),
+        ...evidenceText(verdict.violation, replayed),
+      ];
+  }
+}
+
+function violationText(violation: Violation, { paint, width, known }: Replayed): string[] {
+  const { property, explanation, event, atUs } = violation;
+  return [
+    `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${count(event)}`,
+    wrapped(printable(explanation), width, "  "),
+    ...known.map((finding) =>
+      paint.good(
+        wrapped(
+          printable(`Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`),
+          width,
+          "  ",
+        ),
+      ),
+    ),
+  ];
+}
+
+/** The values that prove the violation, and the source of the property. */
+function evidenceText({ property, evidence }: Violation, { suite, paint, width }: Replayed): string[] {
+  const source = suite.properties.find(({ id }) => id === property)?.source;
+  const isEmpty = (value: unknown) => value === "" || value === null || (Array.isArray(value) && value.length === 0);
+  const figures = Object.entries(evidence).filter(([, value]) => !isEmpty(value));
+  return [
+    ...(figures.length === 0 ? [] : ["  Evidence:"]),
+    ...figures.map(([key, value]) => shortened(printable(`    ${key}: ${JSON.stringify(value) ?? ""}`), width)),
+    ...(source === undefined ? [] : [paint.faint(wrapped(`Source: ${printable(source)}`, width, "  "))]),
+  ];
+}
+
+/** The events that led to a violation. Their times count from the violation. */
+function storyText(retold: Retold, width: number): string[] {
+  const lines = storyLines(retold, width);
+  return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
+}
+
+/** How a story is made for a report, whose reader's terminal is not known. */
+export const STORY_FORMAT = { json: false, all: false, width: 120 } as const;
+
+/** The lines of a story; none if the run has no violation. */
+export function storyLines({ story, outcome }: Retold, width: number): string[] {
+  if (story.length === 0 || outcome.kind !== "ended" || outcome.result.verdict.kind !== "violated") return [];
+  const { atUs } = outcome.result.verdict.violation;
+  const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
+  const columns = new Columns(width, actors);
+  const times = story.map((line) => beforeText(atUs - line.atUs));
+  const longest = 2 + Math.max(...times.map(({ length }) => length));
+  return story.flatMap((line, i) => columns.line(times[i]!.padStart(longest), line, 1, true).split("\n"));
+}
+
+/** A hint that the trace is not complete. */
+export function leftOutOf({ leftOut }: Retold): string[] {
+  return leftOut === 0
+    ? []
+    : [`  ${counted(leftOut, "line")} with heartbeats, renewals and acknowledgements hidden; --all shows them.`];
+}
+
+/** The figures of the run, and whether it went as recorded or expected. */
+export function factsOf(replayed: Replayed): string[] {
+  const { retold, failure, loaded, known, paint, width } = replayed;
+  if (retold.outcome.kind === "fault") return [];
+  const { result } = retold.outcome;
+  const { hash, events, virtualUs, struck, reached, excuse } = result;
+  const faults = Object.entries(struck).map(([kind, number]) => `${kind} ${number}`);
+  const text = [
+    `  ${counted(events, "event")}, ${duration(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
+  ];
+  if (reached.length > 0) text.push(wrapped(`Reached: ${printable(reached.join(", "))}`, width, "  "));
+  if (excuse !== null)
+    text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
+  if (failure !== null) text.push(...compare(failure, result, replayed));
+  const findings = known.length === 0 ? null : known.map(({ id }) => id);
+  const mismatch = loaded === null ? null : mismatchOf(loaded, result, findings);
+  if (loaded?.scenario.expect !== undefined)
+    text.push(
+      mismatch === null
+        ? paint.good("  As its file expects.")
+        : paint.bad(`  Not as its file expects: ${printable(mismatch.explanation)}`),
+    );
+  return text;
+}
+
+/** Whether the run is still the recorded one, and if not, which event differs first. */
+function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint, width }: Replayed): string[] {
+  const text: string[] = [];
+  const now = verdict.kind === "violated" ? verdict.violation.property : null;
+  if (now === null)
+    text.push(
+      `  When the file was written, ${printable(failure.property)} was violated. The bug is fixed, or the model has changed.`,
+    );
+  else if (now !== failure.property)
+    text.push(`  When the file was written, another property was violated: ${printable(failure.property)}`);
+  if (hash === failure.traceHash) {
+    text.push(paint.good("  The run is the same as the recorded one."));
+    return text;
+  }
+  text.push(
+    paint.doubtful(`  The run differs from the recorded one, which has the hash ${printable(failure.traceHash)}.`),
+  );
+  const { changed } = retold;
+  if (changed !== null) {
+    text.push(`  The first difference is event ${count(changed.event)}, which is now:`);
+    text.push(shortened(`  ${printable(renderLine(changed))}`, 3 * width));
+  } else if (failure.eventHashes !== "")
+    text.push(`  The first ${count(failure.eventHashes.length / 8)} events are the same.`);
+  if (failure.seatrial !== VERSION)
+    text.push(`  The file was written by seatrial ${printable(failure.seatrial)}; this is ${VERSION}.`);
+  if (failure.node !== NODE_VERSION)
+    text.push(`  The file was written with Node.js ${printable(failure.node)}; this is ${NODE_VERSION}.`);
+  return text;
+}

@@ -1,0 +1,102 @@
+/** Finds the scenario that the arguments of `replay` name, and verifies it. */
+import process from "node:process";
+import { scenarioOf } from "../../harness/campaign.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { readDocument, SourceDocument } from "../../loader/document.ts";
+import { flawsOf, loadEither } from "../../loader/scenarios.ts";
+import { suiteNamed } from "../../loader/suites.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { type PlanOptions, scenarioSettings } from "../plan.ts";
+import type { ReplayCheck } from "./command.ts";
+import { scenarioDigest } from "./compact.ts";
+import { decodeInline } from "./inline.ts";
+import type { Subject } from "./report.ts";
+
+/** The options of `replay` that say which scenario to run. */
+export interface SubjectOptions extends PlanOptions {
+  readonly suite?: string;
+  readonly seed?: number;
+  readonly run?: number;
+  readonly inline?: string;
+  readonly check?: ReplayCheck;
+}
+
+/** The name of the suite that the arguments need; undefined if they do not say, which {@link subjectOf} reports. */
+export function suiteNameOf(what: string | undefined, { suite, inline }: SubjectOptions): string | undefined {
+  const isFile = what !== undefined && !isSeed(what);
+  if (!isFile && inline === undefined) return suite;
+  const value = inline === undefined ? readDocument(what!).value : decodeInline(inline);
+  const name = (value as { readonly suite?: unknown } | null)?.suite;
+  return typeof name === "string" ? name : undefined;
+}
+
+/** @throws UsageError if the arguments name no scenario, or another one than `--check` demands */
+export function subjectOf(what: string | undefined, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+  const isBySeed = options.run !== undefined || options.seed !== undefined || (what !== undefined && isSeed(what));
+  if (options.inline !== undefined && (isBySeed || what !== undefined))
+    throw new UsageError("--inline is the whole scenario: leave out the file, --seed and --run");
+  if (!isBySeed && (options.schedule ?? options.manifests) !== undefined)
+    throw new UsageError("--schedule and --manifests belong to a run of a campaign: use them with --seed and --run");
+  const subject = isBySeed ? generatedRun(what, suites, options) : givenScenario(what, suites, options);
+  if (options.suite !== undefined && subject.suite.name !== options.suite)
+    throw new UsageError(`${subject.name}: is for the suite ${subject.suite.name}, not ${options.suite}`);
+  if (options.check !== undefined) verify(subject, options.check, isBySeed);
+  return subject;
+}
+
+/** Whether the argument of `replay` is a seed and not a file. */
+export function isSeed(what: string): boolean {
+  return /^\d+$/.test(what);
+}
+
+function givenScenario(what: string | undefined, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+  if (options.inline !== undefined) return inlineScenario(options.inline, suites, options);
+  if (what === undefined)
+    throw new UsageError("expected a failure file, a scenario file, or --suite, --seed and --run");
+  const loaded = loadEither(suites, what, (line) => process.stderr.write(`${line}\n`));
+  if (loaded.kind === "scenario")
+    return { name: what, suite: loaded.suite, scenario: loaded.scenario, failure: null, loaded };
+  const { failure } = loaded;
+  return { name: what, suite: loaded.suite, scenario: failure.scenario, failure, loaded: null };
+}
+
+function inlineScenario(inline: string, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+  const value = decodeInline(inline);
+  const suite = suiteNamed(suites, suiteNameOf(undefined, options) ?? "");
+  const checked = flawsOf(suite, value);
+  if (checked.kind === "flawed") return new SourceDocument("--inline", JSON.stringify(value)).reject(checked.flaws);
+  const scenario = checked.value;
+  const loaded = { kind: "scenario", file: "inline", suite, scenario } as const;
+  return { name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`, suite, scenario, failure: null, loaded };
+}
+
+function generatedRun(what: string | undefined, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+  if (what !== undefined && !isSeed(what))
+    throw new UsageError(`${what}: give either a file, or --suite, --seed and --run`);
+  const seed = what === undefined ? options.seed : Number(what);
+  if (seed !== undefined && seed > 0xffff_ffff)
+    throw new UsageError(`${what}: a seed is an integer from 0 to 4294967295`);
+  if (seed === undefined || options.run === undefined)
+    throw new UsageError(
+      "expected the campaign's seed and the number of a run: seatrial replay SEED --suite SUITE --run N",
+    );
+  if (options.suite === undefined && suites.length > 1)
+    throw new UsageError(`expected --suite with one of ${suites.map(({ name }) => name).join(", ")}`);
+  const suite = suiteNamed(suites, options.suite ?? suites[0]!.name);
+  const settings = scenarioSettings(suite, options);
+  const scenario = scenarioOf(suite, { seed, ...settings }, options.run);
+  const schedule = options.schedule === undefined ? "" : `, schedule ${options.schedule}`;
+  const name = `${suite.name}, seed ${seed}, profile ${settings.profile.name}${schedule}, run ${options.run}`;
+  return { name, suite, scenario, failure: null, loaded: null };
+}
+
+function verify({ name, suite, scenario }: Subject, check: ReplayCheck, isBySeed: boolean): void {
+  const digest = scenarioDigest(suite, scenario);
+  if (digest === check.scenario) return;
+  throw new UsageError(
+    `${name}: this is not the scenario of the report (its digest is ${digest}, and --check demands ${check.scenario})`,
+    isBySeed
+      ? "An option differs, or the generator has changed. Use the command as printed, at the commit of the report; with --save, the scenario outlasts such changes."
+      : "The scenario or the defaults of its suite have changed. Without --check, it runs as it is now.",
+  );
+}

@@ -1,0 +1,104 @@
+import { EditError, type Patch } from "../../harness/bugs.ts";
+import { explain, type Finding, isMended, suspectsOf } from "../../harness/known-findings.ts";
+import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { IsSameCause } from "../../harness/shrink.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import type { Editions } from "../../loader/patched-suites.ts";
+import { watchedBy } from "../../loader/suites.ts";
+
+/** A known finding in the form that workers need. */
+export interface PatchedFinding extends Pick<Finding, "id" | "suites" | "properties"> {
+  /** The upstream fix. */
+  readonly patch: Patch;
+}
+
+/** A seeded bug in the form that workers need. */
+export interface PatchedBug {
+  readonly patch: Patch;
+  /** The only properties that are checked; null for all. */
+  readonly properties: readonly string[] | null;
+}
+
+/**
+ * The origin of a violation: something `new`, or `known` findings. In a hunt for a seeded bug, `new` means the bug, and
+ * `withoutBug` anything that fails without it, too.
+ */
+export type Judgement =
+  | { readonly kind: "new" }
+  | { readonly kind: "known"; readonly findings: readonly string[] }
+  | { readonly kind: "withoutBug" };
+
+/** Finds the origin of a violation: runs its scenario again without the seeded bug, or with fixes of known findings. */
+export class Judge {
+  readonly #editions: Editions;
+  readonly #suite: string;
+  readonly #findings: readonly PatchedFinding[];
+  readonly #bug: PatchedBug | null;
+
+  constructor(editions: Editions, suite: string, findings: readonly PatchedFinding[], bug: PatchedBug | null) {
+    this.#editions = editions;
+    this.#suite = suite;
+    this.#findings = findings.filter(({ suites }) => suites.includes(suite));
+    this.#bug = bug;
+  }
+
+  /** The suite whose runs are judged, with its seeded bug if there is one. */
+  async suite(): Promise<AnySuite> {
+    return this.#with(this.#bug === null ? [] : [this.#bug.patch]);
+  }
+
+  async judge(scenario: Scenario, violation: Violation): Promise<Judgement> {
+    const isLiveness = await this.#isLiveness(violation.property);
+    if (this.#bug !== null) {
+      const isOfBug = isMended(runScenario(await this.#with([]), scenario), isLiveness);
+      return isOfBug ? { kind: "new" } : { kind: "withoutBug" };
+    }
+    // If the scenario exists to show one finding, that one is tried first.
+    const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
+    const suspects = [...this.#findings].sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
+    const findings = await explain(violation, isLiveness, suspects, (ids) => this.#runFixed(scenario, ids));
+    return findings === null ? { kind: "new" } : { kind: "known", findings };
+  }
+
+  /**
+   * A check that a smaller scenario still fails for the same cause. Otherwise shrinking could go from a new violation to a
+   * known finding, or from a seeded bug to a failure that does not need it.
+   */
+  async isSameCause({ property }: Violation): Promise<IsSameCause | undefined> {
+    const isLiveness = await this.#isLiveness(property);
+    if (this.#bug !== null) {
+      const without = await this.#with([]);
+      return (scenario, run) => isMended(run(without, scenario), isLiveness);
+    }
+    const suspects = suspectsOf(this.#findings, property).map(({ id }) => id);
+    if (suspects.length === 0) return undefined;
+    const fixes = [...suspects.map((id) => [id]), ...(suspects.length > 1 ? [suspects] : [])];
+    const fixed = (await Promise.all(fixes.map((ids) => this.#fixed(ids)))).filter((suite) => suite !== null);
+    return (scenario, run) => !fixed.some((suite) => isMended(run(suite, scenario), isLiveness));
+  }
+
+  async #runFixed(scenario: Scenario, ids: readonly string[]): Promise<RunResult | null> {
+    const suite = await this.#fixed(ids);
+    return suite === null ? null : runScenario(suite, scenario);
+  }
+
+  /** The suite with the fixes of findings, or null if two fixes change the same text. */
+  async #fixed(ids: readonly string[]): Promise<AnySuite | null> {
+    try {
+      return await this.#with(this.#findings.filter(({ id }) => ids.includes(id)).map(({ patch }) => patch));
+    } catch (error) {
+      if (error instanceof EditError && ids.length > 1) return null;
+      throw error;
+    }
+  }
+
+  async #with(patches: readonly Patch[]): Promise<AnySuite> {
+    return watchedBy(await this.#editions.suite(this.#suite, patches), this.#bug?.properties ?? null);
+  }
+
+  async #isLiveness(property: string): Promise<boolean> {
+    const { properties } = await this.#with([]);
+    return properties.find(({ id }) => id === property)?.kind === "eventually";
+  }
+}

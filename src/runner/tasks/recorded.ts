@@ -1,0 +1,32 @@
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { isProgramConfig } from "../../sandbox/node/machine.ts";
+import { type Moment, type Packed, packed, record } from "../../web/recording.ts";
+import { redactorFor } from "./redaction.ts";
+
+/** The processes of a scenario that are programs of the user. They need Node, so no browser can run them. */
+export function programsOf(suite: AnySuite, scenario: Scenario): readonly string[] {
+  return suite.system(scenario).processes.flatMap(({ id, config }) => (isProgramConfig(config) ? [id] : []));
+}
+
+/** As JSON, the states of one process share nothing. Those of an API server would take hundreds of megabytes. */
+const STATES_LENGTH_MAX = 20_000_000;
+
+/** Runs a scenario, and keeps what its page shows, as plain data. Beside programs, the states of others would need too much room. */
+export function recorded(suite: AnySuite, scenario: Scenario): Packed {
+  const programs = new Set(programsOf(suite, scenario));
+  const recording = record(suite, scenario);
+  const hasState = (id: string) => (programs.size === 0 ? fits(recording.states.get(id)!) : programs.has(id));
+  const concealed = redactorFor(suite, scenario).after(suite.system(scenario).concealed);
+  // The states of programs may hold what no message between threads can.
+  return JSON.parse(JSON.stringify(packed(recording, hasState), concealed));
+}
+
+function fits(moments: readonly Moment[]): boolean {
+  let length = 0;
+  for (const moment of moments) {
+    length += JSON.stringify(moment).length;
+    if (length > STATES_LENGTH_MAX) return false;
+  }
+  return true;
+}

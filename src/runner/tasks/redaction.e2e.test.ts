@@ -1,0 +1,113 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { afterAll, describe, expect, test } from "vitest";
+import { Reports, seatrial } from "../../../test/cli.ts";
+import {
+  canariesIn,
+  KUBECTL_WITH_SECRETS,
+  OPERATED_WITH_SECRETS,
+  PROGRAM_WITH_SECRETS,
+  servedWithSecrets,
+  suiteWithSecrets,
+} from "../../../test/fixtures/secrets.ts";
+import { holdsSecretValues, withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
+import { runScenario } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { fitting } from "../../harness/schema.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { controlPlaneSuite } from "../../suites/control-plane/suite.ts";
+import { servedSuite } from "../../tools/serve/suite.ts";
+import { retell } from "./replay.ts";
+
+const reports = new Reports();
+afterAll(() => reports.remove());
+
+const served = servedWithSecrets();
+writeFileSync(reports.at("program.mjs"), PROGRAM_WITH_SECRETS);
+const operated = suiteWithSecrets(reports.at("program.mjs"));
+const kubectl = fitting(controlPlaneSuite.schema, KUBECTL_WITH_SECRETS, "a scenario");
+
+describe("a scenario without the values of its Secrets", () => {
+  test("the server has taken most writes, and refused the wrong ones", () => {
+    expect(served.codes).toEqual([...Array(11).fill(200), 422, 400, 400, 400, 200, 200, 200]);
+  });
+
+  test.each<[string, AnySuite, Scenario, number]>([
+    ["a served cluster", servedSuite, served.scenario, 18],
+    ["kubectl", controlPlaneSuite, kubectl, 6],
+  ])("has the same run: %s", (_, suite, scenario, values) => {
+    const redacted = withoutSecretValues(scenario);
+    expect(canariesIn(JSON.stringify(scenario))).toHaveLength(values);
+    expect(canariesIn(JSON.stringify(redacted))).toEqual([]);
+    expect([holdsSecretValues(scenario), holdsSecretValues(redacted)]).toEqual([true, false]);
+    expect(runScenario(suite, redacted)).toEqual(runScenario(suite, scenario));
+  });
+});
+
+describe.each([
+  ["served", servedSuite, served.scenario, "holds"],
+  ["kubectl", controlPlaneSuite, kubectl, "holds"],
+  [
+    "program",
+    operated,
+    fitting(operated.schema, OPERATED_WITH_SECRETS, "a scenario"),
+    "answers 201,201,409,200,200,200,400,200, values ***",
+  ],
+] as [string, AnySuite, Scenario, string][])(
+  "no value of a Secret, written by %s",
+  (name, suite, scenario, verdict) => {
+    test.each(["text", "JSON"])(
+      "is in the verdict, the story or the trace as %s",
+      (form) => {
+        const file = reports.at(`${name}-${form}.trace`);
+        const format = { json: form === "JSON", all: true, width: 120 };
+        const retold = retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1e6, file });
+        expect(JSON.stringify(retold.outcome)).toContain(verdict);
+        for (const text of [JSON.stringify(retold), readFileSync(file, "utf8")]) {
+          expect(/secrets\/default\/|Secret default\//.test(text)).toBe(true);
+          expect(canariesIn(text)).toEqual([]);
+        }
+      },
+      60_000,
+    );
+  },
+);
+
+test("the page of play has no value of a Secret in the manifests", async () => {
+  const [manifest, page] = [reports.at("secret.json"), reports.at("play.html")];
+  writeFileSync(manifest, JSON.stringify(KUBECTL_WITH_SECRETS.system.objects[0]));
+  expect((await seatrial(["play", manifest, "--html", page])).status).toBe(0);
+  const html = readFileSync(page, "utf8");
+  expect(html.includes('"stringData":{"a":"***"}')).toBe(true);
+  expect(canariesIn(html)).toEqual([]);
+}, 120_000);
+
+test("the page of a served cluster has its requests, and no value of a Secret", async () => {
+  const [file, page] = [reports.at("served.json"), reports.at("served.html")];
+  const { suite, ...rest } = served.scenario;
+  writeFileSync(file, JSON.stringify({ suite, ...rest }));
+  expect((await seatrial(["replay", file, "--html", page])).status).toBe(0);
+  const html = readFileSync(page, "utf8");
+  expect(html.includes('"patch":{"stringData":{"c":"***hidden-')).toBe(true);
+  expect(canariesIn(html)).toEqual([]);
+}, 120_000);
+
+test("no value of a Secret is in the log, the reports or the page of a campaign", async () => {
+  const fixture = JSON.stringify(new URL("../../../test/fixtures/secrets.ts", import.meta.url).href);
+  const suites = `[suiteWithSecrets(${JSON.stringify(reports.at("program.mjs"))})]`;
+  writeFileSync(
+    reports.at("suites.mjs"),
+    `import { suiteWithSecrets } from ${fixture}; export const SUITES = ${suites};`,
+  );
+  writeFileSync(reports.at("operated.json"), JSON.stringify(OPERATED_WITH_SECRETS));
+  const { status, stdout, stderr } = await seatrial([
+    ...["run", reports.at("suites.mjs"), "--scenario", reports.at("operated.json"), "--no-shrink"],
+    ...["--reports", reports.at("campaign"), "--junit", reports.at("campaign", "junit.xml")],
+  ]);
+  expect(status).toBe(1);
+  const files = ["campaign.html", "last-run.json", "last-run.md", "junit.xml"];
+  for (const text of [stdout, stderr, ...files.map((file) => readFileSync(reports.at("campaign", file), "utf8"))]) {
+    expect(text).toContain("answers 201");
+    expect(text).not.toContain("--inline");
+    expect(canariesIn(text)).toEqual([]);
+  }
+});

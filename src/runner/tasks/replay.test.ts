@@ -1,0 +1,110 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { always, simulate } from "../../api/index.ts";
+import { takeRegistered } from "../../api/registry.ts";
+import type { Property } from "../../checkers/property.ts";
+import { fitting } from "../../harness/schema.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { raftSuite } from "../../suites/raft/suite.ts";
+import type { Types } from "../../suites/raft/system.ts";
+import { retell } from "./replay.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "seatrial-retelling-"));
+afterAll(() => {
+  rmSync(directory, { recursive: true });
+  takeRegistered();
+});
+
+function retold(suite: AnySuite, parts: object, json = false) {
+  const scenario = fitting(suite.schema, { suite: suite.name, phases: { chaosMs: 5000 }, ...parts }, "a scenario");
+  const format = { json, all: true, width: 80 };
+  return retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1000, file: null });
+}
+
+describe("a story has every fault", () => {
+  const cut = (atMs: number) => ({ kind: "partition", atMs, side: ["m3"], durationMs: 1 });
+  const kill = { kind: "kill", target: "leader", downMs: 1 };
+  const late: Property<Types> = {
+    id: "raft/late",
+    kind: "always",
+    source: "a test",
+    monitor: ({ now, violate }) => ({ onStep: () => void (now() > 3e6 && violate("it is late")) }),
+  };
+
+  function faultsIn(faults: readonly object[]): readonly string[] {
+    const { story } = retold({ ...raftSuite, properties: [late] }, { system: { voters: 3 }, faults });
+    return story.map(({ what }) => what).filter((what) => what.startsWith("FAULT"));
+  }
+
+  test("even if they are many, equal, and have nothing to do with the explanation", () => {
+    expect(faultsIn(Array.from({ length: 20 }, (_, i) => cut(100 * i)))).toHaveLength(20);
+  });
+
+  test("and says why one does not strike", () => {
+    const on = { process: "m1", effect: "send", detail: "installSnapshot", nth: 2 };
+    expect(
+      faultsIn([
+        { ...kill, atMs: 0 },
+        { ...kill, atMs: 100, target: "self", on },
+        { ...kill, atMs: 4000 },
+      ]),
+    ).toEqual([
+      "FAULT kill finds nothing to strike (meant for leader)",
+      'FAULT kill of whichever process gets there does not strike: it waits for number 2 of "send installSnapshot" by m1, which does not come',
+      expect.stringMatching(/^FAULT kill of leader does not strike: it is due .* later$/),
+    ]);
+  });
+});
+
+describe("a program of the user", () => {
+  const long = `a  ${"long line ".repeat(30)}end`;
+  const program = join(directory, "program.mjs");
+  writeFileSync(
+    program,
+    `import { createServer } from "node:http";
+     console.log("printed at the start \\x1b[31m\\x9b");
+     console.log(${JSON.stringify(long)});
+     export const store = { values: [], dropped: null };
+     createServer((request, response) => {
+       if (store.values.push(request.url.slice(1)) > 30) store.dropped = store.values.splice(2, 1)[0];
+       response.end("stored");
+     }).listen(8080);`,
+  );
+  const suite = simulate("printing", {
+    program,
+    nodes: 1,
+    request: (n: number) => ({ method: "PUT", path: `/v${n}` }),
+    properties: [
+      always("nothing is dropped", ([node]) => {
+        const { store } = (node?.state.exports ?? {}) as { readonly store?: { readonly dropped: string | null } };
+        return !store?.dropped || `${store.dropped} was acknowledged, and is lost`;
+      }),
+    ],
+  }) as unknown as AnySuite;
+  const parts = {
+    faults: [{ kind: "kill", atMs: 10, target: "n1", downMs: 10 }],
+    workload: Array.from({ length: 31 }, (_, n) => ({ kind: "request", atMs: 100 + 10 * n, to: "n1", n })),
+  };
+
+  test("has all its output in the trace, at each start, escaped and uncut", () => {
+    const text = retold(suite, parts).tail.join("\n");
+    expect(text.split("prints printed at the start \\u001b[31m\\u009b")).toHaveLength(3);
+    expect(text.replace(/\n +(?=[a-z])/g, " ")).toContain(long);
+    const events = retold(suite, parts, true).tail;
+    expect(events.join("")).not.toContain("\x9b");
+    const printed = events.flatMap((line) => JSON.parse(line).printed ?? []);
+    expect(printed).toEqual(Array(2).fill(["printed at the start \x1b[31m\x9b", long]).flat());
+  });
+
+  test("has the fault and the cited request with its answer in the story", () => {
+    expect(retold(suite, parts).story.map(({ what }) => what)).toEqual(
+      expect.arrayContaining([
+        "FAULT n1 is killed, and stays down for 10 ms",
+        "is asked op2: PUT /v2",
+        "answers op2: 200 stored",
+      ]),
+    );
+  });
+});

@@ -1,0 +1,110 @@
+import assert from "node:assert";
+import { existsSync, readdirSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
+import { Reports } from "../../test/cli.ts";
+import { simulate as define, type Simulation } from "../api/index.ts";
+import type { MonitorContext } from "../checkers/property.ts";
+import { scenarioOf } from "../harness/campaign.ts";
+import type { Failure } from "../harness/failure.ts";
+import { always, eventually, mustHold, type Running, simulate, sometimes } from "./vitest.ts";
+
+const processes = {
+  coordinator: { peers: ["a"], isCoordinator: true },
+  a: { peers: ["coordinator"], isCoordinator: false },
+};
+const definition = { machine, processes, request: (n: number) => ({ kind: "begin" as const, transaction: `t${n}` }) };
+
+// This call defines a test.
+simulate<TwoPhaseCommit>("a simulation that holds", {
+  ...definition,
+  requestTo: ["coordinator"],
+  properties: [always("logs have transactions", (nodes) => nodes.every(({ state }) => state.log !== undefined))],
+});
+
+test("a failing simulation is shrunk, explained and saved, and runs first the next time", () => {
+  const reports = new Reports();
+  const suite = define<TwoPhaseCommit>("a simulation that fails", {
+    ...definition,
+    requestTo: ["coordinator"],
+    properties: [
+      always("nothing is committed", (nodes) => {
+        const one = nodes.find(({ state }) => Object.values(state.log).includes("committed"));
+        return one === undefined ? true : `${one.id} has committed`;
+      }),
+    ],
+  });
+  const trial = { runs: 20, seed: 1, module: "my.test.ts", reports: reports.path };
+  const story = /a simulation that fails[\s\S]*has committed[\s\S]*Replay: npx seatrial replay .* --suites my.test.ts/;
+  expect(() => mustHold(suite, trial)).toThrow(story);
+  const [file] = readdirSync(reports.at("failures"));
+  expect(existsSync(reports.at(`failures/${file}`))).toBe(true);
+  // Without generated runs, only the saved failure runs.
+  expect(() => mustHold(suite, { ...trial, runs: 0 })).toThrow(story);
+  reports.remove();
+});
+
+describe("a test", () => {
+  function trial(properties: Simulation<TwoPhaseCommit>["properties"], runs = 100) {
+    const reports = new Reports();
+    const suite = define<TwoPhaseCommit>("trial", { ...definition, requestTo: ["coordinator"], properties });
+    try {
+      mustHold(suite, { runs, seed: 1, module: "my.test.ts", reports: reports.path });
+    } finally {
+      reports.remove();
+    }
+  }
+  const committed = (nodes: readonly Running<TwoPhaseCommit>[]) =>
+    nodes.filter(({ state }) => Object.values(state.log).includes("committed")).length;
+
+  test("fails if a run is undecided", () => {
+    const monitor = ({ undecided }: MonitorContext<TwoPhaseCommit>) => ({ atEnd: () => undecided("too hard") });
+    expect(() => trial([{ id: "hard", kind: "always", source: "a test", monitor }], 2)).toThrow(
+      /too hard[\s\S]*Replay: npx seatrial replay --suite trial --seed 1[\s\S]*Verdict: UNDECIDED/,
+    );
+  });
+
+  test("makes the runs that the command line makes by default", () => {
+    const reports = new Reports();
+    const none = always<TwoPhaseCommit>("none", (nodes) => committed(nodes) === 0);
+    const suite = define<TwoPhaseCommit>("same", { ...definition, requestTo: ["coordinator"], properties: [none] });
+    expect(() => mustHold(suite, { runs: 100, seed: 1, module: "my.test.ts", reports: reports.path })).toThrow();
+    const { origin, original } = reports.json<Failure>("failures", readdirSync(reports.at("failures"))[0]!);
+    expect(original!.scenario).toEqual(scenarioOf(suite, { seed: 1, profile: suite.profiles["quick"]! }, origin!.run));
+    reports.remove();
+  });
+
+  test("fails without any run", () => {
+    expect(() => trial([always("true", () => true)], 0)).toThrow("no run was made");
+  });
+
+  test("fails if no run reaches a situation", () => {
+    expect(() => trial([sometimes("three commit", (nodes) => committed(nodes) > 2)])).toThrow(
+      "none of 100 runs reached trial/three-commit",
+    );
+    trial([sometimes("two commit", (nodes) => committed(nodes) === 2)]);
+  });
+
+  test.each([
+    ["expect", (nodes: readonly Running<TwoPhaseCommit>[]) => expect(committed(nodes)).toBe(0), "expected 1 to be +0"],
+    ["assert", (nodes: readonly Running<TwoPhaseCommit>[]) => assert.equal(committed(nodes), 0), "1 == 0"],
+  ])("takes a failed %s for a violation, and shrinks it", (_name, check, message) => {
+    for (const property of [always<TwoPhaseCommit>("none", check), eventually<TwoPhaseCommit>("none", check)]) {
+      expect(() => trial([property])).toThrow(
+        /VIOLATED trial\/none[\s\S]*Replay: npx seatrial replay --inline \S+ .*--check/,
+      );
+      if (property.kind === "always") expect(() => trial([property])).toThrow(message);
+    }
+  });
+
+  test.each([always, eventually, sometimes])("refuses a condition that is async or returns a promise", (kind) => {
+    expect(() => kind("late", (async () => false) as never)).toThrow('the condition "late" is async');
+    const late = kind<TwoPhaseCommit>("late", (() => Promise.reject(new Error("never seen"))) as never);
+    expect(() => trial([late])).toThrow(/A mistake in a condition[\s\S]*the condition "late" returns a promise/);
+  });
+
+  test("names the line of a condition that throws", () => {
+    const broken = always<TwoPhaseCommit>("broken", (nodes) => nodes[7]!.id === "a");
+    expect(() => trial([broken])).toThrow(/the condition "broken" throws TypeError.*vitest\.test\.ts:\d+/);
+  });
+});

@@ -1,0 +1,117 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import type { MessagePort } from "node:worker_threads";
+import { Piscina } from "piscina";
+import type { BatchResult } from "../../harness/campaign.ts";
+import type { FileHits } from "../../sandbox/node/counters.ts";
+import { coverSources } from "../../sandbox/node/coverage.ts";
+import { HitLedger } from "../coverage/hits.ts";
+import { type CoverageSettings, readSettings } from "../coverage/settings.ts";
+import type { PatchedBug, PatchedFinding } from "../tasks/judge.ts";
+import type { BatchTask, TaskKind, Tasks } from "../tasks/tasks.ts";
+import type { WorkerData } from "./worker.ts";
+
+/** A worker thread ended during a task: it exited, ran out of memory, or was stopped. */
+export class WorkerDeath extends Error {
+  override readonly name = "WorkerDeath";
+}
+
+export interface PoolOptions {
+  readonly workers: number;
+  /** The user's own modules of suites. */
+  readonly suites: readonly string[];
+  /** Known findings: a violation that they explain does not count as one. */
+  readonly findings?: readonly PatchedFinding[];
+  /** Whether workers count which code runs. With `true`, they follow the settings of the project in the current directory. */
+  readonly coverage?: boolean | CoverageSettings;
+}
+
+/** What a worker returns for a task. */
+type Answer<Output> = { readonly output: Output; readonly hits?: readonly FileHits[] } | { readonly error: string };
+
+/** Worker threads that perform tasks. */
+export class Pool {
+  readonly workers: number;
+  /** Null: the workers do not measure coverage. */
+  readonly coverage: CoverageSettings | null;
+  readonly #piscina: Piscina;
+  readonly #ledger = new HitLedger();
+  /** The ledger of the current call of {@link measure}. */
+  readonly #ownLedger = new AsyncLocalStorage<HitLedger>();
+
+  /** @throws UsageError when the settings for coverage cannot be read */
+  constructor({ workers, suites, findings = [], coverage = false }: PoolOptions) {
+    this.workers = workers;
+    this.coverage = coverage === true ? readSettings() : coverage || null;
+    const workerData: WorkerData = { suites, findings, ...(this.coverage !== null && { coverage: this.coverage }) };
+    this.#piscina = new Piscina({
+      filename: fileURLToPath(new URL("./worker.mjs", import.meta.url)),
+      minThreads: workers,
+      maxThreads: workers,
+      workerData,
+    });
+    // Piscina replaces a worker that dies between two tasks, and nothing is lost.
+    this.#piscina.on("error", () => {});
+  }
+
+  /**
+   * Performs a task in a worker.
+   *
+   * @param signal stops the task and its worker
+   * @param ports all message ports in the input: they move to the worker
+   * @throws WorkerDeath when the worker ended during the task; the pool has then started another one
+   * @throws Error when the task ended with an error
+   */
+  async run<K extends TaskKind>(
+    kind: K,
+    input: Tasks[K]["input"],
+    signal?: AbortSignal,
+    ports: readonly MessagePort[] = [],
+  ): Promise<Tasks[K]["output"]> {
+    const { stopAtViolation, runs } = input as BatchTask;
+    const batch = kind === "batch" && stopAtViolation ? { firstRun: runs[0]!, isViolated: false } : null;
+    const addHits = (this.#ownLedger.getStore() ?? this.#ledger).begin(batch);
+    let answer: Answer<Tasks[K]["output"]>;
+    try {
+      const options = { ...(signal === undefined ? {} : { signal }), transferList: [...ports] };
+      answer = await this.#piscina.run({ kind, input }, options);
+    } catch (error) {
+      addHits([]);
+      if (signal?.aborted === true) throw new WorkerDeath(String(signal.reason));
+      throw new WorkerDeath((error as Error).message);
+    }
+    if ("error" in answer) {
+      addHits([]);
+      throw new Error(answer.error);
+    }
+    if (batch !== null) batch.isViolated = (answer.output as BatchResult).violations.length > 0;
+    addHits(answer.hits ?? []);
+    return answer.output;
+  }
+
+  /** The hits of the tasks that have ended since the last call. A task whose worker died has none. */
+  takeHits(): readonly FileHits[] {
+    return this.#ledger.take();
+  }
+
+  /** Does some work, and returns the hits of its tasks instead of keeping them for {@link takeHits}. */
+  async measure<T>(work: () => Promise<T>): Promise<{ readonly value: T; readonly hits: readonly FileHits[] }> {
+    if (this.coverage === null) return { value: await work(), hits: [] };
+    const ledger = new HitLedger();
+    return { value: await this.#ownLedger.run(ledger, work), hits: ledger.take() };
+  }
+
+  /** Waits until all workers have loaded a suite, with the seeded bug if one is given. Throws if one cannot load it. */
+  async load(suite: string, bug?: PatchedBug): Promise<void> {
+    const task = { suite, ...(bug === undefined ? {} : { bug }) };
+    await Promise.all(Array.from({ length: this.workers }, () => this.run("load", task)));
+  }
+
+  /** Stops all workers at once, even during a task. */
+  async close(): Promise<void> {
+    await this.#piscina.destroy();
+    const { NODE_V8_COVERAGE: coverage } = process.env;
+    if (coverage !== undefined && coverage !== "") coverSources(coverage, process.pid);
+  }
+}

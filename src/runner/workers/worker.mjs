@@ -1,0 +1,31 @@
+// The start of a worker thread. It returns errors as values: if the pool throws, the thread itself has died.
+import { workerData } from "node:worker_threads";
+import "../../loader/hooks/packages.mjs";
+import "../../loader/hooks/edits.mjs";
+import { acceptOwnSources } from "../../loader/hooks/typescript.mjs";
+
+acceptOwnSources();
+
+let meter;
+
+export default async function run({ kind, input }) {
+  try {
+    // Before worker.ts, which imports models.
+    if (workerData.coverage !== undefined)
+      meter ??= new (await import("../coverage/meter.ts")).Meter(workerData.coverage);
+    const { performInWorker, performAndMeasure } = await import("./worker.ts");
+    if (meter !== undefined) return await performAndMeasure(kind, input, meter);
+    return { output: await performInWorker(kind, input) };
+  } catch (error) {
+    return { error: describe(error) };
+  }
+}
+
+// The same as describeError in harness/campaign.ts, which cannot be used here: it may be what could not be loaded.
+function describe(error) {
+  if (!(error instanceof Error)) return String(error);
+  const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call);
+  const [place, ...callers] = calls.filter((call) => !call.includes("node:")).slice(0, 8);
+  const told = place === undefined ? "" : ` (at ${place})`;
+  return [`${error.name}: ${error.message}${told}`, ...callers.map((call) => `    at ${call}`)].join("\n");
+}

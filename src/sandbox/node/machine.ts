@@ -1,0 +1,324 @@
+import { readFileSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname } from "node:path";
+import vm from "node:vm";
+import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../models/kernel/index.ts";
+import { hashText } from "../../simulator/hash.ts";
+import { shareCounters } from "./counters.ts";
+import { HOST, LIBRARY } from "./platform.ts";
+import { captureSites, describeFrames, placeOf } from "./stack-frames.ts";
+import { withoutWarnings } from "./surface.ts";
+import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
+
+/** A request to the program's own server. */
+export interface HttpRequest {
+  readonly method?: string;
+  readonly path?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Text, or plain data that is sent as JSON. */
+  readonly body?: unknown;
+}
+
+/** What the program answered, or why there is no answer. */
+export type HttpAnswer = { readonly status: number; readonly body: string } | { readonly error: string };
+
+/** What can be seen of a program. */
+export interface ProgramView {
+  /** What the program's main module exports, as plain data: a map is a list of its entries. Functions are left out. */
+  readonly exports: unknown;
+  /** What it answered when it was looked at last; null: it was not. */
+  readonly seen: HttpAnswer | null;
+  /** Null while it runs. */
+  readonly exitCode: number | null;
+  /** The lines that it printed in its last step. */
+  readonly printed: readonly string[];
+}
+
+export interface ProgramConfig {
+  readonly id: ProcessId;
+  /** A file that Node could run without others: see `bundle.ts`. */
+  readonly program: string;
+  /** The directory of its installation, which it sees as `/app`. */
+  readonly root: string;
+  readonly seed: number;
+  readonly peers: readonly ProcessId[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Called at each start. The program finds what it returns as `$resident`: see `resident.ts`. */
+  readonly resident?: () => unknown;
+  /** Names that stand for several processes, as a service of Kubernetes does. Each connection goes to one of them. */
+  readonly services?: Readonly<Record<string, readonly ProcessId[]>>;
+  /** The texts of files that are on the host from its start, by their paths. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The CPU time after which a step counts as one that does not return: see `watchdog.ts`. */
+  readonly stepLimitMs?: number;
+  /** Names of gaps that only throw their error, and are no obstacle. */
+  readonly allowUnsupported?: readonly string[];
+}
+
+/** Why a run cannot show what a program does. */
+export type Obstacle = {
+  readonly host: ProcessId;
+  /** The program's own frames, innermost first. */
+  readonly stack: readonly string[];
+} & (
+  | { readonly kind: "gap"; readonly name: string }
+  /** A step does not return. `busyWait`: its loop reads the clock, and so it may return in Node. */
+  | { readonly kind: "stall" | "busyWait" }
+);
+
+const obstacles = new WeakMap<ProgramConfig, Obstacle>();
+
+/** The first obstacle that a process has met, in any of its starts; null: none. Each run has configs of its own. */
+export function obstacleOf(config: ProgramConfig): Obstacle | null {
+  return obstacles.get(config) ?? null;
+}
+
+/** What JSON does not show of a state. */
+const HIDDEN = Symbol("hidden");
+
+/** Whether a process runs a program, and so needs Node. */
+export function isProgramConfig(config: unknown): config is ProgramConfig {
+  return typeof config === "object" && config !== null && "program" in config && "root" in config;
+}
+
+/** The types of an ordinary program. Its state holds a realm, and so it is no plain data: only the view is. */
+export interface ProgramTypes {
+  readonly state: ProgramView & { readonly [HIDDEN]: { readonly realm: Realm; readonly digest: number } };
+  readonly message: {
+    readonly kind: string;
+    readonly connection?: string;
+    readonly side?: string;
+    readonly text?: string;
+  };
+  readonly request: HttpRequest | { readonly look: HttpRequest };
+  readonly response: HttpAnswer;
+  readonly record: { readonly op: string; readonly dropped?: readonly number[] };
+  readonly durable: readonly ProgramTypes["record"][];
+  readonly config: ProgramConfig;
+}
+
+/** Functions and objects of another realm. */
+// biome-ignore lint/suspicious/noExplicitAny: they are JavaScript
+type Foreign = any;
+
+const PARTS = "clock gaps network names datagrams bindings process modules disk files messaging globals".split(" ");
+const scriptOf = (name: string) =>
+  new vm.Script(readFileSync(new URL(`./realm/${name}.js`, import.meta.url), "utf8"), {
+    filename: `seatrial:host/${name}.js`,
+  });
+const SCRIPTS = PARTS.map((name) => [name, scriptOf(name)] as const);
+const KERNEL = scriptOf("kernel");
+const UNCONTEXTIFIED = (vm.constants as Foreign).DONT_CONTEXTIFY;
+/** Evaluating anything settles the promises of a realm. */
+const DRAIN = new vm.Script("0");
+const CALL = new vm.Script("$call()");
+
+const PARAMETERS = ["exports", "require", "module", "__filename", "__dirname"];
+const programs = new Map<string, vm.Script>();
+
+function textOf(file: string): string {
+  const text = readFileSync(file, "utf8").replace(/^#!.*/, "");
+  return file.endsWith(".json") ? `module.exports = ${text}` : text;
+}
+
+/** Compiled once in a worker: that is most of the time in which a large program starts. */
+function programOf(file: string): vm.Script {
+  const known = programs.get(file);
+  if (known !== undefined) return known;
+  const script = new vm.Script(readFileSync(file, "utf8"), { filename: file });
+  programs.set(file, script);
+  return script;
+}
+
+type Stepped = Step<ProgramTypes>;
+
+/** One start of a process: a JavaScript realm with time, chance, network and disk of its own. */
+export class Realm {
+  /** Its global object is an ordinary one. That of other contexts asks the host at each access to a global variable. */
+  readonly #context: Foreign = vm.createContext(UNCONTEXTIFIED, { microtaskMode: "afterEvaluate" });
+  readonly #modules = new Map<string, Foreign>();
+  readonly #kernel: Foreign;
+  readonly #program: string;
+  readonly #config: ProgramConfig;
+  readonly #watchdog: Watchdog;
+  /** The program as a function. It is made before anything runs, like those of Node's library. */
+  readonly #main: Foreign;
+  #armedUs: Micros | null = null;
+  #state: ProgramTypes["state"] | null = null;
+  /** The state as JSON. */
+  #seen = "";
+
+  constructor(config: ProgramConfig, seed: number) {
+    const { id, program, root, peers, env, services = {}, files = {}, seed: seedOfRun, resident } = config;
+    const evaluate = (script: vm.Script): Foreign => script.runInContext(this.#context);
+    const library = evaluate(LIBRARY);
+    const parts = Object.fromEntries(SCRIPTS.map(([name, script]) => [name, evaluate(script)]));
+    this.#program = program;
+    this.#config = config;
+    this.#watchdog = new Watchdog(program, config.stepLimitMs);
+    this.#main = evaluate(programOf(program));
+    const shippedFile = (path: string) => {
+      if (Object.hasOwn(files, path)) return Buffer.from(files[path]!);
+      if (!path.startsWith("/app/")) return undefined;
+      try {
+        return readFileSync(root + path.slice("/app".length));
+      } catch {
+        return undefined;
+      }
+    };
+    const placeIn = (file: string, line: number, column: number) => placeOf(program, root, file, line, column);
+    const host = {
+      ...HOST,
+      shippedFile,
+      placeOf: placeIn,
+      pollTicks: POLL_TICKS,
+      poll: (tick: number, clockReads: number) => this.#watchdog.poll(tick, clockReads),
+      reportGap: (name: string, sites?: readonly NodeJS.CallSite[]) => {
+        if (!config.allowUnsupported?.includes(name)) this.#report({ kind: "gap", name }, sites ?? captureSites());
+      },
+    };
+    const timerSlackMs = seedOfRun % 4 === 0 ? 16 : 1;
+    const drain = () => void evaluate(DRAIN);
+    this.#kernel = evaluate(KERNEL)({ id, seed, timerSlackMs, peers, services, env, library, drain, host, parts });
+    shareCounters(this.#context);
+    if (resident !== undefined) this.#context.$resident = resident();
+    this.#kernel.loader.resolve = (name: string, from: string) => {
+      const installed = (path: string) => (path.startsWith("/app/") ? root + path.slice("/app".length) : path);
+      try {
+        return createRequire(installed(from)).resolve(installed(name));
+      } catch {
+        return null;
+      }
+    };
+    this.#kernel.loader.load = (file: string) => this.#load(file);
+  }
+
+  /** What the main module exports, as it is there. */
+  get exports(): unknown {
+    return this.#modules.get(this.#program)?.exports;
+  }
+
+  /** Starts the program. */
+  boot(reading: ClockReading, disk: { readonly records: readonly unknown[]; readonly hostBoots: number }): Stepped {
+    return this.take("boot", reading, "", disk, () => this.#load(this.#program));
+  }
+
+  /** @param body plain data that comes with the input */
+  take(kind: string, reading: ClockReading, from = "", body?: unknown, main?: () => void): Stepped {
+    const watchdog = this.#watchdog;
+    // A process that is stuck in a step takes nothing any more.
+    if (watchdog.stall !== null) return this.#standStill([]);
+    watchdog.begin(kind === "boot" ? "boot" : "step");
+    try {
+      // Modules that a realm shares with the host, such as url, would warn in seatrial's own output.
+      const step = withoutWarnings(() => this.#step(kind, reading, from, body, main));
+      if (watchdog.stall === null) return step;
+    } catch (error) {
+      if (watchdog.stall === null) throw error;
+    } finally {
+      watchdog.end();
+    }
+    const { sites, readsClock }: Stall = watchdog.stall;
+    this.#report({ kind: readsClock ? "busyWait" : "stall" }, sites);
+    // The next realm that takes a step must not get them.
+    HOST.unhandledRejections();
+    return this.#standStill(JSON.parse(this.#kernel.printedBeforeStall()));
+  }
+
+  #report(what: { kind: "gap"; name: string } | { kind: "stall" | "busyWait" }, sites: readonly NodeJS.CallSite[]) {
+    const config = this.#config;
+    if (obstacles.has(config)) return;
+    obstacles.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });
+  }
+
+  /** How far a stalled step got depends on the machine. So it has no effects, and the state is that before it. */
+  #standStill(printed: readonly string[]): Stepped {
+    const { exports = null, seen = null } = this.#state ?? {};
+    return { state: { exports, seen, exitCode: null, printed, [HIDDEN]: { realm: this, digest: 0 } }, effects: [] };
+  }
+
+  #step(kind: string, { now, wall }: ClockReading, from: string, body: unknown, main?: () => void): Stepped {
+    const kernel = this.#kernel;
+    const text = body === undefined ? undefined : JSON.stringify(body);
+    this.#context.$call = () => kernel.take(kind, now, wall, from, text, main);
+    CALL.runInContext(this.#context);
+    if (this.#watchdog.stall !== null) return this.#standStill([]);
+    const made: string = kernel.effects();
+    const effects: Effect<ProgramTypes>[] = made === "" ? [] : JSON.parse(made);
+    const dueUs: Micros | null = kernel.dueUs();
+    const armedUs = dueUs === null ? null : now + dueUs;
+    if (dueUs !== null && (armedUs !== this.#armedUs || kind === "timer"))
+      effects.push({ kind: "setTimer", name: "wake", minUs: dueUs, maxUs: dueUs });
+    else if (armedUs === null && this.#armedUs !== null) effects.push({ kind: "cancelTimer", name: "wake" });
+    this.#armedUs = armedUs;
+    return { state: this.#look(), effects };
+  }
+
+  /** The state is the same object as long as nothing can be seen to have changed. */
+  #look(): ProgramTypes["state"] {
+    const text: string = this.#kernel.view();
+    if (this.#state !== null && this.#seen === text) return this.#state;
+    const [exports, seen, exitCode, printed] = JSON.parse(text);
+    this.#seen = text;
+    this.#state = { exports, seen, exitCode, printed, [HIDDEN]: { realm: this, digest: hashText(text) } };
+    return this.#state;
+  }
+
+  #load(file: string): Foreign {
+    const known = this.#modules.get(file);
+    if (known !== undefined) return known.exports;
+    const module: Foreign = { exports: {}, id: file, filename: file, paths: [], children: [] };
+    const near = createRequire(file);
+    this.#modules.set(file, module);
+    const require = (name: string) =>
+      isBuiltin(name) ? this.#kernel.requireModule(name) : this.#load(near.resolve(name));
+    const made =
+      file === this.#program
+        ? this.#main
+        : vm.compileFunction(textOf(file), PARAMETERS, { filename: file, parsingContext: this.#context });
+    const requiring = Object.assign(require, { resolve: near.resolve, cache: {} });
+    made.call(module.exports, module.exports, requiring, module, file, dirname(file));
+    return module.exports;
+  }
+}
+
+/** 32 bits of everything that can be seen of a program. */
+export function digestProgram(state: ProgramTypes["state"]): number {
+  return state[HIDDEN].digest;
+}
+
+export function realmOf(state: ProgramTypes["state"]): Realm {
+  return state[HIDDEN].realm;
+}
+
+/** An ordinary Node program as a machine of the simulator. Each start of the process has a realm of its own. */
+export const nodeProgram: Machine<ProgramTypes> = {
+  boot(records, config, { now, wall, hostBoots }) {
+    let seed = config.seed * 31 + hostBoots * 7919 + now;
+    for (let i = 0; i < config.id.length; i++) seed = Math.imul(seed, 31) + config.id.charCodeAt(i);
+    return new Realm(config, seed).boot({ now, wall }, { records, hostBoots });
+  },
+  step(state, input) {
+    const { kind } = input;
+    const realm = realmOf(state);
+    // A program that has ended takes nothing any more.
+    if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: [] };
+    if (kind === "receive") return realm.take(kind, input, input.from, input.message);
+    if (kind === "request") return realm.take(kind, input, input.id, input.body);
+    return realm.take(kind, input);
+  },
+  disk: {
+    empty: [],
+    write(records, record) {
+      const dropped = new Set(record.dropped ?? []);
+      return [...(dropped.size === 0 ? records : records.filter((_, i) => !dropped.has(i))), record];
+    },
+    pieces: (record) => [record],
+  },
+};
+
+/** The answer of a kernel to a packet for a program that does not run. */
+export function refusalOf({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
+  if (connection === undefined || kind === "reset") return null;
+  return { kind: "refused", connection, side: side === "client" ? "server" : "client" };
+}

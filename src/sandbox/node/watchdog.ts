@@ -1,0 +1,174 @@
+import { readFileSync } from "node:fs";
+import process from "node:process";
+import v8 from "node:v8";
+import { captureSites } from "./stack-frames.ts";
+
+/** The CPU time that one step of a program may take, unless a simulation has its own limit. */
+export const STEP_LIMIT_MS = 5000;
+/** The first step loads all modules. */
+const BOOT_FACTOR = 3;
+/** The heap that a step may fill within the default limit. An endless loop that allocates would otherwise end the worker. */
+const GROWTH_MAX_BYTES = Math.min(2 ** 30, v8.getHeapStatistics().heap_size_limit / 3);
+
+/** Calls of `$$tick` between two polls. */
+export const POLL_TICKS = 64;
+/** Reading the CPU time costs microseconds, so it is read only this often. */
+const READING_MS = 5;
+/** A long call of native code that returns is no endless loop: the time between two readings counts up to this much. */
+const READING_MAX_MS = 250;
+
+/** A loop that has run to the limit once gets this limit from then on, or SLOWEST_FACTOR times the slowest step that returned. */
+const KNOWN_LOOP_LIMIT_MS = 30;
+const SLOWEST_FACTOR = 10;
+/** How long the watchdog looks at every tick to find the loop: after the whole limit, and otherwise. */
+const SEARCH_MS = 300;
+const SHORT_SEARCH_MS = 20;
+
+/** A step that does not return. */
+export interface Stall {
+  /** From the outermost loop that keeps running, outwards. */
+  readonly sites: readonly NodeJS.CallSite[];
+  /** The loop reads the clock. It may wait for a time that never comes here, because virtual time stands still during a step. */
+  readonly readsClock: boolean;
+}
+
+/** What this thread has learned about a program. */
+interface History {
+  /** The ticks of loops that have run to the limit. */
+  readonly endless: Set<number>;
+  /** The CPU time of the slowest boot, and of the slowest other step, that returned. */
+  readonly slowestMs: { boot: number; step: number };
+}
+
+const histories = new Map<string, History>();
+
+/** The search for the loop, after a limit was reached. */
+interface Search {
+  /** Only a loop that is known to be endless ends the step. */
+  readonly isForKnown: boolean;
+  readonly untilMs: number;
+  readonly clockReads: number;
+  /** The stack at the first call of each tick. */
+  readonly stacks: Map<number, readonly NodeJS.CallSite[]>;
+}
+
+/**
+ * Decides that a step of a program does not return. It counts the CPU time of this thread, so a busy machine makes no difference.
+ * The program calls it from its functions and loops: see `instrument.mjs`.
+ */
+export class Watchdog {
+  stall: Stall | null = null;
+  readonly #history: History;
+  readonly #limitMs: number;
+  /** Null between steps. */
+  #kind: "boot" | "step" | null = null;
+  #usedMs = 0;
+  #startMs = 0;
+  /** The wall clock and the CPU time at the last reading; NaN: there was none in this step. */
+  #wallMs = Number.NaN;
+  #cpuMs = Number.NaN;
+  #heapBytes = 0;
+  #search: Search | null = null;
+  #hasSearchedKnown = false;
+
+  /** @param program the file of the bundle */
+  constructor(program: string, limitMs = STEP_LIMIT_MS) {
+    const key = `${limitMs} ${program}`;
+    if (!histories.has(key)) histories.set(key, { endless: new Set(), slowestMs: { boot: 0, step: 0 } });
+    this.#history = histories.get(key)!;
+    this.#limitMs = limitMs;
+  }
+
+  begin(kind: "boot" | "step"): void {
+    this.#kind = kind;
+    this.#usedMs = 0;
+    this.#wallMs = this.#cpuMs = Number.NaN;
+    this.#search = null;
+    this.#hasSearchedKnown = false;
+  }
+
+  end(): void {
+    const { slowestMs } = this.#history;
+    if (this.stall === null && this.#usedMs > slowestMs[this.#kind!]) slowestMs[this.#kind!] = this.#usedMs;
+    this.#kind = null;
+  }
+
+  /**
+   * @param tick the number of the function or loop that calls
+   * @param clockReads how often the program has read the clock since its start
+   * @returns the number of ticks until the next poll; 0: the step has to end
+   */
+  poll(tick: number, clockReads: number): number {
+    if (this.stall !== null) return 0;
+    if (this.#kind === null) return POLL_TICKS;
+    if (this.#measure()) this.#search ??= this.#searchIfDue(this.#kind, clockReads);
+    const search = this.#search;
+    if (search === null) return POLL_TICKS;
+    if (!search.stacks.has(tick)) search.stacks.set(tick, captureSites());
+    if (this.#usedMs < search.untilMs) return 1;
+    this.#search = null;
+    const [loop, sites] = [...search.stacks].reduce((best, one) => (isOuter(one, best) ? one : best));
+    if (search.isForKnown && !this.#history.endless.has(loop)) return POLL_TICKS;
+    this.#history.endless.add(loop);
+    this.stall = { sites, readsClock: clockReads > search.clockReads };
+    return 0;
+  }
+
+  /** Adds the CPU time since the last reading. False if it is too early for a reading. */
+  #measure(): boolean {
+    const wallMs = performance.now();
+    if (Number.isNaN(this.#wallMs)) this.#startMs = this.#wallMs = wallMs;
+    if (wallMs - this.#wallMs < READING_MS) return false;
+    const cpuMs = readCpuMs();
+    if (Number.isNaN(this.#cpuMs)) this.#heapBytes = v8.getHeapStatistics().used_heap_size;
+    else this.#usedMs += Math.min(cpuMs - this.#cpuMs, READING_MAX_MS);
+    // The CPU time may be that of all threads.
+    this.#usedMs = Math.min(this.#usedMs, wallMs - this.#startMs);
+    this.#wallMs = wallMs;
+    this.#cpuMs = cpuMs;
+    return true;
+  }
+
+  #searchIfDue(kind: "boot" | "step", clockReads: number): Search | null {
+    const usedMs = this.#usedMs;
+    const search = (forMs: number, isForKnown: boolean): Search => {
+      return { isForKnown, untilMs: usedMs + forMs, clockReads, stacks: new Map() };
+    };
+    if (usedMs >= this.#limitMs * (kind === "boot" ? BOOT_FACTOR : 1)) return search(SEARCH_MS, false);
+    const growthBytes = v8.getHeapStatistics().used_heap_size - this.#heapBytes;
+    if (growthBytes > GROWTH_MAX_BYTES * Math.max(1, this.#limitMs / STEP_LIMIT_MS))
+      return search(SHORT_SEARCH_MS, false);
+    // Shrinking and later runs meet the same loop again and again.
+    const { endless, slowestMs } = this.#history;
+    if (endless.size === 0 || this.#hasSearchedKnown) return null;
+    if (usedMs < Math.max(KNOWN_LOOP_LIMIT_MS, SLOWEST_FACTOR * slowestMs[kind])) return null;
+    this.#hasSearchedKnown = true;
+    return search(SHORT_SEARCH_MS, true);
+  }
+}
+
+type TickStack = readonly [tick: number, stack: readonly NodeJS.CallSite[]];
+
+/** Which of two ticks is further out. The outermost one does not depend on the moment at which the limit was reached. */
+function isOuter([tick, stack]: TickStack, [otherTick, otherStack]: TickStack): boolean {
+  return stack.length === otherStack.length ? tick < otherTick : stack.length < otherStack.length;
+}
+
+let hasThreadFile = process.platform === "linux";
+
+/** The CPU time of this thread. Where neither Node (from 22.19) nor Linux tells it, that of the process. */
+function readCpuMs(): number {
+  const { threadCpuUsage } = process as { threadCpuUsage?: () => NodeJS.CpuUsage };
+  if (threadCpuUsage === undefined && hasThreadFile) {
+    try {
+      // proc(5): fields 14 and 15 are in hundredths of a second. Field 2 is a name in brackets.
+      const stat = readFileSync("/proc/thread-self/stat", "latin1");
+      const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+      return 10 * (Number(fields[11]) + Number(fields[12]));
+    } catch {
+      hasThreadFile = false;
+    }
+  }
+  const { user, system } = threadCpuUsage?.call(process) ?? process.cpuUsage();
+  return (user + system) / 1000;
+}

@@ -1,0 +1,77 @@
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, extname, join, resolve } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { BUNDLES } from "../node/bundle.ts";
+import type { Resident } from "../node/resident.ts";
+import type { Neighbour } from "../service.ts";
+import { wordingOf } from "./wording.ts";
+
+export interface PostgresOptions extends Pick<Neighbour, "mayFail"> {
+  /** A file of SQL that makes the tables, and what is in them at the start of a run. */
+  readonly schema?: string | URL;
+  /** A query that is made after each commit. Properties find its rows in `state.exports.rows`. */
+  readonly look?: string;
+}
+
+const PACKAGE = "@electric-sql/pglite";
+const TEMPLATE = fileURLToPath(new URL("./template.mjs", import.meta.url));
+/** Sources are TypeScript in a checkout, and JavaScript in a package. */
+const extension = extname(import.meta.url);
+
+/**
+ * A real Postgres for {@link simulate}, at port 5432 of its host:
+ *
+ *     neighbours: { db: postgres({ schema: "./schema.sql" }) }
+ *
+ * It needs the package `@electric-sql/pglite`.
+ */
+export function postgres({ schema, look, mayFail = true }: PostgresOptions = {}): Neighbour {
+  const library = libraryOf();
+  const file = schema === undefined ? null : schema instanceof URL ? fileURLToPath(schema) : resolve(schema);
+  if (file !== null && !existsSync(file)) throw new Error(`${file}: there is no such schema`);
+  let engine: Resident | null = null;
+  return {
+    program: new URL(`./server${extension}`, import.meta.url),
+    env: look === undefined ? {} : { LOOK: look },
+    mayFail,
+    wording: wordingOf,
+    resident() {
+      engine ??= {
+        program: new URL(`./engine${extension}`, import.meta.url),
+        env: { PGLITE: `/app${library}`, TEMPLATE: `/app${templateOf(library, file)}` },
+      };
+      return engine;
+    },
+  };
+}
+
+/** The directory with the files of Postgres. */
+function libraryOf(): string {
+  try {
+    return dirname(createRequire(import.meta.url).resolve(PACKAGE));
+  } catch {
+    throw new Error(`postgres() needs a package that is not installed: npm install --save-dev ${PACKAGE}`);
+  }
+}
+
+/** The files of a database with this schema. They are made when the schema, or the version of Postgres, is new. */
+function templateOf(library: string, schema: string | null): string {
+  const hash = createHash("sha256")
+    .update(readFileSync(TEMPLATE))
+    .update(readFileSync(join(library, "pglite.wasm")));
+  const empty = join(BUNDLES, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
+  if (schema !== null) hash.update(readFileSync(schema));
+  const file = join(BUNDLES, `${hash.digest("hex").slice(0, 24)}.postgres`);
+  if (existsSync(file)) return file;
+  mkdirSync(BUNDLES, { recursive: true, mode: 0o700 });
+  const part = `${file}-${process.pid}-${process.hrtime.bigint()}`;
+  const args = [TEMPLATE, part, empty, ...(schema === null ? [] : [schema])];
+  const { status, stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  if (status !== 0) throw new Error(stderr || String(error));
+  renameSync(part, file);
+  return file;
+}

@@ -1,0 +1,68 @@
+import { expect, test } from "vitest";
+import { suite } from "../../../examples/invoice-numbers/simulation.ts";
+import { startBeside } from "../../../test/services.ts";
+import { runBatch, runsOf } from "../../harness/campaign.ts";
+import { redis } from "./index.ts";
+
+test("ioredis and redis talk with it as with any Redis", () => {
+  const { world, printed } = startBeside(
+    redis(),
+    `import { Redis } from "ioredis";
+     import { createClient } from "redis";
+     const one = new Redis(6379, "db");
+     const other = createClient({ url: "redis://db:6379" });
+     other.on("error", console.log);
+     await other.connect();
+     const listener = other.duplicate();
+     listener.on("error", console.log);
+     await listener.connect();
+     await listener.subscribe("news", (message) => console.log("heard", message));
+     console.log(await one.multi().set("n", 20).incr("n").exec(), await other.hGetAll("nothing"));
+     one.defineCommand("double", { numberOfKeys: 1, lua: "return redis.call('GET', KEYS[1]) * 2" });
+     console.log(await one.double("n"), await other.publish("news", "hello"));
+     setTimeout(() => other.rPush("jobs", "mow"), 300);
+     console.log(await one.blpop("jobs", 5), await other.zAdd("z", [{ score: 1.5, value: "a" }]), await other.zScore("z", "a"));
+     await one.set("short", "lived", "PX", 50);
+     setTimeout(async () => console.log(await other.get("short")), 60);`,
+  );
+  world.run(2_000_000);
+  expect(printed.map((line) => line.replace(/\s+/g, " "))).toEqual([
+    "n1: [ [ null, 'OK' ], [ null, 21 ] ] {}",
+    "n1: heard hello",
+    "n1: 42 1",
+    "n1: [ 'jobs', 'mow' ] 1 1.5",
+    "n1: null",
+  ]);
+});
+
+test.each([
+  [undefined, "nothing", "nothing"],
+  ["everysec", "early, late", "early"],
+  ["always", "early, late", "early, late"],
+] as const)(
+  "with appendfsync %s, it has %s after its end, and %s after a power failure",
+  (appendfsync, ended, unpowered) => {
+    const left = (fault: "kill" | "losePower") => {
+      const { world, printed } = startBeside(
+        redis(appendfsync === undefined ? {} : { appendfsync }),
+        `import { Redis } from "ioredis";
+       const db = new Redis(6379, "db");
+       db.on("error", () => {});
+       db.rpush("log", "early");
+       setTimeout(() => db.rpush("log", "late"), 1500);
+       setTimeout(async () => console.log((await db.lrange("log", 0, -1)).join(", ") || "nothing"), 3000);`,
+      );
+      world.schedule(1_600_000, () => (fault === "kill" ? world.kill("db") : world.losePower("db", true)));
+      world.schedule(1_700_000, () => world.boot("db"));
+      world.run(6_000_000);
+      return printed.at(-1);
+    };
+    expect([left("kill"), left("losePower")]).toEqual([`n1: ${ended}`, `n1: ${unpowered}`]);
+  },
+);
+
+test("the example gives a number twice", () => {
+  const plan = { suite: suite.name, profile: suite.profiles["quick"]!, seed: 2, runs: 40, shard: { index: 0, of: 1 } };
+  const { violations } = runBatch(suite, plan, runsOf(plan), { stopAtViolation: true });
+  expect(violations[0]!.violation.explanation).toMatch(/^two invoices have the number \d+$/);
+});

@@ -1,0 +1,45 @@
+import { createRequire } from "node:module";
+import { extname } from "node:path";
+import type { Neighbour } from "../service.ts";
+import { wordingOf } from "./wording.ts";
+
+export interface RedisOptions extends Pick<Neighbour, "mayFail"> {
+  /**
+   * When what was written reaches the disk, as the setting of this name does with `appendonly yes`. Left out: never, and a Redis
+   * that was killed comes back empty.
+   */
+  readonly appendfsync?: "always" | "everysec";
+}
+
+/** Sources are TypeScript in a checkout, and JavaScript in a package. */
+const extension = extname(import.meta.url);
+
+/**
+ * A Redis for {@link simulate}, at port 6379 of its host:
+ *
+ *     neighbours: { cache: redis() }
+ *
+ * Scripts need the packages `fengari` and `@msgpack/msgpack`.
+ */
+export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Neighbour {
+  if (appendfsync !== undefined && !["always", "everysec"].includes(appendfsync))
+    throw new Error(`redis(): appendfsync is "always" or "everysec", not ${JSON.stringify(appendfsync)}`);
+  const server: Neighbour = {
+    program: new URL(`./server${extension}`, import.meta.url),
+    env: appendfsync === undefined ? {} : { APPENDFSYNC: appendfsync },
+    mayFail,
+    wording: wordingOf,
+  };
+  if (!isInstalled("fengari") || !isInstalled("@msgpack/msgpack")) return server;
+  const env = { FENGARICONF: '{"LUA_COMPAT_FLOATSTRING":true}' };
+  return { ...server, resident: () => ({ program: new URL(`./lua${extension}`, import.meta.url), env }) };
+}
+
+function isInstalled(name: string): boolean {
+  try {
+    createRequire(import.meta.url).resolve(name);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,138 @@
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import { weighted } from "../shared/arbitrary.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+type System = ClusterScenario["system"];
+
+/** The random numbers of a run with extras. */
+interface Draws {
+  readonly seconds: number;
+  readonly pods: number;
+  readonly load: string;
+  readonly laterLoad: string;
+  readonly retries: number;
+  readonly successes: number | null;
+}
+
+const draws: Arbitrary<Draws> = fc.record({
+  seconds: fc.integer({ min: 1, max: 4 }),
+  pods: fc.constantFrom(6, 12, 30),
+  load: fc.constantFrom("50m", "200m", "500m"),
+  laterLoad: fc.constantFrom("50m", "200m", "500m"),
+  retries: fc.integer({ min: 0, max: 2 }),
+  successes: fc.option(fc.constant(1)),
+});
+
+/** What each extra adds to a scenario. */
+const EXTRAS = {
+  /** Containers sleep after their start and before their end. */
+  hooks: (scenario, { seconds }) =>
+    changed(scenario, ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"], ({ template, ...spec }) => {
+      const { spec: pod, ...rest } = template as { readonly spec: { readonly containers: readonly Fields[] } };
+      const lifecycle = { postStart: { sleep: { seconds } }, preStop: { sleep: { seconds } } };
+      const containers = pod.containers.map((container) => ({ ...container, lifecycle }));
+      return { ...spec, template: { ...rest, spec: { ...pod, containers } } };
+    }),
+  /** The namespace limits the number of pods, and what each container may use. */
+  limits: (scenario, { pods }) => {
+    const metadata = { name: "team", namespace: "default" };
+    const limits = [{ type: "Container", default: { cpu: "1" }, max: { cpu: "2" } }];
+    return withObjects(scenario, [
+      { apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard: { pods: String(pods) } } },
+      { apiVersion: "v1", kind: "LimitRange", metadata, spec: { limits } },
+    ]);
+  },
+  /** A Deployment is scaled by its load, which changes. */
+  autoscaler: (scenario, { load, laterLoad }) => {
+    const target = scenario.system.objects.find(({ kind }) => kind === "Deployment");
+    if (target === undefined) return scenario;
+    const { name } = target["metadata"] as { readonly name: string };
+    const annotations = (amount: string) => ({ "load.seatrial/cpu": amount });
+    const resource = { name: "cpu", target: { type: "Utilization", averageUtilization: 100 } };
+    const spec = {
+      scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name },
+      minReplicas: 1,
+      maxReplicas: 4,
+      metrics: [{ type: "Resource", resource }],
+    };
+    const metadata = { name, namespace: "default", annotations: annotations(load) };
+    const autoscaler = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata, spec };
+    const settings = { "horizontal-pod-autoscaler": { downscaleStabilizationUs: 30_000_000 } };
+    const later = {
+      kind: "patch",
+      atMs: Math.ceil(scenario.phases.chaosMs / 2),
+      session: 0,
+      resource: "horizontalpodautoscalers",
+      namespace: "default",
+      name,
+      type: "merge",
+      patch: { metadata: { annotations: annotations(laterLoad) } },
+    } as const;
+    const made = withControllers(withObjects(scenario, [autoscaler]), settings);
+    return { ...made, workload: [...made.workload, later].toSorted((one, two) => one.atMs - two.atMs) };
+  },
+  /** Volumes are disks, which a node has to have before its pods can start. */
+  disks: (scenario) => {
+    const disks = changed(scenario, ["PersistentVolume"], ({ hostPath: _, ...spec }, name) => ({
+      ...spec,
+      csi: { driver: "csi.example.com", volumeHandle: name },
+    }));
+    const settings = { unmountUs: 40_000_000, attachUs: 500_000, detachUs: 500_000 };
+    return withControllers(disks, { "persistentvolume-attach-detach": settings });
+  },
+  /** Jobs count the failures of each index, and may need only some successes. */
+  indexes: (scenario, { retries, successes }) =>
+    changed(scenario, ["Job"], ({ backoffLimit: _, ...spec }) => ({
+      ...spec,
+      completionMode: "Indexed",
+      backoffLimitPerIndex: retries,
+      ...(successes === null ? {} : { successPolicy: { rules: [{ succeededCount: successes }] } }),
+    })),
+} as const satisfies Record<string, (scenario: ClusterScenario, draws: Draws) => ClusterScenario>;
+
+export type Extra = keyof typeof EXTRAS;
+
+export const EXTRA_KINDS = Object.keys(EXTRAS) as readonly Extra[];
+
+/**
+ * Adds features that only some clusters use to some of the runs. They are drawn after everything else, so that all other runs are as
+ * they would be without them.
+ */
+export function withExtras(scenario: ClusterScenario): Arbitrary<ClusterScenario> {
+  return weighted([6, false], [1, true]).chain((has) => {
+    if (!has) return fc.constant(scenario);
+    return fc
+      .tuple(fc.subarray([...EXTRA_KINDS], { minLength: 1 }), draws)
+      .map(([extras, drawn]) => extras.reduce((made: ClusterScenario, extra) => EXTRAS[extra](made, drawn), scenario));
+  });
+}
+
+/** Changes the specs of all objects of some kinds. */
+function changed(
+  scenario: ClusterScenario,
+  kinds: readonly string[],
+  change: (spec: Fields, name: string) => Fields,
+): ClusterScenario {
+  const objects = scenario.system.objects.map((object): ManifestSpec => {
+    if (!kinds.includes(String(object["kind"]))) return object;
+    const { name } = object["metadata"] as { readonly name: string };
+    return { ...object, spec: change(object["spec"] as Fields, name) };
+  });
+  return withSystem(scenario, { objects });
+}
+
+/** Adds objects, which come before all others. */
+function withObjects(scenario: ClusterScenario, added: readonly ManifestSpec[]): ClusterScenario {
+  return withSystem(scenario, { objects: [...added, ...scenario.system.objects] });
+}
+
+function withControllers(scenario: ClusterScenario, settings: Readonly<Record<string, Fields>>): ClusterScenario {
+  const { config } = scenario.system;
+  return withSystem(scenario, { config: { ...config, controllers: { ...config.controllers, ...settings } } });
+}
+
+function withSystem(scenario: ClusterScenario, changes: Partial<System>): ClusterScenario {
+  return { ...scenario, system: { ...scenario.system, ...changes } };
+}

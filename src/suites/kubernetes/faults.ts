@@ -1,0 +1,182 @@
+/** Generates the scenarios of all suites with a cluster, from operations, faults and episodes. */
+
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import { type Cast, castOf, hostsOf } from "../../cluster/system/process-ids.ts";
+import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { Profile } from "../../harness/suite.ts";
+import type { Fault } from "../../simulator/faults.ts";
+import { inOrder } from "../shared/arbitrary.ts";
+import { CLOCK_RATES_OF_LEASES, type FaultSetting, faultOf, type Point } from "../shared/fault-arbitrary.ts";
+import type { ClusterEpisode, ClusterSetting } from "./episode.ts";
+import { type OperationKind, operation } from "./operations.ts";
+import type { Pace } from "./paces.ts";
+
+/** The suite and the cluster of a scenario. */
+export interface Ground {
+  readonly suite: string;
+  readonly system: ClusterSpec;
+}
+
+/** The kinds of operations and faults that a scenario may have, and its durations. */
+export interface Trouble {
+  readonly chaosMs: number;
+  readonly pace: Pace;
+  readonly driftMax: number;
+  readonly plans: readonly WorkloadPlan[];
+  readonly faults: readonly Fault["kind"][];
+  readonly operations: readonly OperationKind[];
+}
+
+/** Generates scenarios for a cluster. The profile limits the number of operations, faults and episodes. */
+export function troubled(
+  { suite, system }: Ground,
+  { chaosMs, pace, driftMax, plans, faults: faultKinds, operations }: Trouble,
+  episodeIn: (setting: ClusterSetting) => Arbitrary<ClusterEpisode>,
+  profile: Profile,
+): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
+  const cast = castOf(system);
+  const isShort = pace.name === "short";
+  const setting: ClusterSetting = {
+    cast,
+    chaosMs,
+    plans,
+    graceMs: isShort ? 8000 : 60_000,
+    leaseMs: isShort ? 6000 : 18_000,
+  };
+  return fc
+    .record({
+      network,
+      disk,
+      skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
+      workload: fc.array(operation(operations, setting), { maxLength: profile.operationsMax, size: "max" }),
+      faults: faultsOf(faultKinds, faultSetting(setting, isShort), profile),
+      episodes: fc.array(episodeIn(setting), { maxLength: profile.episodesMax, size: "max" }),
+      stayDown: stayDown(cast),
+    })
+    .map(({ network, disk, skewMaxUs, workload, faults, episodes, stayDown }) => ({
+      suite,
+      seed: 0,
+      schedule: { kind: "timed" },
+      system,
+      network,
+      disk,
+      clock: { driftMax, skewMaxUs },
+      workload: putInOrder(
+        inOrder(
+          [
+            ...workload.filter((made): made is ClusterOperation => made !== null),
+            ...episodes.flatMap((part) => part.workload),
+          ],
+          chaosMs,
+        ),
+        chaosMs,
+      ),
+      faults: inOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
+      phases: { chaosMs, settleMs: pace.settleMs, stayDown },
+    }));
+}
+
+/**
+ * Adds operations at the end that uncordon nodes and remove taints. They use the session that cordoned or tainted the node, and so
+ * run after that command even if it takes long.
+ */
+function putInOrder(workload: readonly ClusterOperation[], chaosMs: number): readonly ClusterOperation[] {
+  const atEnd = new Map<string, ClusterOperation>();
+  for (const operation of workload) {
+    if (operation.kind === "cordon" || operation.kind === "drain")
+      atEnd.set(`${operation.node} ${operation.session}`, {
+        kind: "uncordon",
+        atMs: chaosMs,
+        session: operation.session,
+        node: operation.node,
+      });
+    if (operation.kind === "taint" && !operation.remove)
+      atEnd.set(`${operation.node} ${operation.session} ${operation.effect}`, {
+        ...operation,
+        atMs: chaosMs,
+        remove: true,
+      });
+  }
+  return [...workload, ...atEnd.values()];
+}
+
+/** The network of a data centre. It loses few messages, because TCP repeats lost packets. */
+const network = fc.record({
+  latencyMinUs: fc.constantFrom(100, 200, 1000),
+  latencyJitterUs: fc.constantFrom(50, 300, 1000),
+  tailDoublingsMax: fc.constantFrom(0, 4, 6),
+  loss: fc.constantFrom(0, 0, 0, 0, 0.001, 0.01),
+  duplicate: fc.constantFrom(0, 0, 0.02),
+  reorder: fc.constantFrom(0, 0, 0.05),
+});
+
+const disk = fc.record({
+  syncMinUs: fc.constantFrom(50, 500, 2000),
+  syncJitterUs: fc.constantFrom(0, 100, 1000),
+  tailDoublingsMax: fc.constantFrom(0, 6),
+});
+
+function faultsOf(kinds: readonly Fault["kind"][], setting: FaultSetting, { faultsMax }: Profile) {
+  if (kinds.length === 0) return fc.constant<Fault[]>([]);
+  const one = fc.oneof(...kinds.map((kind) => faultOf(kind, setting).map(milder)));
+  return fc.array(one, { maxLength: faultsMax, size: "max" });
+}
+
+/** Limits jumps of clocks to 3 s. Larger ones would delay everything that waits for a wall-clock time; the episode `clocksOff` has them. */
+function milder(fault: Fault): Fault {
+  if (fault.kind !== "clockJump") return fault;
+  return { ...fault, byMs: Math.max(-3000, Math.min(3000, fault.byMs)) };
+}
+
+/** Whole nodes and masters that never restart. */
+function stayDown({ nodes, masters }: Cast): Arbitrary<string[]> {
+  return fc.oneof(
+    { weight: 5, arbitrary: fc.constant<string[]>([]) },
+    { weight: 1, arbitrary: fc.constant<string[]>(nodes.length > 1 ? [nodes[0]!] : []) },
+    { weight: 1, arbitrary: fc.constant<string[]>(masters.length > 2 ? [masters[0]!] : []) },
+  );
+}
+
+/** Effects of a cluster's processes during which requests or writes are in flight. */
+const POINTS: readonly Point[] = [
+  { effect: "send", detail: "apiCall" },
+  { effect: "send", detail: "apiAnswer" },
+  { effect: "send", detail: "apiWatch" },
+  { effect: "send", detail: "apiWatchEvents" },
+  { effect: "send", detail: "apiCall create pods" },
+  { effect: "send", detail: "apiCall create pods/binding" },
+  { effect: "send", detail: "apiCall create pods/eviction" },
+  { effect: "send", detail: "apiCall delete pods" },
+  { effect: "send", detail: "apiCall patch pods/status" },
+  { effect: "send", detail: "apiCall update leases" },
+  { effect: "send", detail: "call" },
+  { effect: "send", detail: "answer" },
+  { effect: "send", detail: "watchResponse" },
+  { effect: "send", detail: "criCall" },
+  { effect: "send", detail: "criAnswer" },
+  { effect: "persist", detail: "entries" },
+  { effect: "persist", detail: "container" },
+];
+
+function faultSetting({ chaosMs, cast }: ClusterSetting, isShort: boolean): FaultSetting {
+  const { members, apiServers, managers, schedulers, kubelets, runtimes, nodes, masters } = cast;
+  const onMasters = fc.constantFrom(...members, ...apiServers, ...managers, ...schedulers);
+  return {
+    chaosMs,
+    // Faults last up to six times as long as this.
+    electionTimeoutMs: isShort ? 2500 : 15_000,
+    processes: [...hostsOf(cast)],
+    target: fc.oneof(
+      { weight: 3, arbitrary: fc.constantFrom("leader", "api", "managerLeader", "schedulerLeader", "busyKubelet") },
+      { weight: 3, arbitrary: onMasters },
+      { weight: 2, arbitrary: fc.constantFrom(...kubelets, ...runtimes) },
+      { weight: 3, arbitrary: fc.constantFrom(...nodes, ...masters) },
+    ),
+    diskTarget: fc.constantFrom("leader", ...members),
+    points: POINTS,
+    clockRates: CLOCK_RATES_OF_LEASES,
+  };
+}

@@ -1,0 +1,187 @@
+import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
+import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/scenario/schema.ts";
+import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
+import { type Cast, castOf, processIdsOf } from "../../cluster/system/process-ids.ts";
+import { check } from "../../harness/schema.ts";
+import { type Rename, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
+import { SHORT } from "./paces.ts";
+
+/** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
+export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  yield* fewerHosts(scenario);
+  yield* fewerObjects(scenario);
+  yield* plainSystems(scenario);
+}
+
+function* fewerHosts(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system } = scenario;
+  for (const masters of [1, 2].filter((fewer) => fewer < system.masters)) {
+    const etcdMembers = Math.min(system.etcdMembers, masters);
+    yield withSystem(scenario, { ...system, masters, etcdMembers });
+  }
+  if (system.etcd === "external") yield withSystem(scenario, { ...system, etcd: "stacked", etcdMembers: 0 });
+  for (const nodes of [1, 2, 3, 5].filter((fewer) => fewer < system.nodes))
+    yield withSystem(scenario, { ...system, nodes });
+  for (let gone = system.nodes; gone >= 1 && system.nodes > 1; gone--) yield withoutNode(scenario, gone);
+}
+
+function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system } = scenario;
+  const { objects, images } = system;
+  for (const [i, object] of objects.entries())
+    if (!isAskedFor(object, scenario)) yield { ...scenario, system: { ...system, objects: objects.toSpliced(i, 1) } };
+  for (const [i, object] of objects.entries())
+    for (const simpler of fewerReplicas(object))
+      yield { ...scenario, system: { ...system, objects: objects.with(i, simpler) } };
+  const text = JSON.stringify([objects, scenario.workload]);
+  const used = images.filter(({ image }) => text.includes(image.replace("*", "")));
+  if (used.length < images.length) yield { ...scenario, system: { ...system, images: used } };
+  for (const [i, image] of images.entries())
+    if (!(used.includes(image) && comesToAnEnd(image)))
+      yield { ...scenario, system: { ...system, images: images.toSpliced(i, 1) } };
+}
+
+/**
+ * Whether the program of an image ends. Without such an image, a Job or an init container would run forever, and the same
+ * property might fail for that reason.
+ */
+function comesToAnEnd({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
+  return exitsAfterMs > 0 && exitsTimes === 0;
+}
+
+type Manifest = ClusterSpec["objects"][number];
+
+/**
+ * Whether another object refers to this class, claim or volume. Without it, that object would be refused or wait forever, and the same
+ * property might fail for that reason.
+ */
+function isAskedFor(object: Manifest, { system, workload }: ClusterScenario): boolean {
+  const reference = referenceTo(object);
+  if (reference === null) return false;
+  // A volume or a class that names a class does not wait for it.
+  const askers = system.objects.filter(({ kind }) => kind !== "PersistentVolume" && kind !== "StorageClass");
+  return JSON.stringify([askers, workload]).includes(reference);
+}
+
+/** The JSON text by which other objects refer to this one, or null. */
+function referenceTo(object: Manifest): string | null {
+  const { kind, metadata, spec = {} } = object as unknown as Named;
+  switch (kind) {
+    case "PriorityClass":
+      return field("priorityClassName", metadata.name);
+    case "StorageClass":
+      return field("storageClassName", metadata.name);
+    case "PersistentVolumeClaim":
+      return field("claimName", metadata.name);
+    case "PersistentVolume":
+      return field("storageClassName", spec.storageClassName ?? "");
+    default:
+      return null;
+  }
+}
+
+interface Named {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly storageClassName?: string };
+}
+
+function field(name: string, value: string): string {
+  return `${JSON.stringify(name)}:${JSON.stringify(value)}`;
+}
+
+function* fewerReplicas(object: Manifest): Iterable<Manifest> {
+  const spec = object["spec"] as Readonly<Record<string, unknown>> | undefined;
+  for (const field of ["replicas", "completions", "parallelism"]) {
+    const count = spec?.[field];
+    if (typeof count !== "number") continue;
+    for (const fewer of [1, 2, count - 1])
+      if (fewer >= 1 && fewer < count) yield { ...object, spec: { ...spec, [field]: fewer } };
+  }
+}
+
+function* plainSystems(scenario: ClusterScenario): Iterable<ClusterScenario> {
+  const { system } = scenario;
+  const defaults = clusterWith({});
+  for (const field of ["zones", "runtime", "liveRestore", "node", "nodeOverrides"] as const)
+    if (JSON.stringify(system[field]) !== JSON.stringify(defaults[field]))
+      yield { ...scenario, system: { ...system, [field]: defaults[field] } };
+  for (const config of simplerConfigsOf(system.config)) yield { ...scenario, system: { ...system, config } };
+}
+
+/** The default configuration and that of the short pace, then single fields of the short pace. */
+function* simplerConfigsOf(config: ClusterSettings): Iterable<ClusterSettings> {
+  const short = settingsWith(SHORT.config);
+  const text = JSON.stringify(config);
+  for (const whole of [defaultConfig(), short]) if (JSON.stringify(whole) !== text) yield whole;
+  for (const part of Object.keys(config) as (keyof ClusterSettings)[])
+    for (const simpler of simplerConfigs<Readonly<Record<string, unknown>>>(config[part], short[part], paceOf(part)))
+      if (JSON.stringify(simpler) !== JSON.stringify(config[part])) yield { ...config, [part]: simpler };
+}
+
+/** Matches the fields that only make sense together. */
+function paceOf(part: keyof ClusterSettings): RegExp {
+  return part === "election" || part === "store" ? /Ms$/ : /^$/;
+}
+
+function defaultConfig(): ClusterSettings {
+  return settingsWith({});
+}
+
+/** Simpler operations: one option at its default or left out, or one object less. */
+export function* simplerOperations(operation: ClusterOperation): Iterable<ClusterOperation> {
+  for (const key of Object.keys(operation) as (keyof ClusterOperation & string)[]) {
+    if (["kind", "atMs", "objects", "manifests"].includes(key)) continue;
+    const { [key]: _, ...rest } = operation;
+    const checked = check(OperationSchema, rest);
+    if (checked.kind === "flawed") continue;
+    if (!(key in checked.value)) yield rest as ClusterOperation;
+    else if (JSON.stringify(checked.value[key]) !== JSON.stringify(operation[key]))
+      yield { ...operation, [key]: checked.value[key] } as ClusterOperation;
+  }
+  if (!("objects" in operation)) return;
+  for (const [i] of operation.objects.entries())
+    yield { ...operation, objects: operation.objects.toSpliced(i, 1) } as ClusterOperation;
+}
+
+/** The scenario with another system, without faults and operations that name a removed process or host. */
+function withSystem(scenario: ClusterScenario, system: ClusterSpec): ClusterScenario {
+  const before = castOf(scenario.system);
+  const after = new Set(namesOf(castOf(system)));
+  const table = new Map(namesOf(before).map((name) => [name, after.has(name) ? name : null]));
+  return renamed(
+    { ...scenario, system: { ...system, nodeOverrides: system.nodeOverrides.filter(({ name }) => after.has(name)) } },
+    renameBy(table),
+  );
+}
+
+/** Removes one node, and renumbers those after it. */
+function withoutNode(scenario: ClusterScenario, gone: number): ClusterScenario {
+  const { system } = scenario;
+  const table = new Map<string, string | null>();
+  for (const prefix of ["node-", "kubelet-", "runtime-", "proxy-", "client-"]) {
+    table.set(`${prefix}${gone}`, null);
+    for (let i = gone + 1; i <= system.nodes; i++) table.set(`${prefix}${i}`, `${prefix}${i - 1}`);
+  }
+  const rename = renameBy(table);
+  const nodeOverrides = system.nodeOverrides.flatMap((own) => {
+    const name = rename(own.name);
+    return name === null ? [] : [{ ...own, name }];
+  });
+  return renamed({ ...scenario, system: { ...system, nodes: system.nodes - 1, nodeOverrides } }, rename);
+}
+
+function renamed(scenario: ClusterScenario, rename: Rename): ClusterScenario {
+  const workload: ClusterOperation[] = [];
+  for (const operation of scenario.workload) {
+    const node = "node" in operation ? rename(operation.node) : "";
+    if (node !== null) workload.push("node" in operation ? { ...operation, node } : operation);
+  }
+  // Only the field `node` of an operation is renamed: fields in manifests may have the same names, but never name a process.
+  return { ...withRenamed({ ...scenario, workload: [] }, rename), workload };
+}
+
+function namesOf(cast: Cast): readonly string[] {
+  return [...processIdsOf(cast), ...cast.masters, ...cast.nodes, ...cast.memberHosts];
+}

@@ -1,0 +1,72 @@
+import { API_SERVER_NOTES } from "../../../models/apiserver/index.ts";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { CONTROLLER_MANAGER_NOTES } from "../../../models/controllers/index.ts";
+import { KUBECTL_NOTES } from "../../../models/kubectl/index.ts";
+import { KUBELET_NOTES } from "../../../models/kubelet/index.ts";
+import { CLIENT_NOTES } from "../../../models/machinery/client/notes.ts";
+import { RUNTIME_NOTES } from "../../../models/runtime/index.ts";
+import { SCHEDULER_NOTES } from "../../../models/scheduler/index.ts";
+import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { manifests } from "../../cluster/scenario/user-manifests.ts";
+import { KUBECTL } from "../../cluster/system/process-ids.ts";
+import { perform } from "../../cluster/system/requests.ts";
+import { clusterSystem } from "../../cluster/system/system.ts";
+import { contradiction } from "../../cluster/system/validation.ts";
+import type { Suite } from "../../harness/suite.ts";
+import type { World } from "../../simulator/world.ts";
+import { simplerOperations, simplerScenarios } from "./simplify.ts";
+
+export type ClusterSuite = Suite<ClusterTypes, ClusterSpec, ClusterOperation>;
+
+/** The rules of all components of a cluster. */
+export const CLUSTER_RULES: readonly string[] = [
+  ...API_SERVER_NOTES,
+  ...CONTROLLER_MANAGER_NOTES,
+  ...SCHEDULER_NOTES,
+  ...KUBELET_NOTES,
+  ...RUNTIME_NOTES,
+  ...KUBECTL_NOTES,
+  ...CLIENT_NOTES,
+];
+
+/** The parts that all suites with a cluster share: processes, operations, shrinking and narration. */
+export const CLUSTER_PARTS = {
+  rules: CLUSTER_RULES,
+  settle: { pollMs: 1000, stayPolls: 30 },
+  manifests,
+  contradiction,
+  system: (scenario) => clusterSystem(scenario.system),
+  perform,
+  probe(world, poll) {
+    if (poll === 0) forgetLostNodes(world);
+  },
+  narrator: () => new ClusterNarrator(),
+  simplify: simplerScenarios,
+  simplifyOperation: simplerOperations,
+} as const satisfies Partial<ClusterSuite>;
+
+/**
+ * Deletes the nodes that are permanently lost, as a person or a cloud controller would. Other sessions of kubectl may be waiting for
+ * this, for example to delete a pod of such a node, so it uses a session that no operation uses.
+ */
+function forgetLostNodes(world: World<ClusterTypes>): void {
+  for (const { status, config } of world.processes) {
+    if (status !== "dead" || config.kind !== "kubelet") continue;
+    const command = {
+      kind: "delete",
+      resource: "nodes",
+      namespace: "",
+      name: config.node,
+      options: {},
+      wait: false,
+    } as const;
+    world.request(KUBECTL, `lost.${config.node}`, { session: spareSession(world), command });
+  }
+}
+
+function spareSession(world: World<ClusterTypes>): number {
+  const { config } = world.process(KUBECTL);
+  return config.kind === "kubectl" ? config.sessions - 1 : 0;
+}

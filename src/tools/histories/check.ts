@@ -1,0 +1,235 @@
+import { CollectionCalls } from "../../checkers/formats/collections.ts";
+import type { ModelName } from "../../checkers/formats/models.ts";
+import {
+  givenValue,
+  type ReadHistory,
+  type ReadOptions,
+  readHistory,
+  type SearchModelName,
+} from "../../checkers/formats/read.ts";
+import { type FlawedHistory, readCalls } from "../../checkers/formats/source.ts";
+import { TransactionCalls } from "../../checkers/formats/transactions.ts";
+import type { Call, LinearizabilityEvidence, LinearizabilityVerdict, SearchBounds } from "../../checkers/history.ts";
+import { checkLinearizability } from "../../checkers/linearizability.ts";
+import { nameOfKey } from "../../checkers/models/cells.ts";
+import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../checkers/transactions/check.ts";
+import { ANOMALIES, type IsolationLevel, isAsStrong } from "../../checkers/transactions/levels.ts";
+import type { TransactionLog } from "../../checkers/transactions/log.ts";
+import { explain } from "../../checkers/transactions/words.ts";
+import type { HistoryEvidence, HistoryResult } from "../../harness/histories.ts";
+
+/** The verdict on a history, and what led to it. */
+export type Judgement = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;
+
+const TIED = "the verdict depends on the order of events that have the same time";
+const NO_SUCCESS = "no call succeeded, so the history shows nothing";
+const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 ** 20 };
+/** How many of the ordered calls the result keeps: the last ones. */
+const LAST_KEPT = 100;
+
+/** Reads a history, and checks it against a model. */
+export function judge(
+  bytes: Uint8Array,
+  model: ModelName,
+  options: ReadOptions,
+  bounds: SearchBounds,
+  isolation: IsolationLevel,
+): Judgement | FlawedHistory {
+  const judged =
+    model === "txn"
+      ? judgeTransactions(bytes, isolation, options, bounds)
+      : model === "set" || model === "queue"
+        ? judgeCollection(bytes, model, options)
+        : judgeOrder(bytes, model, options, bounds);
+  if ("kind" in judged || judged.verdict !== "linearizable") return judged;
+  const succeeded = judged.operations - judged.failed - judged.unanswered;
+  return succeeded > 0 ? judged : { ...judged, verdict: "unknown", reason: NO_SUCCESS, isolation: null };
+}
+
+/** Whether elements of a set or a queue are lost, come twice, or come from nowhere. */
+function judgeCollection(bytes: Uint8Array, model: "set" | "queue", options: ReadOptions): Judgement | FlawedHistory {
+  const history = readCalls(bytes, options, (notation) => new CollectionCalls(model, notation));
+  if (history.kind === "flawed") return history;
+  const { visitor } = history;
+  const fault = visitor.fault();
+  const unread = model === "set" ? "nobody read the set" : "nobody drained the queue";
+  return {
+    ...factsOf(history),
+    claim: `a correct ${model}`,
+    verdict: fault === null ? "linearizable" : "notLinearizable",
+    explanation:
+      fault === null ? [] : [`${fault.line === null ? "at the end" : `line ${fault.line}`}: ${fault.message}`],
+    hint: visitor.isComplete ? null : `${unread} at the end: lost elements cannot be seen`,
+  };
+}
+
+/** Whether transactions were isolated as a level demands. */
+function judgeTransactions(
+  bytes: Uint8Array,
+  demanded: IsolationLevel,
+  options: ReadOptions,
+  bounds: SearchBounds,
+): Judgement | FlawedHistory {
+  const { initial, ties } = options;
+  const history = readCalls(
+    bytes,
+    options,
+    (notation) => new TransactionCalls(notation, initial === null ? null : givenValue(initial, notation)),
+  );
+  if (history.kind === "flawed") return history;
+  const { log } = history.visitor;
+  const verdict = checkIsolation(log, demanded, bounds);
+  const { level, levelMax, reason, anomalies } = verdict;
+  const facts = {
+    ...factsOf(history),
+    hint: initialHint(log, anomalies),
+    claim: demanded,
+    isolation: level,
+    explanation: explained(log, history.lines, verdict),
+  };
+  if (levelMax === null || !isAsStrong(levelMax, demanded)) {
+    if (!history.tied || ties === "overlapping") return { ...facts, verdict: "notLinearizable" };
+    const looser = judgeTransactions(bytes, demanded, { ...options, ties: "overlapping" }, bounds);
+    return "kind" in looser || looser.verdict === "notLinearizable"
+      ? { ...facts, verdict: "notLinearizable" }
+      : { ...facts, verdict: "unknown", reason: TIED };
+  }
+  if (level !== null && isAsStrong(level, demanded)) return { ...facts, verdict: "linearizable" };
+  if (!log.hasRepeatedWrites) return { ...facts, verdict: "unknown", reason };
+  // Reads do not tell whose write they found. Only the search for an order of all transactions can.
+  const searched = judgeOrder(bytes, "txn", options, bounds);
+  if ("kind" in searched) return searched;
+  if (searched.verdict === "linearizable")
+    return { ...facts, verdict: "linearizable", isolation: "strict-serializable" };
+  if (searched.verdict === "notLinearizable" && demanded === "strict-serializable")
+    return { ...searched, claim: demanded, isolation: null };
+  return { ...facts, verdict: "unknown", isolation: null, reason };
+}
+
+/** The strongest level that holds, and an example of each anomaly that keeps it from being a stronger one. */
+function explained(log: TransactionLog, lines: readonly number[], verdict: IsolationVerdict): readonly string[] {
+  const { level, levelMax, anomalies } = verdict;
+  if (anomalies.length === 0 && (level === null || level === levelMax)) return [];
+  const examples = anomalies.flatMap((anomaly) => [
+    `${anomaly.kind}: ${ANOMALIES[anomaly.kind].name}`,
+    ...anomaly.transactions.map((number, i) => {
+      const { process, invokedAt, returnedAt } = log.transactions[number]!;
+      const end = lines[returnedAt];
+      const where = end === undefined ? `line ${lines[invokedAt]}, no answer` : `lines ${lines[invokedAt]} to ${end}`;
+      return `  T${i + 1}: ${where}, process ${process}`;
+    }),
+    ...explain(log, anomaly)
+      .split("\n")
+      .map((line) => `  ${line}`),
+  ]);
+  return [describeLevels(verdict), ...examples];
+}
+
+function describeLevels({ level, levelMax }: IsolationVerdict): string {
+  if (levelMax === null) return "No level of isolation holds.";
+  if (level === levelMax) return `The strongest level that holds is ${level}.`;
+  if (level === null) return `No level above ${levelMax} holds. The others are undecided.`;
+  return `The level ${level} holds. Stronger ones, up to ${levelMax}, are undecided.`;
+}
+
+/** Whether some order of the calls explains all answers. */
+function judgeOrder(
+  bytes: Uint8Array,
+  model: SearchModelName,
+  options: ReadOptions,
+  bounds: SearchBounds,
+): Judgement | FlawedHistory {
+  const history = readHistory(bytes, model, options);
+  if (history.kind === "flawed") return history;
+  const verdict = decide(bytes, history, model, options, bounds);
+  const facts = { ...factsOf(history), claim: "linearizable", verdict: verdict.kind };
+  if (verdict.kind === "linearizable") return { ...facts, hint: history.unchecked };
+  if (verdict.kind === "unknown") return { ...facts, reason: verdict.reason };
+  const hint = options.initial === null ? firstValueHint(verdict.evidence, history) : null;
+  return { ...facts, evidence: evidenceOf(verdict.evidence, history), hint };
+}
+
+function factsOf({
+  format,
+  operations,
+  failed,
+  unanswered,
+  warnings,
+}: Omit<ReadHistory, "model" | "calls" | "unchecked">) {
+  return {
+    format,
+    operations,
+    failed,
+    unanswered,
+    warnings,
+    reason: null,
+    evidence: null,
+    explanation: [],
+    isolation: null,
+    hint: null,
+  } as const;
+}
+
+/** Checks a history. If some order of events with equal times explains it, and another does not, nothing is decided. */
+function decide(
+  bytes: Uint8Array,
+  history: ReadHistory,
+  model: SearchModelName,
+  options: ReadOptions,
+  bounds: SearchBounds,
+): LinearizabilityVerdict<unknown> {
+  const verdict = checkLinearizability(history.model, history.calls, bounds);
+  if (verdict.kind !== "notLinearizable" || !history.tied) return verdict;
+  const looser = readHistory(bytes, model, { ...options, ties: "overlapping" });
+  if (looser.kind === "flawed" || checkLinearizability(looser.model, looser.calls, bounds).kind === "notLinearizable")
+    return verdict;
+  return { kind: "unknown", reason: TIED };
+}
+
+/** If a read found a value that nobody wrote, the register may have had it from the beginning. */
+function firstValueHint(
+  { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
+  { model, calls }: ReadHistory,
+): string | null {
+  const about = calls.filter(({ op }) => model.partition?.(op) === partition);
+  for (const { call } of stuck) {
+    const value = model.effect?.(call.op) === "reads" ? model.needs?.(call.op) : undefined;
+    if (typeof value !== "string" || about.some(({ op }) => model.mayMake!(op, value))) continue;
+    const other = checkLinearizability({ ...model, initial: value }, about, HINT_BOUNDS);
+    if (other.kind === "notLinearizable" && other.evidence.longest.length <= longest.length) continue;
+    return `nobody wrote ${value}: if it was there from the beginning, say so with --initial ${quoted(value)}`;
+  }
+  return null;
+}
+
+/** If a register was read before anybody wrote to it, it may have had a value from the beginning. */
+function initialHint({ versions, hasLists }: TransactionLog, anomalies: readonly Anomaly[]): string | null {
+  const garbage = anomalies.find(({ kind }) => kind === "garbage-read");
+  if (hasLists || garbage === undefined) return null;
+  const value = String(versions[garbage.version!]!.value);
+  return `if ${value} was there from the beginning, say so with --initial ${quoted(value)}`;
+}
+
+/** A value as an argument of a shell. */
+function quoted(value: string): string {
+  return /^[\w.:-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
+}
+
+function evidenceOf(
+  { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
+  { lines, calls, model }: ReadHistory,
+): HistoryEvidence {
+  const row = ({ process, op, invokedAt, returnedAt }: Call<unknown>) => ({
+    process,
+    operation: model.describe(op),
+    line: lines[invokedAt]!,
+    answeredLine: lines[returnedAt] ?? null,
+  });
+  return {
+    partition: partition === null ? null : nameOfKey(partition),
+    calls: partition === null ? calls.length : calls.filter(({ op }) => model.partition?.(op) === partition).length,
+    ordered: longest.length,
+    last: longest.slice(-LAST_KEPT).map(({ call, state }) => ({ ...row(call), state })),
+    stuck: stuck.map(({ call, reason }) => ({ ...row(call), reason })),
+  };
+}

@@ -1,0 +1,48 @@
+import type { Deployment, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import type { Incident } from "./incidents.ts";
+import type { WorkloadFigures } from "./result.ts";
+
+const TEMPLATE = "spec.template.spec";
+
+/** The field of a workload that decides what an incident did to it; empty if it did nothing. */
+export function decidedBy(
+  { name, strikes }: Incident,
+  object: KubeObject,
+  { wanted, readyMin, belowWantedSeconds, recoveredAfterSeconds }: Omit<WorkloadFigures, "decidedBy">,
+): string {
+  if (belowWantedSeconds === 0) return "";
+  if (object.kind === "Pod") return "kind: Pod (nothing replaces it)";
+  if (strikes === "workload") return name === "pod-killed" ? "" : decidingRollout(object);
+  if (object.kind === "DaemonSet") return "";
+  const isLong = (name === "node-lost" || name === "zone-lost" || name === "node-cut-off") && belowWantedSeconds > 60;
+  if (isLong && object.kind === "StatefulSet" && recoveredAfterSeconds === null)
+    return "kind: StatefulSet (its pods are not replaced while the Node object is there)";
+  const { volumes = [] } = podSpecOf(object) ?? {};
+  if (isLong && recoveredAfterSeconds === null && volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim))
+    return `${TEMPLATE}.volumes (the lost node keeps the disk until its Node object is deleted, or has the taint node.kubernetes.io/out-of-service)`;
+  if (readyMin === 0 && wanted === 1) return "spec.replicas: 1";
+  if (readyMin === 0 && strikes === "node" && !isKeptApart(object))
+    return `${TEMPLATE}.topologySpreadConstraints (nothing keeps its pods on different nodes)`;
+  if (isLong) return `${TEMPLATE}.tolerations (node.kubernetes.io/unreachable: ${tolerated(object)} s)`;
+  return "";
+}
+
+/** What lets a rollout take pods away before their successors are ready. */
+function decidingRollout(object: KubeObject): string {
+  if (object.kind === "StatefulSet") return "spec.updateStrategy (each pod goes before its successor comes)";
+  if (object.kind === "DaemonSet") return "spec.updateStrategy.rollingUpdate.maxUnavailable";
+  const { type, rollingUpdate } = (object as Deployment).spec.strategy ?? {};
+  if (type === "Recreate") return "spec.strategy.type: Recreate";
+  return `spec.strategy.rollingUpdate.maxUnavailable: ${rollingUpdate?.maxUnavailable ?? "25%"}`;
+}
+
+function isKeptApart(object: KubeObject): boolean {
+  const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
+  return topologySpreadConstraints.length > 0 || affinity?.podAntiAffinity !== undefined;
+}
+
+function tolerated(object: KubeObject): number {
+  const own = podSpecOf(object)?.tolerations?.find(({ key }) => key === "node.kubernetes.io/unreachable");
+  return own?.tolerationSeconds ?? 300;
+}

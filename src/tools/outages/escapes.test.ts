@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { describeFlaws } from "../../cluster/manifests/index.ts";
+import { renderFix } from "./fix/report.ts";
+import { renderCalm, renderIncidents } from "./render.ts";
+import { junit, markdown } from "./reports.ts";
+import type { CheckResult, IncidentResult } from "./result.ts";
+
+/** Every text that can come from a manifest has both forms of a terminal's escape. */
+const text = "a\u001b[31m\u009b";
+const named = { kind: text, namespace: text, name: text };
+const incident: IncidentResult = {
+  incident: "node-lost",
+  target: text,
+  equalTargets: [text],
+  services: [{ namespace: text, name: text, outageSeconds: 5, failedShare: 1, recoveredAfterSeconds: 5 }],
+  workloads: [{ ...named, wanted: 1, readyMin: 0, belowWantedSeconds: 5, recoveredAfterSeconds: 5, decidedBy: text }],
+  blocked: [{ what: text, by: text, reason: text }],
+  timeline: [0, 1].map((atSeconds) => ({ atSeconds, what: text })),
+};
+const problems = [{ subject: text, incident: "node-lost", text }];
+const fix = {
+  patches: [{ apiVersion: "v1", kind: "Pod", metadata: { name: text } } as KubeObject],
+  resources: [],
+  workloads: [{ ...named, changes: [text], cautions: [text], unblocked: [text], left: [text], leftOut: text }],
+  incidents: [incident],
+  isSmallest: true,
+};
+const result: CheckResult = {
+  verdict: "violated",
+  loaded: [{ ...named, state: "refused", reason: text }],
+  findings: ["taken-to-exist", "other"].map((id) => ({ ...named, id, text })),
+  incidents: [incident],
+  problems,
+  fix,
+};
+
+test.each([
+  ["the calm cluster", () => renderCalm(result)],
+  ["the incidents", () => renderIncidents(result)],
+  ["the fix", () => renderFix(fix, [incident], undefined)],
+  ["Markdown", () => markdown(result, problems)],
+  ["JUnit", () => junit(result, problems)],
+  ["a warning", () => describeFlaws([{ file: text, line: 1, column: 1, field: "", message: text }]).join("")],
+])("no control character gets into the report: %s", (_, render) => {
+  const report = render();
+  expect(report).toContain("\\u001b");
+  expect(report.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
+});

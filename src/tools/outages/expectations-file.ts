@@ -1,0 +1,128 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { decoded, shownPath } from "../../cluster/manifests/files.ts";
+import type { Flaw } from "../../harness/schema.ts";
+import { SourceDocument } from "../../loader/document.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { didYouMean } from "../../narration/nearest.ts";
+import type { Expectation, LimitedFigure } from "./index.ts";
+
+/** The name of the file beside the manifests. kubectl and kustomize pass over it: they read .yaml, .yml and .json. */
+export const EXPECTATIONS_FILE = "seatrial.expect";
+
+const FIGURES: Readonly<Record<string, LimitedFigure>> = {
+  outage: "outageSeconds",
+  failed: "failedShare",
+  recovered: "recoveredAfterSeconds",
+};
+
+/** What an expectation may name. */
+interface Known {
+  /** `shop/web` */
+  readonly services: readonly string[];
+  readonly incidents: readonly string[];
+}
+
+/**
+ * The expectations beside the manifests. Those for a single manifest may name services of its neighbours.
+ *
+ * @param paths files and folders with manifests
+ * @param files the manifests in them
+ * @param named a file that is to be read instead
+ * @throws UsageError with file, line and field of each mistake
+ */
+export function expectationsFor(
+  paths: readonly string[],
+  files: readonly string[],
+  named: string | undefined,
+  known: Known,
+): readonly Expectation[] {
+  if (named !== undefined) return expectationsIn(named, known, true);
+  const folders = paths.filter((path) => existsSync(path) && statSync(path).isDirectory());
+  const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
+  const isWhole = folders.length === paths.length;
+  return [...near]
+    .map((folder) => join(folder, EXPECTATIONS_FILE))
+    .filter((file) => existsSync(file))
+    .flatMap((file) => expectationsIn(file, known, isWhole));
+}
+
+function expectationsIn(file: string, known: Known, isWhole: boolean): readonly Expectation[] {
+  const document = new SourceDocument(shownPath(file), textOf(file));
+  const flaws: Flaw[] = [];
+  const found: Expectation[] = [];
+  const reject = (path: Flaw["path"], message: string) => void flaws.push({ path, message });
+  const figuresAt = (path: readonly string[], value: unknown, service: string, incident: string) => {
+    for (const [key, given] of entriesOf(value)) {
+      const figure = FIGURES[key];
+      const most = figure === undefined ? null : mostOf(figure, given);
+      if (figure === undefined) reject([...path, key], unknownKey(key, Object.keys(FIGURES)));
+      else if (most === null)
+        reject([...path, key], `expected ${shapeOf(figure)} or any, not ${JSON.stringify(given)}`);
+      else found.push({ service, incident, figure, most, from: `${document.file}:${document.lineOf([...path, key])}` });
+    }
+  };
+  if (!isMapping(document.value))
+    reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
+  for (const [name, value] of entriesOf(document.value)) {
+    const service = name === "*" || name.includes("/") ? name : `default/${name}`;
+    if (service !== "*" && isWhole && !known.services.includes(service))
+      reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);
+    if (!isMapping(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
+    const [figures, incidents] = partsOf(value, (key) => key in FIGURES);
+    figuresAt([name], figures, service, "*");
+    for (const [incident, expected] of incidents) {
+      if (incident !== "*" && !incident.split("+").every((part) => known.incidents.includes(part)))
+        reject([name, incident], unknownKey(incident, [...Object.keys(FIGURES), "*", ...known.incidents]));
+      else if (!isMapping(expected)) reject([name, incident], "expected figures, such as { outage: 30s, failed: 10% }");
+      else figuresAt([name, incident], expected, service, incident);
+    }
+  }
+  if (flaws.length > 0) document.reject(flaws);
+  return found;
+}
+
+/** YAML takes a `*` without quotes for an alias. */
+function textOf(file: string): string {
+  try {
+    return decoded(readFileSync(file)).replace(/^(\s*)\*(\s*:)/gm, '$1"*"$2');
+  } catch {
+    throw new UsageError(`${file}: cannot be read: expected a file with expectations`);
+  }
+}
+
+function unknownKey(key: string, valid: readonly string[]): string {
+  return `unknown name${didYouMean(key, valid)}: expected one of ${valid.join(", ")}`;
+}
+
+function shapeOf(figure: LimitedFigure): string {
+  return figure === "failedShare" ? "a share such as 10%" : "a duration such as 30s";
+}
+
+/** Seconds, or a share of 1. Null: it is neither. */
+function mostOf(figure: LimitedFigure, value: unknown): number | null {
+  if (value === "any") return Number.POSITIVE_INFINITY;
+  if (figure !== "failedShare") return secondsIn(String(value));
+  const percent = /^(\d+(?:\.\d+)?) ?%$/.exec(String(value));
+  const share = percent === null ? value : Number(percent[1]) / 100;
+  return typeof share === "number" && share >= 0 && share <= 1 ? share : null;
+}
+
+function partsOf(value: unknown, isFirst: (key: string) => boolean) {
+  const all = entriesOf(value);
+  return [Object.fromEntries(all.filter(([key]) => isFirst(key))), all.filter(([key]) => !isFirst(key))] as const;
+}
+
+function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
+  return isMapping(value) ? Object.entries(value) : [];
+}
+
+function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The seconds of a duration, or null if the text is none. */
+export function secondsIn(text: string): number | null {
+  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text);
+  return match === null ? null : Number(match[1]) * { ms: 0.001, s: 1, m: 60, h: 3600 }[match[2] ?? "s"]!;
+}

@@ -1,0 +1,159 @@
+import type { EndpointSlice, KubeObject, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
+import { isPodReady } from "../../../models/machinery/pods.ts";
+import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { decidedBy } from "./deciding-fields.ts";
+import { disksOf } from "./disks.ts";
+import type { Incident, Target } from "./incidents.ts";
+import { isIngress } from "./ingress.ts";
+import { podsOf, SERVING_KINDS, servicesWithPods, whyNotRunning } from "./loaded.ts";
+import { Meter, type Watched } from "./meter.ts";
+import { nameOf, shown } from "./names.ts";
+import { type Front, Reach } from "./reach.ts";
+import type { Blocked, IncidentResult } from "./result.ts";
+import { Camera, type Sight, sightOfNode, sightOfPod, sightOfService } from "./status-history.ts";
+import type { Calm } from "./steady-state.ts";
+import { Timeline } from "./timeline.ts";
+import type { Trial } from "./trial.ts";
+
+/** The longest time between two looks at the cluster; changes are seen when they happen. */
+const STEP_MS = 1000;
+/** An incident is over when everything has been as before for this time. */
+const WELL_MS = 30_000;
+/** Nothing more is expected after this time without any change, besides tolerations. */
+const QUIET_MS = 60_000;
+const LIMIT_MS = 7_200_000;
+/** How much longer an upgrade may take for each node. */
+const LIMIT_A_NODE_MS = 300_000;
+const TOLERATION_SECONDS = 300;
+/** How much of the calm before an incident its film shows. */
+const CALM_SECONDS = 10;
+
+/** The services that answer and the workloads that run in the calm cluster. */
+export function watchedIn({ trial, loaded }: Calm, objects: readonly KubeObject[]): Watched {
+  const reach = new Reach(trial);
+  const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(shown));
+  return {
+    services: [...servicesWithPods(trial), ...objects.filter(isIngress)].filter(
+      (front) => reach.answeredShare(front) > 0,
+    ),
+    workloads: objects
+      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(shown(nameOf(object))))
+      .map((object) => {
+        const name = nameOf(object);
+        // It has as many as it wants, whoever says how many that is.
+        return { object, name, wanted: podsOf(trial, name).filter(isPodReady).length };
+      })
+      .filter(({ wanted }) => wanted > 0),
+  };
+}
+
+export interface OrdealOptions {
+  /** The incident strikes after this time. */
+  readonly phaseMs: number;
+  /** Whether to keep what happened to each service, node and pod. */
+  readonly isFilmed: boolean;
+}
+
+/** Lets an incident strike a copy of the calm cluster, and measures until everything is as before or nothing changes. */
+export function tryOut(
+  calm: Trial,
+  incident: Incident,
+  target: Target,
+  watched: Watched,
+  { phaseMs, isFilmed }: OrdealOptions,
+): IncidentResult {
+  const trial = calm.copy();
+  trial.run(phaseMs);
+  const start = trial.nowMs;
+  const meter = new Meter(watched, start);
+  const timeline = new Timeline(start, trial.pods, trial.nodes, disksOf(trial));
+  timeline.add(start, target.name, incident.name);
+  const camera = isFilmed ? new Camera() : null;
+  const allAnswered = watched.services.map(() => 1);
+  camera?.take(-CALM_SECONDS, sightsOf(trial, watched.services, allAnswered));
+  const blocked: Blocked[] = [];
+  meter.sample(trial, trial.pods);
+  const course = incident.course(trial, target, blocked);
+  const quietMs = QUIET_MS + (target.nodes.length === 0 ? 0 : 1000 * longestToleration(watched));
+  const limitMs = LIMIT_MS + LIMIT_A_NODE_MS * target.nodes.length;
+  let waiting = course.next();
+  let [wellSince, changedAt, before, seen] = [start, start, "", -1];
+  while (trial.nowMs - start < limitMs && trial.nowMs - changedAt < quietMs) {
+    while (waiting.done !== true && waiting.value()) waiting = course.next();
+    const { nowMs, changes } = trial;
+    if (changes === seen && !meter.isDue(nowMs)) meter.goOn(nowMs);
+    else {
+      const { pods, nodes } = trial;
+      meter.sample(trial, pods);
+      timeline.observe(nowMs, pods, nodes, disksOf(trial));
+      camera?.take((nowMs - start) / 1000, sightsOf(trial, watched.services, meter.shares));
+      const state = JSON.stringify([timeline.moments.length, trial.lost.size, pods.length]);
+      if (state !== before) changedAt = nowMs;
+      before = state;
+      seen = changes;
+    }
+    if (!meter.isWhole || waiting.done !== true) wellSince = nowMs;
+    if (nowMs - wellSince >= WELL_MS) break;
+    trial.runToChange(STEP_MS);
+  }
+  if (waiting.done !== true) blocked.push(...whatBlocks(trial, target));
+  return {
+    incident: incident.name,
+    target: target.name,
+    equalTargets: target.equal,
+    services: meter.services,
+    workloads: meter.workloads.map((figures, i) => ({
+      ...figures,
+      decidedBy: decidedBy(incident, watched.workloads[i]!.object, figures),
+    })),
+    blocked,
+    timeline: timeline.moments,
+    ...(camera === null ? {} : { film: camera.film((trial.nowMs - start) / 1000) }),
+  };
+}
+
+function sightsOf(trial: Trial, services: readonly Front[], shares: readonly number[]): readonly Sight[] {
+  const reach = new Reach(trial);
+  const slices = trial.objects<EndpointSlice>("endpointslices");
+  return [
+    ...services.map((service, i) => sightOfService(service, slices, shares[i]!)),
+    ...trial.nodes.map((node) => sightOfNode(node, !trial.lost.has(node.metadata.name))),
+    ...trial.pods.map((pod) => sightOfPod(pod, reach.isWorking(pod))),
+  ];
+}
+
+/** How long pods stay bound to a node that is lost. */
+function longestToleration({ workloads }: Watched): number {
+  const seconds = workloads.flatMap(({ object }) =>
+    (podSpecOf(object)?.tolerations ?? []).map(({ tolerationSeconds }) => tolerationSeconds ?? 0),
+  );
+  return Math.max(TOLERATION_SECONDS, ...seconds);
+}
+
+/** Why a drain or a rollout has not ended. */
+function whatBlocks(trial: Trial, { workload, nodes }: Target): readonly Blocked[] {
+  if (workload !== null) {
+    const object = { kind: workload.kind, metadata: workload } as unknown as KubeObject;
+    const pending = podsOf(trial, workload).length > 0 ? whyNotRunning(trial, object) : null;
+    return [
+      {
+        what: `rollout of ${shown(workload)}`,
+        by: shown(workload),
+        reason: pending ?? "the new version never arrives",
+      },
+    ];
+  }
+  const there = trial.pods.filter(({ spec }) => nodes.includes(spec.nodeName ?? ""));
+  return trial.objects<PodDisruptionBudget>("poddisruptionbudgets").flatMap((budget) => {
+    const { metadata, spec, status } = budget;
+    const selector = selectorOf(spec.selector);
+    const held = there.find(
+      (pod) => pod.metadata.namespace === metadata.namespace && matchesLabels(selector, pod.metadata.labels),
+    );
+    if (held === undefined || (status?.disruptionsAllowed ?? 0) > 0) return [];
+    const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
+    const reason = `the budget needs ${desiredHealthy} healthy pods and has ${currentHealthy}, so that pod ${held.metadata.name} is never evicted`;
+    return [{ what: `drain of ${held.spec.nodeName}`, by: shown(nameOf(budget)), reason }];
+  });
+}

@@ -1,0 +1,258 @@
+import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
+import type { Deployment, Json, KubeObject, Probe, Toleration } from "../../../../models/machinery/kinds/index.ts";
+import { podSpecOf } from "../../../cluster/manifests/index.ts";
+import { ZONE } from "../cluster.ts";
+import { isPartOf, type Need } from "./needs.ts";
+import { loneClaimOf, selectorOfPods, servingContainers, type Unit } from "./unit.ts";
+
+/** A change to one object: a strategic merge patch, or a new object. */
+export interface Change {
+  readonly kind: "replicas" | "spread" | "budget" | "strategy" | "readiness" | "preStop" | "toleration" | "deadline";
+  /** What it does, in a few words. */
+  readonly text: string;
+  /** What its author has to know before they take it; empty if there is nothing. */
+  readonly caution: string;
+  /** With apiVersion, kind, name and namespace of the object. */
+  readonly patch: KubeObject;
+  readonly isNew: boolean;
+}
+
+const SILENT_NODES: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
+const DRAINS: readonly string[] = ["node-drained", "nodes-upgraded"];
+const NODES: readonly string[] = [...SILENT_NODES, ...DRAINS, "node-restarted", "master-lost"];
+const ROLLOUTS: readonly string[] = ["rollout", "rollout-broken"];
+const PLANNED: readonly string[] = [...DRAINS, "pod-killed", "rollout"];
+
+/** The incidents in which a kind of change can make a difference. */
+const CONCERNS: Readonly<Record<Change["kind"], readonly string[]>> = {
+  replicas: [...NODES, ...PLANNED, ...ROLLOUTS],
+  spread: NODES,
+  budget: DRAINS,
+  strategy: ROLLOUTS,
+  readiness: [...NODES, ...PLANNED, ...ROLLOUTS],
+  preStop: PLANNED,
+  toleration: SILENT_NODES,
+  deadline: ["start"],
+};
+
+export function concerns({ kind }: Change, { incident }: Need): boolean {
+  return isPartOf(CONCERNS[kind], incident);
+}
+
+/** All changes that could meet the needs of a workload, the most costly first. */
+export function changesFor(unit: Unit, objects: readonly KubeObject[], isStrong: boolean): readonly Change[] {
+  const wanted = unit.single === "" ? Math.max(unit.wanted, isStrong ? 3 : 2) : unit.wanted;
+  return [
+    replicas(unit, wanted),
+    wanted < 2 ? null : spread(unit, isStrong),
+    budget(unit, wanted),
+    strategy(unit, wanted, objects),
+    toleration(unit),
+    preStop(unit),
+    readiness(unit),
+    deadline(unit),
+  ].filter((change): change is Change => change !== null && unit.needs.some((need) => concerns(change, need)));
+}
+
+const TEMPLATE_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"];
+
+function patchOf({ apiVersion, kind, metadata }: KubeObject, spec: unknown): KubeObject {
+  const { name, namespace } = metadata;
+  return {
+    apiVersion,
+    kind,
+    metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+    spec,
+  } as KubeObject;
+}
+
+function ofPods({ object }: Unit, spec: unknown): KubeObject {
+  return patchOf(object, { template: { spec } });
+}
+
+function replicas({ object, wanted, autoscaler }: Unit, next: number): Change | null {
+  if (next <= wanted) return null;
+  const caution = "Only for a program that can run more than once at a time.";
+  const common = { kind: "replicas", caution, isNew: false } as const;
+  return autoscaler === null
+    ? { ...common, text: `${next} replicas instead of ${wanted}`, patch: patchOf(object, { replicas: next }) }
+    : {
+        ...common,
+        text: `at least ${next} replicas instead of ${wanted}`,
+        patch: patchOf(autoscaler, { minReplicas: next, maxReplicas: Math.max(next, autoscaler.spec.maxReplicas) }),
+      };
+}
+
+/** Keeps the pods of one version on different nodes and in different zones. */
+function spread(unit: Unit, isStrict: boolean): Change | null {
+  const { object } = unit;
+  if (!TEMPLATE_KINDS.includes(object.kind) || object.kind === "DaemonSet") return null;
+  const { topologySpreadConstraints = [], affinity } = podSpecOf(object) ?? {};
+  const isApart = (key: string) =>
+    topologySpreadConstraints.some(({ topologyKey }) => topologyKey === key) ||
+    (affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
+      ({ topologyKey }) => topologyKey === key,
+    );
+  const keys = ["kubernetes.io/hostname", ZONE].filter((key) => !isApart(key));
+  if (keys.length === 0) return null;
+  const constraints = keys.map((topologyKey) => ({
+    topologyKey,
+    maxSkew: 1,
+    whenUnsatisfiable: isStrict && topologyKey !== ZONE ? "DoNotSchedule" : "ScheduleAnyway",
+    labelSelector: selectorOfPods(object),
+    // Otherwise, pods of the version before count as well, and the new ones end up together.
+    ...(object.kind === "Deployment" ? { matchLabelKeys: ["pod-template-hash"] } : {}),
+  }));
+  return {
+    kind: "spread",
+    text: "its pods on different nodes and in different zones",
+    caution: "",
+    patch: ofPods(unit, { topologySpreadConstraints: constraints }),
+    isNew: false,
+  };
+}
+
+/** Lets drains take one pod at a time. A budget that allows nothing is changed even if there is only one pod. */
+function budget({ object, budget: given, wanted: before }: Unit, wanted: number): Change | null {
+  const common = { kind: "budget", caution: "" } as const;
+  if (given === null) {
+    if (wanted < 2 || object.kind === "DaemonSet" || object.kind === "Pod") return null;
+    const { name, namespace } = object.metadata;
+    const patch = {
+      apiVersion: "policy/v1",
+      kind: "PodDisruptionBudget",
+      metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+      spec: { maxUnavailable: 1, selector: selectorOfPods(object) },
+    } as KubeObject;
+    return { ...common, text: "a PodDisruptionBudget, so that drains take one pod at a time", patch, isNew: true };
+  }
+  const { minAvailable, maxUnavailable } = given.spec;
+  const text = "a PodDisruptionBudget that lets drains take a pod";
+  const caution = wanted < 2 ? "Drains then end, and the service is silent until its pod runs elsewhere." : "";
+  if (maxUnavailable !== undefined)
+    return scaledValue(maxUnavailable, wanted, true) > 0
+      ? null
+      : { ...common, caution, text, patch: patchOf(given, { maxUnavailable: 1 }), isNew: false };
+  if (scaledValue(minAvailable ?? 0, Math.max(before, wanted), true) < wanted) return null;
+  return { ...common, caution, text, patch: patchOf(given, { minAvailable: wanted - 1 }), isNew: false };
+}
+
+/** Keeps all pods until their successors are ready, or takes one first where both do not fit. */
+function strategy({ object, needs, single }: Unit, wanted: number, objects: readonly KubeObject[]): Change | null {
+  if (object.kind !== "Deployment") return null;
+  const { type = "RollingUpdate", rollingUpdate = {} } = (object as Deployment).spec.strategy ?? {};
+  if (type === "Recreate") return null;
+  const common = { kind: "strategy", isNew: false } as const;
+  if (needs.some(({ figure, incident }) => figure === "blocked" && isPartOf(ROLLOUTS, incident))) {
+    const isLone = loneClaimOf(object, objects) !== null;
+    return {
+      ...common,
+      text: isLone
+        ? "rollouts that stop the old pod first"
+        : "rollouts that stop one pod before they start its successor",
+      caution: isLone ? "Each rollout then silences the service until the new pod is ready." : "",
+      patch: patchOf(object, {
+        strategy: isLone
+          ? { type: "Recreate", rollingUpdate: null }
+          : { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
+      }),
+    };
+  }
+  const { maxUnavailable = "25%", maxSurge = "25%" } = rollingUpdate as { maxUnavailable?: string; maxSurge?: string };
+  if (scaledValue(maxUnavailable, wanted, false) === 0 || (single !== "" && wanted > 1)) return null;
+  const surge = scaledValue(maxSurge, wanted, true) > 0 ? maxSurge : 1;
+  return {
+    ...common,
+    text: "rollouts that keep each pod until its successor is ready",
+    caution: "",
+    patch: patchOf(object, { strategy: { type, rollingUpdate: { maxUnavailable: 0, maxSurge: surge } } }),
+  };
+}
+
+const TOLERATED = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+const TOLERATION_SECONDS = 30;
+
+/** Replaces the pod of a lost node sooner. */
+function toleration(unit: Unit): Change | null {
+  const { object, single, wanted } = unit;
+  // More pods are the better answer; and the pods of a StatefulSet wait for their node in any case.
+  if ((single === "" && wanted < 2) || object.kind !== "Deployment") return null;
+  const given = podSpecOf(object)?.tolerations ?? [];
+  const kept = given.filter(({ key }) => !TOLERATED.includes(key ?? ""));
+  const tolerations = TOLERATED.map(
+    (key): Toleration => ({
+      key,
+      operator: "Exists",
+      effect: "NoExecute",
+      tolerationSeconds: TOLERATION_SECONDS,
+    }),
+  );
+  return {
+    kind: "toleration",
+    text: `its pod is replaced ${TOLERATION_SECONDS} s after its node is marked as lost, not 300 s`,
+    caution: "A node that is cut off for longer than that loses the pod, too.",
+    patch: ofPods(unit, { tolerations: [...kept, ...tolerations] }),
+    isNew: false,
+  };
+}
+
+const SLEEP_SECONDS = 5;
+const GRACE_SECONDS = 30;
+
+/** Lets a program serve on until no proxy sends requests to it any more. */
+function preStop(unit: Unit): Change | null {
+  const containers = servingContainers(unit).flatMap(([{ name, lifecycle }]) =>
+    lifecycle?.preStop === undefined ? [{ name, lifecycle: { preStop: { sleep: { seconds: SLEEP_SECONDS } } } }] : [],
+  );
+  if (containers.length === 0 || !TEMPLATE_KINDS.includes(unit.object.kind)) return null;
+  const { terminationGracePeriodSeconds: grace = GRACE_SECONDS } = podSpecOf(unit.object) ?? {};
+  const longer = grace >= 2 * SLEEP_SECONDS ? {} : { terminationGracePeriodSeconds: grace + SLEEP_SECONDS };
+  return {
+    kind: "preStop",
+    text: `${SLEEP_SECONDS} s between the decision to stop a pod and SIGTERM`,
+    caution: "Needs Kubernetes 1.30 or later.",
+    patch: ofPods(unit, { ...longer, containers }),
+    isNew: false,
+  };
+}
+
+/** Sends requests to a pod only when its program answers. */
+function readiness(unit: Unit): Change | null {
+  const containers = servingContainers(unit).flatMap(([{ name, readinessProbe, livenessProbe }, port]) =>
+    readinessProbe === undefined ? [{ name, readinessProbe: probeLike(livenessProbe, port) }] : [],
+  );
+  if (containers.length === 0 || !TEMPLATE_KINDS.includes(unit.object.kind)) return null;
+  return {
+    kind: "readiness",
+    text: "a readiness probe",
+    caution: "A page that says whether the program can serve is better than the bare port.",
+    patch: ofPods(unit, { containers }),
+    isNew: false,
+  };
+}
+
+/** What tells that a program lives tells also that it answers. */
+function probeLike(liveness: Probe | undefined, port: number): Json {
+  const { httpGet, tcpSocket, exec, grpc } = (liveness ?? {}) as Readonly<Record<string, Json>>;
+  const [how = { tcpSocket: { port } }] = Object.entries({ httpGet, tcpSocket, exec, grpc })
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => ({ [key]: value! }));
+  return { ...how, periodSeconds: 5 };
+}
+
+const DEADLINE_SECONDS = 600;
+
+/** Gives a Deployment the usual time to come up, or more if it had that. */
+function deadline({ object }: Unit): Change | null {
+  if (object.kind !== "Deployment") return null;
+  const { progressDeadlineSeconds: given = DEADLINE_SECONDS } = (object as Deployment).spec;
+  const next = given < DEADLINE_SECONDS ? DEADLINE_SECONDS : 4 * given;
+  const text = `${next} s to come up before it counts as failed, not ${given} s`;
+  return {
+    kind: "deadline",
+    text,
+    caution: "",
+    patch: patchOf(object, { progressDeadlineSeconds: next }),
+    isNew: false,
+  };
+}

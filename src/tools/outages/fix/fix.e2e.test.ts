@@ -1,0 +1,131 @@
+import { describe, expect, test } from "vitest";
+import type { Deployment, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { readManifests } from "../../../cluster/manifests/index.ts";
+import { INCIDENTS, loadCalmly, ordealsOf } from "../index.ts";
+import { changesFor } from "./changes.ts";
+import { componentOf, fixOf, type Given, renderFix, search } from "./index.ts";
+import { patchesOf } from "./patches.ts";
+import { fixAsMarkdown } from "./report.ts";
+import { unitsOf } from "./unit.ts";
+
+const deployment = (name: string, spec = "", pod = "") => `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: ${name}}
+spec:
+  selector: {matchLabels: {app: ${name}}}
+  template: {metadata: {labels: {app: ${name}}}, spec: {containers: [{name: main, image: "${name}:1"}]${pod}}}
+${spec}---
+apiVersion: v1
+kind: Service
+metadata: {name: ${name}}
+spec: {selector: {app: ${name}}, ports: [{port: 80, targetPort: 8080}]}
+---
+`;
+
+/** What `--fix` finds after these incidents. */
+async function fixed(text: string, ...names: readonly string[]) {
+  const manifests = readManifests([{ path: "all.yaml", text }]);
+  const incidents = INCIDENTS.filter(({ name }) => names.includes(name));
+  const calm = loadCalmly(manifests, []);
+  const results = ordealsOf(calm, manifests, incidents).map(({ tryOut }) => tryOut());
+  const tryAll = async (...[calm, manifests]: Parameters<Given["tryAll"]>) => [
+    ...ordealsOf(calm, manifests, incidents).map(({ tryOut }) => tryOut()),
+  ];
+  const given = { manifests, nodes: [], calm, incidents, results, expectations: [], tell: () => {}, tryAll };
+  return { fix: fixOf(await search({ ...given, isTimeUp: () => false })), results };
+}
+
+test("finds what keeps a service up, leaves out the rest, and does not give a store more pods", async () => {
+  const { fix, results } = await fixed(deployment("web") + deployment("redis"), "node-restarted");
+  expect(fix.workloads.map(({ name, changes, left, leftOut }) => [name, changes, left.length, leftOut])).toEqual([
+    ["web", ["2 replicas instead of 1"], 0, ""],
+    ["redis", [], 1, expect.stringContaining("looks like a store (redis)")],
+  ]);
+  expect(fix.resources).toEqual([]);
+  expect(fixAsMarkdown(fix)).toContain("- Deployment default/web: 2 replicas instead of 1\n");
+  expect(renderFix(fix, results, undefined)).toMatch(/default\/web before +12\d\n +after +\d+ \(50 %\)\n/);
+});
+
+test("finds a deadline that is over before the pods are ready", async () => {
+  const slow = deployment("web")
+    .replace('"web:1"', '"web:1", readinessProbe: {tcpSocket: {port: 8080}, initialDelaySeconds: 40}')
+    .replace("spec:\n", "spec:\n  progressDeadlineSeconds: 20\n");
+  const { fix } = await fixed(slow);
+  expect(fix.workloads.map(({ changes, left }) => [changes, left])).toEqual([
+    [["600 s to come up before it counts as failed, not 20 s"], []],
+  ]);
+});
+
+describe("changes", () => {
+  const needs = (subject: string, ...incidents: readonly string[]) =>
+    incidents.map((incident) => ({ subject, incident, figure: "outageSeconds", aim: 0 }) as const);
+  const objectsOf = (text: string) => readManifests([{ path: "all.yaml", text }]).objects.map(({ object }) => object);
+  const changesIn = (objects: readonly KubeObject[], ...incidents: readonly string[]) =>
+    unitsOf(objects, needs("default/web", ...incidents)).flatMap((unit) => changesFor(unit, objects, false));
+
+  test("are one patch for an object, with what is already there", () => {
+    const pod = ", tolerations: [{key: pool, operator: Exists}], terminationGracePeriodSeconds: 3";
+    const claim = `apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+`;
+    const volume = ", volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
+    const objects = objectsOf(deployment("web", "", pod + volume) + claim);
+    const { patches, resources } = patchesOf(changesIn(objects, "node-lost", "pod-killed"));
+    expect(resources).toEqual([]);
+    expect(patches).toEqual([
+      {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { name: "web", namespace: "default" },
+        spec: {
+          template: {
+            spec: {
+              tolerations: [
+                { key: "pool", operator: "Exists" },
+                expect.objectContaining({ key: "node.kubernetes.io/not-ready", tolerationSeconds: 30 }),
+                expect.objectContaining({ key: "node.kubernetes.io/unreachable", tolerationSeconds: 30 }),
+              ],
+              terminationGracePeriodSeconds: 8,
+              containers: [
+                {
+                  name: "main",
+                  lifecycle: { preStop: { sleep: { seconds: 5 } } },
+                  readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 5 },
+                },
+              ],
+            },
+          },
+        },
+      },
+    ]);
+  });
+
+  test("are for what decides the number of pods, and for budgets that allow nothing", () => {
+    const others = `apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web}
+spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, maxReplicas: 1}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: web}
+spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}
+`;
+    const { patches } = patchesOf(changesIn(objectsOf(deployment("web") + others), "node-drained"));
+    expect(
+      patches.map((patch) => [patch.kind, (patch as Deployment).spec]).filter(([kind]) => kind !== "Deployment"),
+    ).toEqual([
+      ["HorizontalPodAutoscaler", { minReplicas: 2, maxReplicas: 2 }],
+      ["PodDisruptionBudget", { maxUnavailable: 1 }],
+    ]);
+  });
+
+  test("become a component of kustomize", () => {
+    const files = componentOf(patchesOf(changesIn(objectsOf(deployment("web")), "node-drained")));
+    expect(Object.keys(files)).toEqual(["kustomization.yaml", "resources.yaml", "deployment-web.yaml"]);
+    expect(files["kustomization.yaml"]).toContain("patches:\n  - path: deployment-web.yaml\n");
+    expect(files["resources.yaml"]).toContain("kind: PodDisruptionBudget");
+  });
+});

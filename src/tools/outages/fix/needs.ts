@@ -1,0 +1,81 @@
+import { SHORT_DEADLINE } from "../deadlines.ts";
+import { type Expectation, expectationFor, type LimitedFigure } from "../expectations.ts";
+import { shown } from "../names.ts";
+import type { IncidentResult } from "../result.ts";
+import type { Calm } from "../steady-state.ts";
+import { type Peak, peaksOf } from "../worst.ts";
+
+/** A figure that is worse than it should be. */
+export interface Need {
+  /** `shop/web`, or what blocks a drain or a rollout: `PodDisruptionBudget shop/web`. */
+  readonly subject: string;
+  readonly incident: string;
+  readonly figure: LimitedFigure | "blocked";
+  /** What would be good enough. */
+  readonly aim: number;
+}
+
+/** In these, nothing fails that could not have been prepared for, so no request has to fail. */
+const PLANNED: readonly string[] = ["node-drained", "nodes-upgraded", "pod-killed", "rollout"];
+
+/** Whether one of the incidents is this one, or a pair with it. */
+export function isPartOf(incidents: readonly string[], incident: string): boolean {
+  return incident.split("+").some((part) => incidents.includes(part));
+}
+
+const START = "start";
+
+/** What a calm start says of deadlines, as if it were an incident. */
+export function startOf({ findings }: Pick<Calm, "findings">): IncidentResult {
+  const short = findings.filter(({ id }) => id === SHORT_DEADLINE);
+  const blocked = short.map((finding) => ({ what: "rollout", by: shown(finding), reason: finding.text }));
+  return { incident: START, target: "", equalTargets: [], services: [], workloads: [], blocked, timeline: [] };
+}
+
+/** What should be better: what is worse than expected, or, if nothing is expected, whatever silences a service. */
+export function needsIn(incidents: readonly IncidentResult[], expectations: readonly Expectation[]): readonly Need[] {
+  const needs = new Map<string, Need>();
+  // That a broken version never arrives is as it should be.
+  for (const { incident, blocked } of incidents)
+    for (const { by } of blocked)
+      if (incident !== "rollout-broken")
+        needs.set(`${incident} ${by}`, { subject: by, incident, figure: "blocked", aim: 0 });
+  return [
+    ...needs.values(),
+    ...peaksOf(incidents).flatMap((peak) =>
+      (["outageSeconds", "failedShare", "recoveredAfterSeconds"] as const).flatMap((figure) => {
+        const { service: subject, incident } = peak;
+        const expected = expectationFor(expectations, subject, incident, figure);
+        const aim = expected?.most ?? (expectations.length > 0 ? Number.POSITIVE_INFINITY : ideal(peak, figure));
+        return peak[figure] > aim ? [{ subject, incident, figure, aim }] : [];
+      }),
+    ),
+  ];
+}
+
+function ideal({ incident }: Peak, figure: LimitedFigure): number {
+  const isLimited =
+    figure === "outageSeconds" ||
+    (figure === "failedShare" && incident.split("+").every((part) => PLANNED.includes(part)));
+  return isLimited ? 0 : Number.POSITIVE_INFINITY;
+}
+
+/** The worst value of a figure; 0 if no incident touches it. */
+export function figureIn({ subject, incident, figure }: Need, results: readonly IncidentResult[]): number {
+  const same = results.filter((result) => result.incident === incident);
+  if (figure === "blocked") return same.some(({ blocked }) => blocked.some(({ by }) => by === subject)) ? 1 : 0;
+  return peaksOf(same).find(({ service }) => service === subject)?.[figure] ?? 0;
+}
+
+/** What is left of a need, in seconds that nobody is served. */
+export function lossOf({ figure, aim }: Need, value: number): number {
+  const excess = Math.min(Math.max(0, value - aim), FOR_EVER);
+  return excess * { outageSeconds: 1, recoveredAfterSeconds: 0.1, failedShare: 10, blocked: FOR_EVER }[figure];
+}
+
+const FOR_EVER = 3600;
+
+/** How much a figure may differ between two runs, because something else was changed or a heartbeat came at another moment. */
+export function slackOf({ figure }: Need, value: number): number {
+  return figure === "failedShare" ? 0.05 : figure === "blocked" ? 0 : Math.max(10, value / 5);
+}

@@ -1,0 +1,75 @@
+import { stringify } from "yaml";
+import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
+import type { Manifests } from "../../../cluster/manifests/index.ts";
+import { nameOf, shown } from "../names.ts";
+import type { Change } from "./changes.ts";
+
+/** One strategic merge patch for each object, and the new objects. */
+export interface Patches {
+  readonly patches: readonly KubeObject[];
+  readonly resources: readonly KubeObject[];
+}
+
+export function patchesOf(changes: readonly Change[]): Patches {
+  const patches = new Map<string, KubeObject>();
+  for (const { patch } of changes.filter(({ isNew }) => !isNew)) {
+    const name = shown(nameOf(patch));
+    patches.set(name, joined("", patches.get(name) as never, patch as never) as never);
+  }
+  return { patches: [...patches.values()], resources: changes.filter(({ isNew }) => isNew).map(({ patch }) => patch) };
+}
+
+/** One patch that does what both do. They never change the same value. */
+function joined(field: string, one: Json | undefined, other: Json): Json {
+  if (Array.isArray(one) && Array.isArray(other)) {
+    const key = mergeKeyOf(field, [...one, ...other]);
+    if (key === null) return other;
+    const idOf = (element: Json) => (element as Readonly<Record<string, Json>>)[key];
+    const same = (element: Json) => other.find((each) => idOf(each) === idOf(element));
+    const added = other.filter((element) => one.every((each) => idOf(each) !== idOf(element)));
+    return [...one.map((element) => joined("", element, same(element) ?? {})), ...added];
+  }
+  if (!isMapping(one) || !isMapping(other)) return other;
+  const result: Record<string, Json> = { ...one };
+  for (const [key, value] of Object.entries(other)) result[key] = joined(key, one[key], value);
+  return result;
+}
+
+function isMapping(value: unknown): value is Readonly<Record<string, Json>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The manifests as they are with the changes. */
+export function changed(manifests: Manifests, changes: readonly Change[]): Manifests {
+  const { patches, resources } = patchesOf(changes);
+  const patchFor = new Map(patches.map((patch) => [shown(nameOf(patch)), patch]));
+  const objects = manifests.objects.map(({ object }) => {
+    const patch = patchFor.get(shown(nameOf(object)));
+    const whole = patch === undefined ? object : strategicMergePatch(object as never, patch as never);
+    return whole as never as KubeObject;
+  });
+  // They are in no file.
+  const all = [...objects, ...resources].map((object) => ({ object, file: "", line: 0 }));
+  return { ...manifests, objects: all };
+}
+
+/** YAML documents. */
+export function yamlOf(objects: readonly KubeObject[]): string {
+  return objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
+}
+
+/** A component of kustomize: a folder that others name below `components`. */
+export function componentOf({ patches, resources }: Patches): Readonly<Record<string, string>> {
+  const paths = patches.map(({ kind, metadata }) => `${kind.toLowerCase()}-${metadata.name}.yaml`);
+  return {
+    "kustomization.yaml": stringify({
+      apiVersion: "kustomize.config.k8s.io/v1alpha1",
+      kind: "Component",
+      ...(resources.length === 0 ? {} : { resources: ["resources.yaml"] }),
+      ...(patches.length === 0 ? {} : { patches: paths.map((path) => ({ path })) }),
+    }),
+    ...(resources.length === 0 ? {} : { "resources.yaml": yamlOf(resources) }),
+    ...Object.fromEntries(patches.map((patch, i) => [paths[i], yamlOf([patch])])),
+  };
+}

@@ -1,0 +1,172 @@
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { podSpecOf } from "../../../cluster/manifests/index.ts";
+import { listed, printable, printableLines } from "../../../narration/text.ts";
+import { cell } from "../../../reporters/markdown.ts";
+import { type Paint, PLAIN } from "../../../reporters/text.ts";
+import { nameOf, shown } from "../names.ts";
+import { hanging, serviceMatrix } from "../render.ts";
+import type { Fix, FixedWorkload, IncidentResult } from "../result.ts";
+import { worstOf } from "../worst.ts";
+import type { Change } from "./changes.ts";
+import type { Need } from "./needs.ts";
+import { patchesOf, yamlOf } from "./patches.ts";
+import type { Search } from "./search.ts";
+import type { Unit } from "./unit.ts";
+
+/** The result of a search, as data. */
+export function fixOf({ outcomes, incidents, wasCut }: Search): Fix {
+  const { patches, resources } = patchesOf(outcomes.flatMap(({ changes }) => changes));
+  return {
+    patches: patches.map(withoutDefaultNamespace),
+    resources: resources.map(withoutDefaultNamespace),
+    workloads: outcomes.map(({ unit, changes, left }) => ({
+      ...nameOf(unit.object),
+      changes: changes.map(({ text }) => text),
+      cautions: cautionsOf(unit, changes),
+      unblocked: unit.needs
+        .filter((need) => need.figure === "blocked" && !left.some(({ subject }) => subject === need.subject))
+        .map(({ incident, subject }) => `${incident}, by ${subject}`),
+      left: left.map(inWords),
+      leftOut: unit.single !== "" && left.length > 0 ? `more replicas: ${unit.single}` : "",
+    })),
+    incidents,
+    isSmallest: !wasCut,
+  };
+}
+
+/** Manifests without a namespace go wherever their author applies them, and so must what belongs to them. */
+function withoutDefaultNamespace(object: KubeObject): KubeObject {
+  const { namespace, ...metadata } = object.metadata;
+  return namespace === "default" ? { ...object, metadata } : object;
+}
+
+function cautionsOf({ object }: Unit, changes: readonly Change[]): readonly string[] {
+  const cautions = changes.map(({ caution }) => caution).filter((text) => text !== "");
+  const has = (kind: Change["kind"]) => changes.some((change) => change.kind === kind);
+  const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
+  const isApart = has("spread") || topologySpreadConstraints.length > 0 || affinity?.podAntiAffinity !== undefined;
+  // Nobody should take the scheduler's preference for a promise.
+  if (has("replicas") && !isApart)
+    cautions.push("The scheduler chose different nodes by itself; only topologySpreadConstraints would demand it.");
+  return [...new Set(cautions)];
+}
+
+function inWords({ subject, incident, figure }: Need): string {
+  const what = {
+    outageSeconds: "gives no answer for a while",
+    failedShare: "fails some requests",
+    recoveredAfterSeconds: "takes long to recover",
+    blocked: "blocks",
+  }[figure];
+  return `${incident}: ${subject} ${what}`;
+}
+
+/**
+ * The changes for a terminal, with the figures before and after, and the patches as YAML.
+ *
+ * @param folder where the patches are already; left out: nowhere
+ */
+export function renderFix(
+  fix: Fix,
+  before: readonly IncidentResult[],
+  folder: string | undefined,
+  paint: Paint = PLAIN,
+): string {
+  const { workloads, incidents, patches, resources, isSmallest } = fix;
+  if (workloads.length === 0) return "\nThere is nothing to mend.\n";
+  const helped = workloads.filter(({ changes }) => changes.length > 0);
+  const lines = [
+    "",
+    helped.length === 0
+      ? "Nothing that was tried helps."
+      : `${paint.good("What helps")}, as tried in the same incidents:`,
+  ];
+  for (const [changes, names] of alike(helped))
+    lines.push(hanging(`${printable(listed(names, 8))}: ${printable(changes)}`));
+  const cautions = new Set(helped.flatMap((one) => one.cautions));
+  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hanging(printable(text))));
+  if (!isSmallest) lines.push("", "The time was up before each change had been left out once; some may not be needed.");
+  lines.push(...comparison(before, incidents));
+  const unblocked = new Set(helped.flatMap((one) => one.unblocked));
+  if (unblocked.size > 0)
+    lines.push("", hanging(`Blocked before, and not with these changes: ${printable(listed([...unblocked], 8))}`));
+  const rest = workloads.filter(({ left, changes }) => left.length > 0 || changes.length === 0);
+  if (rest.length > 0) lines.push("", "What no change that was tried brings to zero, or to what is expected:");
+  for (const one of rest) {
+    const { left, leftOut } = one;
+    const why = leftOut === "" ? "" : ` Not tried: ${leftOut}.`;
+    lines.push(
+      hanging(printable(`${shown(one)}: ${listed([...new Set(left.map((text) => text.split(":")[0]!))], 10)}.${why}`)),
+    );
+  }
+  if (helped.length > 0 && folder === undefined)
+    lines.push(
+      "",
+      "As patches for kubectl patch or kustomize, and new objects:",
+      "",
+      printedYaml([...patches, ...resources]),
+    );
+  if (helped.length > 0 && folder !== undefined)
+    lines.push("", `A kustomization takes the changes with components: [${printable(folder)}]`);
+  return `${lines.join("\n")}\n`;
+}
+
+/** The YAML library leaves some of the characters that a terminal obeys. */
+function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
+  return printableLines(yamlOf(objects).trimEnd());
+}
+
+/** The workloads that take the same changes. */
+function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonly string[]> {
+  const groups = new Map<string, string[]>();
+  for (const one of workloads) {
+    const key = one.changes.join("; ");
+    groups.set(key, [...(groups.get(key) ?? []), shown(one)]);
+  }
+  return groups;
+}
+
+/** Two rows for each service: as it is, and with the changes. */
+function comparison(before: readonly IncidentResult[], after: readonly IncidentResult[]): readonly string[] {
+  const known = new Map(worstOf(before, "services").map((row) => [row.name, row]));
+  const struck = new Set(after.flatMap(({ incident }) => incident));
+  const rows = worstOf(after, "services")
+    .filter(({ byIncident }) => byIncident.length > 0)
+    .flatMap((row) => {
+      const old = known.get(row.name);
+      return old === undefined || !differ(old.byIncident, row.byIncident)
+        ? []
+        : [
+            { ...old, name: `${row.name} before` },
+            { ...row, name: `${" ".repeat(row.name.length)} after` },
+          ];
+    });
+  return rows.length === 0 ? [] : ["", ...serviceMatrix([...struck], rows)];
+}
+
+function differ(before: readonly (readonly [string, unknown])[], after: readonly (readonly [string, unknown])[]) {
+  const old = new Map(before);
+  return after.some(([incident, figures]) => JSON.stringify(figures) !== JSON.stringify(old.get(incident)));
+}
+
+/** The changes for the comment of a pull request. */
+export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
+  const objects: readonly KubeObject[] = [...patches, ...resources] as readonly KubeObject[];
+  if (objects.length === 0) return "";
+  const helped = workloads.filter(({ changes }) => changes.length > 0);
+  const lines = [...alike(helped)].map(([changes, names]) => `- ${cell(listed(names, 30))}: ${cell(changes)}`);
+  const cautions = new Set(helped.flatMap((one) => one.cautions));
+  return [
+    "",
+    "What helps, as tried in the same incidents:",
+    "",
+    ...lines,
+    "",
+    ...[...cautions].map(printable),
+    "",
+    "```yaml",
+    printedYaml(objects),
+    "```",
+    "",
+  ].join("\n");
+}

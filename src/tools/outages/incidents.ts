@@ -1,0 +1,279 @@
+import type { Deployment, KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { controllerOf } from "../../../models/machinery/meta.ts";
+import type { KubectlCommand } from "../../cluster/index.ts";
+import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { resolveClusterRole } from "../../cluster/system/roles.ts";
+import { BROKEN_REGISTRY, isMaster, NEW_VERSION, ZONE } from "./cluster.ts";
+import { podsOf } from "./loaded.ts";
+import { shown } from "./names.ts";
+import type { Blocked, ObjectName } from "./result.ts";
+import { isNodeReady, type Trial } from "./trial.ts";
+
+/** Where an incident strikes: some nodes, or one workload. */
+export interface Target {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly workload: ObjectName | null;
+  /** Other targets for which everything is the same. */
+  readonly equal: readonly string[];
+  /** The targets of both incidents of a pair. */
+  readonly parts?: readonly Target[];
+}
+
+/** What an incident does. It yields conditions, and goes on when they hold. */
+export type Course = Generator<() => boolean, void>;
+
+export interface Incident {
+  readonly name: string;
+  /** What happens, in a sentence. */
+  readonly summary: string;
+  readonly strikes: "node" | "zone" | "master" | "workload" | "cluster";
+  /** Both incidents, if they happen together. */
+  readonly pair?: readonly [Incident, Incident];
+  readonly course: (trial: Trial, target: Target, blocked: Blocked[]) => Course;
+}
+
+const SECOND_MS = 1000;
+const MINUTE_MS = 60 * SECOND_MS;
+
+const after = (trial: Trial, ms: number) => {
+  const end = trial.nowMs + ms;
+  return () => trial.nowMs >= end;
+};
+
+function* lost(trial: Trial, { nodes }: Target): Course {
+  for (const node of nodes) trial.losePower(node);
+  yield after(trial, SECOND_MS);
+}
+
+function* restarted(trial: Trial, { nodes }: Target): Course {
+  for (const node of nodes) trial.losePower(node);
+  yield after(trial, 2 * MINUTE_MS);
+  for (const node of nodes) trial.powerOn(node);
+}
+
+function* cutOff(trial: Trial, { nodes }: Target): Course {
+  for (const node of nodes) trial.cutOff(node, 10 * MINUTE_MS);
+  yield after(trial, 10 * MINUTE_MS);
+}
+
+/** kubectl drain --ignore-daemonsets --delete-emptydir-data; without --force it refuses pods that nothing would replace. */
+function* drained(trial: Trial, { nodes }: Target, blocked: Blocked[]): Course {
+  for (const node of nodes) {
+    const bare = trial.pods.find(
+      ({ metadata, spec }) => spec.nodeName === node && controllerOf({ metadata } as Pod) === null,
+    );
+    if (bare !== undefined) {
+      trial.kubectl({ kind: "cordon", node });
+      const by = `Pod ${bare.metadata.namespace}/${bare.metadata.name}`;
+      const reason = "cannot delete Pods that declare no controller (use --force to override)";
+      blocked.push({ what: `drain of ${node}`, by, reason });
+      continue;
+    }
+    const answer = trial.kubectl({ kind: "drain", node });
+    yield () => answer() !== null;
+  }
+}
+
+function* upgraded(trial: Trial, target: Target, blocked: Blocked[]): Course {
+  for (const node of target.nodes) {
+    const one = { ...target, nodes: [node] };
+    yield* drained(trial, one, blocked);
+    yield* restarted(trial, one);
+    trial.kubectl({ kind: "uncordon", node });
+    yield () => trial.nodes.some((other) => other.metadata.name === node && isNodeReady(other));
+  }
+}
+
+function* killed(trial: Trial, { workload }: Target): Course {
+  const [pod] = podsOf(trial, workload!);
+  if (pod === undefined) return;
+  const { name, namespace = "default" } = pod.metadata;
+  trial.kubectl({ kind: "delete", resource: "pods", namespace, name, wait: false });
+  yield after(trial, SECOND_MS);
+}
+
+function* rollout(trial: Trial, { workload }: Target): Course {
+  yield* rolledOut(trial, workload!, NEW_VERSION);
+}
+
+function* brokenRollout(trial: Trial, { workload }: Target): Course {
+  yield* rolledOut(trial, workload!, `${BROKEN_REGISTRY}/new-version:2`);
+}
+
+function* rolledOut(trial: Trial, workload: ObjectName, image: string): Course {
+  let answer: ReturnType<Trial["kubectl"]>;
+  // While a master is lost, a write may fail, and people try again.
+  do {
+    answer = trial.kubectl(newImage(workload, image));
+    yield () => answer() !== null;
+    yield after(trial, SECOND_MS);
+  } while (answer()?.kind === "failed");
+  yield () => hasArrived(trial, workload, image);
+}
+
+function newImage({ kind, namespace, name }: ObjectName, image: string): KubectlCommand {
+  return { kind: "setImage", resource: `${kind.toLowerCase()}s`, namespace, name, container: "*", image };
+}
+
+/** Whether all pods of a workload have this image, as far as API servers have heard. */
+function hasArrived(trial: Trial, { kind, namespace, name }: ObjectName, image: string): boolean {
+  const objects = trial.objects<KubeObject>(`${kind.toLowerCase()}s`);
+  const found = objects.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+  if (found === undefined || podSpecOf(found)?.containers.some((container) => container.image !== image)) return false;
+  const { spec, status, metadata } = found as Deployment;
+  const { observedGeneration = 0, updatedReplicas = 0, replicas = 0 } = status ?? {};
+  if (observedGeneration < (metadata.generation ?? 0)) return false;
+  const { desiredNumberScheduled, updatedNumberScheduled } = (status ?? {}) as Readonly<Record<string, number>>;
+  if (kind === "DaemonSet") return (updatedNumberScheduled ?? 0) >= (desiredNumberScheduled ?? 0);
+  return updatedReplicas >= (spec.replicas ?? 1) && replicas <= updatedReplicas;
+}
+
+/** All incidents, in the order in which results have them. */
+export const INCIDENTS: readonly Incident[] = [
+  { name: "node-lost", summary: "A node loses power and does not come back.", strikes: "node", course: lost },
+  { name: "node-cut-off", summary: "The network of a node is cut for ten minutes.", strikes: "node", course: cutOff },
+  {
+    name: "node-restarted",
+    summary: "A node loses power and comes back after two minutes.",
+    strikes: "node",
+    course: restarted,
+  },
+  { name: "node-drained", summary: "Somebody drains a node, as before maintenance.", strikes: "node", course: drained },
+  {
+    name: "nodes-upgraded",
+    summary: "All nodes are drained and restarted, one after the other.",
+    strikes: "cluster",
+    course: upgraded,
+  },
+  { name: "zone-lost", summary: "All nodes of a zone lose power.", strikes: "zone", course: lost },
+  { name: "master-lost", summary: "One of the masters loses power.", strikes: "master", course: lost },
+  { name: "pod-killed", summary: "A pod is deleted.", strikes: "workload", course: killed },
+  { name: "rollout", summary: "A new version is rolled out.", strikes: "workload", course: rollout },
+  {
+    name: "rollout-broken",
+    summary: "A new version is rolled out whose image cannot be pulled.",
+    strikes: "workload",
+    course: brokenRollout,
+  },
+];
+
+/** Two incidents at the same time, such as a drain during a rollout. */
+export function together(one: Incident, other: Incident): Incident {
+  return {
+    name: `${one.name}+${other.name}`,
+    summary: `At the same time: ${one.summary} ${other.summary}`,
+    strikes: one.strikes === "workload" ? other.strikes : one.strikes,
+    pair: [one, other],
+    *course(trial, { parts }, blocked) {
+      const courses = [one, other].map((incident, i) => incident.course(trial, parts![i]!, blocked));
+      let going = courses.map((course) => ({ course, next: course.next() }));
+      while (going.length > 0) {
+        const isDue = ({ next }: (typeof going)[number]) => next.done === true || next.value();
+        yield () => going.some(isDue);
+        going = going
+          .map((each) => (isDue(each) ? { ...each, next: each.course.next() } : each))
+          .filter(({ next }) => next.done !== true);
+      }
+    },
+  };
+}
+
+/** Each target of one incident with each of the other. A node goes with the workloads that have pods on it, a master with all. */
+function pairsOf(
+  [one, other]: readonly [Incident, Incident],
+  calm: Trial,
+  workloads: readonly ObjectName[],
+): readonly Target[] {
+  const others = targetsOf(other, calm, workloads);
+  return targetsOf(one, calm, workloads).flatMap((first) =>
+    others.flatMap((second) => {
+      const workload = first.workload ?? second.workload;
+      const nodes = [...new Set([...first.nodes, ...second.nodes])];
+      const meet =
+        workload === null ||
+        nodes.length === 0 ||
+        one.strikes === "master" ||
+        other.strikes === "master" ||
+        podsOf(calm, workload).some(({ spec }) => nodes.includes(spec.nodeName ?? ""));
+      if (!meet) return [];
+      return [{ name: `${first.name}, ${second.name}`, nodes, workload, equal: [], parts: [first, second] }];
+    }),
+  );
+}
+
+const ROLLED: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
+
+/** The targets of an incident that differ, as far as these workloads are concerned. */
+export function targetsOf(incident: Incident, calm: Trial, workloads: readonly ObjectName[]): readonly Target[] {
+  const { name, strikes, pair } = incident;
+  if (pair !== undefined) return pairsOf(pair, calm, workloads);
+  const pods = calm.pods;
+  const placed = workloads.map((workload) => podsOf(calm, workload, pods).map(({ spec }) => spec.nodeName ?? ""));
+  /** Which workloads have how many pods on some nodes. */
+  const loadOf = (nodes: readonly string[]) =>
+    placed.map((places) => places.filter((node) => nodes.includes(node)).length).join();
+  const groups = new Map<string, Target>();
+  const add = (target: Omit<Target, "equal">, load: string) => {
+    const known = groups.get(load);
+    groups.set(
+      load,
+      known === undefined ? { ...target, equal: [] } : { ...known, equal: [...known.equal, target.name] },
+    );
+  };
+  const onNodes = (title: string, nodes: readonly string[]) => {
+    const load = loadOf(nodes);
+    if (/[1-9]/.test(load)) add({ name: title, nodes, workload: null }, load);
+  };
+  const names = calm.nodes.map(({ metadata }) => metadata.name);
+  switch (strikes) {
+    case "node":
+      for (const node of names) onNodes(node, [node]);
+      break;
+    case "zone":
+      for (const [zone, nodes] of byZone(calm.nodes)) if (nodes.length < names.length) onNodes(zone, nodes);
+      break;
+    case "cluster":
+      onNodes("all nodes", names);
+      break;
+    case "master": {
+      // A single master stands for one that a cloud looks after.
+      const masters = mastersOf(calm);
+      if (masters.length > 1)
+        for (const { name: title, hosts, leads } of masters)
+          add({ name: title, nodes: hosts, workload: null }, `${leads} ${loadOf([title])}`);
+      break;
+    }
+    case "workload":
+      for (const workload of workloads)
+        if (name === "pod-killed" ? workload.kind !== "DaemonSet" : ROLLED.includes(workload.kind))
+          add({ name: shown(workload), nodes: [], workload }, shown(workload));
+  }
+  return [...groups.values()];
+}
+
+/** The masters, by the names of their nodes, with all their hosts, and what only one of them does at a time. */
+function mastersOf({ cluster: { world }, nodes }: Trial) {
+  const hosts = world.processes.filter(({ config }) => config.kind === "apiServer").map(({ host }) => host);
+  const names = nodes.filter(isMaster).map(({ metadata }) => metadata.name);
+  const others = names.filter((name) => !hosts.includes(name));
+  return hosts.map((host) => {
+    const name = names.includes(host) ? host : (others.shift() ?? host);
+    const leads = LEADERS.filter((role) => {
+      const leader = resolveClusterRole(role, world.processes);
+      return world.processes.some((process) => process.id === leader && process.host === host);
+    });
+    return { name, hosts: [...new Set([host, name])], leads: leads.join() };
+  });
+}
+
+const LEADERS = ["leader", "managerLeader", "schedulerLeader"];
+
+function byZone(nodes: readonly Node[]): ReadonlyMap<string, readonly string[]> {
+  const zones = new Map<string, string[]>();
+  for (const { metadata } of nodes) {
+    const zone = metadata.labels?.[ZONE] ?? "";
+    zones.set(zone, [...(zones.get(zone) ?? []), metadata.name]);
+  }
+  return zones;
+}

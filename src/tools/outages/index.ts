@@ -1,0 +1,143 @@
+import { indexValues } from "../../../models/machinery/client/indexers.ts";
+import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
+import { ignoredIn, type Manifests, podSpecOf } from "../../cluster/manifests/index.ts";
+import { withoutSecrets } from "../../cluster/scenario/secrets.ts";
+import { PODS_MAX, podsAskedFor } from "./cluster.ts";
+import { disksOf } from "./disks.ts";
+import { tryOut, watchedIn } from "./experiment.ts";
+import { type Incident, type Target, targetsOf } from "./incidents.ts";
+import { isIngress } from "./ingress.ts";
+import { podsOf } from "./loaded.ts";
+import { nameOf, shown } from "./names.ts";
+import { acrossPhases, PHASES_MS } from "./phases.ts";
+import type { Finding, IncidentResult, LoadedObject } from "./result.ts";
+import { type Calm, calmRun } from "./steady-state.ts";
+import type { Trial } from "./trial.ts";
+
+export { PODS_MAX, podsAskedFor } from "./cluster.ts";
+export type { Expectation, LimitedFigure } from "./expectations.ts";
+export { INCIDENTS, type Incident, together } from "./incidents.ts";
+export { problemsIn } from "./problems.ts";
+export { renderCalm, renderIncidents } from "./render.ts";
+export { junit, markdown } from "./reports.ts";
+export type * from "./result.ts";
+export type { Calm } from "./steady-state.ts";
+
+/** Applies manifests to a cluster without any fault, and says what became of each object. */
+export function loadCalmly({ objects: read, flaws }: Manifests, nodes: readonly Node[]): Calm {
+  const objects = read.map(({ object }) => withoutSecrets(object));
+  const idle = objects.flatMap(notSimulated);
+  const isIdle = new Set(idle.map(({ object }) => object));
+  const calm = calmRun(
+    objects.filter((object) => !isIdle.has(object)),
+    nodes,
+    flaws.flatMap(({ object }) => object ?? []),
+  );
+  const refused = new Map<string, LoadedObject>();
+  for (const { object, message } of flaws) {
+    if (object === undefined) continue;
+    const key = shown(object);
+    const reason = [refused.get(key)?.reason ?? [], message].flat().join("; ");
+    refused.set(key, { ...object, state: "refused", reason });
+  }
+  return {
+    ...calm,
+    loaded: [...calm.loaded, ...idle.map(({ loaded }) => loaded), ...refused.values()],
+    findings: [...objects.filter((object) => !isIdle.has(object)).flatMap(ignoredFields), ...calm.findings],
+  };
+}
+
+const DEPENDS_ON_HEARTBEATS: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
+/** A disk can leave a node when the node has reported that it is unmounted, with its next status. */
+const MOVES_DISKS: readonly string[] = ["node-drained", "pod-killed", "rollout"];
+/** Larger clusters are tried in one phase only, because each takes long. */
+const PHASED_NODES_MAX = 12;
+
+/** An incident, and one thing that it can strike. */
+export interface Ordeal {
+  readonly incident: string;
+  readonly target: string;
+  /** Lets it happen in a copy of the calm cluster. */
+  readonly tryOut: () => IncidentResult;
+}
+
+/**
+ * Each incident with everything that it can strike. They do not depend on each other.
+ *
+ * @param isFilmed whether to keep what happened to each service, node and pod
+ */
+export function ordealsOf(
+  calm: Calm,
+  { objects }: Manifests,
+  incidents: readonly Incident[],
+  isFilmed = false,
+): readonly Ordeal[] {
+  const watched = watchedIn(
+    calm,
+    objects.map(({ object }) => object),
+  );
+  const workloads = watched.workloads.map(({ name }) => name);
+  return incidents.flatMap((incident) =>
+    targetsOf(incident, calm.trial, workloads).map((target) => ({
+      incident: incident.name,
+      target: target.name,
+      tryOut: () =>
+        acrossPhases(
+          phasesFor(incident, target, calm.trial).map((phaseMs) =>
+            tryOut(calm.trial, incident, target, watched, { phaseMs, isFilmed }),
+          ),
+        ),
+    })),
+  );
+}
+
+function phasesFor({ name }: Incident, target: Target, trial: Trial): readonly number[] {
+  const depends = DEPENDS_ON_HEARTBEATS.includes(name) || (MOVES_DISKS.includes(name) && hasDisks(trial, target));
+  return depends && trial.nodes.length <= PHASED_NODES_MAX ? PHASES_MS : [0];
+}
+
+function hasDisks(trial: Trial, { nodes, workload }: Target): boolean {
+  const disks = disksOf(trial);
+  if (disks.length === 0) return false;
+  const claims = workload === null ? [] : podsOf(trial, workload).flatMap((pod) => indexValues("byClaim", pod));
+  return disks.some(({ claim, node }) => nodes.includes(node) || claims.includes(claim));
+}
+
+/** What is wrong with these objects although nothing fails: what does not start, and budgets and Services that do not work. */
+export function wrongWithoutFaults(objects: readonly KubeObject[]): readonly string[] {
+  if (podsAskedFor(objects) > PODS_MAX) return [];
+  const { loaded, findings } = calmRun(objects, []);
+  const idle = loaded.filter(({ state }) => state !== "running");
+  const broken = findings.filter(({ id }) => id === "no-drain" || id === "no-pods-behind");
+  return [
+    ...idle.map((object) => `${shown(object)} is ${object.state}: ${object.reason}`),
+    ...broken.map((finding) => `${shown(finding)} ${finding.text}`),
+  ];
+}
+
+/** An object that no model acts on. */
+function notSimulated(object: KubeObject): readonly { readonly object: KubeObject; readonly loaded: LoadedObject }[] {
+  const whole = ignoredHere(object).find(({ field }) => field === "");
+  return whole === undefined
+    ? []
+    : [{ object, loaded: { ...nameOf(object), state: "not simulated", reason: whole.why } }];
+}
+
+/** Only `check` has an ingress controller. */
+function ignoredHere(object: KubeObject) {
+  return isIngress(object) ? [] : ignoredIn(object);
+}
+
+function ignoredFields(object: KubeObject): readonly Finding[] {
+  return ignoredHere(object).map(({ field, why }) => ({
+    ...nameOf(object),
+    id: "field-not-simulated",
+    text: `${field} is not simulated: ${why}`,
+  }));
+}
+
+/** Whether anything ran that a verdict could be about. */
+export function hasWorkloads({ loaded }: Pick<Calm, "loaded">, objects: readonly KubeObject[]): boolean {
+  const running = new Set(loaded.filter(({ state }) => state === "running").map(shown));
+  return objects.some((object) => podSpecOf(object) !== null && running.has(shown(nameOf(object))));
+}

@@ -1,0 +1,182 @@
+import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
+import { Balancers } from "./balancers.ts";
+import { isIngress } from "./ingress.ts";
+import { podsByWorkload } from "./loaded.ts";
+import { nameOf, shown } from "./names.ts";
+import { type Front, Reach } from "./reach.ts";
+import type { ObjectName, ServiceFigures, WorkloadFigures } from "./result.ts";
+import type { Trial } from "./trial.ts";
+
+/** What is watched during an incident: services that answered, and workloads that had all their pods. */
+export interface Watched {
+  /** With the Ingresses. */
+  readonly services: readonly Front[];
+  readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
+}
+
+/** How long something was worse than before. A value holds until the next one. */
+class Series {
+  readonly #full: number;
+  #lowest: number;
+  #value: number;
+  #at = 0;
+  #below = 0;
+  #none = 0;
+  #missing = 0;
+  #first = -1;
+  #last = 0;
+
+  constructor(full: number) {
+    this.#full = full;
+    this.#value = full;
+    this.#lowest = full;
+  }
+
+  /** @param at the time since the beginning, in seconds */
+  add(value: number, at: number): void {
+    const seconds = at - this.#at;
+    if (this.#value < this.#full) {
+      this.#below += seconds;
+      if (this.#value === 0) this.#none += seconds;
+      this.#missing += (seconds * (this.#full - this.#value)) / this.#full;
+      this.#last = at;
+    }
+    if (value < this.#full && this.#first < 0) this.#first = at;
+    this.#lowest = Math.min(this.#lowest, value);
+    this.#value = value;
+    this.#at = at;
+  }
+
+  goOn(at: number): void {
+    this.add(this.#value, at);
+  }
+
+  get isWhole(): boolean {
+    return this.#value >= this.#full;
+  }
+
+  get lowest(): number {
+    return this.#lowest;
+  }
+
+  get value(): number {
+    return this.#value;
+  }
+
+  get belowSeconds(): number {
+    return rounded(this.#below);
+  }
+
+  get noneSeconds(): number {
+    return rounded(this.#none);
+  }
+
+  /** The share that was missing from the first loss to the last. */
+  get missingShare(): number {
+    return this.#missing === 0 ? 0 : Math.round((1000 * this.#missing) / (this.#last - this.#first)) / 1000;
+  }
+
+  get wholeAfterSeconds(): number | null {
+    return this.isWhole ? rounded(this.#last) : null;
+  }
+}
+
+/** To a tenth of a second; what is shorter still counts. */
+function rounded(seconds: number): number {
+  return Math.ceil(Math.round(seconds * 1000) / 100) / 10;
+}
+
+/** Measures services and workloads during an incident. */
+export class Meter {
+  readonly #watched: Watched;
+  readonly #services: readonly Series[];
+  readonly #workloads: readonly Series[];
+
+  readonly #startMs: number;
+  readonly #balancers = new Balancers();
+  #reach: Reach | null = null;
+  #pods: readonly Pod[] = [];
+
+  constructor(watched: Watched, startMs: number) {
+    this.#watched = watched;
+    this.#startMs = startMs;
+    this.#services = watched.services.map(() => new Series(1));
+    this.#workloads = watched.workloads.map(({ wanted }) => new Series(wanted));
+  }
+
+  sample(trial: Trial, pods: readonly Pod[]): void {
+    const at = (trial.nowMs - this.#startMs) / 1000;
+    const reach = new Reach(trial, this.#reach);
+    this.#reach = reach;
+    this.#balancers.changesAtMs = Number.POSITIVE_INFINITY;
+    for (const [i, service] of this.#watched.services.entries())
+      this.#services[i]!.add(reach.answeredShare(service, this.#balancers), at);
+    // Most changes are in the rules of a proxy.
+    const isSame =
+      reach.hasSamePrograms && pods.length === this.#pods.length && pods.every((pod, i) => pod === this.#pods[i]);
+    this.#pods = pods;
+    if (isSame) for (const series of this.#workloads) series.goOn(at);
+    else this.#sampleWorkloads(trial, reach, at);
+  }
+
+  #sampleWorkloads(trial: Trial, reach: Reach, at: number): void {
+    const byWorkload = podsByWorkload(trial, this.#pods);
+    for (const [i, { name, wanted }] of this.#watched.workloads.entries()) {
+      const working = (byWorkload.get(shown(name)) ?? []).filter((pod) => reach.isWorking(pod)).length;
+      // Nobody misses the pod of a DaemonSet on a node that is lost.
+      const excused = name.kind === "DaemonSet" ? trial.lost.size : 0;
+      this.#workloads[i]!.add(Math.min(wanted, working + excused), at);
+    }
+  }
+
+  /** Whether something has changed that only depends on time. */
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.#balancers.changesAtMs;
+  }
+
+  /** Nothing has changed since the last sample. */
+  goOn(nowMs: number): void {
+    const at = (nowMs - this.#startMs) / 1000;
+    for (const series of [...this.#services, ...this.#workloads]) series.goOn(at);
+  }
+
+  /** Whether everything is as before. */
+  get isWhole(): boolean {
+    return [...this.#services, ...this.#workloads].every(({ isWhole }) => isWhole);
+  }
+
+  /** The share of requests to each service that were answered at the last sample. */
+  get shares(): readonly number[] {
+    return this.#services.map(({ value }) => value);
+  }
+
+  get services(): readonly ServiceFigures[] {
+    return this.#watched.services.map((service, i) => {
+      const { namespace, name } = nameOf(service);
+      const { noneSeconds, belowSeconds, lowest, missingShare, wholeAfterSeconds } = this.#services[i]!;
+      return {
+        ...(isIngress(service) ? ({ kind: "Ingress" } as const) : {}),
+        namespace,
+        name,
+        outageSeconds: noneSeconds,
+        failedShare: missingShare,
+        failingSeconds: belowSeconds,
+        failedShareMax: Math.round((1 - lowest) * 1000) / 1000,
+        recoveredAfterSeconds: wholeAfterSeconds,
+      };
+    });
+  }
+
+  get workloads(): readonly Omit<WorkloadFigures, "decidedBy">[] {
+    return this.#watched.workloads.map(({ name, wanted }, i) => {
+      const { lowest, belowSeconds, wholeAfterSeconds } = this.#workloads[i]!;
+      return {
+        ...name,
+        wanted,
+        readyMin: lowest,
+        belowWantedSeconds: belowSeconds,
+        recoveredAfterSeconds: wholeAfterSeconds,
+      };
+    });
+  }
+}

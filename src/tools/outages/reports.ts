@@ -1,0 +1,61 @@
+import { printable } from "../../narration/text.ts";
+import { escaped } from "../../reporters/junit.ts";
+import { cell } from "../../reporters/markdown.ts";
+import { fixAsMarkdown } from "./fix/report.ts";
+import { shownFront } from "./ingress.ts";
+import { shown } from "./names.ts";
+import { rowsOf, SERVICE_CELLS } from "./render.ts";
+import type { CheckResult, Problem } from "./result.ts";
+
+/** JUnit XML with a test case for each object that should run, and for each service in each incident. */
+export function junit({ loaded, incidents }: CheckResult, problems: readonly Problem[]): string {
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const services = [...new Set(incidents.flatMap((one) => one.services.map(shownFront)))];
+  const cases = [
+    ...loaded
+      .filter(({ state }) => state !== "not simulated")
+      .map((object) => ({ subject: shown(object), incident: "" })),
+    ...services.flatMap((service) => names.map((incident) => ({ subject: service, incident }))),
+  ];
+  const isCase = new Set(cases.map(({ subject, incident }) => `${incident} ${subject}`));
+  const others = problems.filter(({ subject, incident }) => !isCase.has(`${incident} ${subject}`));
+  const elements = [...cases, ...others].map(({ subject, incident }) => {
+    const failures = problems.filter((one) => one.subject === subject && one.incident === incident);
+    const head = `    <testcase classname="${escaped(incident || "calm")}" name="${escaped(printable(subject))}" time="0"`;
+    const message = failures.map(({ text }) => text).join("; ");
+    return failures.length === 0
+      ? `${head}/>`
+      : `${head}><failure message="${escaped(printable(message))}"/></testcase>`;
+  });
+  const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    '<testsuites name="seatrial">',
+    `  <testsuite name="check" tests="${elements.length}" failures="${failed}">`,
+    ...elements,
+    "  </testsuite>",
+    "</testsuites>",
+    "",
+  ].join("\n");
+}
+
+/** Markdown for the comment of a pull request. */
+export function markdown(result: CheckResult, problems: readonly Problem[]): string {
+  const { incidents, findings } = result;
+  const [head, ...rows] = rowsOf(incidents);
+  const line = (cells: readonly string[]) => `| ${cells.map(cell).join(" | ")} |`;
+  return [
+    `### seatrial check: ${problems.length === 0 ? "nothing to object" : `${problems.length} to look at`}`,
+    "",
+    ...problems.map(
+      ({ subject, incident, text }) =>
+        `- **${cell(subject)}**${incident === "" ? "" : ` (${incident})`}: ${cell(text)}`,
+    ),
+    ...findings.map((finding) => `- ${cell(shown(finding))} ${cell(finding.text)}`),
+    ...(head === undefined || rows.length === 0
+      ? []
+      : ["", SERVICE_CELLS, "", line(head), line(head.map(() => "---")).replaceAll("\\", ""), ...rows.map(line)]),
+    ...(result.fix === undefined ? [] : [fixAsMarkdown(result.fix)]),
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,124 @@
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Film } from "./status-history.ts";
+
+/** The result of `seatrial check`. `--json` writes it as it is. */
+export interface CheckResult {
+  /** `unknown`: nothing could be simulated. */
+  readonly verdict: "holds" | "violated" | "unknown";
+  readonly loaded: readonly LoadedObject[];
+  readonly findings: readonly Finding[];
+  readonly incidents: readonly IncidentResult[];
+  /** Why the verdict is `violated`. */
+  readonly problems?: readonly Problem[];
+  /** With `--fix`: what keeps the services up. */
+  readonly fix?: Fix;
+}
+
+/** Something that does not start, is refused, or is worse than expected. */
+export interface Problem {
+  /** `Service shop/web` */
+  readonly subject: string;
+  /** Empty for what is wrong without any fault. */
+  readonly incident: string;
+  readonly text: string;
+}
+
+/** Changes that were run through the same incidents. */
+export interface Fix {
+  /** Strategic merge patches, one for each object. */
+  readonly patches: readonly KubeObject[];
+  readonly resources: readonly KubeObject[];
+  readonly workloads: readonly FixedWorkload[];
+  /** What the incidents do with all changes, as far as they strike a workload that was changed. */
+  readonly incidents: readonly IncidentResult[];
+  /** Whether each change is needed. If not, the time was up before all were tried without it. */
+  readonly isSmallest: boolean;
+}
+
+export interface FixedWorkload extends ObjectName {
+  /** Empty: nothing that was tried helps. */
+  readonly changes: readonly string[];
+  /** What has to be known before somebody takes them. */
+  readonly cautions: readonly string[];
+  /** Drains and rollouts that end only with the changes. */
+  readonly unblocked: readonly string[];
+  /** What is still not as it should be. */
+  readonly left: readonly string[];
+  /** What was not tried, and why. */
+  readonly leftOut: string;
+}
+
+export interface ObjectName {
+  readonly kind: string;
+  /** Empty for objects without a namespace. */
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface LoadedObject extends ObjectName {
+  readonly state: "running" | "not started" | "refused" | "not simulated";
+  /** In the words of the API, the scheduler or the kubelet; empty if there is nothing to say. */
+  readonly reason: string;
+}
+
+/** Something that people should know, whatever happens. */
+export interface Finding extends ObjectName {
+  readonly id: string;
+  readonly text: string;
+}
+
+/** What one incident did to the services and workloads. Times are in seconds from its beginning. */
+export interface IncidentResult {
+  readonly incident: string;
+  readonly target: string;
+  /** Targets of which the same is true, as far as these manifests are concerned. Only `target` was tried. */
+  readonly equalTargets: readonly string[];
+  readonly services: readonly ServiceFigures[];
+  readonly workloads: readonly WorkloadFigures[];
+  readonly blocked: readonly Blocked[];
+  readonly timeline: readonly Moment[];
+  /** Only for pages. */
+  readonly film?: Film;
+}
+
+export interface ServiceFigures {
+  /** Left out: a Service. An Ingress has the figures of its worst backend. */
+  readonly kind?: "Ingress";
+  readonly namespace: string;
+  readonly name: string;
+  /** The time in which no request was answered. */
+  readonly outageSeconds: number;
+  /** The least, where it depends on when the last heartbeat of a node came. */
+  readonly outageSecondsMin?: number;
+  /** The share of failed requests from the first failure to the last. */
+  readonly failedShare: number;
+  /** The time in which some requests failed, or all. */
+  readonly failingSeconds?: number;
+  /** The largest share of requests that failed at the same time. */
+  readonly failedShareMax?: number;
+  /** When requests failed for the last time; null: they still did when the run ended. */
+  readonly recoveredAfterSeconds: number | null;
+  readonly recoveredAfterSecondsMin?: number | null;
+}
+
+export interface WorkloadFigures extends ObjectName {
+  readonly wanted: number;
+  readonly readyMin: number;
+  readonly belowWantedSeconds: number;
+  /** When it had all its pods again; null: it had not when the run ended. */
+  readonly recoveredAfterSeconds: number | null;
+  readonly recoveredAfterSecondsMin?: number | null;
+  /** The field of the manifest that decides how long it takes; empty if the workload never lacks a pod. */
+  readonly decidedBy: string;
+}
+
+export interface Blocked {
+  readonly what: string;
+  readonly by: string;
+  readonly reason: string;
+}
+
+export interface Moment {
+  readonly atSeconds: number;
+  readonly what: string;
+}

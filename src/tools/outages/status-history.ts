@@ -1,0 +1,110 @@
+import type { EndpointSlice, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
+import { isIngress } from "./ingress.ts";
+import type { Front } from "./reach.ts";
+import { isNodeReady } from "./trial.ts";
+
+/** How something is: `part` is in between, `gone` is no longer there. */
+export type Tone = "good" | "part" | "bad" | "leaving" | "gone";
+
+/** How something in a cluster is at one moment. */
+export interface Sight {
+  readonly kind: "service" | "node" | "pod";
+  readonly name: string;
+  readonly tone: Tone;
+  readonly text: string;
+}
+
+/** A service, a node or a pod over time: what it was from each of these moments on. */
+export interface Track extends Pick<Sight, "kind" | "name"> {
+  readonly changes: readonly (Pick<Sight, "tone" | "text"> & { readonly atSeconds: number })[];
+}
+
+/** What happened to the services, nodes and pods of a cluster. */
+export interface Film {
+  readonly untilSeconds: number;
+  /** Only those that have changed. */
+  readonly tracks: readonly Track[];
+  /** How many have not. */
+  readonly unchanged: number;
+}
+
+/** Looks at a cluster again and again, and remembers changes. */
+export class Camera {
+  readonly #tracks = new Map<string, { kind: Sight["kind"]; name: string; changes: Track["changes"][number][] }>();
+
+  take(atSeconds: number, sights: readonly Sight[]): void {
+    const missing = new Set(this.#tracks.keys());
+    for (const { kind, name, tone, text } of sights) {
+      const key = `${kind} ${name}`;
+      missing.delete(key);
+      const track = this.#tracks.get(key) ?? { kind, name, changes: [] };
+      this.#tracks.set(key, track);
+      const last = track.changes.at(-1);
+      if (last?.tone !== tone || last.text !== text) track.changes.push({ atSeconds, tone, text });
+    }
+    for (const key of missing) {
+      const { changes } = this.#tracks.get(key)!;
+      if (changes.at(-1)!.tone !== "gone") changes.push({ atSeconds, tone: "gone", text: "gone" });
+    }
+  }
+
+  film(untilSeconds: number): Film {
+    const all = [...this.#tracks.values()];
+    const first = Math.min(...all.map(({ changes }) => changes[0]!.atSeconds));
+    const tracks = all.filter(({ changes }) => changes.length > 1 || changes[0]!.atSeconds > first);
+    return { untilSeconds, tracks, unchanged: all.length - tracks.length };
+  }
+}
+
+/** @param hasPower whether it can be reached; what the API says of a lost node is late */
+export function sightOfNode(node: Node, hasPower: boolean): Sight {
+  const { name } = node.metadata;
+  const cordoned = node.spec?.unschedulable === true ? ", cordoned" : "";
+  if (!hasPower)
+    return { kind: "node", name, tone: "bad", text: isNodeReady(node) ? "lost, still called ready" : "lost" };
+  const isReady = isNodeReady(node);
+  const tone = isReady ? (cordoned === "" ? "good" : "part") : "bad";
+  return { kind: "node", name, tone, text: `${isReady ? "ready" : "not ready"}${cordoned}` };
+}
+
+/** @param runs whether its programs run, on a node that can be reached */
+export function sightOfPod(pod: Pod, runs: boolean): Sight {
+  const { name, namespace = "default", deletionTimestamp } = pod.metadata;
+  const { nodeName = "" } = pod.spec;
+  const as = (tone: Tone, text: string): Sight => ({
+    ...{ kind: "pod", name: `${namespace}/${name}`, tone },
+    text: nodeName === "" ? text : `${text} on ${nodeName}`,
+  });
+  if (deletionTimestamp !== undefined) return as("leaving", "is being deleted");
+  if (isPodTerminal(pod)) return as("gone", pod.status?.phase === "Failed" ? "has failed" : "has ended");
+  if (isPodReady(pod)) return runs ? as("good", "ready") : as("bad", "does not run, still called ready");
+  return nodeName === "" ? as("bad", "waits for a node") : as("part", "not ready");
+}
+
+/**
+ * A Service, or an Ingress, which has no endpoints of its own.
+ *
+ * @param answeredShare the share of requests that get an answer; null: nobody sends any
+ */
+export function sightOfService(front: Front, slices: readonly EndpointSlice[], answeredShare: number | null): Sight {
+  const { namespace = "default", name } = front.metadata;
+  const endpoints = slices
+    .filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SERVICE_NAME] === name)
+    .flatMap((slice) => slice.endpoints ?? []);
+  const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
+  const listed = `${ready} of ${endpoints.length} endpoints ready`;
+  const share = answeredShare ?? (endpoints.length === 0 ? 0 : ready / endpoints.length);
+  const tone = share >= 1 ? "good" : share > 0 ? "part" : "bad";
+  const answers =
+    share >= 1
+      ? "all requests answered"
+      : share > 0
+        ? `${Math.round(share * 100)} % of requests answered`
+        : "no answer";
+  if (isIngress(front)) return { kind: "service", name: `Ingress ${namespace}/${name}`, tone, text: answers };
+  const text = answeredShare === null ? listed : `${answers}; ${listed}`;
+  return { kind: "service", name: `${namespace}/${name}`, tone, text };
+}
+
+const SERVICE_NAME = "kubernetes.io/service-name";

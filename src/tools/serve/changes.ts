@@ -1,0 +1,78 @@
+import type { ApiServerState, CacheEvent } from "../../../models/apiserver/types.ts";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { at } from "../../../models/kernel/index.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import { isConditionTrue } from "../../../models/machinery/conditions.ts";
+import type { Namespace, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
+import { objectsOf } from "../../cluster/system/exemptions.ts";
+import type { ProcessView } from "../../simulator/system.ts";
+import { GROUP } from "./control/group.ts";
+
+/** Resources that change all the time, or only tell of other changes. */
+const MURMUR: readonly string[] = ["leases", "events"];
+
+/** Whether anybody but the components themselves cares about changes of this resource. */
+export function isOfInterest(resource: string): boolean {
+  return !MURMUR.includes(resource) && !resource.endsWith(`.${GROUP}`);
+}
+
+export function isWriting({ verb }: ApiRequest): boolean {
+  return verb !== "get" && verb !== "list";
+}
+
+/** What a step of an API server shows: something new, or only that a CronJob is due. */
+export type News = "nothing" | "change" | "schedule";
+
+export function newsIn(before: ApiServerState, after: ApiServerState): News {
+  // It has its first list, and answers from now on.
+  if (before.reflector.phase !== after.reflector.phase) return "change";
+  let news: News = "nothing";
+  for (const [i, cache] of after.caches.entries()) {
+    const old = before.caches[i];
+    if (cache === old || cache.objects === old?.objects || !isOfInterest(cache.resource)) continue;
+    for (const event of changesAfter(before.reflector.revision, cache)) {
+      if (cache.resource === "jobs" && isScheduled(event)) news = "schedule";
+      else if (cache.resource !== "nodes" || !isHeartbeat(event)) return "change";
+    }
+  }
+  return news;
+}
+
+/** What a cache has heard after a revision, the newest first. */
+export function* changesAfter(revision: number, { ring, ringStart }: ApiServerState["caches"][number]) {
+  for (let last = ring.length - 1; last >= ringStart; last--) {
+    const event = at(ring, last)!;
+    if (event.revision <= revision) return;
+    yield event;
+  }
+}
+
+function isScheduled({ type, object }: CacheEvent): boolean {
+  return type === "added" && (object.metadata.ownerReferences ?? []).some(({ kind }) => kind === "CronJob");
+}
+
+/** Whether a kubelet only says that its node is still there. */
+function isHeartbeat({ type, object, old }: CacheEvent): boolean {
+  return type === "modified" && withoutTimes(object) === withoutTimes(old);
+}
+
+function withoutTimes(node: unknown): string {
+  return JSON.stringify(node, (key, value) =>
+    key === "lastHeartbeatTime" || key === "resourceVersion" || key === "managedFields" ? undefined : value,
+  );
+}
+
+/** Whether the cluster has reached what its objects ask for, so that only clients and the calendar can change anything. */
+export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
+  return (
+    objectsOf<Node>(processes, "nodes").every(({ status }) => isConditionTrue(status?.conditions, "Ready")) &&
+    objectsOf<Namespace>(processes, "namespaces").every(({ status }) => status?.phase !== "Terminating") &&
+    objectsOf<Pod>(processes, "pods").every(
+      (pod) =>
+        pod.metadata.deletionTimestamp === undefined &&
+        // A task that runs will end.
+        (isPodTerminal(pod) || (isPodReady(pod) && pod.spec.restartPolicy === "Always")),
+    )
+  );
+}

@@ -1,0 +1,344 @@
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Micros, RequestId } from "../../../models/kernel/index.ts";
+import type { KubectlResponse } from "../../../models/kubectl/index.ts";
+import type {
+  ApiRequest,
+  ApiResponse,
+  ApiWatchRequest,
+  ResourceName,
+  ReviewCall,
+  ReviewOutcome,
+} from "../../../models/machinery/api.ts";
+import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { timeOf } from "../../../models/machinery/time.ts";
+import {
+  customResources,
+  type Executor,
+  type HttpRequest,
+  type ServedResource,
+  type Watcher,
+} from "../../cluster/http/index.ts";
+import { objectsOf } from "../../cluster/system/exemptions.ts";
+import { KUBECTL } from "../../cluster/system/process-ids.ts";
+import { requestId } from "../../harness/run.ts";
+import { FAULT_KINDS } from "../../simulator/faults.ts";
+import type { Observer, ProcessView } from "../../simulator/system.ts";
+import { World } from "../../simulator/world.ts";
+import { isOfInterest, isWriting, type News, newsIn } from "./changes.ts";
+import type { ClientRequest, ClientResponse } from "./clients.ts";
+import { CONNECTION } from "./connection.ts";
+import { GROUP } from "./control/group.ts";
+import type { Meddling } from "./control/interceptor.ts";
+import { EventWriter } from "./events.ts";
+import { perform, type ServedEvent, type ServedScenario } from "./suite.ts";
+import { type ServedTypes, servedSystem } from "./system.ts";
+import { Watches } from "./watches.ts";
+
+/** An event without its time, which is that of the moment at which it happens. */
+type Happening = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
+
+/** Who the clients are. They may do everything. */
+const USER = "kubernetes-admin";
+
+/** Who writes Events. */
+const WRITER = "system:kube-controller-manager";
+
+/** After how many events a recording has another hash, so that a replay that differs says where. */
+const CHECKPOINT_EVENTS = 1000;
+
+/** How long an answer usually takes; until then, nothing else comes between. */
+const ANSWER_US = 50_000;
+const ANSWER_STEP_US = 250;
+/** How long it takes until all API servers, and those who watch, know of a change. */
+const KNOWN_US = 5000;
+/** A watch ends by the client's clock, and not by that of the cluster. */
+const WATCH_SECONDS = 10_000_000;
+const WATCH_SECONDS_DEFAULT = 3600;
+
+/** Calls an admission webhook. It never fails, but tells how the call has ended. */
+export type Reviewer = (call: ReviewCall, review: Json) => Promise<ReviewOutcome>;
+
+/**
+ * A simulated cluster, and the clients outside that use its API. What they ask for happens at the cluster's present time. All of it is
+ * recorded, so that a run of the recording does the same.
+ */
+export class ServedCluster implements Executor {
+  readonly world: World<ServedTypes>;
+  /** When anything of interest has last changed, in virtual time. */
+  changedAt: Micros = 0;
+  /** When a client has last changed anything. */
+  causedAt: Micros = 0;
+  /** Whether there are Events about what happens. */
+  hasEvents = false;
+  /** How many requests clients have made. */
+  requests = 0;
+  /** When a client was last at work, by its own clock. */
+  busyAtUs: Micros = 0;
+  /** Trouble with the requests of clients. */
+  meddlings: () => readonly Meddling[] = () => [];
+  /** Called when the kubectl of the simulation has an answer. */
+  readonly whenCommanded = new Set<(id: RequestId, response: KubectlResponse) => void>();
+  /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
+  whenControlled: () => void = () => {};
+  readonly #record: (event: ServedEvent) => void;
+  /** The monotonic clock of the clients. */
+  readonly clockUs: () => Micros;
+  readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
+  readonly #watches = new Watches();
+  /** How many admission webhooks are being called. Meanwhile, the cluster's time stands still. */
+  reviewing = 0;
+  /** Calls admission webhooks. Left out: all calls fail. */
+  reviewer: Reviewer = async () => ({ kind: "failed", message: "nobody calls webhooks" });
+  /** The calendar time of the clients. Left out: they have the cluster's. */
+  clientsWallUs = (): Micros => this.wallUs();
+  readonly #writer = new EventWriter();
+  /** Events that are not in the cluster yet. */
+  #written: Event[] = [];
+  #replies: { readonly id: RequestId; readonly response: ClientResponse }[] = [];
+  #events = 0;
+  /** The definitions of custom resources, and what they define. */
+  #custom: { readonly definitions: readonly KubeObject[]; readonly resources: readonly ServedResource[] } = {
+    definitions: [],
+    resources: [],
+  };
+
+  /**
+   * @param record gets everything that comes from outside
+   * @param clockUs the monotonic clock of the clients
+   */
+  constructor(scenario: ServedScenario, record: (event: ServedEvent) => void, clockUs: () => Micros) {
+    const { system, seed, network, disk, clock } = scenario;
+    this.#record = record;
+    this.clockUs = clockUs;
+    this.world = new World(servedSystem(system), { seed, network, disk, clock, faultKinds: FAULT_KINDS });
+    this.world.observe([
+      {
+        onReply: ({ id: process }, id, response) => {
+          if (process === KUBECTL) for (const tell of this.whenCommanded) tell(id, response as KubectlResponse);
+          else this.#replies.push({ id, response: response as ClientResponse });
+        },
+      },
+      newsObserver((news) => {
+        if (news !== "nothing") this.changedAt = this.world.now;
+      }),
+      {
+        concerns: { changes: ["caches"] },
+        onStep: (_process, before, after) => {
+          if (this.hasEvents && before.kind === "apiServer" && after.kind === "apiServer")
+            this.#written.push(...this.#writer.about(before, after, timeOf(this.wallUs())));
+        },
+      },
+    ]);
+    this.world.start();
+  }
+
+  /** The cluster's own processes. */
+  get processes(): readonly ProcessView<ClusterTypes>[] {
+    return this.world.processes.slice(0, -1) as unknown as readonly ProcessView<ClusterTypes>[];
+  }
+
+  objects<O extends KubeObject>(resource: string): readonly O[] {
+    return objectsOf<O>(this.processes, resource);
+  }
+
+  /** Whether an API server answers, so that the objects are known. */
+  get isReachable(): boolean {
+    return this.processes.some(
+      ({ status, state }) => status === "up" && state?.kind === "apiServer" && state.reflector.phase === "ready",
+    );
+  }
+
+  /** Whether a client waits for an answer, or for the beginning of a watch. */
+  get isAsked(): boolean {
+    return this.#calls.size > 0 || this.#watches.isAnySilent;
+  }
+
+  /** Lets time pass. False: there was too much to do on the way, and it has not got there yet. */
+  pass(untilUs: Micros, eventsMax = Number.POSITIVE_INFINITY): boolean {
+    const { world } = this;
+    world.eventsMax = world.events + eventsMax;
+    world.run(untilUs);
+    world.eventsMax = Number.POSITIVE_INFINITY;
+    this.#tell();
+    return world.now >= untilUs;
+  }
+
+  /** Something comes from outside. */
+  happen(event: Happening): RequestId {
+    const index = this.#events++;
+    const atUs = this.world.act(() => perform(this.world, { ...event, atMs: 0 } as ServedEvent, index));
+    this.#record({ ...event, atMs: atUs / 1000 } as ServedEvent);
+    if (this.#events % CHECKPOINT_EVENTS === 0) this.checkpoint();
+    return requestId(index, 0);
+  }
+
+  /** Notes the hash of everything that has happened. */
+  checkpoint(): void {
+    const index = this.#events++;
+    let hash = "";
+    const atUs = this.world.act(() => {
+      hash = this.world.hash.digest();
+      perform(this.world, { kind: "checkpoint", atMs: 0, hash }, index);
+    });
+    this.#record({ kind: "checkpoint", atMs: atUs / 1000, hash });
+  }
+
+  /** Makes a request, and lets time pass until there is an answer. */
+  ask(request: ApiRequest): ApiResponse {
+    for (;;) {
+      let answer: ApiResponse | null | undefined;
+      this.#call("own", request, (response) => {
+        answer = response;
+      });
+      while (answer === undefined) this.pass(this.world.now + ANSWER_US);
+      if (answer !== null) return answer;
+      this.pass(this.world.now + ANSWER_US);
+    }
+  }
+
+  /** Makes a request, and does not wait longer than usual for its answer. */
+  note(request: ApiRequest, answer: (response: ApiResponse | null) => void = () => {}): void {
+    this.#call("own", request, answer);
+  }
+
+  call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void {
+    this.requests++;
+    const meddlings = this.meddlings();
+    for (const meddling of meddlings) meddling.before(request);
+    const isControl = isWriting(request) && request.resource.endsWith(`.${GROUP}`);
+    const done = (response: ApiResponse | null) => {
+      // Until then, the caches of the API servers have the object, too.
+      if (isControl) this.pass(this.world.now + KNOWN_US);
+      if (isControl) this.whenControlled();
+      answer(response);
+    };
+    this.#call(String(http.headers[CONNECTION]), request, done, meddlings);
+  }
+
+  #call(
+    connection: string,
+    request: ApiRequest,
+    answer: (response: ApiResponse | null) => void,
+    meddlings: readonly Meddling[] = [],
+  ): void {
+    const isWrite = isWriting(request) && isOfInterest(request.resource);
+    if (isWrite) this.busyAtUs = this.clockUs();
+    const from = this.world.now;
+    const id = this.#ask({ kind: "call", connection, user: USER, request });
+    this.#calls.set(id, answer);
+    for (const meddling of meddlings) meddling.during(id, request);
+    while (this.#calls.has(id) && this.world.now < from + ANSWER_US) this.pass(this.world.now + ANSWER_STEP_US);
+    // Nothing follows from such a change, so time would stand still before those who watch hear of it.
+    if (isWriting(request) && !isWrite) this.pass(this.world.now + KNOWN_US);
+    // What a controller says in a status is the end of something, not the beginning.
+    const isCause = isWrite && !("subresource" in request && request.subresource === "status");
+    if (isCause) this.causedAt = this.world.now;
+  }
+
+  watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void {
+    const seconds = request.timeoutSeconds === 0 ? WATCH_SECONDS_DEFAULT : request.timeoutSeconds;
+    const id = this.#ask({
+      kind: "watch",
+      connection: String(http.headers[CONNECTION]),
+      user: USER,
+      request: { ...request, timeoutSeconds: WATCH_SECONDS },
+    });
+    this.#watches.add(id, { resource: request.resource, watcher, endsAtUs: this.clockUs() + seconds * 1_000_000 });
+    const from = this.world.now;
+    while (this.#watches.isSilent(id) && this.world.now < from + ANSWER_US) this.pass(this.world.now + ANSWER_STEP_US);
+    if (this.#watches.has(id) && !this.#watches.isSilent(id)) watcher.opened();
+    return () => this.#stop(id);
+  }
+
+  /** Ends the watches whose time is over. */
+  endWatches(): void {
+    for (const [id, watcher] of this.#watches.over(this.clockUs())) {
+      this.#stop(id);
+      watcher.ended(null);
+    }
+  }
+
+  wallUs(): Micros {
+    return this.world.processes[0]!.clock.read(this.world.now).wall;
+  }
+
+  custom(): readonly ServedResource[] {
+    // Without an API server, nobody answers. A client must not hear that there is no such resource.
+    if (!this.isReachable) return this.#custom.resources;
+    const definitions = this.objects("customresourcedefinitions.apiextensions.k8s.io");
+    const { definitions: known, resources } = this.#custom;
+    const isSame = definitions.length === known.length && definitions.every((one, i) => one === known[i]);
+    if (!isSame) this.#custom = { definitions, resources: customResources(definitions) };
+    return isSame ? resources : this.#custom.resources;
+  }
+
+  /** A cluster in the state of this one, to see what comes next. `tell` hears of it. */
+  forecast(tell: (news: News) => void): World<ServedTypes> {
+    const copy = this.world.copy();
+    copy.observe([newsObserver(tell)]);
+    return copy;
+  }
+
+  #ask(body: ClientRequest): RequestId {
+    return this.happen({ kind: "request", body });
+  }
+
+  #stop(id: RequestId): void {
+    if (this.#watches.remove(id)) this.#ask({ kind: "stop", id });
+  }
+
+  #writeEvents(): void {
+    const written = this.#written;
+    this.#written = [];
+    const at = { resource: "events", name: "", subresource: "", dryRun: false } as const;
+    for (const object of written) {
+      const { namespace = "" } = object.metadata;
+      this.#ask({
+        kind: "call",
+        connection: "events",
+        user: WRITER,
+        request: { verb: "create", ...at, namespace, object },
+      });
+    }
+  }
+
+  /** Gives the clients what the cluster has answered. */
+  #tell(): void {
+    if (this.#written.length > 0) this.#writeEvents();
+    this.#watches.tellLate(this.world.now);
+    if (this.#replies.length === 0) return;
+    const replies = this.#replies;
+    this.#replies = [];
+    for (const { id, response } of replies) {
+      if (response.kind === "review") {
+        this.#review(id, response);
+        continue;
+      }
+      const answer = this.#calls.get(id);
+      if (answer !== undefined) {
+        this.#calls.delete(id);
+        answer(response.kind === "answer" ? response.response : null);
+      } else if (response.kind !== "answer") {
+        const lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
+        if (this.#watches.tell(id, response, this.world.now, lagUs)) this.busyAtUs = this.clockUs();
+      }
+    }
+  }
+
+  #review(id: RequestId, { server, flight, call, review }: Extract<ClientResponse, { readonly kind: "review" }>): void {
+    this.reviewing++;
+    this.reviewer(call, review).then((outcome) => {
+      this.reviewing--;
+      this.#ask({ kind: "reviewed", server, id, flight, outcome });
+    });
+  }
+}
+
+function newsObserver(tell: (news: News) => void): Observer<ServedTypes> {
+  return {
+    concerns: { changes: ["caches"] },
+    onStep(_process, before, after) {
+      if (before.kind === "apiServer" && after.kind === "apiServer") tell(newsIn(before, after));
+    },
+  };
+}

@@ -1,0 +1,288 @@
+import type { Micros } from "../../../../models/kernel/index.ts";
+import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
+import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { type Checked, check, renderPath } from "../../../harness/schema.ts";
+import type { ServedCluster } from "../cluster.ts";
+import { CLIENTS } from "../system.ts";
+import { simulatedBy, Unknown } from "./faults.ts";
+import { GROUP } from "./group.ts";
+import { troubleOf } from "./injection.ts";
+import { Meddling } from "./interceptor.ts";
+import { ClockSpec, FaultSpec } from "./schemas.ts";
+
+const SECOND_US = 1_000_000;
+
+/** What the status of a Fault or a Clock says. */
+interface Told {
+  readonly phase: "Active" | "Waiting" | "Over" | "Refused";
+  readonly message: string;
+  readonly struck?: readonly string[];
+}
+
+/** A Fault that is there. */
+interface Trouble {
+  readonly metadata: KubeObject["metadata"];
+  /** What it asks for, as JSON. */
+  readonly spec: string;
+  /** The names of its strikes. */
+  readonly strikes: readonly string[];
+  readonly meddling: Meddling | null;
+  readonly endsAtUs: Micros;
+  told: Told;
+}
+
+/** How time passes at the request of a client. */
+export type Passing =
+  | { readonly kind: "paused" }
+  | { readonly kind: "speed"; readonly speed: number }
+  | { readonly kind: "pass"; readonly untilUs: Micros };
+
+/** Does what clients ask for by Faults and Clocks. */
+export class Control {
+  /** Null: as the command line says. */
+  passing: Passing | null = null;
+  readonly #cluster: ServedCluster;
+  readonly #troubles = new Map<string, Trouble>();
+  /** API servers that start again. */
+  readonly #restarts = new Map<string, Micros>();
+  /** When each Clock was first seen, in this order, and what it was told last. */
+  readonly #clocks = new Map<string, { readonly sinceUs: Micros; told: Told }>();
+  #strikes = 0;
+  /** When the status of an object may be written again, by the clock of the clients. */
+  readonly #retriesAt = new Map<string, Micros>();
+
+  constructor(cluster: ServedCluster) {
+    this.#cluster = cluster;
+    cluster.meddlings = () => this.#meddlings();
+    cluster.whenControlled = () => this.step();
+  }
+
+  /** When the next fault ends by itself. */
+  get dueUs(): Micros {
+    const ends = [...this.#troubles.values()].map(({ endsAtUs, told }) =>
+      told.phase === "Over" ? Infinity : endsAtUs,
+    );
+    return Math.min(Infinity, ...ends, ...this.#restarts.values());
+  }
+
+  /** All Faults, with their phases. */
+  get faults(): readonly { readonly metadata: KubeObject["metadata"]; readonly phase: string }[] {
+    return [...this.#troubles.values()].map(({ metadata, told }) => ({ metadata, phase: told.phase }));
+  }
+
+  /** Ends the Fault of this name, even if no API server can delete it. */
+  end(name: string): void {
+    for (const trouble of this.#troubles.values())
+      if (trouble.metadata.name === name && trouble.told.phase !== "Over")
+        this.#end(trouble, "it was ended in the page");
+  }
+
+  /** Looks at the objects, and ends what is over. */
+  step(): void {
+    const cluster = this.#cluster;
+    const { now } = cluster.world;
+    for (const [name, atUs] of this.#restarts)
+      if (atUs <= now) {
+        this.#restarts.delete(name);
+        cluster.happen({ kind: "heal", name });
+      }
+    for (const trouble of this.#troubles.values())
+      if (trouble.endsAtUs <= now) this.#end(trouble, "it has lasted as long as it should");
+    // Nobody can have deleted anything while there is no API server.
+    if (!cluster.isReachable) return;
+    this.#lookAtFaults(cluster.objects(`faults.${GROUP}`));
+    this.#lookAtClocks(cluster.objects(`clocks.${GROUP}`));
+  }
+
+  #meddlings(): readonly Meddling[] {
+    return [...this.#troubles.values()].flatMap(({ meddling, told }) =>
+      meddling === null || told.phase === "Over" ? [] : [meddling],
+    );
+  }
+
+  // ---- Faults
+
+  #lookAtFaults(faults: readonly KubeObject[]): void {
+    if (faults.length === 0 && this.#troubles.size === 0) return;
+    const uids = new Set(faults.map(({ metadata }) => metadata.uid!));
+    for (const [uid, trouble] of this.#troubles)
+      if (!uids.has(uid)) {
+        this.#end(trouble, "");
+        this.#troubles.delete(uid);
+      }
+    for (const fault of faults) {
+      const { uid = "" } = fault.metadata;
+      const known = this.#troubles.get(uid);
+      if (known?.spec !== specText(fault)) {
+        if (known !== undefined) this.#end(known, "");
+        this.#troubles.set(uid, this.#begin(fault));
+      }
+      const trouble = this.#troubles.get(uid)!;
+      if (trouble.meddling !== null) this.#tellOfMeddling(trouble, trouble.meddling);
+      this.#tell("faults", fault, trouble.told);
+    }
+  }
+
+  #begin(fault: KubeObject): Trouble {
+    const cluster = this.#cluster;
+    const { now } = cluster.world;
+    cluster.causedAt = now;
+    const trouble = {
+      metadata: fault.metadata,
+      spec: specText(fault),
+      strikes: [],
+      meddling: null,
+      endsAtUs: Number.POSITIVE_INFINITY,
+    };
+    const refused = (message: string): Trouble => ({ ...trouble, told: { phase: "Refused", message } });
+    const read = specOf(FaultSpec, fault);
+    if (typeof read === "string") return refused(read);
+    try {
+      const faults = simulatedBy(cluster, read);
+      const strikes = faults.map((one) => {
+        const name = `fault/${++this.#strikes}`;
+        cluster.happen({ kind: "fault", name, fault: one });
+        return name;
+      });
+      const struck = [...new Set(strikes.flatMap((name) => troubleOf(cluster.world).struck(name)?.targets ?? []))];
+      const seconds = read.seconds ?? secondsOf(read.simulated);
+      const endsAtUs = seconds === undefined ? Number.POSITIVE_INFINITY : now + seconds * SECOND_US;
+      if (faults.length > 0) {
+        const phase = struck.length > 0 ? "Active" : "Waiting";
+        const message = struck.length > 0 ? "" : "it has found nothing to strike yet";
+        return { ...trouble, strikes, endsAtUs, told: { phase, message, struck } };
+      }
+      const meddling = new Meddling(cluster, read, (server, after) => this.#crash(server, after));
+      return { ...trouble, meddling, endsAtUs, told: { phase: "Active", message: "" } };
+    } catch (error) {
+      if (error instanceof Unknown) return refused(error.message);
+      throw error;
+    }
+  }
+
+  #end(trouble: Trouble, message: string): void {
+    if (trouble.told.phase === "Over") return;
+    for (const name of trouble.strikes) this.#cluster.happen({ kind: "heal", name });
+    trouble.told = { ...trouble.told, phase: "Over", message };
+    this.#cluster.causedAt = this.#cluster.world.now;
+  }
+
+  #crash(server: string, seconds: number): void {
+    const name = `fault/${++this.#strikes}`;
+    const { world } = this.#cluster;
+    const fault = { kind: "kill", atMs: 0, downMs: 0, target: server } as const;
+    this.#cluster.happen({ kind: "fault", name, fault });
+    this.#restarts.set(name, world.now + seconds * SECOND_US);
+  }
+
+  #tellOfMeddling(trouble: Trouble, meddling: Meddling): void {
+    if (trouble.told.phase === "Over" || meddling.times === 0) return;
+    const message = `it has struck ${meddling.times} ${meddling.times === 1 ? "request" : "requests"}`;
+    trouble.told = { phase: meddling.isOver ? "Over" : "Active", message };
+  }
+
+  // ---- Time
+
+  #lookAtClocks(clocks: readonly KubeObject[]): void {
+    this.passing = null;
+    const byUid = new Map(clocks.map((clock) => [clock.metadata.uid!, clock]));
+    for (const uid of this.#clocks.keys()) if (!byUid.has(uid)) this.#clocks.delete(uid);
+    const { now } = this.#cluster.world;
+    for (const uid of byUid.keys())
+      if (!this.#clocks.has(uid)) this.#clocks.set(uid, { sinceUs: now, told: { phase: "Active", message: "" } });
+    // The newest one counts.
+    const inOrder = [...this.#clocks.keys()].reverse().map((uid) => byUid.get(uid)!);
+    for (const clock of inOrder) {
+      const read = specOf(ClockSpec, clock);
+      if (typeof read === "string") this.#tell("clocks", clock, { phase: "Refused", message: read });
+      else if (read.pass !== undefined) this.#tell("clocks", clock, this.#letPass(clock, read.pass));
+      else {
+        const isFirst = this.passing === null;
+        if (isFirst)
+          this.passing = read.speed === undefined ? { kind: "paused" } : { kind: "speed", speed: read.speed };
+        this.#tell("clocks", clock, {
+          phase: isFirst ? "Active" : "Waiting",
+          message: isFirst ? "" : "another one counts",
+        });
+      }
+    }
+    // Trouble that clients feel themselves would be over before they notice.
+    if (this.passing === null && this.#isFelt()) this.passing = { kind: "speed", speed: 1 };
+  }
+
+  #letPass(clock: KubeObject, { seconds, until }: NonNullable<ClockSpec["pass"]>): Told {
+    const { world } = this.#cluster;
+    const pass = this.#clocks.get(clock.metadata.uid!)!;
+    if (pass.told.phase === "Over") return pass.told;
+    const untilUs = pass.sinceUs + seconds * SECOND_US;
+    const isReached = until !== undefined && this.#hasCondition(until);
+    if (isReached || world.now >= untilUs) {
+      const passed = `${((world.now - pass.sinceUs) / SECOND_US).toFixed(1)} s have passed`;
+      const missed = until === undefined || isReached ? "" : `, and ${until.name} is not ${until.condition}`;
+      pass.told = { phase: "Over", message: passed + missed };
+      return pass.told;
+    }
+    this.passing ??= { kind: "pass", untilUs };
+    return pass.told;
+  }
+
+  #hasCondition({
+    resource,
+    namespace,
+    name,
+    condition,
+  }: NonNullable<NonNullable<ClockSpec["pass"]>["until"]>): boolean {
+    const found = this.#cluster
+      .objects<KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>(resource)
+      .find(({ metadata }) => metadata.name === name && (metadata.namespace ?? namespace) === namespace);
+    return isConditionTrue(found?.status?.conditions, condition);
+  }
+
+  #isFelt(): boolean {
+    return [...this.#troubles.values()].some(
+      ({ told, meddling }) =>
+        told.phase === "Active" && (told.struck?.includes(CLIENTS) === true || (meddling?.lagUs("") ?? 0) > 0),
+    );
+  }
+
+  /** Writes the status of an object, if it says something else. */
+  #tell(plural: string, object: KubeObject, told: Told): void {
+    const { status } = object as { readonly status?: Partial<Told> };
+    const { phase, message, struck = [] } = told;
+    const isTold =
+      status?.phase === phase && status.message === message && (status.struck ?? []).join() === struck.join();
+    if (isTold) return;
+    const { uid = "", name } = object.metadata;
+    if (this.#cluster.clockUs() < (this.#retriesAt.get(uid) ?? 0)) return;
+    // Not again before there is an answer, or a while after a failure.
+    this.#retriesAt.set(uid, Number.POSITIVE_INFINITY);
+    const patch = { status: { phase, message, struck } };
+    const at = { resource: `${plural}.${GROUP}`, namespace: "", name, subresource: "status" } as const;
+    this.#cluster.note({ verb: "patch", ...at, type: "merge", patch, dryRun: false }, (answer) => {
+      this.#retriesAt.set(uid, answer?.kind === "object" ? 0 : this.#cluster.clockUs() + SECOND_US);
+    });
+  }
+}
+
+function specText(object: KubeObject): string {
+  return JSON.stringify((object as { readonly spec?: object }).spec ?? {});
+}
+
+/** The spec of an object, or what is wrong with it. It has to have one field beside `seconds`. */
+function specOf<S extends typeof FaultSpec | typeof ClockSpec>(schema: S, object: KubeObject): S["Type"] | string {
+  const given = (object as { readonly spec?: object }).spec ?? {};
+  const checked = check(schema, given) as Checked<S["Type"]>;
+  if (checked.kind === "flawed") {
+    const { path, message } = checked.flaws[0]!;
+    return `spec.${renderPath(path)}: ${message}`;
+  }
+  const kinds = Object.keys(given).filter((key) => key !== "seconds");
+  const names = Object.keys(schema.fields).filter((key) => key !== "seconds");
+  return kinds.length === 1 ? checked.value : `spec: expected one of ${names.join(", ")}`;
+}
+
+function secondsOf(fault: FaultSpec["simulated"]): number | undefined {
+  if (fault === undefined) return undefined;
+  const ms = "downMs" in fault ? fault.downMs : "durationMs" in fault ? fault.durationMs : 0;
+  return ms === 0 ? undefined : ms / 1000;
+}

@@ -1,0 +1,94 @@
+import * as Schema from "effect/Schema";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { GROUP } from "./group.ts";
+import { ClockSpec, FaultSpec } from "./schemas.ts";
+
+const FREE = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
+
+interface JsonSchema {
+  readonly type?: string;
+  readonly description?: string;
+  readonly default?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly minItems?: number;
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly required?: readonly string[];
+  readonly items?: JsonSchema;
+  readonly allOf?: readonly JsonSchema[];
+  readonly anyOf?: unknown;
+}
+
+/** The part of JSON Schema that a CustomResourceDefinition may have. */
+function structural({ allOf = [], ...own }: JsonSchema): object {
+  const schema: JsonSchema = Object.assign({}, own, ...allOf);
+  const { type, description, enum: values, minimum, maximum, minItems, properties, required, items } = schema;
+  const told = { ...(description === undefined ? {} : { description }) };
+  if (type === undefined || schema.anyOf !== undefined) return { ...told, ...FREE };
+  const only = { type, ...told, default: schema.default, enum: values, minimum, maximum, minItems, required };
+  return {
+    ...Object.fromEntries(Object.entries(only).filter(([, value]) => value !== undefined)),
+    ...(items === undefined ? {} : { items: structural(items) }),
+    ...(properties === undefined
+      ? {}
+      : { properties: Object.fromEntries(Object.entries(properties).map(([key, one]) => [key, structural(one)])) }),
+  };
+}
+
+function definition(
+  kind: string,
+  plural: string,
+  spec: Schema.ConstraintDecoder<unknown>,
+  description: string,
+  columns: readonly (readonly [name: string, path: string])[],
+): KubeObject {
+  const status = {
+    type: "object",
+    properties: {
+      phase: { type: "string" },
+      message: { type: "string" },
+      struck: { type: "array", items: { type: "string" } },
+    },
+  };
+  const openAPIV3Schema = {
+    type: "object",
+    description,
+    required: ["spec"],
+    properties: { spec: structural(Schema.toJsonSchemaDocument(spec).schema as JsonSchema), status },
+  };
+  const version = {
+    name: "v1",
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema },
+    subresources: { status: {} },
+    additionalPrinterColumns: columns.map(([name, jsonPath]) => ({ name, type: "string", jsonPath })),
+  };
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.${GROUP}` },
+    spec: {
+      group: GROUP,
+      scope: "Cluster",
+      names: { kind, plural, singular: kind.toLowerCase(), listKind: `${kind}List` },
+      versions: [version],
+    },
+  } as KubeObject;
+}
+
+/** With these, clients cause trouble and control time. */
+export function definitions(): readonly KubeObject[] {
+  return [
+    definition("Fault", "faults", FaultSpec, "Trouble that lasts as long as this object is there.", [
+      ["Phase", ".status.phase"],
+      ["Struck", ".status.struck"],
+      ["Message", ".status.message"],
+    ]),
+    definition("Clock", "clocks", ClockSpec, "How the cluster's time passes while this object is there.", [
+      ["Phase", ".status.phase"],
+      ["Message", ".status.message"],
+    ]),
+  ];
+}

@@ -1,0 +1,111 @@
+import type { IncomingMessage } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
+import { createServer as createSecureServer } from "node:https";
+import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
+import { failure, unauthorized } from "../../../../models/machinery/status.ts";
+import { apiOverHttp, type Executor, statusAnswer } from "../../../cluster/http/index.ts";
+import { UsageError } from "../../../loader/usage-error.ts";
+import { CONNECTION } from "../connection.ts";
+import type { Identity } from "./certificates.ts";
+
+/** The most that a request may send (apiserver server/config.go, MaxRequestBodyBytes). */
+const BODY_BYTES_MAX = 3 * 1024 * 1024;
+/** Longer than clients keep a connection that they do not use, so that they are the ones who close it. */
+const KEEP_ALIVE_MS = 120_000;
+
+/**
+ * The API of a cluster for whoever knows the token: from the header `Authorization`, or as the first part of the path, for browsers.
+ *
+ * @param page answers what is asked of `/page`
+ */
+export function apiListener(executor: Executor, token: string, page: Listener): Listener {
+  const api = apiOverHttp(executor);
+  const ids = new WeakMap<Socket, string>();
+  let connections = 0;
+  return (request, response) => {
+    const { url = "/", headers, socket } = request;
+    const prefix = `/${token}`;
+    const isInPath = url === prefix || url.startsWith(`${prefix}/`) || url.startsWith(`${prefix}?`);
+    if (!isInPath && headers.authorization !== `Bearer ${token}`) return refuse(response, unauthorized());
+    if (isInPath) request.url = url.slice(prefix.length) || "/";
+    if (/^\/page(\?|$)/.test(request.url ?? "")) return page(request, response);
+    if (Number(headers["content-length"] ?? 0) > BODY_BYTES_MAX) return refuse(response, TOO_LARGE);
+    let bytes = 0;
+    request.on("data", (part: Buffer | string) => {
+      bytes += part.length;
+      if (bytes > BODY_BYTES_MAX) request.destroy();
+    });
+    let id = ids.get(socket);
+    if (id === undefined) {
+      id = `c${++connections}`;
+      ids.set(socket, id);
+    }
+    headers[CONNECTION] = id;
+    api(request, response);
+  };
+}
+
+const TOO_LARGE = failure("", 413, `the body of the request is too large: the limit is ${BODY_BYTES_MAX} bytes`);
+
+function refuse(response: ServerResponse, status: ReturnType<typeof unauthorized>): void {
+  const { status: code, headers, body } = statusAnswer(status);
+  // The rest of the request is not read.
+  response.writeHead(code, { ...headers, connection: "close" });
+  response.end(body);
+}
+
+/** The first byte of a connection with TLS: the record type of a handshake. */
+const TLS_HANDSHAKE = 22;
+
+/**
+ * Serves on this machine only, with and without TLS on the same port. Clients of the API use TLS, because Go's sends no credentials
+ * without it. Browsers open the page without, because they would warn of a certificate that they do not know.
+ */
+export class LocalServer {
+  readonly #sockets = new Set<Socket>();
+  readonly #gate: NetServer;
+
+  constructor(identity: Partial<Identity>, listener: Listener) {
+    const options = { keepAliveTimeout: KEEP_ALIVE_MS, noDelay: true };
+    const plain = createServer(options, listener);
+    const secure = createSecureServer({ ...options, key: identity.key, cert: identity.cert }, listener);
+    this.#gate = createNetServer({ noDelay: true }, (socket) => {
+      this.#sockets.add(socket);
+      socket.on("close", () => this.#sockets.delete(socket));
+      // A client that goes away before it says anything is no trouble.
+      socket.on("error", () => socket.destroy());
+      const look = () => {
+        const first = socket.read() as Buffer | null;
+        if (first === null) return;
+        socket.off("readable", look);
+        socket.unshift(first);
+        (first[0] === TLS_HANDSHAKE ? secure : plain).emit("connection", socket);
+      };
+      socket.on("readable", look);
+    });
+  }
+
+  /**
+   * @param port 0: any free one
+   * @returns the port
+   * @throws UsageError if the port is taken
+   */
+  async listen(port: number): Promise<number> {
+    await new Promise<void>((resolve, reject) => {
+      this.#gate.once("error", ({ code, message }: NodeJS.ErrnoException) => {
+        const why = code === "EADDRINUSE" ? "another program uses this port" : message;
+        reject(new UsageError(`--port ${port}: ${why}; without --port, a free one is taken`));
+      });
+      this.#gate.listen(port, "127.0.0.1", resolve);
+    });
+    const address = this.#gate.address();
+    return typeof address === "object" && address !== null ? address.port : port;
+  }
+
+  close(): void {
+    this.#gate.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}
+
+export type Listener = (request: IncomingMessage, response: ServerResponse) => void;

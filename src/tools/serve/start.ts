@@ -1,0 +1,64 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import { isConditionTrue } from "../../../models/machinery/conditions.ts";
+import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
+import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { storageClass, surroundingsOf } from "../../cluster/manifests/index.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { inOrderOfKinds } from "../../cluster/scenario/user-manifests.ts";
+import { ServedCluster } from "./cluster.ts";
+import { definitions } from "./control/definitions.ts";
+import type { ServedEvent, ServedScenario } from "./suite.ts";
+
+const STEP_US = 100_000;
+
+/**
+ * Starts a cluster whose nodes are ready, and creates the objects in it. What the API refuses is in `refusals`.
+ *
+ * @param time the calendar time at which it starts
+ */
+export function startServed(
+  scenario: ServedScenario,
+  record: (event: ServedEvent) => void,
+  clockUs: () => Micros,
+  time: string,
+  objects: readonly KubeObject[],
+): ServedCluster & { readonly refusals: readonly string[] } {
+  const cluster = new ServedCluster(scenario, record, clockUs);
+  cluster.happen({ kind: "clock", time });
+  while (!isReady(cluster, scenario.system.nodes)) cluster.pass(cluster.world.now + STEP_US);
+  const isDefaultGiven = objects.some(({ kind }) => kind === "StorageClass");
+  const surroundings = [...surroundingsOf(objects), ...(isDefaultGiven ? [] : [storageClass("standard", true)])];
+  const unique = new Map([...surroundings, ...objects].map((object) => [identityOf(object), object]));
+  cluster.hasEvents = true;
+  for (const definition of definitions()) created(cluster, definition);
+  const refusals = inOrder([...unique.values()]).flatMap((object) => created(cluster, object));
+  return Object.assign(cluster, { refusals });
+}
+
+/** Whether all nodes are ready, and the API servers have made what each cluster has. */
+function isReady(cluster: ServedCluster, nodesWanted: number): boolean {
+  const nodes = cluster.objects<Node>("nodes");
+  return (
+    nodes.length >= nodesWanted &&
+    nodes.every(({ status }) => isConditionTrue(status?.conditions, "Ready")) &&
+    cluster.objects("namespaces").some(({ metadata }) => metadata.name === "default")
+  );
+}
+
+function identityOf({ apiVersion, kind, metadata: { namespace = "", name } }: KubeObject): string {
+  return `${apiVersion} ${kind} ${namespace}/${name}`;
+}
+
+function inOrder(objects: readonly KubeObject[]): readonly KubeObject[] {
+  return inOrderOfKinds(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
+}
+
+/** Creates an object. Returns why the API refuses it, if it does. */
+function created(cluster: ServedCluster, object: KubeObject): readonly string[] {
+  const { name: resource } = resourceOfKind(object.apiVersion, object.kind);
+  const { namespace = "" } = object.metadata;
+  const at = { resource, namespace, name: "", subresource: "", dryRun: false } as const;
+  const answer = cluster.ask({ verb: "create", ...at, object });
+  if (answer.kind !== "status" || answer.status.reason === "AlreadyExists") return [];
+  return [`${object.kind} ${namespace === "" ? "" : `${namespace}/`}${object.metadata.name}: ${answer.status.message}`];
+}

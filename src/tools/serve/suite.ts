@@ -1,0 +1,157 @@
+import * as Schema from "effect/Schema";
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { RESOURCES } from "../../../models/machinery/resources.ts";
+import { wallOf } from "../../../models/machinery/time.ts";
+import type { Property } from "../../checkers/property.ts";
+import { BUILT_IN } from "../../cluster/http/index.ts";
+import type { ClusterOptions } from "../../cluster/index.ts";
+import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
+import { OperationSchema } from "../../cluster/scenario/operations.ts";
+import { clusterFields } from "../../cluster/scenario/scenario.ts";
+import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { perform as performCommand } from "../../cluster/system/requests.ts";
+import { fc } from "../../harness/fast-check.ts";
+import { requestId } from "../../harness/run.ts";
+import { FaultSchema, type Scenario } from "../../harness/scenario.ts";
+import { defaulting, described, fitting, whole, within } from "../../harness/schema.ts";
+import type { AnySuite, Suite } from "../../harness/suite.ts";
+import type { World } from "../../simulator/world.ts";
+import type { ClientRequest } from "./clients.ts";
+import { troubleOf } from "./control/injection.ts";
+import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
+
+/** A recording may be of any length. */
+const Time = within(0, 1e12);
+const at = { atMs: described(Time, "When it happened, in milliseconds of virtual time.") };
+
+/** What came to a cluster from outside while it was served. */
+const EventSchema = Schema.Union([
+  described(
+    Schema.Struct({ kind: Schema.Literal("clock"), ...at, time: Schema.String }),
+    "The calendar clocks of all hosts are set.",
+  ),
+  described(
+    Schema.Struct({ kind: Schema.Literal("request"), ...at, body: Schema.Unknown }),
+    "A client outside asks for something.",
+  ),
+  described(
+    Schema.Struct({ kind: Schema.Literal("fault"), ...at, name: Schema.String, fault: FaultSchema }),
+    "A fault.",
+  ),
+  described(
+    Schema.Struct({ kind: Schema.Literal("heal"), ...at, name: Schema.String }),
+    "The fault of that name ends.",
+  ),
+  described(
+    Schema.Struct({ kind: Schema.Literal("command"), ...at, operation: OperationSchema }),
+    "Somebody gives the kubectl of the simulation a command, in the page.",
+  ),
+  described(
+    Schema.Struct({ kind: Schema.Literal("checkpoint"), ...at, hash: Schema.String }),
+    "The hash of everything that has happened until then.",
+  ),
+]);
+
+export type ServedEvent = typeof EventSchema.Type;
+export type ServedScenario = Scenario<ClusterSpec, ServedEvent>;
+
+const schema = Schema.Struct({
+  ...clusterFields,
+  suite: Schema.Literal("served"),
+  workload: defaulting(Schema.Array(EventSchema), []),
+  phases: Schema.Struct({
+    chaosMs: described(Time, "How long the cluster was served, in milliseconds of virtual time."),
+    settleMs: defaulting(whole(0, 0), 0),
+    stayDown: defaulting(Schema.Array(Schema.String), []),
+  }),
+});
+
+/** The beginning of a recording: a cluster to which nothing has come yet. */
+export function servedScenario(system: object): ServedScenario {
+  return fitting(schema, { suite: "served", system, phases: { chaosMs: 0 } }, "a served cluster");
+}
+
+/** What can be in a namespace, besides the resources that every cluster of the simulation has. */
+const OTHERS = BUILT_IN.filter(
+  ({ name, namespaced, verbs }) =>
+    namespaced && verbs.includes("deletecollection") && !RESOURCES.some((known) => known.name === name),
+).map(({ name }) => name);
+
+/**
+ * A cluster whose namespaces have what clients expect in each, the default service account and the authority of the API, and are
+ * deleted with all that clients have put into them.
+ */
+export function withEssentials(system: ClusterOptions, authority: string): ClusterOptions {
+  const { config } = system;
+  const controllers = {
+    ...config?.controllers,
+    namespace: { ...config?.controllers?.["namespace"], customResources: OTHERS, discovers: true },
+    serviceaccount: {},
+    "custom-resource-cleanup": {},
+    "root-ca-certificate-publisher": { authority },
+  };
+  return { ...system, config: { ...config, controllers } };
+}
+
+/** Lets something come to the cluster from outside. `index` is its place in the recording. */
+export function perform(world: World<ServedTypes>, event: ServedEvent, index: number): void {
+  const ask = (body: ClientRequest) => world.request(CLIENTS, requestId(index, 0), body);
+  switch (event.kind) {
+    case "clock": {
+      const clocks = new Set(world.processes.map(({ clock }) => clock));
+      for (const clock of clocks) clock.offsetUs = wallOf(event.time) - clock.monotonic(world.now);
+      return;
+    }
+    case "request":
+      ask(event.body as ClientRequest);
+      return;
+    case "fault":
+      troubleOf(world).begin(event.name, event.fault);
+      return;
+    case "heal":
+      troubleOf(world).end(event.name);
+      return;
+    case "command":
+      performCommand(world as unknown as World<ClusterTypes>, event.operation, index);
+      return;
+    case "checkpoint":
+      ask({ kind: "checkpoint", recorded: event.hash, reached: world.hash.digest() });
+  }
+}
+
+const sameAsRecorded: Property<ServedTypes> = {
+  id: "served/same-as-recorded",
+  kind: "always",
+  source: "A recording has everything that came to the cluster from outside, so the cluster does the same again",
+  monitor: ({ violate }) => ({
+    onRequest(_process, _id, body) {
+      const { kind, recorded, reached } = body as Extract<ClientRequest, { readonly kind: "checkpoint" }>;
+      if (kind === "checkpoint" && recorded !== reached)
+        violate(
+          `until here, the run has the hash ${reached}, and the recorded one had ${recorded}: was it another version?`,
+        );
+    },
+  }),
+};
+
+/** Repeats what happened to a cluster that was served to clients outside. */
+export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedScenario> = {
+  name: "served",
+  summary: "A cluster that was served to clients outside the simulation",
+  schema: schema as unknown as Suite<ServedTypes, ClusterSpec, ServedEvent, ServedScenario>["schema"],
+  profiles: {},
+  properties: [sameAsRecorded],
+  rules: [],
+  settle: { pollMs: 1, stayPolls: 1 },
+  arbitrary: () => fc.constant(servedScenario({})),
+  contradiction: () => null,
+  system: ({ system }) => servedSystem(system),
+  perform,
+  probe: () => {},
+  excuse: () => null,
+  narrator: () => new ClusterNarrator() as never,
+  simplify: () => [],
+};
+
+/** For `--suites`. */
+export const SUITES: readonly AnySuite[] = [servedSuite];

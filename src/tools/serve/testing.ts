@@ -1,0 +1,103 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import {
+  Pace,
+  type ServedCluster,
+  type ServedEvent,
+  type ServedScenario,
+  type Speed,
+  servedScenario,
+  startServed,
+} from "./index.ts";
+
+const HTTP = { method: "", url: "", headers: {}, body: "" };
+
+/** A served cluster whose clients are the test. Their clock goes only when the test says so. */
+export class Served {
+  readonly scenario: ServedScenario;
+  readonly events: ServedEvent[] = [];
+  readonly cluster: ServedCluster;
+  readonly pace: Pace;
+  nowUs: Micros = 0;
+
+  constructor(system: object = { nodes: 1 }, speed: Speed = "ahead", objects: readonly KubeObject[] = []) {
+    this.scenario = servedScenario(system);
+    const record = (event: ServedEvent) => void this.events.push(event);
+    this.cluster = startServed(this.scenario, record, () => this.nowUs, "2026-12-23T07:00:00Z", objects);
+    this.pace = new Pace(this.cluster, speed, this.nowUs);
+  }
+
+  /** Makes a request, and lets the clients' time pass until there is an answer. */
+  call(request: ApiRequest): ApiResponse | null {
+    let answer: ApiResponse | null | undefined;
+    this.cluster.call(HTTP, request, (response) => {
+      answer = response;
+    });
+    this.until(() => answer !== undefined);
+    return answer!;
+  }
+
+  create(resource: string, object: object): ApiResponse | null {
+    const at = { ...placeOf(resource, ""), subresource: "", dryRun: false } as const;
+    return this.call({ verb: "create", ...at, object: object as KubeObject });
+  }
+
+  update(resource: string, object: KubeObject): ApiResponse | null {
+    const at = { ...placeOf(resource, object.metadata.name), subresource: "", dryRun: false } as const;
+    return this.call({ verb: "update", ...at, object });
+  }
+
+  get(resource: string, name: string): KubeObject | null {
+    const answer = this.call({ verb: "get", ...placeOf(resource, name), subresource: "", resourceVersion: "" });
+    return answer?.kind === "object" ? answer.object : null;
+  }
+
+  delete(resource: string, name: string): void {
+    this.call({ verb: "delete", ...placeOf(resource, name), options: {} });
+  }
+
+  /** The status of a Fault or a Clock, once it has one. */
+  statusOf(name: string, plural = "faults"): unknown {
+    return (this.get(`${plural}.seatrial.io`, name) as { readonly status?: unknown } | null)?.status;
+  }
+
+  /** The names of the objects of which a watch tells. */
+  watched(resource: string): readonly string[] {
+    const names: string[] = [];
+    const selection = { labelSelector: "", fieldSelector: "", resourceVersion: "" };
+    const { namespace } = placeOf(resource, "");
+    this.cluster.watch(
+      HTTP,
+      { verb: "watch", resource, namespace, ...selection, allowWatchBookmarks: false, timeoutSeconds: 0 },
+      {
+        opened() {},
+        events: (events) => void names.push(...events.map(({ object }) => object.metadata.name)),
+        ended() {},
+        broken() {},
+      },
+    );
+    return names;
+  }
+
+  /** Lets the clients' time pass until a condition holds. Returns how many milliseconds that took. */
+  until(condition: () => boolean, msMax = 5000): number {
+    const from = this.nowUs;
+    while (!condition()) {
+      if (this.nowUs - from > msMax * 1000) throw new Error(`not within ${msMax} ms`);
+      this.nowUs += 1000 * this.pace.step(this.nowUs);
+    }
+    return (this.nowUs - from) / 1000;
+  }
+
+  /** The recording so far. */
+  recorded(): ServedScenario {
+    this.cluster.checkpoint();
+    const phases = { ...this.scenario.phases, chaosMs: this.events.at(-1)!.atMs };
+    return JSON.parse(JSON.stringify({ ...this.scenario, workload: this.events, phases }));
+  }
+}
+
+function placeOf(resource: string, name: string) {
+  return { resource, namespace: resource.endsWith(".seatrial.io") ? "" : "default", name };
+}

@@ -1,0 +1,229 @@
+import { render } from "preact";
+import { useState } from "preact/hooks";
+import { serviceCell, workloadCell } from "../../tools/outages/cells.ts";
+import { shown } from "../../tools/outages/names.ts";
+import type { IncidentResult, LoadedObject, ServiceFigures, WorkloadFigures } from "../../tools/outages/result.ts";
+import { worstOf } from "../../tools/outages/worst.ts";
+import type { CheckData } from "../data.ts";
+import { FixView } from "./fix.tsx";
+import { Incident } from "./incident.tsx";
+
+/** Shows what incidents do to somebody's manifests. */
+export function startCheck(data: CheckData): void {
+  render(<Check data={data} />, document.getElementById("app")!);
+}
+
+/** A cell of the table. */
+interface Cell {
+  readonly subject: string;
+  readonly incident: string;
+  readonly figures: ServiceFigures | WorkloadFigures;
+  /** Whether it is of the manifests with the fix. */
+  readonly isFixed: boolean;
+}
+
+/** A row for each service or workload. */
+interface Line {
+  readonly subject: string;
+  readonly cells: ReadonlyMap<string, ServiceFigures | WorkloadFigures>;
+}
+
+function Check({ data: { paths, result, problems, summaries } }: { readonly data: CheckData }) {
+  const { incidents, loaded, findings, fix } = result;
+  const fixed = linesOf([...worstOf(fix?.incidents ?? [], "services"), ...worstOf(fix?.incidents ?? [], "workloads")]);
+  const names = [...new Set(incidents.map(({ incident }) => incident))];
+  const services = linesOf(worstOf(incidents, "services"));
+  const workloads = linesOf(worstOf(incidents, "workloads"));
+  const [cell, setCell] = useState(() => worstCell([...services, ...workloads]));
+  const silent = services.filter(({ cells }) => [...cells.values()].some((figures) => toneOf(figures) === "bad"));
+  const others = loaded.filter(({ state }) => state !== "running");
+  return (
+    <main class="check">
+      <header>
+        <p class="title">seatrial check {paths.join(" ")}</p>
+        <h1 class={silent.length + problems.length === 0 ? "holds" : "violated"}>
+          {silent.length === 0
+            ? "No service is silent for long, whatever happens"
+            : `${silent.length} of ${services.length} services ${silent.length === 1 ? "gives" : "give"} no answer for a minute or more when something breaks`}
+        </h1>
+        <p>
+          The manifests ran in a simulated cluster, at Kubernetes' own durations. Then each of these incidents struck
+          it. Choose a cell to see what happened.
+        </p>
+      </header>
+      <Notes {...{ others, findings, problems }} running={loaded.length - others.length} />
+      {fix !== undefined && <FixView fix={fix} />}
+      <div class="table">
+        <table>
+          <Rows
+            {...{ names, summaries, cell, fixed }}
+            title="Seconds without any answer"
+            lines={services}
+            onChoose={setCell}
+          />
+          <Rows
+            {...{ names, summaries, cell, fixed }}
+            title="Seconds with too few pods"
+            lines={workloads}
+            onChoose={setCell}
+          />
+        </table>
+      </div>
+      <p class="facts legend">
+        {Object.entries(TONES).map(([tone, text]) => (
+          <span key={tone}>
+            <i class={`cell ${tone}`} /> {text}
+          </span>
+        ))}
+        <span>20 (50 %): for 20 s, half of the requests fail</span>
+      </p>
+      {cell !== null && (
+        <Incident
+          key={`${cell.subject} ${cell.incident} ${cell.isFixed}`}
+          subject={cell.subject}
+          isFixed={cell.isFixed}
+          summary={summaries[cell.incident] ?? ""}
+          results={worstFirst(cell.isFixed ? fix!.incidents : incidents, cell)}
+        />
+      )}
+    </main>
+  );
+}
+
+function linesOf(worst: ReturnType<typeof worstOf>): readonly Line[] {
+  return worst.map(({ name, byIncident }) => ({ subject: name, cells: new Map(byIncident) }));
+}
+
+/** The cell to begin with. */
+function worstCell(lines: readonly Line[]): Cell | null {
+  const cells = lines.flatMap(({ subject, cells }) =>
+    [...cells].map(([incident, figures]): Cell => ({ subject, incident, figures, isFixed: false })),
+  );
+  return cells.reduce<Cell | null>(
+    (worst, one) => (worst === null || secondsOf(one.figures) > secondsOf(worst.figures) ? one : worst),
+    null,
+  );
+}
+
+/** The runs of an incident. That of the cell comes first. */
+function worstFirst(incidents: readonly IncidentResult[], { incident, figures }: Cell): readonly IncidentResult[] {
+  const has = (one: IncidentResult) => [...one.services, ...one.workloads].includes(figures as WorkloadFigures);
+  const runs = incidents.filter((one) => one.incident === incident);
+  return [...runs.filter(has), ...runs.filter((one) => !has(one))];
+}
+
+function secondsOf(figures: ServiceFigures | WorkloadFigures): number {
+  if ("outageSeconds" in figures) return figures.outageSeconds + figures.failedShare;
+  // A service that gives no answer matters more.
+  return figures.belowWantedSeconds / 1000;
+}
+
+const LONG_SECONDS = 60;
+
+const TONES = {
+  good: "no loss",
+  part: "less than a minute, or some requests",
+  bad: "a minute or more, or no recovery",
+} as const;
+
+function toneOf(figures: ServiceFigures | WorkloadFigures): string {
+  const seconds = "outageSeconds" in figures ? figures.outageSeconds : figures.belowWantedSeconds;
+  if (seconds >= LONG_SECONDS || (seconds > 0 && figures.recoveredAfterSeconds === null)) return "bad";
+  return seconds > 0 || ("failedShare" in figures && figures.failedShare > 0) ? "part" : "good";
+}
+
+function textOf(figures: ServiceFigures | WorkloadFigures | undefined): string {
+  if (figures === undefined) return "";
+  return "outageSeconds" in figures ? serviceCell(figures) : workloadCell(figures);
+}
+
+interface RowsProperties {
+  readonly title: string;
+  readonly names: readonly string[];
+  readonly summaries: CheckData["summaries"];
+  readonly lines: readonly Line[];
+  /** The same with the fix, as far as it was tried. */
+  readonly fixed: readonly Line[];
+  readonly cell: Cell | null;
+  readonly onChoose: (cell: Cell) => void;
+}
+
+function Rows({ title, names, summaries, lines, fixed, cell, onChoose }: RowsProperties) {
+  if (lines.length === 0) return null;
+  const all = lines.flatMap((line) => {
+    const after = fixed.find(({ subject }) => subject === line.subject);
+    const differs = [...(after?.cells ?? [])].some(
+      ([name, figures]) => textOf(figures) !== textOf(line.cells.get(name)),
+    );
+    return [{ ...line, isFixed: false }, ...(differs ? [{ ...after!, isFixed: true }] : [])];
+  });
+  return (
+    <tbody>
+      <tr>
+        <th scope="col">{title}</th>
+        {names.map((name) => (
+          <th key={name} scope="col" title={summaries[name]}>
+            {name}
+          </th>
+        ))}
+      </tr>
+      {all.map(({ subject, cells, isFixed }) => (
+        <tr key={`${subject} ${isFixed}`} class={isFixed ? "fixed" : ""}>
+          <th scope="row">{isFixed ? "↳ with the fix" : subject}</th>
+          {names.map((incident) => {
+            const figures = cells.get(incident);
+            if (figures === undefined) return <td key={incident} />;
+            const isChosen = cell?.subject === subject && cell.incident === incident && cell.isFixed === isFixed;
+            return (
+              <td key={incident}>
+                <button
+                  type="button"
+                  class={toneOf(figures)}
+                  aria-pressed={isChosen}
+                  onClick={() => onChoose({ subject, incident, figures, isFixed })}
+                >
+                  {textOf(figures)}
+                </button>
+              </td>
+            );
+          })}
+        </tr>
+      ))}
+    </tbody>
+  );
+}
+
+interface NotesProperties extends Pick<CheckData["result"], "findings">, Pick<CheckData, "problems"> {
+  readonly running: number;
+  readonly others: readonly LoadedObject[];
+}
+
+/** What is wrong without any fault, and what people should know. */
+function Notes({ running, others, findings, problems }: NotesProperties) {
+  const lines = [
+    ...problems
+      .filter(({ incident }) => incident !== "")
+      .map(({ subject, incident, text }) => ({ isBad: true, text: `${incident}: ${subject} gives ${text}` })),
+    ...others.map((object) => ({
+      isBad: object.state !== "not simulated",
+      text: `${shown(object)} is ${object.state}: ${object.reason}`,
+    })),
+    ...findings.map((finding) => ({ isBad: false, text: `${shown(finding)} ${finding.text}` })),
+  ];
+  const bad = lines.filter(({ isBad }) => isBad);
+  return (
+    <details open={bad.length > 0}>
+      <summary>
+        Without any fault, {running} of {running + others.length} objects are there and running
+        {lines.length === 0 ? "" : `; ${lines.length} notes`}
+      </summary>
+      <ul class="notes">
+        {[...bad, ...lines.filter(({ isBad }) => !isBad)].map(({ isBad, text }) => (
+          <li key={text} class={isBad ? "violated" : ""}>
+            {text}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}

@@ -1,0 +1,59 @@
+import type { Violation } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import type { Line } from "../narration/story.ts";
+import type { CheckResult, Problem } from "../tools/outages/index.ts";
+import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
+import type { Packed } from "./recording.ts";
+
+/** What must hold, in a sentence, and where that comes from. */
+export interface Rule {
+  readonly summary: string;
+  readonly source: string;
+  /** Its definition, if that was found. */
+  readonly location?: Location;
+}
+
+/** @param files where to look for their definitions */
+export function rulesOf(properties: AnySuite["properties"], files: readonly SourceFile[] = []): PageData["rules"] {
+  return Object.fromEntries(
+    properties.map(({ id, summary = "", source }) => {
+      const location = locateProperty(files, { id, source });
+      return [id, { summary, source, ...(location === null ? {} : { location }) }];
+    }),
+  );
+}
+
+/** What the page of a run is given. */
+export interface PageData {
+  readonly title: string;
+  /** The name of the suite. */
+  readonly suite: string;
+  /** What is simulated. */
+  readonly summary: string;
+  /** The ids of the only properties that are checked. Left out: all are. */
+  readonly properties?: readonly string[];
+  /** What each property says, by its id. */
+  readonly rules: Readonly<Record<string, Rule>>;
+  readonly scenario: Scenario;
+  /** The violation, if it is known before the page has made the run. */
+  readonly violation?: Pick<Violation, "property" | "explanation" | "atUs">;
+  /** What led to the violation, if that is known before the page has made the run. */
+  readonly story?: readonly Line[];
+  /** Whether the violation needs every fault and operation of the scenario. */
+  readonly isShrunk?: boolean;
+  /** The run, if the page cannot make it itself. */
+  readonly recorded?: Packed;
+  /** The code of the models and properties. A recorded run only has that of the violated property. */
+  readonly sources?: PackedSources;
+}
+
+/** What the page of `check` is given. */
+export interface CheckData {
+  /** The manifests, as the user named them. */
+  readonly paths: readonly string[];
+  readonly result: CheckResult;
+  readonly problems: readonly Problem[];
+  /** What happens in each incident, by its name. */
+  readonly summaries: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,44 @@
+import { stringify } from "yaml";
+import type { NetworkScenario } from "../../cluster/scenario/network.ts";
+import { runScenario } from "../../harness/run.ts";
+import type { TraceEntry } from "../../simulator/trace.ts";
+import { networkSuite } from "../../suites/network/suite.ts";
+
+/** What a run of a saved scenario comes to. */
+export interface Replayed {
+  /** The verdict, in a sentence. */
+  readonly outcome: string;
+  /** As `seatrial replay` prints it. */
+  readonly hash: string;
+  /** The hash at the end of what people did, before everything is repaired. Null: a violation or a limit ended the run before. */
+  readonly hashThen: number | null;
+}
+
+/** What the trace says when the faults end. */
+const HEAL = "heal";
+
+/** Runs a scenario as `seatrial replay` does. */
+export function replayed(scenario: NetworkScenario): Replayed {
+  let hashThen: number | null = null;
+  const tell = ({ what, hash, text }: TraceEntry) => {
+    if (hashThen === null && what.kind === "words" && text() === HEAL) hashThen = hash;
+  };
+  const { verdict, hash } = runScenario(networkSuite, scenario, { trace: { tell } });
+  const outcome =
+    verdict.kind === "holds"
+      ? "everything that seatrial checks holds"
+      : verdict.kind === "violated"
+        ? `${verdict.violation.property} is violated: ${verdict.violation.explanation}`
+        : `undecided: ${verdict.reason}`;
+  return { outcome, hash, hashThen };
+}
+
+/** A scenario file. */
+export function scenarioText(scenario: object, { outcome, hash }: Replayed): string {
+  const head = [
+    "Recorded with seatrial play. To see it again:",
+    "  npx seatrial replay FILE --html page.html",
+    `With this version of seatrial, its run has the hash ${hash}, and ${outcome}.`,
+  ];
+  return `${head.map((line) => `# ${line}\n`).join("")}${stringify(scenario, { lineWidth: 0, aliasDuplicateObjects: false })}`;
+}

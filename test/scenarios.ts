@@ -1,0 +1,63 @@
+/** Tests that every folder of named scenarios must pass. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { runScenario } from "../src/harness/run.ts";
+import type { AnySuite } from "../src/harness/suite.ts";
+import { filesIn, isSavedRegression, mismatchOf, nameOf } from "../src/loader/corpus.ts";
+import { flawsOf, type LoadedScenario, loadScenario } from "../src/loader/scenarios.ts";
+
+/**
+ * Tests the named scenarios of a suite, and its example in scenarios/README.md.
+ *
+ * @param folder the folder of the suite's scenarios
+ * @returns a function that finds a scenario by its name
+ */
+export function describeScenarios(suite: AnySuite, folder: string): (name: string) => LoadedScenario {
+  const readme = readFileSync(join(folder, "../README.md"), "utf8");
+  const list = readFileSync(join(folder, "README.md"), "utf8");
+  const all = filesIn(folder, /\.yaml$/).map((file) => loadScenario([suite], file));
+  const scenarios = all.filter((entry) => !isSavedRegression(entry));
+
+  // After the fix, such a run takes another course: faults that wait for a moment of the bug may never be injected.
+  for (const entry of all.filter(isSavedRegression))
+    test(`${nameOf(entry)} does what it expects`, () => {
+      const result = runScenario(suite, entry.scenario);
+      expect(mismatchOf(entry, result)).toBeNull();
+      expect(result.verdict.kind).toBe(entry.scenario.expect?.verdict ?? "holds");
+    });
+
+  describe.each(scenarios.map((entry) => [nameOf(entry), entry] as const))("%s", (name, entry) => {
+    const { scenario } = entry;
+
+    test("has a title and expectations, and is in the list of its README", () => {
+      expect(scenario.title).toBeDefined();
+      expect(scenario.expect).toBeDefined();
+      expect(list).toContain(`[${name}](${name}.yaml)`);
+    });
+
+    test("does what it expects, the same when run twice, and all its faults strike", () => {
+      const result = runScenario(suite, scenario);
+      expect(mismatchOf(entry, result)).toBeNull();
+      // mismatchOf accepts undecided runs, and runs that are unexpectedly excused from liveness. Here both are errors.
+      expect(result.verdict.kind).toBe(scenario.expect!.verdict);
+      expect(result.excuse !== null).toBe(scenario.expect!.excused ?? false);
+      expect(Object.values(result.struck).reduce((sum, count) => sum + count, 0)).toBe(scenario.faults.length);
+      expect(runScenario(suite, scenario).hash).toBe(result.hash);
+    });
+  });
+
+  test("the example in the README does what it expects", () => {
+    const examples = [...readme.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, example]) => parse(example!));
+    const flaws = flawsOf(
+      suite,
+      examples.find((example) => example.suite === suite.name),
+    );
+    if (flaws.kind === "flawed") throw new Error(JSON.stringify(flaws.flaws));
+    const entry = { kind: "scenario", file: "README.md", suite, scenario: flaws.value } as const;
+    expect(mismatchOf(entry, runScenario(suite, flaws.value))).toBeNull();
+  });
+
+  return (name) => scenarios.find((entry) => nameOf(entry) === name)!;
+}

@@ -1,0 +1,36 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { ofProgram } from "../src/api/program.ts";
+import { suiteOf } from "../src/api/simulate.ts";
+import type { ProgramTypes } from "../src/sandbox/node/machine.ts";
+import type { Neighbour } from "../src/sandbox/service.ts";
+import { FAULT_KINDS } from "../src/simulator/faults.ts";
+import { EVEN_NETWORK } from "../src/simulator/testing.ts";
+import { World } from "../src/simulator/world.ts";
+
+/** Runs a program beside a neighbour, which is called `db`, on a calm network. */
+export function startBeside(neighbour: Neighbour, source: string, nodes = 1) {
+  // Below this project, so that it finds its packages.
+  const directory = mkdtempSync(join(import.meta.dirname, "../node_modules/.beside-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const program = join(directory, "program.ts");
+  writeFileSync(program, source);
+  const suite = suiteOf("beside", ofProgram({ program, nodes, neighbours: { db: neighbour }, properties: [] }));
+  const world = new World<ProgramTypes>(suite.system({ seed: 1 } as never), {
+    seed: 1,
+    network: EVEN_NETWORK,
+    disk: { syncMinUs: 1000, syncJitterUs: 0, tailDoublingsMax: 0 },
+    clock: { driftMax: 0, skewMaxUs: 0 },
+    faultKinds: FAULT_KINDS,
+  });
+  const printed: string[] = [];
+  world.observe([
+    {
+      onBoot: ({ id, state }) => void printed.push(...state.printed.map((line) => `${id}: ${line}`)),
+      onStep: ({ id }, _before, { printed: lines }) => void printed.push(...lines.map((line) => `${id}: ${line}`)),
+    },
+  ]);
+  world.start();
+  return { world, printed };
+}
