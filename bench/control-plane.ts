@@ -12,7 +12,7 @@ import type { Scenario } from "../src/harness/scenario.ts";
 import { FAULT_KINDS } from "../src/simulator/faults.ts";
 import { World } from "../src/simulator/world.ts";
 import { controlPlaneSuite } from "../src/suites/control-plane/suite.ts";
-import { type Pace, REAL } from "../src/suites/kubernetes/paces.ts";
+import { REAL_TIMINGS, type Timings } from "../src/suites/kubernetes/paces.ts";
 import { manifestsOf } from "../src/suites/kubernetes/workloads.ts";
 import { type SimulateFigures, simulate } from "./simulate.ts";
 
@@ -30,21 +30,21 @@ const TROUBLE_MS = 600_000;
  * The time includes the start of each cluster. At the real pace, all durations are those of a real cluster, and the faults and
  * operations of the quick profile are spread over ten minutes. At the short pace, everything takes about a fifth of that.
  */
-export function controlPlaneSimulate(pace: Pace, events: number): SimulateFigures {
+export function controlPlaneSimulate(pace: Timings, events: number): SimulateFigures {
   const quick = controlPlaneSuite.profiles["quick"]!;
-  const profile = pace === REAL ? { ...quick, chaosMsMax: TROUBLE_MS } : quick;
+  const profile = pace === REAL_TIMINGS ? { ...quick, chaosMsMax: TROUBLE_MS } : quick;
   return simulate(controlPlaneSuite, events, (scenario) => enlarged(scenario, pace), profile);
 }
 
 /** Gives a generated scenario the size of the benchmark. More workloads follow its own, up to twenty. */
-function enlarged(scenario: Scenario, pace: Pace): Scenario {
+function enlarged(scenario: Scenario, pace: Timings): Scenario {
   const { system, phases } = scenario as ClusterScenario;
   const own = system.objects.filter(({ kind }) => !["Service", "PodDisruptionBudget"].includes(String(kind))).length;
   const more = Array.from({ length: Math.max(0, WORKLOADS - own) }, (_, i) => manifestsOf(planOf(i)));
   const etcdMembers = system.etcd === "external" ? MASTERS : 0;
   const objects = [...system.objects, ...more.flat()];
   const enlargedSystem = { ...system, masters: MASTERS, nodes: WORKERS, etcdMembers, config: configAt(pace, system) };
-  if (pace !== REAL) return { ...scenario, system: { ...enlargedSystem, objects } } as Scenario;
+  if (pace !== REAL_TIMINGS) return { ...scenario, system: { ...enlargedSystem, objects } } as Scenario;
   return {
     ...scenario,
     system: { ...enlargedSystem, objects: unhurried(objects) },
@@ -53,7 +53,7 @@ function enlarged(scenario: Scenario, pace: Pace): Scenario {
 }
 
 /** The durations of a pace, and what else the scenario has. */
-function configAt(pace: Pace, { config }: ClusterScenario["system"]): ClusterScenario["system"]["config"] {
+function configAt(pace: Timings, { config }: ClusterScenario["system"]): ClusterScenario["system"]["config"] {
   const paced = settingsWith(pace.config);
   const operator = Object.entries(config.controllers).filter(([name]) => name === "database-operator");
   return { ...paced, store: config.store, controllers: { ...paced.controllers, ...Object.fromEntries(operator) } };

@@ -1,5 +1,5 @@
 import { TimedAgenda } from "../src/simulator/agenda.ts";
-import { bits, streamKey } from "../src/simulator/random.ts";
+import { randomBits, streamKey } from "../src/simulator/random.ts";
 
 const PENDING = 200;
 
@@ -12,11 +12,11 @@ const PENDING = 200;
 export function floorRate(events: number): number {
   const agenda = new TimedAgenda<{ lane: number }>();
   const key = streamKey(1, "floor");
-  for (let i = 0; i < PENDING; i++) agenda.push(bits(key, i, 1) >>> 12, { lane: 0 });
+  for (let i = 0; i < PENDING; i++) agenda.push(randomBits(key, i, 1) >>> 12, { lane: 0 });
   const from = performance.now();
   for (let i = 0; i < events; i++) {
     const item = agenda.take(Number.POSITIVE_INFINITY)!;
-    agenda.push(agenda.now + (bits(key, i, 0) >>> 12), item);
+    agenda.push(agenda.now + (randomBits(key, i, 0) >>> 12), item);
   }
   return events / ((performance.now() - from) / 1000);
 }

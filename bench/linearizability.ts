@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { type ReadHistory, readHistory, type SearchModelName } from "../src/checkers/formats/read.ts";
+import { type ParsedHistory, readHistory, type SearchModelName } from "../src/checkers/formats/read.ts";
 import type { Call, SequentialModel } from "../src/checkers/history.ts";
 import { checkLinearizability } from "../src/checkers/linearizability.ts";
-import type { CellOp } from "../src/checkers/models/cells.ts";
+import type { MultiRegisterOp } from "../src/checkers/models/cells.ts";
 import { type KvOp, type KvState, kvModel } from "../src/checkers/models/kv.ts";
 import { type RegisterOp, registerModel } from "../src/checkers/models/register.ts";
-import { between, streamKey, uniform } from "../src/simulator/random.ts";
+import { randomInt, randomUniform, streamKey } from "../src/simulator/random.ts";
 import { dataFolder } from "../test/data-folder.ts";
 import type { Figure } from "./benchmarks.ts";
 
@@ -108,18 +108,18 @@ function filesOf(folder: string): string[] {
     .map((file) => `${folder}/${file}`);
 }
 
-export function recordedHistory(model: SearchModelName, file: string): ReadHistory {
+export function recordedHistory(model: SearchModelName, file: string): ParsedHistory {
   const read = readHistory(readFileSync(file), model);
   if (read.kind !== "read") throw new Error(`${file}: ${read.flaws[0]!.message}`);
   return read;
 }
 
 /** The calls of a store whose values are texts. */
-export function textCalls({ calls }: ReadHistory): readonly Call<KvOp>[] {
-  return calls.map((call) => ({ ...call, op: textOp(call.op as CellOp) }));
+export function textCalls({ calls }: ParsedHistory): readonly Call<KvOp>[] {
+  return calls.map((call) => ({ ...call, op: textOp(call.op as MultiRegisterOp) }));
 }
 
-function textOp(op: CellOp): KvOp {
+function textOp(op: MultiRegisterOp): KvOp {
   if (op.kind === "cas") throw new Error(`a store of texts has no ${op.name}`);
   const key = op.key ?? "";
   const value = JSON.parse(op.value ?? '""') as string;
@@ -182,18 +182,18 @@ interface Timed {
 /** Clients that nearly always have a call open. Each call takes effect at some time while it is open. */
 function timed(operations: number, clients: number, lossRate: number): Timed[] {
   const key = streamKey("bench", "history");
-  const busy = Array.from({ length: clients }, (_, i) => ({ process: `${i}`, until: uniform(key, i, 9) }));
+  const busy = Array.from({ length: clients }, (_, i) => ({ process: `${i}`, until: randomUniform(key, i, 9) }));
   return Array.from({ length: operations }, (_, index) => {
     const client = busy.reduce((a, b) => (b.until < a.until ? b : a));
     const { process, until: invokedAt } = client;
-    const took = 0.1 + uniform(key, index, 0);
-    client.until = invokedAt + took + 0.2 * uniform(key, index, 1);
-    const lost = index % 2 === 1 && uniform(key, index, 2) < lossRate;
+    const took = 0.1 + randomUniform(key, index, 0);
+    client.until = invokedAt + took + 0.2 * randomUniform(key, index, 1);
+    const lost = index % 2 === 1 && randomUniform(key, index, 2) < lossRate;
     if (lost) client.process = `${process}'`;
     return {
       process,
       invokedAt,
-      effectAt: invokedAt + took * uniform(key, index, 3),
+      effectAt: invokedAt + took * randomUniform(key, index, 3),
       answeredAt: lost ? Number.POSITIVE_INFINITY : invokedAt + took,
       index,
     };
@@ -233,7 +233,7 @@ function kvHistory(operations: number, clients: number): Call<KvOp>[] {
   return historyOf(timed(operations, clients, 0), ({ index }): KvOp => {
     if (index % 2 === 0) return { kind: "get", key, value: held };
     const value = `${index};`;
-    const put = between(stream, index, 0, 1, 5) === 1;
+    const put = randomInt(stream, index, 0, 1, 5) === 1;
     held = put ? value : held + value;
     return { kind: put ? "put" : "append", key, value };
   });

@@ -1,6 +1,6 @@
 import { fc } from "../src/harness/fast-check.ts";
 import { reduceList } from "../src/harness/shrink.ts";
-import { bits, streamKey } from "../src/simulator/random.ts";
+import { randomBits, streamKey } from "../src/simulator/random.ts";
 
 const LENGTH = 200;
 const LISTS = 50;
@@ -54,6 +54,6 @@ function fastCheckExecutions(whole: readonly number[], interesting: (kept: reado
 function drawNeeded(list: number, matter: number): ReadonlySet<number> {
   const key = streamKey(list, "shrink");
   const needed = new Set<number>();
-  for (let i = 0; needed.size < matter; i++) needed.add((bits(key, i, 0) >>> 0) % LENGTH);
+  for (let i = 0; needed.size < matter; i++) needed.add((randomBits(key, i, 0) >>> 0) % LENGTH);
   return needed;
 }

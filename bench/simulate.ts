@@ -1,4 +1,4 @@
-import { addRun, noSums, scenarioOf } from "../src/harness/campaign.ts";
+import { addRun, emptyTotals, scenarioOf } from "../src/harness/campaign.ts";
 import { runScenario } from "../src/harness/run.ts";
 import type { Scenario } from "../src/harness/scenario.ts";
 import type { AnySuite } from "../src/harness/suite.ts";
@@ -63,7 +63,7 @@ export function simulate(
   profile = suite.profiles["quick"]!,
 ): SimulateFigures {
   const plan = { seed: 1, profile };
-  const sums = noSums();
+  const sums = emptyTotals();
   const from = performance.now();
   let early: Memory | undefined;
   for (let run = 0; sums.events < events; run++) {

@@ -25,19 +25,26 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
+// Names of earlier releases.
+export type {
+  ConditionResult as Answer,
+  RunningProcess as Running,
+  Service as Neighbour,
+  Services as Neighbours,
+} from "./api/index.ts";
 // A simulation: a machine, a program or a cluster, and what must hold.
 export {
-  type Answer,
   always,
   type Cluster,
   type ClusterSimulation,
   type ClusterView,
   type Condition,
+  type ConditionResult,
   eventually,
-  type Neighbour,
-  type Neighbours,
   type ProgramSimulation,
-  type Running,
+  type RunningProcess,
+  type Service,
+  type Services,
   type Simulation,
   type SimulationSuite,
   simulate,
@@ -56,12 +63,25 @@ export {
   type Violation,
 } from "./harness/run.ts";
 export { type Operation, type Scenario, scenarioFields } from "./harness/scenario.ts";
-export { type Checked, check, defaulting, type Flaw, Milliseconds, whole, within } from "./harness/schema.ts";
+export {
+  integer,
+  integer as whole,
+  Milliseconds,
+  numberIn,
+  numberIn as within,
+  type Validated,
+  type Validated as Checked,
+  type ValidationError,
+  type ValidationError as Flaw,
+  validate,
+  validate as check,
+  withDefault,
+  withDefault as defaulting,
+} from "./harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
 // What programs need beside them.
 export { type PostgresOptions, postgres } from "./sandbox/postgres/index.ts";
 export { type RedisOptions, redis } from "./sandbox/redis/index.ts";
-
 // The simulated world.
 export { hashText } from "./simulator/hash.ts";
 export type { Observer, ProcessSpec, ProcessView, System } from "./simulator/system.ts";

@@ -1,9 +1,9 @@
 import { fc, test as property } from "@fast-check/vitest";
 import { expect } from "vitest";
 import type { Call, LinearizabilityVerdict, SequentialModel } from "../src/checkers/history.ts";
-import { NARROW } from "../src/checkers/linearizability/bit-sets.ts";
+import { INLINE_BITS } from "../src/checkers/linearizability/bit-sets.ts";
 import { MemoryBudget } from "../src/checkers/linearizability/memory.ts";
-import { problemOf } from "../src/checkers/linearizability/problem.ts";
+import { indexPartition } from "../src/checkers/linearizability/problem.ts";
 import { LinearizabilitySearch, type SearchOptions } from "../src/checkers/linearizability/search.ts";
 import { partitionEvents } from "../src/checkers/linearizability/timeline.ts";
 import { checkLinearizability } from "../src/checkers/linearizability.ts";
@@ -152,7 +152,7 @@ function linearizableOtherwise<State, Op>(
   options: SearchOptions,
 ): boolean {
   return partitionEvents(model, calls).every((partition) => {
-    const problem = problemOf(model, calls, partition);
+    const problem = indexPartition(model, calls, partition);
     const memory = new MemoryBudget(2 ** 28);
     const search = new LinearizabilitySearch(model as SequentialModel<unknown, unknown>, problem, memory, options);
     for (;;) {
@@ -198,7 +198,7 @@ export function expectAgreement<State, Op>(model: SequentialModel<State, Op>, ca
   expectEvidence(bare(model), calls, plain);
   for (const options of [
     { narrow: 0, deadEndsEasy: Number.POSITIVE_INFINITY },
-    { narrow: NARROW, deadEndsEasy: 0 },
+    { narrow: INLINE_BITS, deadEndsEasy: 0 },
   ])
     expect(linearizableOtherwise(model, calls, options)).toBe(expected);
 }

@@ -5,8 +5,8 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { runScenario } from "../src/harness/run.ts";
 import type { AnySuite } from "../src/harness/suite.ts";
-import { filesIn, isSavedRegression, mismatchOf, nameOf } from "../src/loader/corpus.ts";
-import { flawsOf, type LoadedScenario, loadScenario } from "../src/loader/scenarios.ts";
+import { entryName, filesIn, isSavedRegression, mismatchOf } from "../src/loader/corpus.ts";
+import { type LoadedScenario, loadScenario, validateScenario } from "../src/loader/scenarios.ts";
 
 /**
  * Tests the named scenarios of a suite, and its example in scenarios/README.md.
@@ -22,13 +22,13 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
 
   // After the fix, such a run takes another course: faults that wait for a moment of the bug may never be injected.
   for (const entry of all.filter(isSavedRegression))
-    test(`${nameOf(entry)} does what it expects`, () => {
+    test(`${entryName(entry)} does what it expects`, () => {
       const result = runScenario(suite, entry.scenario);
       expect(mismatchOf(entry, result)).toBeNull();
       expect(result.verdict.kind).toBe(entry.scenario.expect?.verdict ?? "holds");
     });
 
-  describe.each(scenarios.map((entry) => [nameOf(entry), entry] as const))("%s", (name, entry) => {
+  describe.each(scenarios.map((entry) => [entryName(entry), entry] as const))("%s", (name, entry) => {
     const { scenario } = entry;
 
     test("has a title and expectations, and is in the list of its README", () => {
@@ -50,7 +50,7 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
 
   test("the example in the README does what it expects", () => {
     const examples = [...readme.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, example]) => parse(example!));
-    const flaws = flawsOf(
+    const flaws = validateScenario(
       suite,
       examples.find((example) => example.suite === suite.name),
     );
@@ -59,5 +59,5 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
     expect(mismatchOf(entry, runScenario(suite, flaws.value))).toBeNull();
   });
 
-  return (name) => scenarios.find((entry) => nameOf(entry) === name)!;
+  return (name) => scenarios.find((entry) => entryName(entry) === name)!;
 }

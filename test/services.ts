@@ -1,22 +1,25 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { ofProgram } from "../src/api/program.ts";
-import { suiteOf } from "../src/api/simulate.ts";
+import { programDefinition } from "../src/api/program.ts";
+import { createSuite } from "../src/api/simulate.ts";
 import type { ProgramTypes } from "../src/sandbox/node/machine.ts";
-import type { Neighbour } from "../src/sandbox/service.ts";
+import type { Service } from "../src/sandbox/service.ts";
 import { FAULT_KINDS } from "../src/simulator/faults.ts";
 import { EVEN_NETWORK } from "../src/simulator/testing.ts";
 import { World } from "../src/simulator/world.ts";
 
 /** Runs a program beside a neighbour, which is called `db`, on a calm network. */
-export function startBeside(neighbour: Neighbour, source: string, nodes = 1) {
+export function startBeside(neighbour: Service, source: string, nodes = 1) {
   // Below this project, so that it finds its packages.
   const directory = mkdtempSync(join(import.meta.dirname, "../node_modules/.beside-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const program = join(directory, "program.ts");
   writeFileSync(program, source);
-  const suite = suiteOf("beside", ofProgram({ program, nodes, neighbours: { db: neighbour }, properties: [] }));
+  const suite = createSuite(
+    "beside",
+    programDefinition({ program, nodes, neighbours: { db: neighbour }, properties: [] }),
+  );
   const world = new World<ProgramTypes>(suite.system({ seed: 1 } as never), {
     seed: 1,
     network: EVEN_NETWORK,

@@ -1,7 +1,7 @@
 /** Ends the output of vitest with the skipped tests and the reasons. */
 import process from "node:process";
 import type { Reporter, TestModule, TestRunEndReason, Vitest } from "vitest/node";
-import { counted } from "../src/reporters/format.ts";
+import { pluralize } from "../src/reporters/format.ts";
 import { NO_DATA } from "./data-folder.ts";
 
 /** The reason of a test that was skipped by `skipIf` or `.skip`, which take none. */
@@ -31,7 +31,7 @@ export class SkipReporter implements Reporter {
       if (reason === NO_REASON && hasOtherSkips) continue;
       const isRefused = this.#isStrict && !reason.startsWith(NO_DATA) && !ON_REQUEST.test(reason);
       const where = [...new Set(files)].sort().join(", ");
-      logger.log(`${isRefused ? "FAILED: must not skip" : "Skipped"} ${counted(files.length, "test")}: ${reason}`);
+      logger.log(`${isRefused ? "FAILED: must not skip" : "Skipped"} ${pluralize(files.length, "test")}: ${reason}`);
       logger.log(`  in ${where}`);
       if (isRefused) process.exitCode = 1;
     }

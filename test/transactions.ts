@@ -4,7 +4,7 @@ import { READING_OPTIONS, readCalls } from "../src/checkers/formats/source.ts";
 import { TransactionCalls } from "../src/checkers/formats/transactions.ts";
 import type { IsolationLevel } from "../src/checkers/transactions/levels.ts";
 import type { TransactionLog } from "../src/checkers/transactions/log.ts";
-import { between, streamKey, uniform } from "../src/simulator/random.ts";
+import { randomInt, randomUniform, streamKey } from "../src/simulator/random.ts";
 
 /** A write of one value, or a read. A register that is read gives a list of at most one value. */
 export type TestOperation =
@@ -46,10 +46,10 @@ export interface Workload {
 /** A workload of 3 or more transactions, for brute force. Most have some fault. */
 export function smallWorkload(seed: number, isList: boolean, transactionsMax: number): Workload {
   const stream = streamKey(seed, "workload");
-  const pick = <T>(address: number, ...choices: T[]) => choices[between(stream, address, 0, 0, choices.length - 1)]!;
+  const pick = <T>(address: number, ...choices: T[]) => choices[randomInt(stream, address, 0, 0, choices.length - 1)]!;
   return {
     isList,
-    transactions: between(stream, 0, 0, 3, transactionsMax),
+    transactions: randomInt(stream, 0, 0, 3, transactionsMax),
     keys: pick(1, 2, 2, 3),
     operationsMax: pick(2, 3, 4),
     overlap: pick(3, 1, 2, 9),
@@ -66,7 +66,7 @@ export function generateHistory(seed: number, workload: Workload): TestHistory {
   const { isList, keys, operationsMax, overlap, lag, validates, fractured, wild, lost } = workload;
   const stream = streamKey(seed, "transactions");
   let draws = 0;
-  const draw = () => uniform(stream, draws++, 0);
+  const draw = () => randomUniform(stream, draws++, 0);
   const below = (limit: number) => Math.floor(draw() * limit);
   const written: number[][] = Array.from({ length: keys }, () => []);
   const plans = Array.from({ length: workload.transactions }, () =>

@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { runAlone } from "../../src/sandbox/node/standalone.ts";
+import { runStandalone } from "../../src/sandbox/node/standalone.ts";
 
 const folder = fileURLToPath(new URL("./programs/", import.meta.url));
 const wanted = process.argv.slice(2);
@@ -12,7 +12,7 @@ const programs = readdirSync(folder).filter((file) => wanted.length === 0 || wan
 let differing = 0;
 for (const file of programs) {
   const inNode = spawnSync(process.execPath, [folder + file], { encoding: "utf8", timeout: 20_000 });
-  const simulated = runAlone(folder + file);
+  const simulated = runStandalone(folder + file);
   const { obstacle } = simulated;
   const isSame = simulated.printed === inNode.stdout && simulated.exitCode === inNode.status && obstacle === null;
   if (!isSame) differing++;

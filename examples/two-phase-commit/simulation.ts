@@ -1,7 +1,7 @@
-import { always, eventually, type Running, simulate, sometimes } from "seatrial";
+import { always, eventually, type RunningProcess, simulate, sometimes } from "seatrial";
 import { machine, type TwoPhaseCommit } from "./machine.ts";
 
-type Process = Running<TwoPhaseCommit>;
+type Process = RunningProcess<TwoPhaseCommit>;
 
 const participants = ["a", "b", "c"];
 const participant = { peers: ["coordinator"], isCoordinator: false };

@@ -6,5 +6,5 @@ import type { ClusterContext } from "./cluster-property.ts";
 export const sharedByRun: <S>(make: (context: ClusterContext) => S) => (context: ClusterContext) => S =
   shared.sharedByRun;
 
-/** {@link shared.FedOnce}, for the monitors of a cluster. */
-export class FedOnce extends shared.FedOnce<ClusterTypes> {}
+/** {@link shared.SharedMonitor}, for the monitors of a cluster. */
+export class FedOnce extends shared.SharedMonitor<ClusterTypes> {}

@@ -1,7 +1,7 @@
 import { atRevision, decode, encode, withoutVersion } from "../../models/apiserver/storage/codec.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { KeyValue } from "../../models/store/types.ts";
-import { Remembered } from "../../src/simulator/remembered.ts";
+import { LruCache } from "../../src/simulator/remembered.ts";
 
 /** A stored object without its version, and with the version that was asked for last. */
 interface Read {
@@ -11,7 +11,7 @@ interface Read {
 }
 
 /** More objects than clusters usually have in use. */
-const read = new Remembered<Read>(1024);
+const read = new LruCache<Read>(1024);
 
 function remembered(text: string, bare: KubeObject): Read {
   const entry = { bare, revision: 0, object: bare };

@@ -1,9 +1,9 @@
 import { JSON_COMMANDS } from "../../models/store/index.ts";
 import type { Command, CommandText } from "../../models/store/types.ts";
-import { Remembered } from "../../src/simulator/remembered.ts";
+import { LruCache } from "../../src/simulator/remembered.ts";
 
 /** Enough for all commands that members of one cluster have not applied yet. */
-const commands = new Remembered<Command>(1024);
+const commands = new LruCache<Command>(1024);
 
 /** Parses each command of the log only once for all members and properties, or not at all if it was written here. */
 export const COMMANDS: CommandText = {

@@ -1,4 +1,4 @@
-import { answers, carryOut, stateAt } from "../../src/checkers/models/store.ts";
+import { applyRequest, matchesResponse, stateAtRevision } from "../../src/checkers/models/store.ts";
 import { describeRequest, isSerializable } from "./calls.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
@@ -25,7 +25,7 @@ export const serializableReads: StoreProperty = {
           );
           return;
         }
-        const state = stateAt(committed, response.revision);
+        const state = stateAtRevision(committed, response.revision);
         if (state === undefined) {
           context.violate(
             `${client}'s ${describeRequest(request)} is answered by ${server} at revision ${response.revision}, but the members have got to ${committed.revision} only`,
@@ -33,8 +33,8 @@ export const serializableReads: StoreProperty = {
           );
           return;
         }
-        const expected = carryOut(state, request).response;
-        if (answers(expected, response)) return;
+        const expected = applyRequest(state, request).response;
+        if (matchesResponse(expected, response)) return;
         context.violate(
           `${client}'s ${describeRequest(request)} is answered by ${server} otherwise than what was there at revision ${response.revision}`,
           { id, request, response, expected },

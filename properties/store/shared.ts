@@ -5,5 +5,5 @@ import type { StoreContext } from "./store-property.ts";
 /** {@link shared.sharedByRun}, for the monitors of a store. */
 export const sharedByRun: <S>(make: (context: StoreContext) => S) => (context: StoreContext) => S = shared.sharedByRun;
 
-/** {@link shared.FedOnce}, for the monitors of a store. */
-export class FedOnce extends shared.FedOnce<StoreWorldTypes> {}
+/** {@link shared.SharedMonitor}, for the monitors of a store. */
+export class FedOnce extends shared.SharedMonitor<StoreWorldTypes> {}

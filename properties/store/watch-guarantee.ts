@@ -1,4 +1,4 @@
-import type { Guarantee } from "../../src/checkers/watch.ts";
+import type { WatchGuarantee } from "../../src/checkers/watch.ts";
 import type { StoreProperty } from "./store-property.ts";
 import { watchLedgerOf } from "./watch-ledger.ts";
 
@@ -6,7 +6,7 @@ import { watchLedgerOf } from "./watch-ledger.ts";
  * A property of all watches of a run. It checks each stream as its member sends it, and the events that a client hands
  * on over all streams of a watch.
  */
-export function watchGuarantee(id: string, guarantee: Guarantee, summary: string, source: string): StoreProperty {
+export function watchGuarantee(id: string, guarantee: WatchGuarantee, summary: string, source: string): StoreProperty {
   return {
     id,
     kind: "always",

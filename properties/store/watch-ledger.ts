@@ -1,6 +1,6 @@
 import type { ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { Revision, WatchCreate, WatchId, WatchResponse } from "../../models/store/types.ts";
-import { type Guarantee, WatchAudit } from "../../src/checkers/watch.ts";
+import { WatchChecker, type WatchGuarantee } from "../../src/checkers/watch.ts";
 import { type CommittedHistory, committedHistoryOf } from "./committed.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
 import {
@@ -22,7 +22,7 @@ export interface WatchWork {
   readonly id: RequestId;
   readonly client: ProcessId;
   /** The events that the client has handed on, over all streams. */
-  readonly audit: WatchAudit;
+  readonly audit: WatchChecker;
   /** The streams that were opened for it. */
   streams: number;
   /** The member of the last stream. */
@@ -37,7 +37,7 @@ export interface WatchStream {
   readonly work: WatchWork;
   readonly member: ProcessId;
   /** The events that the member has sent. */
-  readonly audit: WatchAudit;
+  readonly audit: WatchChecker;
   readonly create: WatchCreate;
   /** It continues an earlier stream of the same watch that was not canceled by a compaction. */
   readonly resumed: boolean;
@@ -66,7 +66,7 @@ export class WatchLedger {
   readonly feed: FedOnce;
   readonly #works = new Map<RequestId, WatchWork>();
   readonly #streams = new Map<WatchId, WatchStream>();
-  readonly #contexts = new Map<Guarantee, StoreContext>();
+  readonly #contexts = new Map<WatchGuarantee, StoreContext>();
   readonly #listeners: WatchListener[] = [];
 
   constructor(context: StoreContext) {
@@ -94,7 +94,7 @@ export class WatchLedger {
   }
 
   /** Reports violations of a guarantee to this context. */
-  report(guarantee: Guarantee, context: StoreContext): void {
+  report(guarantee: WatchGuarantee, context: StoreContext): void {
     this.#contexts.set(guarantee, context);
   }
 
@@ -113,14 +113,14 @@ export class WatchLedger {
     let work = this.#works.get(workId);
     const memberBefore = work?.member ?? member;
     if (work === undefined) {
-      const audit = new WatchAudit(create, this.history.events, true);
+      const audit = new WatchChecker(create, this.history.events, true);
       work = { id: workId, client: process.id, audit, streams: 0, member, compacted: false };
       this.#works.set(workId, work);
     }
     work.audit.breakOff();
     work.streams++;
     work.member = member;
-    const audit = new WatchAudit(create, this.history.events);
+    const audit = new WatchChecker(create, this.history.events);
     const resumed = work.streams > 1 && create.startRevision > 0 && !work.compacted;
     work.compacted = false;
     const stream = {
@@ -207,7 +207,7 @@ export class WatchLedger {
   }
 
   #reporter(who: string) {
-    return (guarantee: Guarantee, explanation: string, evidence: Readonly<Record<string, unknown>>) => {
+    return (guarantee: WatchGuarantee, explanation: string, evidence: Readonly<Record<string, unknown>>) => {
       this.#contexts.get(guarantee)?.violate(`${who} ${explanation}`, evidence);
     };
   }

@@ -1,12 +1,12 @@
 import { afterAll, describe, expect, test } from "vitest";
 import type { Verdict } from "../../src/harness/run.ts";
 import { loadScenario } from "../../src/loader/scenarios.ts";
-import { forWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
-import { Pool } from "../../src/runner/workers/pool.ts";
+import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
+import { WorkerPool } from "../../src/runner/workers/pool.ts";
 import { SUITES } from "../../src/suites/index.ts";
 
 const findings = loadFindings(SUITES);
-const pool = new Pool({ workers: 1, suites: [], findings: forWorkers(findings) });
+const pool = new WorkerPool({ workers: 1, suites: [], findings: findingsForWorkers(findings) });
 
 afterAll(() => pool.close());
 

@@ -7,7 +7,7 @@ import type { RunResult } from "../../src/harness/run.ts";
 import { mismatchOf } from "../../src/loader/corpus.ts";
 import { loadScenario } from "../../src/loader/scenarios.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
-import { Pool } from "../../src/runner/workers/pool.ts";
+import { WorkerPool } from "../../src/runner/workers/pool.ts";
 import { raftSuite } from "../../src/suites/raft/suite.ts";
 
 const named = (name: string) => loadScenario([raftSuite], fileURLToPath(new URL(`${name}.yaml`, import.meta.url)));
@@ -25,7 +25,7 @@ describe("with a seeded bug", () => {
   );
 
   const catalogue = loadCatalogue();
-  const pool = new Pool({ workers: 1, suites: [module] });
+  const pool = new WorkerPool({ workers: 1, suites: [module] });
   afterAll(async () => {
     await pool.close();
     rmSync(folder, { recursive: true });

@@ -2,11 +2,11 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { loadScenario } from "../../src/loader/scenarios.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
-import { Pool } from "../../src/runner/workers/pool.ts";
+import { WorkerPool } from "../../src/runner/workers/pool.ts";
 import { storeSuite } from "../../src/suites/store/suite.ts";
 
 const catalogue = loadCatalogue();
-const pool = new Pool({ workers: 1, suites: [] });
+const pool = new WorkerPool({ workers: 1, suites: [] });
 afterAll(() => pool.close());
 
 /** By bug: the scenario that has its situation, and the property that sees what comes of it when no other one watches. */

@@ -1,11 +1,11 @@
 import type { StoreMessage } from "../../models/store/types.ts";
-import { parsedBody } from "../cluster/http/bodies.ts";
+import { parseBody } from "../cluster/http/bodies.ts";
 import type { HttpRequest } from "../cluster/http/index.ts";
 import { secretValuesIn } from "../cluster/scenario/scenario-secrets.ts";
-import { SECRETS } from "../cluster/scenario/secrets.ts";
+import { SECRET_KEY_PREFIX } from "../cluster/scenario/secrets.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { TraceEntry, TraceSink } from "../simulator/trace.ts";
-import { requestIn } from "./cluster/connections.ts";
+import { parseRequest } from "./cluster/connections.ts";
 
 const FOR_SECRETS = /^(POST|PUT|PATCH) \/api\/v1\/(namespaces\/[^/ ]+\/)?secrets\b/;
 
@@ -28,7 +28,7 @@ export class SecretCollector implements TraceSink {
     else if ("request" in message && message.kind === "call" && message.request.kind === "txn")
       // A webhook may have added values.
       for (const op of message.request.success)
-        if (op.kind === "put" && op.key.startsWith(SECRETS)) this.#collect(JSON.parse(op.value));
+        if (op.kind === "put" && op.key.startsWith(SECRET_KEY_PREFIX)) this.#collect(JSON.parse(op.value));
   }
 
   #sent(connection: string, text: string): void {
@@ -38,7 +38,7 @@ export class SecretCollector implements TraceSink {
     // A packet may end in the middle of a value, and a body may be unreadable. So each piece of a body is a secret of its own.
     const headEnd = whole.indexOf("\r\n\r\n");
     if (headEnd >= 0) this.#addPiece(whole.slice(Math.max(headEnd + 4, before?.length ?? 0)));
-    const read = requestIn(whole);
+    const read = parseRequest(whole);
     if (read === null) {
       this.#partial.set(connection, whole);
       return;
@@ -60,7 +60,7 @@ export class SecretCollector implements TraceSink {
 /** The body as the server reads it: JSON, YAML or protobuf. Null if the server cannot. */
 function readable({ body, headers }: HttpRequest): unknown {
   try {
-    return parsedBody(body, String(headers["content-type"]).split(";")[0]!.trim());
+    return parseBody(body, String(headers["content-type"]).split(";")[0]!.trim());
   } catch {
     return null;
   }

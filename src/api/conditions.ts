@@ -1,6 +1,6 @@
 /** Calls the conditions of users, and tells their answers, their failed assertions and their mistakes apart. */
 import { ConditionError } from "../harness/condition-error.ts";
-import { shortened } from "../narration/text.ts";
+import { truncate } from "../narration/text.ts";
 
 const SYNCHRONOUS = "a condition must answer at once, because the simulation stands still while it runs";
 const MESSAGE_LENGTH_MAX = 500;
@@ -12,7 +12,7 @@ export class FailedAssertion {
   constructor(error: Error) {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: assertion libraries colour their messages on a terminal
     const plain = error.message.replace(/\u001b\[[\d;]*m/g, "");
-    this.message = shortened(plain.replace(/\s+/g, " ").trim() || "an assertion failed", MESSAGE_LENGTH_MAX);
+    this.message = truncate(plain.replace(/\s+/g, " ").trim() || "an assertion failed", MESSAGE_LENGTH_MAX);
   }
 }
 
@@ -32,7 +32,7 @@ export function checkCondition(name: string, condition: unknown): void {
  *
  * @throws ConditionError if it returns a promise, or throws anything but a failed assertion
  */
-export function evaluate<Seen extends readonly unknown[]>(
+export function evaluateCondition<Seen extends readonly unknown[]>(
   name: string,
   condition: (...seen: Seen) => unknown,
   seen: Seen,

@@ -3,12 +3,12 @@ import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import type { Point } from "../suites/shared/fault-arbitrary.ts";
+import type { EffectPoint } from "../suites/shared/fault-arbitrary.ts";
 
 /** What a run without faults shows of a system. */
-export interface Habits {
+export interface FaultFreeRun {
   /** Everything that its processes send and write: a fault finds something in flight there. */
-  readonly points: readonly Point[];
+  readonly points: readonly EffectPoint[];
   /** How long its timers take, in milliseconds: one of each order of magnitude. Faults last a fraction or a multiple of one. */
   readonly timersMs: readonly number[];
 }
@@ -17,8 +17,8 @@ export interface Habits {
 const TIMERS_MS = [20, 200];
 
 /** Runs a scenario that has no faults, and watches. */
-export function habitsOf(suite: AnySuite, calm: Scenario): Habits {
-  const points = new Map<string, Point>();
+export function observeFaultFreeRun(suite: AnySuite, calm: Scenario): FaultFreeRun {
+  const points = new Map<string, EffectPoint>();
   const timers: number[] = [];
   const tell = ({ what }: TraceEntry<MachineTypes>) => {
     if (what.kind !== "effect") return;
@@ -47,6 +47,6 @@ function scalesOf(durationsMs: readonly number[], maxMs: number): readonly numbe
 const SHORTEST_MS = 10;
 
 /** The same points, but only in the work of some processes. */
-export function pointsIn(points: readonly Point[], processes: readonly ProcessId[]): readonly Point[] {
+export function faultPointsIn(points: readonly EffectPoint[], processes: readonly ProcessId[]): readonly EffectPoint[] {
   return points.flatMap((point) => processes.map((process) => ({ ...point, process })));
 }

@@ -1,17 +1,20 @@
 import { expect, test } from "vitest";
-import { generate } from "../harness/fast-check.ts";
+import { sampleArbitrary } from "../harness/fast-check.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { type Struck, trouble } from "./faults.ts";
+import { type FaultScope, requestsAndFaults } from "./faults.ts";
 
 const profile = { name: "test", runs: 1, chaosMsMax: 5000, operationsMax: 6, faultsMax: 4, episodesMax: 0 };
-const struck: Struck = {
+const struck: FaultScope = {
   ids: ["a", "b", "c"],
   asked: ["a"],
   kinds: ["kill", "partition", "storm"],
   habits: { points: [], timersMs: [20, 300] },
 };
 const drawn = (changes = {}): readonly Scenario[] =>
-  Array.from({ length: 300 }, (_, run) => generate(trouble(profile, { ...struck, ...changes }), 1, run) as Scenario);
+  Array.from(
+    { length: 300 },
+    (_, run) => sampleArbitrary(requestsAndFaults(profile, { ...struck, ...changes }), 1, run) as Scenario,
+  );
 
 test("only the named kinds of fault strike, in order and in time", () => {
   const faults = drawn().map((scenario) => scenario.faults);

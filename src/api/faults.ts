@@ -2,30 +2,30 @@ import type { ProcessId } from "../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../harness/fast-check.ts";
 import type { Profile } from "../harness/suite.ts";
 import type { Fault } from "../simulator/faults.ts";
-import { driftMax, inOrder, schedule, surroundings } from "../suites/shared/arbitrary.ts";
-import { type FaultSetting, faultOf } from "../suites/shared/fault-arbitrary.ts";
-import type { Habits } from "./fault-points.ts";
+import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../suites/shared/arbitrary.ts";
+import { type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
+import type { FaultFreeRun } from "./fault-points.ts";
 
 /** What trouble strikes. */
-export interface Struck {
+export interface FaultScope {
   readonly ids: readonly ProcessId[];
   /** The processes that clients ask; none, if nobody asks anything. */
   readonly asked: readonly ProcessId[];
   readonly kinds: readonly Fault["kind"][];
-  readonly habits: Habits;
+  readonly habits: FaultFreeRun;
 }
 
 /**
  * Requests and faults. Each run has some of the kinds of fault, and faults often come together: a system that survives each of
  * them alone may not survive two at once.
  */
-export function trouble(profile: Profile, struck: Struck): Arbitrary<object> {
+export function requestsAndFaults(profile: Profile, struck: FaultScope): Arbitrary<object> {
   const { chaosMsMax: chaosMs, operationsMax, faultsMax } = profile;
   const { asked, kinds } = struck;
   const atMs = fc.integer({ min: 0, max: chaosMs });
   const request =
     asked.length === 0 ? null : fc.record({ kind: fc.constant("request"), atMs, to: fc.constantFrom(...asked) });
-  const { network, disk } = surroundings;
+  const { network, disk } = environmentProfiles;
   return fc
     .record({
       workload: request === null ? fc.constant([]) : fc.array(request, { maxLength: operationsMax, size: "max" }),
@@ -37,17 +37,17 @@ export function trouble(profile: Profile, struck: Struck): Arbitrary<object> {
         tailDoublingsMax,
       })),
       disk,
-      clock: fc.record({ driftMax }),
+      clock: fc.record({ driftMax: clockDriftMax }),
       schedule,
     })
     .map(({ workload, faults, ...rest }) => ({
       ...rest,
-      workload: inOrder(workload, chaosMs).map((one, n) => ({ ...one, n })),
-      faults: inOrder(faults, chaosMs),
+      workload: inTimeOrder(workload, chaosMs).map((one, n) => ({ ...one, n })),
+      faults: inTimeOrder(faults, chaosMs),
     }));
 }
 
-function faultsOf(struck: Struck, chaosMs: number, faultsMax: number): Arbitrary<readonly Fault[]> {
+function faultsOf(struck: FaultScope, chaosMs: number, faultsMax: number): Arbitrary<readonly Fault[]> {
   return fc.subarray([...struck.kinds], { minLength: 1 }).chain((kinds) => {
     const single = oneOf(struck, kinds, chaosMs).map((fault) => [fault]);
     const group = fc
@@ -61,14 +61,14 @@ function faultsOf(struck: Struck, chaosMs: number, faultsMax: number): Arbitrary
 
 /** A fault at any time, which lasts about as long as one of the system's timers. */
 function oneOf(
-  { ids, habits }: Struck,
+  { ids, habits }: FaultScope,
   kinds: readonly Fault["kind"][],
   chaosMs: number,
   timersMs = habits.timersMs,
 ): Arbitrary<Fault> {
   const target = fc.constantFrom(...ids);
   const { points } = habits;
-  const setting: Omit<FaultSetting, "electionTimeoutMs"> = {
+  const setting: Omit<FaultContext, "electionTimeoutMs"> = {
     chaosMs,
     processes: ids,
     target,
@@ -78,13 +78,15 @@ function oneOf(
     clockRates: [0.9, 1.1],
   };
   return fc.oneof(
-    ...timersMs.flatMap((electionTimeoutMs) => kinds.map((kind) => faultOf(kind, { ...setting, electionTimeoutMs }))),
+    ...timersMs.flatMap((electionTimeoutMs) =>
+      kinds.map((kind) => faultArbitrary(kind, { ...setting, electionTimeoutMs })),
+    ),
   );
 }
 
 /** Several faults within the time of a few timers, or one that strikes several processes. */
 function together(
-  struck: Struck,
+  struck: FaultScope,
   kinds: readonly Fault["kind"][],
   chaosMs: number,
   timerMs: number,
@@ -108,7 +110,7 @@ function together(
 
 /** Some processes restart while they are cut off from the others: what they have forgotten, nobody tells them. */
 function restartApart(
-  { ids }: Struck,
+  { ids }: FaultScope,
   kinds: readonly ("kill" | "crash")[],
   timerMs: number,
 ): Arbitrary<readonly Fault[]> {

@@ -1,15 +1,15 @@
-export type { Neighbour } from "../sandbox/service.ts";
-export type { ClusterSimulation, GivenCluster, OperatedSuite } from "./cluster/suite.ts";
-export type { OperatedTypes as Cluster } from "./cluster/system.ts";
+export type { Service } from "../sandbox/service.ts";
+export type { ClusterSetup, ClusterSimulation, OperatorSuite } from "./cluster/suite.ts";
+export type { OperatorTypes as Cluster } from "./cluster/system.ts";
 export type { ClusterView } from "./cluster/view.ts";
 export type { ProgramSimulation } from "./program.ts";
 export {
-  type Answer,
   always,
   type Condition,
+  type ConditionResult,
   eventually,
-  type Neighbours,
-  type Running,
+  type RunningProcess,
+  type Services,
   sometimes,
 } from "./properties.ts";
 export { type Simulation, type SimulationSuite, simulate } from "./simulate.ts";

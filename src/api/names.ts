@@ -1,5 +1,5 @@
 /** A name as a part of an id: `Two-phase commit` becomes `two-phase-commit`. */
-export function idOf(name: string): string {
+export function toKebabCase(name: string): string {
   const id = name
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")

@@ -6,10 +6,10 @@ import process from "node:process";
 import { afterAll, describe, expect, test } from "vitest";
 import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { fitting } from "../harness/schema.ts";
+import { decode } from "../harness/schema.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { runAlone } from "../sandbox/node/standalone.ts";
+import { runStandalone } from "../sandbox/node/standalone.ts";
 import type { ProgramSimulation } from "./program.ts";
 import { always, eventually } from "./properties.ts";
 import { simulate } from "./simulate.ts";
@@ -27,7 +27,7 @@ function write(source: string): string {
 /** Runs without faults. */
 function run(suite: AnySuite, parts: object = {}) {
   const scenario = { suite: suite.name, phases: { chaosMs: 5000 }, ...parts };
-  return runScenario(suite, fitting(suite.schema, scenario, "a scenario") as Scenario);
+  return runScenario(suite, decode(suite.schema, scenario, "a scenario") as Scenario);
 }
 
 const define = (source: string, options: Partial<ProgramSimulation> = {}): AnySuite =>
@@ -164,7 +164,7 @@ describe("a gap of the simulator", () => {
 
 test("a handler of uncaught errors that throws ends the process, as in Node", () => {
   const program = write("process.on('uncaughtException', () => { throw new Error('again'); }); null.a;");
-  expect(runAlone(program)).toMatchObject({ printed: expect.stringContaining("Error: again"), exitCode: 7 });
+  expect(runStandalone(program)).toMatchObject({ printed: expect.stringContaining("Error: again"), exitCode: 7 });
 });
 
 test.each([

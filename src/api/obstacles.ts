@@ -1,6 +1,6 @@
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
-import { isProgramConfig, type Obstacle, obstacleOf } from "../sandbox/node/machine.ts";
+import { type Blocker, firstBlockerOf, isProgramConfig } from "../sandbox/node/machine.ts";
 
 /** Frames in an explanation. The evidence has all of them. */
 const FRAMES_SHOWN = 4;
@@ -75,16 +75,16 @@ function stepsReturn<T extends MachineTypes>(): Property<T> {
 }
 
 /** A function that gives the first obstacle that it has seen in a run, or null. */
-function obstacleFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => Obstacle | null {
+function obstacleFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => Blocker | null {
   const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
-  let found: Obstacle | null = null;
+  let found: Blocker | null = null;
   return () => {
-    for (const config of configs) found ??= obstacleOf(config);
+    for (const config of configs) found ??= firstBlockerOf(config);
     return found;
   };
 }
 
-function explain(obstacle: Obstacle): string {
+function explain(obstacle: Blocker): string {
   const { host, stack } = obstacle;
   const place = stack.length === 0 ? "" : ` at ${stack.slice(0, FRAMES_SHOWN).join(", called from ")}`;
   switch (obstacle.kind) {

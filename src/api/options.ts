@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { didYouMean } from "../narration/nearest.ts";
-import { printable, quoted } from "../narration/text.ts";
-import type { Neighbour } from "../sandbox/service.ts";
+import { printable, quoteValue } from "../narration/text.ts";
+import type { Service } from "../sandbox/service.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { Milliseconds } from "../simulator/schema.ts";
 import type { ClusterSimulation } from "./cluster/suite.ts";
@@ -23,7 +23,7 @@ function describeValue(value: unknown): string {
   if (value instanceof Promise) return "a promise";
   if (Array.isArray(value)) return value.length === 0 ? "an empty list" : "a list";
   if (typeof value === "object" && value !== null) return "an object";
-  return typeof value === "string" ? quoted(value) : String(value);
+  return typeof value === "string" ? quoteValue(value) : String(value);
 }
 
 function isRecord(value: unknown): value is Options {
@@ -118,7 +118,7 @@ const OF_HOSTS = {
   allowUnsupported: listOf("a list of calls", text('the name of a call, such as "child_process.execSync"')),
 };
 
-const OF_NEIGHBOURS: Readonly<Record<keyof Neighbour, Check>> = {
+const OF_NEIGHBOURS: Readonly<Record<keyof Service, Check>> = {
   program,
   env: variables,
   mayFail: flag,

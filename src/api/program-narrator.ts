@@ -1,26 +1,26 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
-import { type Narrator, type Told, WEIGHT } from "../narration/narrator.ts";
-import { abridged } from "../narration/text.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../narration/narrator.ts";
+import { truncateMiddle } from "../narration/text.ts";
 import type { HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
-import type { Wording } from "../sandbox/service.ts";
+import type { MessageFormatter } from "../sandbox/service.ts";
 import type { ProcessView } from "../simulator/system.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 
-export type Wordings = Readonly<Record<ProcessId, Wording | undefined>>;
+export type MessageFormatters = Readonly<Record<ProcessId, MessageFormatter | undefined>>;
 
 /** The length of a message in a line. */
 const MESSAGE_MAX = 300;
 
 /** Tells a run of a program: what clients ask, what goes over connections, and what the program prints. */
 export class ProgramNarrator implements Narrator<ProgramTypes> {
-  readonly #wordings: Wordings;
+  readonly #wordings: MessageFormatters;
 
   /** @param wordings how to read what goes to and from some hosts; for all others, it is http */
-  constructor(wordings: Wordings = {}) {
+  constructor(wordings: MessageFormatters = {}) {
     this.#wordings = wordings;
   }
 
-  tell({ what, process }: TraceEntry<ProgramTypes>): readonly Told[] {
+  tell({ what, process }: TraceEntry<ProgramTypes>): readonly NarratedLine[] {
     if (process === null) return [];
     const who = process.id;
     if (what.kind === "lost") return [];
@@ -35,7 +35,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     return [...this.#input(what.input, who), ...printedBy(process)];
   }
 
-  tellStart({ process }: TraceEntry<ProgramTypes>): readonly Told[] {
+  tellStart({ process }: TraceEntry<ProgramTypes>): readonly NarratedLine[] {
     return process === null ? [] : printedBy(process);
   }
 
@@ -46,7 +46,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
   #input(
     input: Extract<TraceEntry<ProgramTypes>["what"], { readonly kind: "step" }>["input"],
     who: string,
-  ): readonly Told[] {
+  ): readonly NarratedLine[] {
     if (input.kind === "timer") return [];
     if (input.kind === "request") {
       if ("look" in input.body) return [];
@@ -57,7 +57,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     }
     const { from, message } = input;
     if (from === who) return [];
-    const told = (words: string, weight: Told["weight"]): readonly Told[] => [
+    const told = (words: string, weight: NarratedLine["weight"]): readonly NarratedLine[] => [
       { who: from, whom: who, what: words, weight, about: [], alike: `${from} ${who} ${words.replace(/\d+/g, "0")}` },
     ];
     switch (message.kind) {
@@ -76,7 +76,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
   }
 }
 
-function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly Told[] {
+function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly NarratedLine[] {
   return state.printed.map((output) => ({ who: id, what: `prints ${output}`, weight: WEIGHT.turn, about: [], output }));
 }
 
@@ -88,5 +88,5 @@ function firstLine(text: string): string {
 }
 
 function short(text: string): string {
-  return abridged(text.replace(/\s+/g, " ").trim(), MESSAGE_MAX);
+  return truncateMiddle(text.replace(/\s+/g, " ").trim(), MESSAGE_MAX);
 }

@@ -1,17 +1,23 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
-import { bundled } from "../sandbox/node/bundle.ts";
-import { digestProgram, type HttpRequest, nodeProgram, type ProgramTypes, refusalOf } from "../sandbox/node/machine.ts";
-import { residentOf } from "../sandbox/node/resident.ts";
+import { bundleProgram } from "../sandbox/node/bundle.ts";
+import {
+  connectionRefusal,
+  digestProgram,
+  type HttpRequest,
+  nodeProgram,
+  type ProgramTypes,
+} from "../sandbox/node/machine.ts";
+import { loadResident } from "../sandbox/node/resident.ts";
 import { checkPlatform } from "../sandbox/node/self-test.ts";
-import type { Neighbour } from "../sandbox/service.ts";
+import type { Service } from "../sandbox/service.ts";
 import type { Fault } from "../simulator/faults.ts";
 import type { World } from "../simulator/world.ts";
 import { guardProperties } from "./obstacles.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
 import type { ConditionContext } from "./properties.ts";
-import type { Definition } from "./simulate.ts";
+import type { SuiteDefinition } from "./simulate.ts";
 
 /** An ordinary Node program on several hosts. Only `program`, `nodes` and `properties` are needed. */
 export interface ProgramSimulation extends ProgramSettings {
@@ -34,7 +40,7 @@ export interface ProgramSimulation extends ProgramSettings {
    * What runs beside the program, each on a host of its own that has the name of its key: `{ cache: redis() }` is found at
    * `cache:6379`.
    */
-  readonly neighbours?: Readonly<Record<ProcessId, Neighbour>>;
+  readonly neighbours?: Readonly<Record<ProcessId, Service>>;
   /** Kinds of fault that strike (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog]. */
   readonly faults?: readonly Fault["kind"][];
   /** A program may end by itself. Left out: that is a violation. */
@@ -46,7 +52,7 @@ export interface ProgramSimulation extends ProgramSettings {
 }
 
 /** The definition of a suite that runs a program. */
-export function ofProgram(simulation: ProgramSimulation): Definition<ProgramTypes> {
+export function programDefinition(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
   const { program, nodes, look, mayExit = false, settleMs = 30_000, neighbours = {}, ...rest } = simulation;
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const beside = Object.keys(neighbours);
@@ -56,8 +62,8 @@ export function ofProgram(simulation: ProgramSimulation): Definition<ProgramType
   const properties = simulation.properties.map((property) => onNodes(property, ids));
   // Whoever defines a simulation learns at once what cannot run.
   checkPlatform();
-  const own = bundled(program);
-  const bundles = new Map(beside.map((name) => [name, bundled(neighbours[name]!.program)]));
+  const own = bundleProgram(program);
+  const bundles = new Map(beside.map((name) => [name, bundleProgram(neighbours[name]!.program)]));
   return {
     ...rest,
     settleMs,
@@ -76,13 +82,13 @@ export function ofProgram(simulation: ProgramSimulation): Definition<ProgramType
           : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(neighbour.env) };
       const config = { id, program: file, root, seed, peers: [...ids, ...beside], ...settings };
       const { resident } = neighbour ?? {};
-      return resident === undefined ? config : { ...config, resident: () => residentOf(id, resident()) };
+      return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident()) };
     },
     system: {
       connected: () => true,
       retransmits: () => true,
       isDatagram: ({ kind }) => kind === "datagram",
-      refusal: refusalOf,
+      refusal: connectionRefusal,
       reset: () => ({ kind: "gone" }),
       digestState: digestProgram,
     },

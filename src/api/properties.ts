@@ -1,31 +1,31 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
 import type { ProcessView } from "../simulator/system.ts";
-import { checkCondition, evaluate, FailedAssertion } from "./conditions.ts";
+import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 
 /** A process that is running. A crashed process has no state that anybody could see. */
-export type Running<T extends MachineTypes> = Pick<ProcessView<T>, "id" | "host" | "state" | "config">;
+export type RunningProcess<T extends MachineTypes> = Pick<ProcessView<T>, "id" | "host" | "state" | "config">;
 
 /** What a condition says: `true`, `null` or nothing if it holds; `false`, or a sentence that says why, if it does not. */
-export type Answer = boolean | string | null | undefined;
+export type ConditionResult = boolean | string | null | undefined;
 
 /** What runs beside the processes that are tested, by name. One that is down is undefined. */
-export type Neighbours<T extends MachineTypes> = Readonly<Record<ProcessId, Running<T> | undefined>>;
+export type Services<T extends MachineTypes> = Readonly<Record<ProcessId, RunningProcess<T> | undefined>>;
 
 /**
  * What a condition sees: all processes that are running, in the order in which they were named, and what runs beside them. Of a
  * cluster, its objects.
  */
-export type Seen<T extends MachineTypes> = T extends { readonly view: infer View }
+export type ConditionArguments<T extends MachineTypes> = T extends { readonly view: infer View }
   ? readonly [view: View]
-  : readonly [processes: readonly Running<T>[], neighbours: Neighbours<T>];
+  : readonly [processes: readonly RunningProcess<T>[], neighbours: Services<T>];
 
 /** A synchronous function that says whether something holds. */
-export type Condition<T extends MachineTypes> = (...seen: Seen<T>) => Answer;
+export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult;
 
 /** A condition, or a function that only calls `expect` or `assert`. A failed assertion counts as `false`. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would also accept a promise
-export type Check<T extends MachineTypes> = (...seen: Seen<T>) => Answer | void;
+export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult | void;
 
 /**
  * Something that must hold after every step of every process.
@@ -34,7 +34,7 @@ export type Check<T extends MachineTypes> = (...seen: Seen<T>) => Answer | void;
  *
  * @param name a few words; `simulate` makes the property's id of them
  */
-export function always<T extends MachineTypes>(name: string, holds: Check<T>): Property<T> {
+export function always<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T> {
   checkCondition(name, holds);
   return {
     id: name,
@@ -42,7 +42,7 @@ export function always<T extends MachineTypes>(name: string, holds: Check<T>): P
     source: `${name} (always)`,
     monitor(context) {
       const look = () => {
-        const why = reasonOf(evaluate(name, holds, seenIn(context)), name);
+        const why = reasonOf(evaluateCondition(name, holds, seenIn(context)), name);
         if (why !== null) context.violate(why);
       };
       return { ...concernsOf(context), onStep: look, onBoot: look };
@@ -55,13 +55,13 @@ export function always<T extends MachineTypes>(name: string, holds: Check<T>): P
  *
  *     eventually("all agree", (nodes) => new Set(nodes.map(({ state }) => state.value)).size === 1)
  */
-export function eventually<T extends MachineTypes>(name: string, holds: Check<T>): Property<T> {
+export function eventually<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T> {
   checkCondition(name, holds);
   return {
     id: name,
     kind: "eventually",
     source: `${name} (eventually)`,
-    monitor: (context) => ({ pending: () => reasonOf(evaluate(name, holds, seenIn(context)), name) }),
+    monitor: (context) => ({ pending: () => reasonOf(evaluateCondition(name, holds, seenIn(context)), name) }),
   };
 }
 
@@ -73,7 +73,10 @@ export function eventually<T extends MachineTypes>(name: string, holds: Check<T>
  *
  * @param isReached returns `true` in that situation
  */
-export function sometimes<T extends MachineTypes>(name: string, isReached: (...seen: Seen<T>) => boolean): Property<T> {
+export function sometimes<T extends MachineTypes>(
+  name: string,
+  isReached: (...seen: ConditionArguments<T>) => boolean,
+): Property<T> {
   checkCondition(name, isReached);
   return {
     id: name,
@@ -84,7 +87,7 @@ export function sometimes<T extends MachineTypes>(name: string, isReached: (...s
       let isDone = false;
       const look = () => {
         if (isDone) return;
-        const answer = evaluate(name, isReached, seenIn(context));
+        const answer = evaluateCondition(name, isReached, seenIn(context));
         if (answer instanceof FailedAssertion) context.violate(answer.message);
         else if (answer) {
           isDone = true;
@@ -107,14 +110,19 @@ function concernsOf<T extends MachineTypes>({ view }: ConditionContext<T>): Pick
   return view === undefined ? {} : { concerns: { changes: view.changes } };
 }
 
-function seenIn<T extends MachineTypes>(context: ConditionContext<T>): Seen<T> {
+function seenIn<T extends MachineTypes>(context: ConditionContext<T>): ConditionArguments<T> {
   const { processes, neighbours, view } = context;
-  if (view !== undefined) return [view.content] as unknown as Seen<T>;
-  const beside = neighbours === undefined ? [] : running(neighbours);
-  return [running(processes), Object.fromEntries(beside.map((one) => [one.id, one]))] as unknown as Seen<T>;
+  if (view !== undefined) return [view.content] as unknown as ConditionArguments<T>;
+  const beside = neighbours === undefined ? [] : runningProcesses(neighbours);
+  return [
+    runningProcesses(processes),
+    Object.fromEntries(beside.map((one) => [one.id, one])),
+  ] as unknown as ConditionArguments<T>;
 }
 
-export function running<T extends MachineTypes>(processes: readonly ProcessView<T>[]): readonly Running<T>[] {
+export function runningProcesses<T extends MachineTypes>(
+  processes: readonly ProcessView<T>[],
+): readonly RunningProcess<T>[] {
   return processes.filter(({ status, state }) => status === "up" && state !== null);
 }
 

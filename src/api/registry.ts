@@ -6,13 +6,13 @@ const KEY = Symbol.for("seatrial.simulations");
 const shared = globalThis as { [KEY]?: AnySuite[] };
 
 /** Remembers a simulation, so that the command line finds it in the file that defines it. */
-export function register(suite: AnySuite): void {
+export function registerSimulation(suite: AnySuite): void {
   shared[KEY] ??= [];
   shared[KEY].push(suite);
 }
 
 /** The simulations that were defined since the last call, in their order. */
-export function takeRegistered(): readonly AnySuite[] {
+export function takeSimulations(): readonly AnySuite[] {
   const suites = shared[KEY] ?? [];
   shared[KEY] = [];
   return suites;

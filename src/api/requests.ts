@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { Operation } from "../harness/scenario.ts";
-import { defaulting, Milliseconds, whole } from "../harness/schema.ts";
+import { integer, Milliseconds, withDefault } from "../harness/schema.ts";
 
 /** A request of a client. */
 export interface ClientRequest extends Operation {
@@ -17,6 +17,6 @@ export function requestSchema(ids: readonly ProcessId[]) {
     kind: Schema.Literal("request"),
     atMs: Milliseconds,
     to: Schema.Literals(ids),
-    n: defaulting(whole(0, 1_000_000), 0),
+    n: withDefault(integer(0, 1_000_000), 0),
   });
 }

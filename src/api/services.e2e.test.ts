@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runBatch, runsOf } from "../harness/campaign.ts";
+import { runBatch, runNumbersOf } from "../harness/campaign.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { always, type Neighbour, type ProgramSimulation, simulate, sometimes } from "./index.ts";
+import { always, type ProgramSimulation, type Service, simulate, sometimes } from "./index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-neighbours-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -31,7 +31,7 @@ const mailer = file(
    createServer((request, response) => { mails.push(request.url); response.end(); }).listen(8025);`,
 );
 
-function run(neighbour: Neighbour, parts: Partial<ProgramSimulation>, runs = 5) {
+function run(neighbour: Service, parts: Partial<ProgramSimulation>, runs = 5) {
   const suite = simulate("shop", {
     program: shop,
     nodes: 2,
@@ -41,7 +41,7 @@ function run(neighbour: Neighbour, parts: Partial<ProgramSimulation>, runs = 5) 
     ...parts,
   });
   const plan = { suite: "shop", profile: suite.profiles["smoke"]!, seed: 1, runs, shard: { index: 0, of: 1 } };
-  return runBatch(suite, plan, runsOf(plan));
+  return runBatch(suite, plan, runNumbersOf(plan));
 }
 
 test("a program finds its neighbour by name, and conditions see both apart", () => {

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
 import { suite } from "../../examples/two-phase-commit/simulation.ts";
 import { contractBreach } from "../../models/kernel/index.ts";
-import { runBatch, runsOf } from "../harness/campaign.ts";
+import { runBatch, runNumbersOf } from "../harness/campaign.ts";
 import { always, simulate } from "./index.ts";
-import { takeRegistered } from "./registry.ts";
+import { takeSimulations } from "./registry.ts";
 
 const planOf = (runs: number, { name, profiles }: Pick<typeof suite, "name" | "profiles"> = suite) => ({
   suite: name,
@@ -16,8 +16,8 @@ const planOf = (runs: number, { name, profiles }: Pick<typeof suite, "name" | "p
 
 test("a simulation is registered under its name", () => {
   // Other tests in this process may have registered more.
-  expect(takeRegistered().map(({ name }) => name)).toContain("two-phase-commit");
-  expect(takeRegistered()).toEqual([]);
+  expect(takeSimulations().map(({ name }) => name)).toContain("two-phase-commit");
+  expect(takeSimulations()).toEqual([]);
   expect(suite.properties.map(({ id }) => id)).toEqual([
     "two-phase-commit/atomic",
     "two-phase-commit/nobody-is-in-doubt",
@@ -37,7 +37,7 @@ test("the example keeps the contract of a machine", () => {
 });
 
 test("two-phase commit holds under default faults, and every situation is reached", () => {
-  const { sums, violations, faults, unknown } = runBatch(suite, planOf(100), runsOf(planOf(100)));
+  const { sums, violations, faults, unknown } = runBatch(suite, planOf(100), runNumbersOf(planOf(100)));
   expect({ violations, faults, unknown }).toEqual({ violations: [], faults: [], unknown: [] });
   expect(Object.values(sums.reached).every((runs) => runs > 0)).toBe(true);
   expect(Object.keys(sums.struck).length).toBeGreaterThan(4);
@@ -60,7 +60,9 @@ test("a coordinator that tells the outcome before it is on disk is found out", (
     requestTo: ["coordinator"],
     properties: suite.properties.filter(({ kind }) => kind === "always"),
   });
-  const { violations } = runBatch(found, planOf(1000, found), runsOf(planOf(1000, found)), { stopAtViolation: true });
+  const { violations } = runBatch(found, planOf(1000, found), runNumbersOf(planOf(1000, found)), {
+    stopAtViolation: true,
+  });
   expect(violations[0]!.violation.property).toBe("hasty-commit/two-phase-commit-atomic");
   expect(violations[0]!.violation.explanation).toMatch(/is committed on one process and aborted on another/);
 });

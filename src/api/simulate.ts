@@ -3,20 +3,20 @@ import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index
 import type { Property } from "../checkers/property.ts";
 import { requestId } from "../harness/run.ts";
 import { type Scenario, scenarioFields } from "../harness/scenario.ts";
-import { defaulting, fitting } from "../harness/schema.ts";
+import { decode, withDefault } from "../harness/schema.ts";
 import type { AnySuite, Profile, Suite } from "../harness/suite.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { hashData } from "../simulator/hash.ts";
 import type { System } from "../simulator/system.ts";
-import { type ClusterSimulation, clusterSuite, type OperatedSuite } from "./cluster/suite.ts";
-import type { OperatedTypes } from "./cluster/system.ts";
-import { type Habits, habitsOf, pointsIn } from "./fault-points.ts";
-import { trouble } from "./faults.ts";
-import { idOf } from "./names.ts";
+import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./cluster/suite.ts";
+import type { OperatorTypes } from "./cluster/system.ts";
+import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
+import { requestsAndFaults } from "./faults.ts";
+import { toKebabCase } from "./names.ts";
 import { checkOptions } from "./options.ts";
-import { ofProgram, type ProgramSimulation } from "./program.ts";
-import { register } from "./registry.ts";
+import { type ProgramSimulation, programDefinition } from "./program.ts";
+import { registerSimulation } from "./registry.ts";
 import { type ClientRequest, requestSchema } from "./requests.ts";
 
 /** Kinds of fault that strike unless a simulation names its own. */
@@ -80,7 +80,7 @@ export function simulate(name: string, simulation: ProgramSimulation): Simulatio
  *
  * @typeParam T always `Cluster`; with it, TypeScript knows what conditions see
  */
-export function simulate<T extends OperatedTypes>(name: string, simulation: ClusterSimulation<T>): OperatedSuite;
+export function simulate<T extends OperatorTypes>(name: string, simulation: ClusterSimulation<T>): OperatorSuite;
 /**
  * Runs processes through crashes, partitions and lost messages, and checks what must hold. `npx seatrial run FILE` runs all
  * simulations that a file defines.
@@ -104,22 +104,22 @@ export function simulate(
 ): AnySuite {
   checkOptions({ ...simulation });
   const suite = madeOf(name, simulation);
-  register(suite);
+  registerSimulation(suite);
   return suite;
 }
 
 function madeOf(name: string, simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation): AnySuite {
   if ("cluster" in simulation) return clusterSuite(name, simulation);
-  if ("program" in simulation) return suiteOf(name, ofProgram(simulation));
-  return suiteOf(name, ofMachine(simulation));
+  if ("program" in simulation) return createSuite(name, programDefinition(simulation));
+  return createSuite(name, ofMachine(simulation));
 }
 
-function ofMachine<T extends MachineTypes>({ processes, ...simulation }: Simulation<T>): Definition<T> {
+function ofMachine<T extends MachineTypes>({ processes, ...simulation }: Simulation<T>): SuiteDefinition<T> {
   return { ...simulation, ids: Object.keys(processes), configOf: (id) => processes[id] };
 }
 
 /** What a suite is made of, whatever runs in its processes. */
-export interface Definition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
+export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
   readonly ids: readonly ProcessId[];
   /** The processes that faults strike. Left out: all. */
   readonly struck?: readonly ProcessId[];
@@ -130,23 +130,23 @@ export interface Definition<T extends MachineTypes> extends Omit<Simulation<T>, 
   readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator">>;
 }
 
-export function suiteOf<T extends MachineTypes>(name: string, simulation: Definition<T>): SimulationSuite<T> {
-  const id = idOf(name);
+export function createSuite<T extends MachineTypes>(name: string, simulation: SuiteDefinition<T>): SimulationSuite<T> {
+  const id = toKebabCase(name);
   const { machine, ids, request, chaosMs = 5000, settleMs = 10_000 } = simulation;
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
-    system: defaulting(Schema.Struct({}), {}),
-    workload: defaulting(Schema.Array(requestSchema(ids)), []),
+    system: withDefault(Schema.Struct({}), {}),
+    workload: withDefault(Schema.Array(requestSchema(ids)), []),
   });
   const scenarioWith = (parts: object): SimulationScenario => {
     const defaults = { suite: id, phases: { chaosMs, settleMs } };
-    return fitting(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
+    return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
   const requests = (atMs: readonly number[]) =>
     asked.length === 0 ? [] : atMs.map((at, n) => ({ kind: "request", atMs: at, to: asked[n % asked.length], n }));
-  let habits: Habits | null = null;
+  let habits: FaultFreeRun | null = null;
   const suite: SimulationSuite<T> = {
     name: id,
     summary: name,
@@ -155,14 +155,17 @@ export function suiteOf<T extends MachineTypes>(name: string, simulation: Defini
     properties: simulation.properties.map((property) => ({
       ...(property.kind === "sometimes" && { required: true }),
       ...property,
-      id: `${id}/${idOf(property.id)}`,
+      id: `${id}/${toKebabCase(property.id)}`,
     })),
     rules: [],
     arbitrary(profile) {
-      habits ??= habitsOf(suite, scenarioWith({ workload: requests([0.1, 0.2, 0.3, 0.4].map((x) => x * chaosMs)) }));
+      habits ??= observeFaultFreeRun(
+        suite,
+        scenarioWith({ workload: requests([0.1, 0.2, 0.3, 0.4].map((x) => x * chaosMs)) }),
+      );
       const { faults: kinds = DEFAULT_FAULTS, struck } = simulation;
-      const struckThere = struck === undefined ? habits : { ...habits, points: pointsIn(habits.points, struck) };
-      return trouble(profile, { ids: struck ?? ids, asked, kinds, habits: struckThere }).map(scenarioWith);
+      const struckThere = struck === undefined ? habits : { ...habits, points: faultPointsIn(habits.points, struck) };
+      return requestsAndFaults(profile, { ids: struck ?? ids, asked, kinds, habits: struckThere }).map(scenarioWith);
     },
     contradiction: () => null,
     system: ({ seed }): System<T> => ({

@@ -11,11 +11,11 @@ export interface CallFormat<T extends MachineTypes, Op> {
   /** Visits the calls whose answer a process waited for before a step, but not after it. */
   ended(before: T["state"], after: T["state"], visit: (id: RequestId) => void): void;
   /** What an input tells a process about a call: its answer, that it never happens, or nothing. */
-  outcome(id: RequestId, op: Op, input: Input<T>): Outcome<Op>;
+  outcome(id: RequestId, op: Op, input: Input<T>): CallOutcome<Op>;
 }
 
 /** The outcome of a call. `op` includes the answer. */
-export type Outcome<Op> =
+export type CallOutcome<Op> =
   | { readonly kind: "returned"; readonly op: Op }
   | { readonly kind: "never" }
   | { readonly kind: "unknown" };
@@ -26,7 +26,7 @@ export interface RecordedCall<Op> extends Call<Op> {
   readonly client: ProcessId;
   /** The process that was called. */
   readonly server: ProcessId;
-  readonly status: "open" | Outcome<Op>["kind"];
+  readonly status: "open" | CallOutcome<Op>["kind"];
 }
 
 /** Hears of calls when they are recorded. */
@@ -102,7 +102,7 @@ export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> 
     for (const call of this.#open.values()) if (call.client === process.id) this.#end(call, UNKNOWN);
   }
 
-  #end(call: Mutable<RecordedCall<Op>>, outcome: Outcome<Op>): void {
+  #end(call: Mutable<RecordedCall<Op>>, outcome: CallOutcome<Op>): void {
     this.#open.delete(call.id);
     call.status = outcome.kind;
     const idle = this.#idle.get(call.client);

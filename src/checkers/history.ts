@@ -36,7 +36,7 @@ export interface SequentialModel<State, Op> {
    */
   partition?(op: Op): string | null;
   /** What an operation does in every state. This lets the search skip a lot. Left out: `other` for all operations. */
-  effect?(op: Op): Effect;
+  effect?(op: Op): OperationEffect;
   /**
    * The only state of its partition in which an operation is possible; undefined: there are several. Together with
    * {@link mayMake}, this shows the search early that an answer cannot be reached. Left out: nothing is known.
@@ -63,7 +63,7 @@ export interface SequentialModel<State, Op> {
  * - `total`: it is possible in every state.
  * - `other`: none of these.
  */
-export type Effect = "reads" | "overwrites" | "total" | "other";
+export type OperationEffect = "reads" | "overwrites" | "total" | "other";
 
 /** Limits of a search. If it reaches one, the verdict is `unknown`. */
 export interface SearchBounds {

@@ -1,7 +1,7 @@
 import type { Call, LinearizabilityVerdict, SearchBounds, SequentialModel } from "./history.ts";
-import { evidenceOf } from "./linearizability/evidence.ts";
+import { buildEvidence } from "./linearizability/evidence.ts";
 import { MemoryBudget } from "./linearizability/memory.ts";
-import { problemOf } from "./linearizability/problem.ts";
+import { indexPartition } from "./linearizability/problem.ts";
 import { LinearizabilitySearch, SEARCH_OPTIONS } from "./linearizability/search.ts";
 import { type PartitionEvents, partitionEvents } from "./linearizability/timeline.ts";
 
@@ -44,7 +44,7 @@ export function checkLinearizability<State, Op>(
           ? partition
           : new LinearizabilitySearch(
               model as SequentialModel<unknown, unknown>,
-              problemOf(model, calls, partition),
+              indexPartition(model, calls, partition),
               memory,
             );
       const stepsBefore = search.stepsTaken;
@@ -60,7 +60,7 @@ export function checkLinearizability<State, Op>(
       if (progress === "notLinearizable")
         return {
           kind: "notLinearizable",
-          evidence: evidenceOf(model, calls, search.problem, furthestOf(model, search), search.refuted),
+          evidence: buildEvidence(model, calls, search.problem, furthestOf(model, search), search.refuted),
         };
       if (progress === "running") running.push(search);
       else search.release();

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Observer } from "../simulator/system.ts";
 import type { ToyTypes } from "../simulator/testing.ts";
 import type { Monitor, MonitorContext } from "./property.ts";
-import { FedOnce, sharedByRun } from "./shared-monitor.ts";
+import { SharedMonitor, sharedByRun } from "./shared-monitor.ts";
 
 /** Every hook of a monitor. The compiler refuses this list when one is missing. */
 const HOOKS = Object.keys({
@@ -40,7 +40,7 @@ describe("a monitor that several properties share", () => {
   test.each(HOOKS)("is told %s by the first property's monitor, which is told itself", (hook) => {
     const calls: string[] = [];
     const own = recording("own", calls);
-    const first = new FedOnce(recording("shared", calls)).with(own);
+    const first = new SharedMonitor(recording("shared", calls)).with(own);
     call(first, hook);
     const args = (first[hook] as () => void).length;
     expect(calls).toEqual([`shared ${hook} ${args}`, `own ${hook} ${args}`]);
@@ -48,20 +48,22 @@ describe("a monitor that several properties share", () => {
 
   test("hears of the received messages that either has asked for", () => {
     const asking = (kind: string) => ({ concerns: { changes: [], received: [kind] }, onStep() {} });
-    expect(new FedOnce<ToyTypes>(asking("a")).with(asking("b")).concerns?.received).toEqual(["a", "b"]);
+    expect(new SharedMonitor<ToyTypes>(asking("a")).with(asking("b")).concerns?.received).toEqual(["a", "b"]);
   });
 
   test("is not fed by the monitors that come after", () => {
-    const shared = new FedOnce<ToyTypes>({});
+    const shared = new SharedMonitor<ToyTypes>({});
     shared.with();
     const own = recording("own", []);
     expect(shared.with(own)).toBe(own);
   });
 
   test("lets the run wait only where one of the two has something to wait for", () => {
-    expect(new FedOnce<ToyTypes>({}).with({}).pending).toBeUndefined();
-    expect(new FedOnce<ToyTypes>({}).with({ pending: () => "own" }).pending!()).toBe("own");
-    expect(new FedOnce<ToyTypes>({ pending: () => "shared" }).with({ pending: () => "own" }).pending!()).toBe("shared");
+    expect(new SharedMonitor<ToyTypes>({}).with({}).pending).toBeUndefined();
+    expect(new SharedMonitor<ToyTypes>({}).with({ pending: () => "own" }).pending!()).toBe("own");
+    expect(new SharedMonitor<ToyTypes>({ pending: () => "shared" }).with({ pending: () => "own" }).pending!()).toBe(
+      "shared",
+    );
   });
 });
 
@@ -70,16 +72,16 @@ describe("what concerns the first property's monitor", () => {
   const shared = { concerns: { changes: ["log"] }, onStep };
 
   test("is what concerns either of the two", () => {
-    const { concerns } = new FedOnce<ToyTypes>(shared).with({ concerns: { changes: ["term"] }, onStep });
+    const { concerns } = new SharedMonitor<ToyTypes>(shared).with({ concerns: { changes: ["term"] }, onStep });
     expect(concerns).toEqual({ changes: ["log", "term"], messages: [], notes: [] });
   });
 
   test("is everything where one of them does not restrict a hook", () => {
-    expect(new FedOnce<ToyTypes>(shared).with({ onStep }).concerns).toEqual({ messages: [], notes: [] });
+    expect(new SharedMonitor<ToyTypes>(shared).with({ onStep }).concerns).toEqual({ messages: [], notes: [] });
   });
 
   test("is nothing more than before where its own monitor lacks the hook", () => {
-    const { concerns } = new FedOnce<ToyTypes>(shared).with({ pending: () => null });
+    const { concerns } = new SharedMonitor<ToyTypes>(shared).with({ pending: () => null });
     expect(concerns).toEqual({ changes: ["log"], messages: [], notes: [] });
   });
 });

@@ -21,7 +21,7 @@ export function sharedByRun<T extends MachineTypes, S>(
  * A monitor that several properties of a run need, such as one that keeps a ledger. The first of them feeds it. The run
  * calls monitors in the order of their properties, so the others find the ledger up to date.
  */
-export class FedOnce<T extends MachineTypes> {
+export class SharedMonitor<T extends MachineTypes> {
   readonly #shared: Monitor<T>;
   #isFed = false;
 
@@ -33,7 +33,7 @@ export class FedOnce<T extends MachineTypes> {
   with(own: Monitor<T> = {}): Monitor<T> {
     if (this.#isFed) return own;
     this.#isFed = true;
-    return both(this.#shared, own);
+    return combineMonitors(this.#shared, own);
   }
 }
 
@@ -55,7 +55,7 @@ const HOOKS: Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending">
 const HOOK_NAMES = Object.keys(HOOKS) as (keyof typeof HOOKS)[];
 
 /** Two monitors as one. Each hears of whatever concerns either of them. */
-export function both<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Monitor<T> {
+export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Monitor<T> {
   const joined: Monitor<T> = { concerns: joinedConcerns(first, second) };
   for (const name of HOOK_NAMES) {
     const hook = inTurn(

@@ -2,7 +2,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect } from "vitest";
 import type { KeyValue, StoreEvent, WatchCreate, WatchResponse } from "../../models/store/types.ts";
 import { CommittedEvents, isTombstone } from "./committed-events.ts";
-import { type Guarantee, inRange, WatchAudit } from "./watch.ts";
+import { isKeyInRange, WatchChecker, type WatchGuarantee } from "./watch.ts";
 
 const keys = ["a", "b", "c"] as const;
 
@@ -51,7 +51,7 @@ function served(history: readonly (readonly KeyValue[])[], create: WatchCreate, 
       const was = current.get(kv.key);
       current.set(kv.key, kv);
       const type = isTombstone(kv) ? "delete" : "put";
-      if (at + 2 < create.startRevision || !inRange(create, kv.key)) continue;
+      if (at + 2 < create.startRevision || !isKeyInRange(create, kv.key)) continue;
       if (create.filters.includes(type === "put" ? "noPut" : "noDelete")) continue;
       events.push({ type, kv, prevKv: create.prevKv && was !== undefined && !isTombstone(was) ? was : null });
     }
@@ -85,8 +85,8 @@ function audit(history: readonly (readonly KeyValue[])[], create: WatchCreate, r
   history.forEach((changes, at) => {
     committed.add(at + 2, changes);
   });
-  const watch = new WatchAudit(create, committed);
-  const broken = new Set<Guarantee>();
+  const watch = new WatchChecker(create, committed);
+  const broken = new Set<WatchGuarantee>();
   for (const response of responses) watch.take(response, 0, (guarantee) => broken.add(guarantee));
   return { broken: [...broken], untold: watch.firstUntold(history.length + 1) };
 }
@@ -127,7 +127,8 @@ describe("WatchAudit", () => {
 });
 
 function wanted(create: WatchCreate) {
-  return (kv: KeyValue) => inRange(create, kv.key) && !create.filters.includes(isTombstone(kv) ? "noDelete" : "noPut");
+  return (kv: KeyValue) =>
+    isKeyInRange(create, kv.key) && !create.filters.includes(isTombstone(kv) ? "noDelete" : "noPut");
 }
 
 describe("CommittedEvents", () => {

@@ -23,7 +23,7 @@ import { type CommittedEvent, type CommittedEvents, isTombstone, sameVersion } f
  * - filter: events are in the requested range, from the requested revision on, and not filtered out.
  * - compaction: a watch from a compacted revision is told so, and any other watch is served.
  */
-export type Guarantee =
+export type WatchGuarantee =
   | "compaction"
   | "ordered"
   | "unique"
@@ -34,7 +34,11 @@ export type Guarantee =
   | "previousValue";
 
 /** Is called when a guarantee is broken. */
-export type Report = (guarantee: Guarantee, explanation: string, evidence: Readonly<Record<string, unknown>>) => void;
+export type ViolationCallback = (
+  guarantee: WatchGuarantee,
+  explanation: string,
+  evidence: Readonly<Record<string, unknown>>,
+) => void;
 
 const NO_EVENTS: readonly StoreEvent[] = [];
 
@@ -44,7 +48,7 @@ const NO_EVENTS: readonly StoreEvent[] = [];
  *
  * Each revision is checked once, so the cost of a response does not grow with the run.
  */
-export class WatchAudit {
+export class WatchChecker {
   readonly create: WatchCreate;
   readonly #committed: CommittedEvents;
   readonly #spansStreams: boolean;
@@ -101,7 +105,7 @@ export class WatchAudit {
    *
    * @param compacted the member need not know previous values from below this revision
    */
-  take(response: WatchResponse, compacted: Revision, report: Report): void {
+  take(response: WatchResponse, compacted: Revision, report: ViolationCallback): void {
     if (response.created && !response.canceled && this.#start === 0) {
       this.#begin(response.revision + 1);
       if (this.#spansStreams) this.#earliest = response.revision;
@@ -137,7 +141,7 @@ export class WatchAudit {
     this.#told = start - 1;
   }
 
-  #deliver(events: readonly StoreEvent[], header: Revision, compacted: Revision, report: Report): void {
+  #deliver(events: readonly StoreEvent[], header: Revision, compacted: Revision, report: ViolationCallback): void {
     if (this.#start === 0) this.#begin(events[0]!.kv.modRevision);
     let last = this.#seen;
     for (let i = 0; i < events.length; i++) {
@@ -162,7 +166,7 @@ export class WatchAudit {
     this.#remember(events, last);
   }
 
-  #checkUnique(events: readonly StoreEvent[], position: number, report: Report): void {
+  #checkUnique(events: readonly StoreEvent[], position: number, report: ViolationCallback): void {
     const event = events[position]!;
     const { key, modRevision } = event.kv;
     if (modRevision === this.#seen && !this.#seenKeys.includes(key))
@@ -188,9 +192,9 @@ export class WatchAudit {
     return found !== null && this.#wants(found.kv);
   }
 
-  #checkAsked(event: StoreEvent, report: Report): void {
+  #checkAsked(event: StoreEvent, report: ViolationCallback): void {
     const { key, modRevision } = event.kv;
-    if (!inRange(this.create, key))
+    if (!isKeyInRange(this.create, key))
       report("filter", `is told of "${key}", which is not in its range`, evidenceOf(event));
     if (event.type === "put" ? this.#noPut : this.#noDelete)
       report("filter", `is told of a ${event.type} of "${key}", which it has filtered out`, evidenceOf(event));
@@ -198,7 +202,7 @@ export class WatchAudit {
       report("filter", `is told of revision ${modRevision}, though it starts at ${this.#start}`, evidenceOf(event));
   }
 
-  #checkContent(event: StoreEvent, compacted: Revision, report: Report): void {
+  #checkContent(event: StoreEvent, compacted: Revision, report: ViolationCallback): void {
     const { kv, prevKv } = event;
     const changes = this.#committed.at(kv.modRevision);
     if (changes === null) {
@@ -230,7 +234,7 @@ export class WatchAudit {
   }
 
   /** The events must include everything that was committed after the last reported revision, up to `last`. */
-  #checkComplete(events: readonly StoreEvent[], last: Revision, compacted: Revision, report: Report): void {
+  #checkComplete(events: readonly StoreEvent[], last: Revision, compacted: Revision, report: ViolationCallback): void {
     let next = 0;
     for (let revision = this.#told + 1; revision <= last; revision++) {
       while (next < events.length && events[next]!.kv.modRevision < revision) next++;
@@ -245,7 +249,13 @@ export class WatchAudit {
     }
   }
 
-  #reportMissing(kv: KeyValue, last: Revision, compacted: Revision, partly: Revision | false, report: Report): void {
+  #reportMissing(
+    kv: KeyValue,
+    last: Revision,
+    compacted: Revision,
+    partly: Revision | false,
+    report: ViolationCallback,
+  ): void {
     const { key, modRevision } = kv;
     const evidence = { missing: kv, start: this.#start, toldUpTo: this.#told, last, compacted };
     const what = `${isTombstone(kv) ? "the delete" : "the put"} of "${key}" at revision ${modRevision}`;
@@ -263,7 +273,7 @@ export class WatchAudit {
     if (last > this.#told) this.#told = last;
   }
 
-  #promise(revision: Revision, report: Report): void {
+  #promise(revision: Revision, report: ViolationCallback): void {
     if (this.#start === 0) return;
     const end = Math.min(revision, this.#committed.latest);
     for (let untold = this.#told + 1; untold <= end; untold++) {
@@ -279,7 +289,7 @@ export class WatchAudit {
     if (end > this.#told) this.#told = end;
   }
 
-  #cancel(compactRevision: Revision, report: Report): void {
+  #cancel(compactRevision: Revision, report: ViolationCallback): void {
     if (compactRevision === 0) return;
     const next = this.#told < this.#start ? this.#earliest : this.#told + 1;
     if (this.#start > 0 && next >= compactRevision)
@@ -292,7 +302,7 @@ export class WatchAudit {
   }
 
   #wants(kv: KeyValue): boolean {
-    return !(isTombstone(kv) ? this.#noDelete : this.#noPut) && inRange(this.create, kv.key);
+    return !(isTombstone(kv) ? this.#noDelete : this.#noPut) && isKeyInRange(this.create, kv.key);
   }
 
   #wantsAnyOf(changes: readonly CommittedEvent[] | null): boolean {
@@ -303,7 +313,7 @@ export class WatchAudit {
 }
 
 /** Whether a key is in a range. */
-export function inRange({ key: from, rangeEnd }: KeyRange, key: Key): boolean {
+export function isKeyInRange({ key: from, rangeEnd }: KeyRange, key: Key): boolean {
   if (rangeEnd === "") return key === from;
   return key >= from && (rangeEnd === "\0" || key < rangeEnd);
 }

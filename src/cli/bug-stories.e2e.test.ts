@@ -3,14 +3,14 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../test/cli.ts";
 import type { Failure } from "../harness/failure.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { fitting } from "../harness/schema.ts";
+import { decode } from "../harness/schema.ts";
 import { loadBug, patchedBug } from "../runner/bugs/catalogue.ts";
 import type { PatchedBug } from "../runner/tasks/judge.ts";
-import { Pool } from "../runner/workers/pool.ts";
+import { WorkerPool } from "../runner/workers/pool.ts";
 import { raftSuite } from "../suites/raft/suite.ts";
 
 const top = fileURLToPath(new URL("../..", import.meta.url));
-const pool = new Pool({ workers: 1, suites: [] });
+const pool = new WorkerPool({ workers: 1, suites: [] });
 const reports = new Reports();
 afterAll(async () => {
   reports.remove();
@@ -68,7 +68,7 @@ test("the story of a stale read has six faults, and the answer that told a clien
     electionTimeoutMs: 500,
     electionTimeoutMaxMs: 750,
   };
-  const scenario = fitting(
+  const scenario = decode(
     raftSuite.schema,
     {
       suite: "raft",

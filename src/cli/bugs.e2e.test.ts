@@ -5,7 +5,7 @@ import type { Failure } from "../harness/failure.ts";
 import { type BugsResult, BugsResultSchema } from "../harness/result.ts";
 import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { check } from "../harness/schema.ts";
+import { validate } from "../harness/schema.ts";
 
 /** The only bugs in the mocked catalogue; null for all. */
 const catalogue = vi.hoisted(() => ({ ids: null as readonly string[] | null }));
@@ -55,7 +55,7 @@ describe("bugs with ids", () => {
   });
 
   test("writes a table that fits its schema", () => {
-    expect(check(BugsResultSchema, table).kind).toBe("fits");
+    expect(validate(BugsResultSchema, table).kind).toBe("fits");
     expect(table.bugs).toMatchObject([
       { id: "C01", found: true, faults: 1, operations: 1, replays: true },
       { id: "C02", found: false, runs: 40, property: null },
@@ -104,7 +104,7 @@ describe("bugs without ids", () => {
   test("lists the properties that found no bug, and then ends with status 1 even if all bugs were found", async () => {
     const { status, stdout, table } = await wholeCatalogue("C05");
     expect(status).toBe(1);
-    expect(check(BugsResultSchema, table).kind).toBe("fits");
+    expect(validate(BugsResultSchema, table).kind).toBe("fits");
     expect(table.bugs).toMatchObject([{ id: "C05", found: true, replays: true }]);
     expect(table.unbroken).toEqual(["counter/acknowledged-is-durable", "counter/within-limit"]);
     expect(stdout).toContain("1 of 1 bugs found");

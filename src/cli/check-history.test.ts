@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../test/cli.ts";
 import { describeWithData } from "../../test/data.ts";
 import { type HistoriesResult, HistoriesResultSchema } from "../harness/histories.ts";
-import { check } from "../harness/schema.ts";
+import { validate } from "../harness/schema.ts";
 import { sizeOption } from "./options.ts";
 
 const TESTDATA = fileURLToPath(new URL("../checkers/testdata/", import.meta.url));
@@ -359,7 +359,7 @@ describe("--json", () => {
   });
 
   test("fits its schema", async () => {
-    expect(check(HistoriesResultSchema, await check01()).kind).toBe("fits");
+    expect(validate(HistoriesResultSchema, await check01()).kind).toBe("fits");
     expect((await inProcess(["schema", "histories"])).status).toBe(0);
   });
 

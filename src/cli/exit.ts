@@ -20,7 +20,7 @@ export const EXIT = {
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
 
 /** The exit status for the result of a campaign. */
-export function statusOf({ verdict, interrupted, faults }: CampaignResult): ExitStatus {
+export function exitStatusOf({ verdict, interrupted, faults }: CampaignResult): ExitStatus {
   if (interrupted) return EXIT.interrupted;
   if (verdict === "violated") return EXIT.violated;
   if (faults.length > 0) return faults.every(({ message }) => isConditionError(message)) ? EXIT.usage : EXIT.fault;

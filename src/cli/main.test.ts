@@ -1,11 +1,11 @@
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { FIXTURES } from "../../test/cli.ts";
-import { nearest } from "../narration/nearest.ts";
+import { nearestName } from "../narration/nearest.ts";
 import { REPORTERS } from "../reporters/index.ts";
 import { loadCatalogue, patchedBug } from "../runner/bugs/catalogue.ts";
 import { main } from "./main.ts";
-import { durationOption, shardOption, wholeOption } from "./options.ts";
+import { durationOption, integerOption, shardOption } from "./options.ts";
 
 let output = "";
 const SUITES = ["--suites", `${FIXTURES}suites.ts`];
@@ -101,19 +101,19 @@ test("parses durations, shards and numbers", () => {
   );
   expect(shardOption("2/4")).toEqual({ index: 1, of: 4 });
   expect(throws(() => shardOption("0/4"))).toBe(true);
-  expect(wholeOption(0, 9)("7")).toBe(7);
-  expect(["", "10", "1.5", "1e0", "0x1"].every((text) => throws(() => wholeOption(0, 9)(text)))).toBe(true);
+  expect(integerOption(0, 9)("7")).toBe(7);
+  expect(["", "10", "1.5", "1e0", "0x1"].every((text) => throws(() => integerOption(0, 9)(text)))).toBe(true);
 });
 
 test("finds the name that the user probably meant", () => {
   const known = ["holds", "violated", "crash", "clockRate"];
-  expect(["hold", "crahs", "clockrate", "violate"].map((name) => nearest(name, known))).toEqual([
+  expect(["hold", "crahs", "clockrate", "violate"].map((name) => nearestName(name, known))).toEqual([
     "holds",
     "crash",
     "clockRate",
     "violated",
   ]);
-  expect(nearest("partition", known)).toBeNull();
+  expect(nearestName("partition", known)).toBeNull();
 });
 
 describe("the seeded bugs of seatrial", () => {

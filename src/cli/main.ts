@@ -8,13 +8,13 @@ import { EXIT, type ExitStatus } from "./exit.ts";
 import { HELP } from "./help.ts";
 import {
   checkOption,
-  collect,
   durationOption,
+  integerOption,
+  repeatedOption,
   seedOption,
   shardOption,
   sizeOption,
   speedOption,
-  wholeOption,
 } from "./options.ts";
 
 /**
@@ -83,10 +83,10 @@ function program(done: Done): Command {
 
 const suitesOption = () =>
   new Option("--suites <module>", "also load the suites that this module exports as SUITES (repeatable)").argParser(
-    collect,
+    repeatedOption,
   );
 const workersOption = () =>
-  new Option("--workers <n>", "worker threads (default: one per core)").argParser(wholeOption(1, 512));
+  new Option("--workers <n>", "worker threads (default: one per core)").argParser(integerOption(1, 512));
 const findingsOption = () =>
   new Option(
     "--findings <path...>",
@@ -123,7 +123,9 @@ function addInit(root: Command, done: Done): void {
       "Finds the program that your project starts, and writes a simulation in which three hosts run it. Changes no file that exists.",
     )
     .argument("[file]", "the main file of your program (default: what package.json starts)");
-  command.action((file: string | undefined) => done(async () => (await import("./commands/init.ts")).init(file))());
+  command.action((file: string | undefined) =>
+    done(async () => (await import("./commands/init.ts")).initCommand(file))(),
+  );
 }
 
 function addRun(root: Command, done: Done): void {
@@ -141,7 +143,7 @@ function addRun(root: Command, done: Done): void {
     )
     .addOption(
       new Option("--runs <n>", "generated runs of each suite (default: set by the profile)").argParser(
-        wholeOption(0, 1e9),
+        integerOption(0, 1e9),
       ),
     )
     .addOption(
@@ -184,7 +186,7 @@ function addRun(root: Command, done: Done): void {
   for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
   command.addOption(suitesOption()).addHelpText("after", HELP.run);
   command.action((names: string[]) =>
-    done(async () => (await import("./commands/run.ts")).run(names, command.opts()))(),
+    done(async () => (await import("./commands/run.ts")).runCommand(names, command.opts()))(),
   );
 }
 
@@ -199,7 +201,7 @@ function addWorker(root: Command, done: Done): void {
     .addOption(workersOption())
     .addHelpText("after", HELP.worker);
   command.action((address: string) =>
-    done(async () => (await import("./commands/worker.ts")).worker(address, command.opts()))(),
+    done(async () => (await import("./commands/worker.ts")).workerCommand(address, command.opts()))(),
   );
 }
 
@@ -241,7 +243,7 @@ function addCheck(root: Command, done: Done): void {
     .addOption(workersOption())
     .addHelpText("after", HELP.check);
   command.action((paths: string[]) =>
-    done(async () => (await import("./commands/check.ts")).check(paths, command.opts()))(),
+    done(async () => (await import("./commands/check.ts")).checkCommand(paths, command.opts()))(),
   );
 }
 
@@ -266,7 +268,7 @@ function addServe(root: Command, done: Done): void {
     )
     .addOption(
       new Option("--port <n>", "the port to listen on (default: a free one)")
-        .argParser(wholeOption(1, 65_535))
+        .argParser(integerOption(1, 65_535))
         .default(0),
     )
     .addOption(
@@ -277,7 +279,7 @@ function addServe(root: Command, done: Done): void {
     .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
     .option("--open", "open the page that shows the cluster in a browser")
     .addHelpText("after", HELP.serve);
-  command.action(() => done(async () => (await import("./commands/serve.ts")).serve(command.opts()))());
+  command.action(() => done(async () => (await import("./commands/serve.ts")).serveCommand(command.opts()))());
 }
 
 function addPlay(root: Command, done: Done): void {
@@ -293,14 +295,14 @@ function addPlay(root: Command, done: Done): void {
       "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
     )
     .addOption(
-      new Option("--masters <n>", "how many hosts its control plane has").argParser(wholeOption(1, 5)).default(1),
+      new Option("--masters <n>", "how many hosts its control plane has").argParser(integerOption(1, 5)).default(1),
     )
     .addOption(new Option("--seed <n>", "decides latencies and other chance").argParser(seedOption).default(1))
     .option("--html <file>", "where to write the page", "reports/play.html")
     .option("--open", "open the page")
     .addHelpText("after", HELP.play);
   command.action((paths: string[]) =>
-    done(async () => (await import("./commands/play.ts")).play(paths, command.opts()))(),
+    done(async () => (await import("./commands/play.ts")).playCommand(paths, command.opts()))(),
   );
 }
 
@@ -314,7 +316,7 @@ function addReplay(root: Command, done: Done): void {
     .argument("[file|seed]", "a failure file, a scenario file, or (with --run) the seed of a campaign")
     .option("--suite <name>", "with --run: the suite")
     .addOption(new Option("--seed <n>", "with --run: the campaign's seed").argParser(seedOption))
-    .addOption(new Option("--run <n>", "the number of a run in its campaign").argParser(wholeOption(0, 1e9)))
+    .addOption(new Option("--run <n>", "the number of a run in its campaign").argParser(integerOption(0, 1e9)))
     .option("--profile <name>", "with --run: the campaign's profile", "quick")
     .addOption(scheduleOption("with --run: the campaign's schedule"))
     .option("--manifests <path>", "with --run: the campaign's manifests")
@@ -327,7 +329,7 @@ function addReplay(root: Command, done: Done): void {
     .option("--shrink", "first remove the faults and operations that the violation does not need")
     .option("--no-shrink", "with --save: keep the scenario as it is")
     .option("--trace", "also print the trace: who did what, one line per event")
-    .option("--tail <n>", "also print the last n lines of the trace", wholeOption(1, 1e9))
+    .option("--tail <n>", "also print the last n lines of the trace", integerOption(1, 1e9))
     .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
     .option("--json", "print whole events as JSON, one per line; everything else goes to standard error")
     .option("--trace-file <file>", "write every event to a file, as text or (with --json) as JSON")
@@ -341,7 +343,7 @@ function addReplay(root: Command, done: Done): void {
     .addOption(suitesOption())
     .addHelpText("after", HELP.replay);
   command.action((file: string | undefined) =>
-    done(async () => (await import("./commands/replay.ts")).replay(file, command.opts()))(),
+    done(async () => (await import("./commands/replay.ts")).replayCommand(file, command.opts()))(),
   );
 }
 
@@ -356,7 +358,7 @@ function addBugs(root: Command, done: Done): void {
     .addOption(
       new Option("--seconds <n>", "give up on a bug after this many seconds").argParser(durationOption).default(60),
     )
-    .addOption(new Option("--runs <n>", "give up on a bug after this many runs").argParser(wholeOption(1, 1e9)))
+    .addOption(new Option("--runs <n>", "give up on a bug after this many runs").argParser(integerOption(1, 1e9)))
     .addOption(new Option("--seed <n>", "seed of all runs").argParser(seedOption).default(1))
     .option("--profile <name>", "profile for bugs whose file names none", "quick")
     .option("--no-shrink", "save violations without shrinking them")
@@ -370,7 +372,9 @@ function addBugs(root: Command, done: Done): void {
     .option("--json <file>", "write the table as JSON (seatrial schema bugs describes it)")
     .addOption(suitesOption())
     .addHelpText("after", HELP.bugs);
-  command.action((ids: string[]) => done(async () => (await import("./commands/bugs.ts")).bugs(ids, command.opts()))());
+  command.action((ids: string[]) =>
+    done(async () => (await import("./commands/bugs.ts")).bugsCommand(ids, command.opts()))(),
+  );
 }
 
 function addCheckHistory(root: Command, done: Done): void {
@@ -417,13 +421,13 @@ function addCheckHistory(root: Command, done: Done): void {
     .option("--json <file>", "write verdicts and evidence as JSON (seatrial schema histories describes it)")
     .addHelpText("after", HELP.checkHistory);
   command.action((files: string[]) =>
-    done(async () => (await import("./commands/check-history.ts")).checkHistory(files, command.opts()))(),
+    done(async () => (await import("./commands/check-history.ts")).checkHistoryCommand(files, command.opts()))(),
   );
 }
 
 function addSchedule(root: Command, done: Done): void {
   const files = (name: string, what: string) =>
-    new Option(`--${name} <file...>`, what).makeOptionMandatory().argParser(collect);
+    new Option(`--${name} <file...>`, what).makeOptionMandatory().argParser(repeatedOption);
   const command = root
     .command("schedule")
     .summary("say which node the Kubernetes scheduler gives each pod, and why")
@@ -445,7 +449,7 @@ function addSchedule(root: Command, done: Done): void {
       "ask every filter about every node, even after one has refused it, and score every node that fits",
     )
     .addHelpText("after", HELP.schedule);
-  command.action(() => done(async () => (await import("./commands/schedule.ts")).schedule(command.opts()))());
+  command.action(() => done(async () => (await import("./commands/schedule.ts")).scheduleCommand(command.opts()))());
 }
 
 function addList(root: Command, done: Done): void {
@@ -459,7 +463,7 @@ function addList(root: Command, done: Done): void {
     .addOption(findingsOption())
     .addOption(suitesOption());
   command.action((names: string[]) =>
-    done(async () => (await import("./commands/list.ts")).list(names, command.opts()))(),
+    done(async () => (await import("./commands/list.ts")).listCommand(names, command.opts()))(),
   );
 }
 
@@ -484,7 +488,7 @@ function addReport(root: Command, done: Done): void {
   addReportingOptions(command);
   command.addHelpText("after", HELP.report);
   command.action((files: string[]) =>
-    done(async () => (await import("./commands/report.ts")).report(files, command.opts()))(),
+    done(async () => (await import("./commands/report.ts")).reportCommand(files, command.opts()))(),
   );
 }
 
@@ -499,6 +503,6 @@ function addSchema(root: Command, done: Done): void {
     .option("--suite <name>", "for scenario: the suite", "raft")
     .addOption(suitesOption());
   command.action((what: string) =>
-    done(async () => (await import("./commands/schema.ts")).schema(what, command.opts()))(),
+    done(async () => (await import("./commands/schema.ts")).schemaCommand(what, command.opts()))(),
   );
 }

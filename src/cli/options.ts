@@ -3,7 +3,7 @@ import type { ReplayCheck } from "../runner/replay/command.ts";
 import { secondsIn } from "../tools/outages/expectations-file.ts";
 
 /** Parses a whole number in a range. */
-export function wholeOption(minimum: number, maximum: number): (text: string) => number {
+export function integerOption(minimum: number, maximum: number): (text: string) => number {
   return (text) => {
     const value = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
     if (!(value >= minimum && value <= maximum))
@@ -52,12 +52,12 @@ export function checkOption(text: string): ReplayCheck {
 }
 
 /** Collects the values of a repeatable option. */
-export function collect(value: string, before: readonly string[] | undefined): string[] {
+export function repeatedOption(value: string, before: readonly string[] | undefined): string[] {
   return [...(before ?? []), value];
 }
 
 /** Parses a seed, an unsigned number of 32 bits. */
-export const seedOption = wholeOption(0, 4_294_967_295);
+export const seedOption = integerOption(0, 4_294_967_295);
 
 /** Parses how fast time passes: `ahead`, or a factor. */
 export function speedOption(text: string): "ahead" | number {

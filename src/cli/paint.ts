@@ -1,11 +1,11 @@
 import process from "node:process";
 import { styleText } from "node:util";
-import { type Paint, PLAIN } from "../reporters/text.ts";
+import { type Colors, NO_COLORS } from "../reporters/text.ts";
 
 /** Colours, if the stream is a terminal and NO_COLOR is not set. */
-export function paintFor(stream: { readonly isTTY?: boolean }): Paint {
+export function colorsFor(stream: { readonly isTTY?: boolean }): Colors {
   const { NO_COLOR: noColor = "", TERM: term } = process.env;
-  if (stream.isTTY !== true || noColor !== "" || term === "dumb") return PLAIN;
+  if (stream.isTTY !== true || noColor !== "" || term === "dumb") return NO_COLORS;
   return {
     good: (text) => styleText(["green", "bold"], text),
     bad: (text) => styleText(["red", "bold"], text),

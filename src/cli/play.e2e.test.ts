@@ -7,7 +7,7 @@ import { CHROMIUM, QUIET } from "../../test/browser.ts";
 import { inProcess } from "../../test/cli.ts";
 import { runScenario } from "../harness/run.ts";
 import { loadScenario } from "../loader/scenarios.ts";
-import { pageOfPlay } from "../runner/pages/html.ts";
+import { renderPlayPage } from "../runner/pages/html.ts";
 import { SUITES } from "../suites/index.ts";
 import { networkSuite } from "../suites/network/suite.ts";
 
@@ -21,7 +21,7 @@ describe.skipIf(CHROMIUM === "")("the page of a living cluster", () => {
 
   beforeAll(async () => {
     const file = join(directory, "play.html");
-    writeFileSync(file, await pageOfPlay({ title: HOSTILE, system: { nodes: 2, runtime: "containerd" } }));
+    writeFileSync(file, await renderPlayPage({ title: HOSTILE, system: { nodes: 2, runtime: "containerd" } }));
     browser = await chromium.launch({ executablePath: CHROMIUM, args: QUIET });
     page = await browser.newPage();
     page.on("pageerror", (error) => faults.push(String(error)));

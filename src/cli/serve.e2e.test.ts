@@ -5,7 +5,7 @@ import * as https from "node:https";
 import * as k8s from "@kubernetes/client-node";
 import { afterAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../test/cli.ts";
-import { mustBeOurs } from "../tools/serve/server/kubeconfig.ts";
+import { assertOwnKubeconfig } from "../tools/serve/server/kubeconfig.ts";
 import { LocalServer } from "../tools/serve/server/server.ts";
 
 const reports = new Reports();
@@ -66,5 +66,5 @@ test("a taken port and a kubeconfig of other clusters are mistakes", async () =>
   server.close();
   const file = reports.at("other");
   writeFileSync(file, "clusters: [{ name: production }]");
-  expect(() => mustBeOurs(file)).toThrow(`${file}: has other content, which would be lost`);
+  expect(() => assertOwnKubeconfig(file)).toThrow(`${file}: has other content, which would be lost`);
 });

@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import { loadEither } from "../loader/scenarios.ts";
-import { PLAIN } from "../reporters/text.ts";
-import { verdictOf } from "../runner/replay/report.ts";
-import { Pool } from "../runner/workers/pool.ts";
+import { loadScenarioOrFailure } from "../loader/scenarios.ts";
+import { NO_COLORS } from "../reporters/text.ts";
+import { verdictLines } from "../runner/replay/report.ts";
+import { WorkerPool } from "../runner/workers/pool.ts";
 import { SUITES } from "../suites/index.ts";
 
 const top = fileURLToPath(new URL("../..", import.meta.url));
-const pool = new Pool({ workers: 1, suites: [] });
+const pool = new WorkerPool({ workers: 1, suites: [] });
 
 afterAll(() => pool.close());
 
@@ -17,13 +17,13 @@ afterAll(() => pool.close());
  * of a model shifts them.
  */
 async function firstScreen(file: string): Promise<string> {
-  const loaded = loadEither(SUITES, `${top}${file}`);
+  const loaded = loadScenarioOrFailure(SUITES, `${top}${file}`);
   if (loaded.kind !== "scenario") throw new Error(`${file} is no scenario`);
   const { suite, scenario } = loaded;
   const format = { json: false, all: false, width: 120 };
   const retold = await pool.run("retell", { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
   const subject = { name: file, suite, scenario, failure: null, loaded, known: [] };
-  const lines = verdictOf({ ...subject, retold, width: format.width, paint: PLAIN });
+  const lines = verdictLines({ ...subject, retold, width: format.width, paint: NO_COLORS });
   return `${lines.join("\n")}\n`
     .replace(/ at [\d.]+ s, event [\d,]+$/m, "")
     .replace(/ times in [\d.]+ \S+\)/g, " times)")

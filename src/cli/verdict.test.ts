@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../test/cli.ts";
-import { addedUp } from "../harness/shards.ts";
-import { caveatsOf, decide } from "../harness/verdict.ts";
-import * as junit from "../reporters/junit.ts";
-import * as markdown from "../reporters/markdown.ts";
+import { mergeShards } from "../harness/shards.ts";
+import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
+import { renderJunit } from "../reporters/junit.ts";
+import { renderMarkdown } from "../reporters/markdown.ts";
 import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "../reporters/sample.ts";
-import * as text from "../reporters/text.ts";
-import { statusOf } from "./exit.ts";
+import { NO_COLORS, renderText } from "../reporters/text.ts";
+import { exitStatusOf } from "./exit.ts";
 
 const SUITE = SAMPLE_HOLDS.suites[0]!;
 const withSuite = (changes: object) => ({ ...SAMPLE_HOLDS, suites: [{ ...SUITE, ...changes }] });
@@ -44,27 +44,27 @@ describe.each([
   ["an undecided run", withSuite({ unknown: [{ run: 3, reason: "too long" }] }), "raft: 1 undecided run", 3],
   ["an internal error", { ...SAMPLE_HOLDS, faults: [error("ModelBug: x")] }, "1 run ended with an error", 4],
   ["a wrong condition", { ...SAMPLE_HOLDS, faults: [error("ConditionError: x")] }, "1 run ended with an error", 2],
-  ["a missing part", addedUp([part(0)]), "part 2 of 2 is missing", 3],
-  ["a part without its suite", addedUp([part(0), { ...part(1), suites: [] }]), "raft: the suite did not finish", 3],
+  ["a missing part", mergeShards([part(0)]), "part 2 of 2 is missing", 3],
+  ["a part without its suite", mergeShards([part(0), { ...part(1), suites: [] }]), "raft: the suite did not finish", 3],
   ["an unreached situation", withSuite(rare(0)), "none of 100 runs reached raft/rare", 3],
-  ["the same in all parts", addedUp([part(0, rare(0, 50)), part(1, rare(0, 50))]), "none of 100 runs reached", 3],
+  ["the same in all parts", mergeShards([part(0, rare(0, 50)), part(1, rare(0, 50))]), "none of 100 runs reached", 3],
   ["too little coverage", { ...SAMPLE_HOLDS, coverageFailures: ["Lines are at 3 %."] }, "Lines are at 3 %.", 3],
   ["an old undecided result", { ...SAMPLE_HOLDS, verdict: "unknown" as const }, "recorded as undecided", 3],
 ])("a campaign with %s", (_name, given, reason, status) => {
-  const result = decide(given);
+  const result = decideVerdict(given);
 
   test("is undecided, and stays so when it is decided again", () => {
     expect(result.verdict).toBe("unknown");
-    expect(statusOf(result)).toBe(status);
-    expect(decide(result)).toEqual(result);
+    expect(exitStatusOf(result)).toBe(status);
+    expect(decideVerdict(result)).toEqual(result);
   });
 
   test("does not look like a pass in any format", () => {
-    expect(text.render(result)).toContain("Verdict: UNDECIDED");
-    expect(text.render(result)).toContain(reason);
-    expect(markdown.render(result)).toMatch(/^## seatrial: ❓ undecided/);
-    expect(markdown.render(result)).toContain(reason);
-    expect(junit.render(result)).toMatch(/errors="[1-9]/);
+    expect(renderText(result)).toContain("Verdict: UNDECIDED");
+    expect(renderText(result)).toContain(reason);
+    expect(renderMarkdown(result)).toMatch(/^## seatrial: ❓ undecided/);
+    expect(renderMarkdown(result)).toContain(reason);
+    expect(renderJunit(result)).toMatch(/errors="[1-9]/);
   });
 });
 
@@ -72,18 +72,18 @@ test.each([
   ["a small campaign", withSuite(rare(0, 99))],
   ["one part", part(0, rare(0))],
 ])("%s passes with an unreached situation, and names it beside the verdict", (_name, given) => {
-  const result = decide(given);
+  const result = decideVerdict(given);
   expect(result.verdict).toBe("holds");
   expect(caveatsOf(result).at(-1)).toMatch(/^Not tested, .*: raft\/rare\.$/);
-  for (const { render } of [text, markdown, junit]) expect(render(result)).toContain("Not tested");
+  for (const render of [renderText, renderMarkdown, renderJunit]) expect(render(result)).toContain("Not tested");
 });
 
 test("one part may reach what another does not", () => {
-  expect(addedUp([part(0, rare(0)), part(1, rare(1))])).toMatchObject({ verdict: "holds", reasons: [] });
+  expect(mergeShards([part(0, rare(0)), part(1, rare(1))])).toMatchObject({ verdict: "holds", reasons: [] });
 });
 
 test("JUnit passes no property that no run has checked", () => {
-  expect(junit.render(withSuite({ runs: 0, corpus: 0 }))).not.toMatch(/<testcase [^>]*\/>/);
+  expect(renderJunit(withSuite({ runs: 0, corpus: 0 }))).not.toMatch(/<testcase [^>]*\/>/);
 });
 
 test("Markdown fits into a comment, and keeps the commands before the stories", () => {
@@ -94,7 +94,7 @@ test("Markdown fits into a comment, and keeps the commands before the stories", 
     story: Array.from({ length: 200 }, () => "an event ".repeat(12)),
     replay: `npx seatrial replay --run ${i} --shrink`,
   }));
-  const rendered = markdown.render({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations }] });
+  const rendered = renderMarkdown({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations }] });
   expect(Buffer.byteLength(rendered)).toBeLessThan(65_536);
   for (const { replay } of violations) expect(rendered).toContain(replay);
   expect(rendered).toContain("an event");
@@ -107,14 +107,14 @@ test("no format passes on a control character", () => {
     JSON.stringify(SAMPLE).replace(/raft|m1|Raft|etcd|more than|quorum|crash/g, JSON.stringify(raw).slice(1, -1)),
   );
   const twice = { ...poisoned, suites: [...poisoned.suites, ...poisoned.suites] };
-  for (const rendered of [text.render(poisoned), text.render(twice), markdown.render(poisoned)]) {
+  for (const rendered of [renderText(poisoned), renderText(twice), renderMarkdown(poisoned)]) {
     expect(rendered).not.toContain("\u001b");
     expect(rendered).toContain("\\u001b");
   }
 });
 
 test("text fits a terminal of 80 columns, except for what is copied", () => {
-  const lines = text.render(SAMPLE, text.PLAIN, { width: 80 }).split("\n");
+  const lines = renderText(SAMPLE, NO_COLORS, { width: 80 }).split("\n");
   expect(lines.filter((line) => line.length > 80 && !/Replay:|Saved:|See it:|\(at /.test(line))).toEqual([]);
 });
 

@@ -1,18 +1,18 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
-import { fitting, renderPath } from "../harness/schema.ts";
+import { decode, renderPath } from "../harness/schema.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { World } from "../simulator/world.ts";
-import { us } from "./etcd/raft-config.ts";
+import { msToUs } from "./etcd/raft-config.ts";
 import { OperationSchema } from "./scenario/operations.ts";
 import { type ClusterScenario, scenarioWith } from "./scenario/scenario.ts";
 import type { SystemSchema } from "./scenario/schema.ts";
-import { objectsOf } from "./system/exemptions.ts";
+import { cachedObjects } from "./system/exemptions.ts";
 import { KUBECTL } from "./system/process-ids.ts";
 import { commandOf } from "./system/requests.ts";
 import { clusterSystem } from "./system/system.ts";
-import { contradiction } from "./system/validation.ts";
+import { findScenarioError } from "./system/validation.ts";
 
 export type * from "../../models/machinery/kinds/index.ts";
 
@@ -52,7 +52,7 @@ export class Cluster {
 
   /** Lets time pass. */
   run(ms: number): void {
-    this.world.run(this.world.now + us(ms));
+    this.world.run(this.world.now + msToUs(ms));
   }
 
   /** Runs until the condition holds. Returns false if it does not hold within the time limit. */
@@ -70,7 +70,7 @@ export class Cluster {
    * it is not a valid command.
    */
   kubectl(command: KubectlCommand): RequestId {
-    const operation = fitting(OperationSchema, command, "a command for kubectl");
+    const operation = decode(OperationSchema, command, "a command for kubectl");
     refuseContradictions({ ...this.#scenario, workload: [operation] });
     const { session } = operation;
     const id = `command-${++this.#commands}`;
@@ -80,7 +80,7 @@ export class Cluster {
 
   /** The objects of a resource, such as `pods`, as the most recent API server has them. */
   objects<O extends KubeObject>(resource: string): readonly O[] {
-    return objectsOf<O>(this.world.processes, resource);
+    return cachedObjects<O>(this.world.processes, resource);
   }
 }
 
@@ -106,6 +106,6 @@ function started({ seed, system, network, disk, clock }: ClusterScenario): World
 }
 
 function refuseContradictions(scenario: ClusterScenario): void {
-  const found = contradiction(scenario);
+  const found = findScenarioError(scenario);
   if (found !== null) throw new Error(`${renderPath(found.path)}: ${found.message}`);
 }

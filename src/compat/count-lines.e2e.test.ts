@@ -5,7 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { afterAll, expect, test } from "vitest";
 import { simulate } from "../api/index.ts";
-import { runBatch, runsOf, Tally } from "../harness/campaign.ts";
+import { BatchCollector, runBatch, runNumbersOf } from "../harness/campaign.ts";
 import type { FileCoverage } from "../harness/code-coverage.ts";
 import type { CampaignResult } from "../harness/result.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
@@ -125,8 +125,8 @@ test("c8 reports the user's own files, around the command and for --coverage", a
   expect(linesWithoutHits(unusedCode!)).toEqual({ "never.cjs": [2] });
   const suite = simulate("service", (await import(join(project, "definition.ts"))).definition);
   const plan = { suite: suite.name, profile: suite.profiles["quick"]!, seed: 1, runs: 3, shard: { index: 0, of: 1 } };
-  const plain = new Tally();
-  plain.add(runBatch(suite, plan, runsOf(plan)));
+  const plain = new BatchCollector();
+  plain.add(runBatch(suite, plan, runNumbersOf(plan)));
   expect([aroundHash, suites[0]!.hash]).toEqual([plain.hash(), plain.hash()]);
 
   node(SEATRIAL, ...RUN, "--coverage", "--workers", "2");

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { applyEdits, type Edit, EditError, merge } from "./bugs.ts";
+import { applyEdits, type Edit, EditError, mergeScenarioPart } from "./bugs.ts";
 
 const SOURCE = `export function vote(term: number) {
   if (term < 1) {
@@ -67,24 +67,24 @@ describe("the edits of a seeded bug", () => {
 describe("merging a part into a scenario", () => {
   test("merges objects and replaces everything else", () => {
     const scenario = { system: { voters: 3, config: { preVote: true } }, faults: [{ kind: "crash" }] };
-    expect(merge(scenario, { system: { config: { preVote: false } }, faults: [] })).toEqual({
+    expect(mergeScenarioPart(scenario, { system: { config: { preVote: false } }, faults: [] })).toEqual({
       system: { voters: 3, config: { preVote: false } },
       faults: [],
     });
   });
 
   test("replaces an object of another kind as a whole", () => {
-    expect(merge({ schedule: { kind: "pct", depth: 3 } }, { schedule: { kind: "timed" } })).toEqual({
+    expect(mergeScenarioPart({ schedule: { kind: "pct", depth: 3 } }, { schedule: { kind: "timed" } })).toEqual({
       schedule: { kind: "timed" },
     });
-    expect(merge({ schedule: { kind: "pct", depth: 3 } }, { schedule: { depth: 4 } })).toEqual({
+    expect(mergeScenarioPart({ schedule: { kind: "pct", depth: 3 } }, { schedule: { depth: 4 } })).toEqual({
       schedule: { kind: "pct", depth: 4 },
     });
   });
 
   test("changes neither argument", () => {
     const scenario = Object.freeze({ system: Object.freeze({ voters: 3 }) });
-    expect(merge(scenario, Object.freeze({ system: Object.freeze({ spares: 1 }) }))).toEqual({
+    expect(mergeScenarioPart(scenario, Object.freeze({ system: Object.freeze({ spares: 1 }) }))).toEqual({
       system: { voters: 3, spares: 1 },
     });
   });

@@ -131,11 +131,12 @@ function indent(text: string, indentation: string | null): string {
  * Merges a part into a value. Objects are merged field by field, unless their `kind` differs; anything else is replaced.
  * Neither argument is changed.
  */
-export function merge(value: unknown, part: unknown): unknown {
+export function mergeScenarioPart(value: unknown, part: unknown): unknown {
   if (!isObject(value) || !isObject(part)) return part;
   if (part.kind !== undefined && part.kind !== value.kind) return part;
   const merged = { ...value };
-  for (const [key, inner] of Object.entries(part)) merged[key] = key in value ? merge(value[key], inner) : inner;
+  for (const [key, inner] of Object.entries(part))
+    merged[key] = key in value ? mergeScenarioPart(value[key], inner) : inner;
   return merged;
 }
 

@@ -1,15 +1,23 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect } from "vitest";
 import { hashText } from "../simulator/hash.ts";
-import { type BatchResult, type CampaignPlan, describeError, runBatch, runsOf, scenarioOf, Tally } from "./campaign.ts";
-import { generate } from "./fast-check.ts";
+import {
+  BatchCollector,
+  type BatchResult,
+  type CampaignPlan,
+  describeError,
+  runBatch,
+  runNumbersOf,
+  scenarioOf,
+} from "./campaign.ts";
+import { sampleArbitrary } from "./fast-check.ts";
 import { runScenario } from "./run.ts";
-import { property, TOY_PROFILE, toySuite } from "./testing.ts";
+import { TOY_PROFILE, toyProperty, toySuite } from "./testing.ts";
 
-const crashed = property("toy/crashed", "sometimes", ({ reach }) => ({ onCrash: () => reach() }));
+const crashed = toyProperty("toy/crashed", "sometimes", ({ reach }) => ({ onCrash: () => reach() }));
 /** Violated by a put of a value in a range. */
 function noneIn(id: string, min: number, max: number) {
-  return property(id, "always", ({ violate }) => ({
+  return toyProperty(id, "always", ({ violate }) => ({
     onRequest: (_process, _id, { n }) => n >= min && n <= max && violate(`${n} was put`),
   }));
 }
@@ -17,13 +25,13 @@ function noneIn(id: string, min: number, max: number) {
 const suite = toySuite([noneIn("toy/high", 90, 99), noneIn("toy/low", 40, 45), crashed]);
 const PLAN: CampaignPlan = { suite: "toy", profile: TOY_PROFILE, seed: 4, runs: 40, shard: { index: 0, of: 1 } };
 
-function tallyOf(batches: readonly BatchResult[]): Tally {
-  const tally = new Tally();
+function tallyOf(batches: readonly BatchResult[]): BatchCollector {
+  const tally = new BatchCollector();
   for (const batch of batches) tally.add(batch);
   return tally;
 }
 
-function told(tally: Tally) {
+function told(tally: BatchCollector) {
   const { sums, violations, unknown, faults } = tally;
   return { sums, violations, unknown, faults, hash: tally.hash() };
 }
@@ -32,7 +40,7 @@ describe("the runs of a campaign", () => {
   test.prop([fc.nat({ max: 200 }), fc.integer({ min: 1, max: 9 })], { seed: 1 })(
     "are spread over the shards, each made by one of them",
     (runs, of) => {
-      const shards = Array.from({ length: of }, (_, index) => runsOf({ ...PLAN, runs, shard: { index, of } }));
+      const shards = Array.from({ length: of }, (_, index) => runNumbersOf({ ...PLAN, runs, shard: { index, of } }));
       expect(shards.flat().sort((a, b) => a - b)).toEqual(Array.from({ length: runs }, (_, run) => run));
       for (const shard of shards) {
         expect(Math.abs(shard.length - runs / of)).toBeLessThan(1);
@@ -74,7 +82,7 @@ describe("the runs of a campaign", () => {
 });
 
 describe("a campaign", () => {
-  const whole = told(tallyOf([runBatch(suite, PLAN, runsOf(PLAN))]));
+  const whole = told(tallyOf([runBatch(suite, PLAN, runNumbersOf(PLAN))]));
 
   test("has violations and sums that the following tests can use", () => {
     expect(whole.sums).toMatchObject({ runs: 40, excused: 0 });
@@ -84,22 +92,25 @@ describe("a campaign", () => {
     expect(Object.keys(whole.sums.struck).sort()).toEqual(["crash", "pause", "storm"]);
   });
 
-  test.prop([fc.shuffledSubarray(runsOf(PLAN), { minLength: 40 }), fc.array(fc.nat({ max: 40 }), { maxLength: 5 })], {
-    seed: 1,
-    numRuns: 8,
-  })("gives the same result in any order and in any batches", (order, cuts) => {
+  test.prop(
+    [fc.shuffledSubarray(runNumbersOf(PLAN), { minLength: 40 }), fc.array(fc.nat({ max: 40 }), { maxLength: 5 })],
+    {
+      seed: 1,
+      numRuns: 8,
+    },
+  )("gives the same result in any order and in any batches", (order, cuts) => {
     const bounds = [0, ...cuts.sort((a, b) => a - b), 40];
     const batches = bounds.slice(1).map((end, i) => runBatch(suite, PLAN, order.slice(bounds[i], end)));
     expect(told(tallyOf(batches))).toEqual(whole);
   });
 
   test("gives the same result when it is split into shards", () => {
-    const shards = [2, 0, 1].map((index) => runBatch(suite, PLAN, runsOf({ ...PLAN, shard: { index, of: 3 } })));
+    const shards = [2, 0, 1].map((index) => runBatch(suite, PLAN, runNumbersOf({ ...PLAN, shard: { index, of: 3 } })));
     expect(told(tallyOf(shards))).toEqual(whole);
   });
 
   test("adds up the results of its runs", () => {
-    const results = runsOf(PLAN).map((run) => runScenario(suite, scenarioOf(suite, PLAN, run)));
+    const results = runNumbersOf(PLAN).map((run) => runScenario(suite, scenarioOf(suite, PLAN, run)));
     const sum = (of: (result: (typeof results)[number]) => number) => results.reduce((all, each) => all + of(each), 0);
     expect(whole.sums).toMatchObject({
       events: sum(({ events }) => events),
@@ -116,14 +127,14 @@ describe("a campaign", () => {
   });
 
   test("another seed, or one run less, gives another hash", () => {
-    const hash = (plan: CampaignPlan) => tallyOf([runBatch(suite, plan, runsOf(plan))]).hash();
+    const hash = (plan: CampaignPlan) => tallyOf([runBatch(suite, plan, runNumbersOf(plan))]).hash();
     expect(hash({ ...PLAN, seed: 5 })).not.toBe(whole.hash);
     expect(hash({ ...PLAN, runs: 39 })).not.toBe(whole.hash);
     expect(hash(PLAN)).toBe(whole.hash);
   });
 
   test("shows the first violation of each cause, in the order of the runs", () => {
-    const runs = [...runsOf(PLAN)].reverse();
+    const runs = [...runNumbersOf(PLAN)].reverse();
     const causes = tallyOf(runs.map((run) => runBatch(suite, PLAN, [run]))).causes();
     expect(causes).toHaveLength(2);
     for (const { first, occurrences } of causes) {
@@ -134,8 +145,8 @@ describe("a campaign", () => {
   });
 
   test("can keep only the first scenario of each cause, with the same causes and counts", () => {
-    const batches = [...runsOf(PLAN)].reverse().map((run) => runBatch(suite, PLAN, [run]));
-    const bounded = new Tally({ causesOnly: true });
+    const batches = [...runNumbersOf(PLAN)].reverse().map((run) => runBatch(suite, PLAN, [run]));
+    const bounded = new BatchCollector({ causesOnly: true });
     for (const batch of batches) bounded.add(batch);
     expect(bounded.violations).toHaveLength(2);
     expect(bounded.violationCount).toBe(whole.violations.length);
@@ -143,7 +154,7 @@ describe("a campaign", () => {
   });
 
   test("knows the first run that reached each situation and rule", () => {
-    const results = runsOf(PLAN).map((run) => runScenario(suite, scenarioOf(suite, PLAN, run)));
+    const results = runNumbersOf(PLAN).map((run) => runScenario(suite, scenarioOf(suite, PLAN, run)));
     expect(whole.sums.firstReached).toEqual({ "toy/crashed": results.findIndex(({ reached }) => reached.length > 0) });
     expect(whole.sums.firstRuns.beat).toEqual(
       whole.sums.coverage.beat!.map((_, column) =>
@@ -181,14 +192,14 @@ describe("a batch", () => {
   });
 
   test("a violation comes with the scenario that reproduces it", () => {
-    const { violations } = runBatch(suite, PLAN, runsOf(PLAN));
+    const { violations } = runBatch(suite, PLAN, runNumbersOf(PLAN));
     const { scenario, hash, events, violation } = violations[0]!;
     expect(runScenario(suite, scenario)).toMatchObject({ verdict: { kind: "violated", violation }, hash, events });
   });
 
   test("stops at a violation if asked to", () => {
-    const [first] = runBatch(suite, PLAN, runsOf(PLAN)).violations;
-    const stopped = runBatch(suite, PLAN, runsOf(PLAN), { stopAtViolation: true });
+    const [first] = runBatch(suite, PLAN, runNumbersOf(PLAN)).violations;
+    const stopped = runBatch(suite, PLAN, runNumbersOf(PLAN), { stopAtViolation: true });
     expect([stopped.violations.length, stopped.sums.runs]).toEqual([1, first!.run + 1]);
   });
 
@@ -205,7 +216,7 @@ describe("a batch", () => {
   });
 
   test("counts excused runs", () => {
-    const never = property("toy/never", "eventually", () => ({ pending: () => "never" }));
+    const never = toyProperty("toy/never", "eventually", () => ({ pending: () => "never" }));
     const excused = runBatch(toySuite([never], { excuse: () => "gone" }), PLAN, [0, 1, 2]);
     expect([excused.sums.excused, excused.violations]).toEqual([3, []]);
     expect(tallyOf([excused, excused]).sums.excused).toBe(6);
@@ -219,7 +230,7 @@ test("an error is described in one line, with its place", () => {
 
 test("generated values depend only on seed and number", () => {
   const numbers = (seed: number) =>
-    Array.from({ length: 20 }, (_, i) => generate(fc.tuple(fc.integer(), fc.integer()), seed, i).join());
+    Array.from({ length: 20 }, (_, i) => sampleArbitrary(fc.tuple(fc.integer(), fc.integer()), seed, i).join());
   expect(numbers(1)).toEqual(numbers(1));
   expect(new Set([...numbers(1), ...numbers(2)]).size).toBe(40);
 });

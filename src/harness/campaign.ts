@@ -1,10 +1,10 @@
-import { merge } from "./bugs.ts";
-import { causeOf, gistOf } from "./cause.ts";
-import { generate, seedOf } from "./fast-check.ts";
+import { mergeScenarioPart } from "./bugs.ts";
+import { causeKeyOf, normalizeMessage } from "./cause.ts";
+import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
 import { type RunResult, runScenario, type Violation } from "./run.ts";
 import { RunHashes } from "./run-hashes.ts";
 import type { Scenario } from "./scenario.ts";
-import { check } from "./schema.ts";
+import { validate } from "./schema.ts";
 import type { AnySuite, Profile } from "./suite.ts";
 
 /** Decides the runs of a campaign and their results, whatever the workers, the batches and their order. */
@@ -15,7 +15,7 @@ export interface CampaignPlan {
   readonly runs: number;
   /** If `of` machines share a campaign, this one makes the runs with `run % of === index`. */
   readonly shard: { readonly index: number; readonly of: number };
-  /** A part of a scenario that is merged into each generated one; see {@link merge}. */
+  /** A part of a scenario that is merged into each generated one; see {@link mergeScenarioPart}. */
   readonly focus?: Readonly<Record<string, unknown>>;
   /** The user's own objects that each generated run begins with. */
   readonly given?: readonly unknown[];
@@ -37,7 +37,7 @@ export interface KnownRun extends FoundViolation {
 }
 
 /** Sums over some runs. Several of them can be added up in any order. */
-export interface Sums {
+export interface RunTotals {
   runs: number;
   events: number;
   virtualUs: number;
@@ -60,7 +60,7 @@ export interface Sums {
 /** The results of some runs of a campaign. */
 export interface BatchResult {
   readonly hashes: readonly { readonly run: number; readonly hash: string }[];
-  readonly sums: Sums;
+  readonly sums: RunTotals;
   readonly violations: readonly FoundViolation[];
   /** Runs that violate a property only because of known findings. */
   readonly known: readonly KnownRun[];
@@ -75,7 +75,7 @@ export function runCount({ runs, shard }: CampaignPlan): number {
 }
 
 /** The numbers of a shard's runs: all of them, or `count` of them from position `first` on. */
-export function runsOf(plan: CampaignPlan, first = 0, count = runCount(plan) - first): number[] {
+export function runNumbersOf(plan: CampaignPlan, first = 0, count = runCount(plan) - first): number[] {
   const { index, of } = plan.shard;
   return Array.from({ length: count }, (_, i) => index + (first + i) * of);
 }
@@ -87,22 +87,22 @@ export function scenarioOf(
   run: number,
 ): Scenario {
   const scenario = {
-    ...generate(suite.arbitrary(plan.profile, plan.given), plan.seed, run),
-    seed: seedOf(plan.seed, run) >>> 0,
+    ...sampleArbitrary(suite.arbitrary(plan.profile, plan.given), plan.seed, run),
+    seed: runSeedOf(plan.seed, run) >>> 0,
   };
   return plan.focus === undefined ? scenario : focused(suite, scenario, plan.focus);
 }
 
 /** Merges a focus into a scenario. Fields that the focus leaves out get their defaults, as in a file. */
 function focused(suite: AnySuite, scenario: Scenario, focus: Readonly<Record<string, unknown>>): Scenario {
-  const checked = check(suite.schema, merge(scenario, focus));
+  const checked = validate(suite.schema, mergeScenarioPart(scenario, focus));
   if (checked.kind === "fits") return checked.value as Scenario;
   throw new Error(
     `a scenario does not fit the suite's schema after merging the focus: ${JSON.stringify(checked.flaws)}`,
   );
 }
 
-export interface BatchOptions {
+export interface RunBatchOptions {
   /** Called before each run, so that the run is known if the worker dies. */
   readonly onRun?: (run: number) => void;
   /** Whether to stop after a run that violates a property. */
@@ -114,9 +114,9 @@ export function runBatch(
   suite: AnySuite,
   plan: CampaignPlan,
   runs: readonly number[],
-  { onRun, stopAtViolation }: BatchOptions = {},
+  { onRun, stopAtViolation }: RunBatchOptions = {},
 ): BatchResult {
-  const sums = noSums();
+  const sums = emptyTotals();
   const hashes: { run: number; hash: string }[] = [];
   const violations: FoundViolation[] = [];
   const unknown: { run: number; reason: string }[] = [];
@@ -142,8 +142,8 @@ export function runBatch(
 /** The results of several batches as one. */
 export function joinBatches(batches: readonly BatchResult[]): BatchResult {
   if (batches.length === 1) return batches[0]!;
-  const sums = noSums();
-  for (const batch of batches) addSums(sums, batch.sums);
+  const sums = emptyTotals();
+  for (const batch of batches) addTotals(sums, batch.sums);
   return {
     sums,
     hashes: batches.flatMap((batch) => batch.hashes),
@@ -175,8 +175,8 @@ export interface KnownRuns {
 }
 
 /** Collects the results of batches, which may come in any order. */
-export class Tally {
-  readonly sums: Sums = noSums();
+export class BatchCollector {
+  readonly sums: RunTotals = emptyTotals();
   /** The first run of each cause, for up to {@link CAUSES_MAX} causes of a property, in the order of the runs. */
   readonly #firsts: FoundViolation[] = [];
   /** In the order of the runs. */
@@ -206,17 +206,17 @@ export class Tally {
     this.unknown.sort((a, b) => a.run - b.run);
     this.faults.push(...batch.faults);
     this.faults.sort((a, b) => a.run - b.run);
-    addSums(this.sums, batch.sums);
+    addTotals(this.sums, batch.sums);
   }
 
   #addViolation(found: FoundViolation): void {
     const violations = this.#firsts;
     const { property } = found.violation;
-    const cause = causeOf(found.violation);
+    const cause = causeKeyOf(found.violation);
     const counts = this.#occurrences.get(property) ?? new Map<string, number>();
     this.#occurrences.set(property, counts.set(cause, (counts.get(cause) ?? 0) + 1));
     this.violationCount++;
-    const same = violations.findIndex(({ violation }) => causeOf(violation) === cause);
+    const same = violations.findIndex(({ violation }) => causeKeyOf(violation) === cause);
     if (same < 0) violations.push(found);
     else if (found.run < violations[same]!.run) violations[same] = found;
     violations.sort((a, b) => a.run - b.run);
@@ -247,11 +247,11 @@ export class Tally {
    * Groups the violations by cause, as far as causes can be told apart, in the order of their first runs. Beyond
    * {@link CAUSES_MAX} causes of one property, violations count towards its first.
    */
-  causes(): readonly Cause[] {
+  causes(): readonly ViolationGroup[] {
     return this.#firsts.map((first) => {
       const { property } = first.violation;
       const counts = this.#occurrences.get(property)!;
-      const countOf = ({ violation }: FoundViolation) => counts.get(causeOf(violation))!;
+      const countOf = ({ violation }: FoundViolation) => counts.get(causeKeyOf(violation))!;
       const [lowest, ...others] = this.#firsts.filter(({ violation }) => violation.property === property);
       if (first !== lowest) return { first, occurrences: countOf(first) };
       const sum = (numbers: readonly number[]) => numbers.reduce((total, number) => total + number, 0);
@@ -264,18 +264,18 @@ export class Tally {
 export const CAUSES_MAX = 5;
 
 /** Violations that seem to have the same cause. */
-export interface Cause {
+export interface ViolationGroup {
   readonly first: FoundViolation;
   readonly occurrences: number;
 }
 
-export function noSums(): Sums {
+export function emptyTotals(): RunTotals {
   const tables = { reached: {}, struck: {}, coverage: {}, firstReached: {}, firstRuns: {}, excuses: {} };
   return { runs: 0, events: 0, virtualUs: 0, excused: 0, ...tables };
 }
 
 /** @param run its number, if it is a generated run */
-export function addRun(sums: Sums, result: RunResult, run?: number): void {
+export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   sums.runs++;
   sums.events += result.events;
   sums.virtualUs += result.virtualUs;
@@ -293,11 +293,11 @@ export function addRun(sums: Sums, result: RunResult, run?: number): void {
   }
   if (result.excuse === null) return;
   sums.excused++;
-  const excuse = gistOf(result.excuse);
+  const excuse = normalizeMessage(result.excuse);
   sums.excuses[excuse] = (sums.excuses[excuse] ?? 0) + 1;
 }
 
-export function addSums(to: Sums, from: Sums): void {
+export function addTotals(to: RunTotals, from: RunTotals): void {
   to.runs += from.runs;
   to.events += from.events;
   to.virtualUs += from.virtualUs;
@@ -311,7 +311,7 @@ export function addSums(to: Sums, from: Sums): void {
 
 /** Keeps the lower run for each situation and for each cell of the coverage table. */
 export function addFirstRuns(
-  to: Pick<Sums, "firstReached" | "firstRuns">,
+  to: Pick<RunTotals, "firstReached" | "firstRuns">,
   from: {
     readonly firstReached?: Readonly<Record<string, number>> | undefined;
     readonly firstRuns?: Readonly<Record<string, readonly number[]>> | undefined;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { causeOf, gistOf } from "./cause.ts";
+import { causeKeyOf, normalizeMessage } from "./cause.ts";
 
 test.each([
   ["no quorum of m1, m2, m3 is left: m2, m3 are lost for good", "no quorum of … is left: … are lost for good"],
@@ -7,13 +7,13 @@ test.each([
   ['key "a b" has {"revision":3} at m1', "key … has … at …"],
   ["still pending 60 s after the heal: no leader", "still pending … s after the heal: no leader"],
 ])("the gist of %j", (text, gist) => {
-  expect(gistOf(text)).toBe(gist);
+  expect(normalizeMessage(text)).toBe(gist);
 });
 
 test("violations of one property have different causes if their explanations use different words", () => {
   const property = "raft/leader-is-elected";
   const [one, same, other] = ["m1 does not lead", "m2 does not lead", "m1 and m2 lead"].map((explanation) =>
-    causeOf({ property, explanation }),
+    causeKeyOf({ property, explanation }),
   );
   expect(one).toBe(same);
   expect(one).not.toBe(other);

@@ -1,5 +1,5 @@
 /** A sentence without its names and numbers: `m2 was removed` and `m3 was removed` both give `… was removed`. */
-export function gistOf(text: string): string {
+export function normalizeMessage(text: string): string {
   return text
     .replace(/"[^"]*"|\{.*\}|\[.*\]/g, "…")
     .replace(/[^\s,;:()]*[\d/][^\s,;:()]*/g, "…")
@@ -7,12 +7,12 @@ export function gistOf(text: string): string {
 }
 
 /** A key for the probable cause of a violation: the property and the gist of its explanation. */
-export function causeOf({
+export function causeKeyOf({
   property,
   explanation,
 }: {
   readonly property: string;
   readonly explanation: string;
 }): string {
-  return `${property}: ${gistOf(explanation)}`;
+  return `${property}: ${normalizeMessage(explanation)}`;
 }

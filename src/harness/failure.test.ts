@@ -1,19 +1,19 @@
 import { describe, expect, test } from "vitest";
 import type { TraceLine } from "../simulator/trace.ts";
-import { EVENT_HASHES_MAX, eventHashes, FAILURE_FORMAT, FailureSchema, FirstChange } from "./failure.ts";
+import { DivergenceFinder, EVENT_HASHES_MAX, eventHashes, FAILURE_FORMAT, FailureSchema } from "./failure.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
-import { check, renderPath } from "./schema.ts";
-import { puts, type ToyOperation, toyScenario, toySuite } from "./testing.ts";
+import { renderPath, validate } from "./schema.ts";
+import { type ToyOperation, toyPuts, toyScenario, toySuite } from "./testing.ts";
 
 const suite = toySuite([]);
 const scenario = toyScenario({
-  workload: puts(1, 2, 3, 4, 5),
+  workload: toyPuts(1, 2, 3, 4, 5),
   faults: [{ kind: "kill", atMs: 500, target: "t2", downMs: 100 }],
 });
 
 function firstChangeIn(recorded: string, run: Scenario): TraceLine | null {
-  const trace = new FirstChange(recorded);
+  const trace = new DivergenceFinder(recorded);
   runScenario(suite, run, { trace });
   return trace.end();
 }
@@ -59,7 +59,7 @@ describe("the first event that changed", () => {
   test("is the last event, if the run ends early", () => {
     const short = { ...scenario, phases: { ...scenario.phases, chaosMs: 0, settleMs: 100 } };
     expect(firstChangeIn(eventHashes(suite, scenario), short)).not.toBeNull();
-    expect(new FirstChange(eventHashes(suite, scenario)).end()).toBeNull();
+    expect(new DivergenceFinder(eventHashes(suite, scenario)).end()).toBeNull();
   });
 
   test("is one of the recorded events, because later ones are unknown", () => {
@@ -96,9 +96,9 @@ describe("a failure file", () => {
   };
 
   test("survives being written and read", () => {
-    expect(check(FailureSchema, JSON.parse(JSON.stringify(failure)))).toEqual({ kind: "fits", value: failure });
+    expect(validate(FailureSchema, JSON.parse(JSON.stringify(failure)))).toEqual({ kind: "fits", value: failure });
     const plain = { ...failure, origin: null, original: null, shrinking: null, bug: "vote-twice" };
-    expect(check(FailureSchema, plain).kind).toBe("fits");
+    expect(validate(FailureSchema, plain).kind).toBe("fits");
   });
 
   test.each([
@@ -108,7 +108,7 @@ describe("a failure file", () => {
     [{ original: { scenario } }, "original.traceHash"],
     [{ signature: "x" }, "signature"],
   ])("with %o is flawed there", (part, place) => {
-    const checked = check(FailureSchema, { ...failure, ...part });
+    const checked = validate(FailureSchema, { ...failure, ...part });
     expect(checked.kind === "flawed" && renderPath(checked.flaws[0]!.path)).toBe(place);
   });
 });

@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
-import { lineOf, type TraceEntry, type TraceLine, type TraceSink } from "../simulator/trace.ts";
+import { type TraceEntry, type TraceLine, type TraceSink, traceLineOf } from "../simulator/trace.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
-import { described, whole } from "./schema.ts";
+import { described, integer } from "./schema.ts";
 import type { AnySuite } from "./suite.ts";
 
 /** The version of the format of failure files. */
@@ -22,13 +22,13 @@ export const FailureSchema = Schema.Struct({
   explanation: Schema.String,
   evidence: Schema.Record(Schema.String, Schema.Unknown),
   origin: described(
-    Schema.NullOr(Schema.Struct({ seed: Schema.Number, profile: Schema.String, run: whole(0, 1e15) })),
+    Schema.NullOr(Schema.Struct({ seed: Schema.Number, profile: Schema.String, run: integer(0, 1e15) })),
     "The campaign's seed and profile, and the run that failed; null for a scenario file.",
   ),
   scenario: described(Schema.Unknown, "The scenario to replay: the shrunk one, if it was shrunk."),
   traceHash: Schema.String,
-  events: whole(0, 1e15),
-  atUs: described(whole(0, 1e15), "Virtual time of the violation, in microseconds."),
+  events: integer(0, 1e15),
+  atUs: described(integer(0, 1e15), "Virtual time of the violation, in microseconds."),
   eventHashes: described(
     Schema.String,
     "The rolling hash after each of the first 5,000 events, 8 hexadecimal digits each.",
@@ -38,7 +38,7 @@ export const FailureSchema = Schema.Struct({
       Schema.Struct({
         scenario: Schema.Unknown,
         traceHash: Schema.String,
-        events: whole(0, 1e15),
+        events: integer(0, 1e15),
         explanation: Schema.String,
       }),
     ),
@@ -47,8 +47,8 @@ export const FailureSchema = Schema.Struct({
   shrinking: described(
     Schema.NullOr(
       Schema.Struct({
-        executions: whole(1, 1e9),
-        events: whole(0, 1e15),
+        executions: integer(1, 1e9),
+        events: integer(0, 1e15),
         seconds: Schema.Number,
         exhausted: Schema.Boolean,
       }),
@@ -82,7 +82,7 @@ export function eventHashes(suite: AnySuite, scenario: Scenario): string {
 }
 
 /** Looks in a run for the first event whose hash differs from the recorded one. */
-export class FirstChange implements TraceSink {
+export class DivergenceFinder implements TraceSink {
   readonly #recorded: string;
   /** The next event to compare with the recorded one. */
   #next = 0;
@@ -105,7 +105,7 @@ export class FirstChange implements TraceSink {
   end(): TraceLine | null {
     if (this.#last !== null) this.#compare(this.#last);
     // The run ended before an event that was recorded.
-    if (this.#next * 8 < this.#recorded.length && this.#last !== null) this.#found ??= lineOf(this.#last);
+    if (this.#next * 8 < this.#recorded.length && this.#last !== null) this.#found ??= traceLineOf(this.#last);
     return this.#found;
   }
 
@@ -116,7 +116,7 @@ export class FirstChange implements TraceSink {
       const was = this.#recorded.slice(this.#next * 8, this.#next * 8 + 8);
       const is = this.#next < event ? "--------" : hash.toString(16).padStart(8, "0");
       if (was === is) continue;
-      this.#found = lineOf(entry);
+      this.#found = traceLineOf(entry);
       this.#next = Number.POSITIVE_INFINITY;
     }
   }

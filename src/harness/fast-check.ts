@@ -8,13 +8,13 @@ export type { Arbitrary } from "fast-check";
 export { fc };
 
 /** The value of an arbitrary for a seed and a number. It is the same on every machine, for one version of fast-check. */
-export function generate<T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number): T {
-  const [value] = fc.sample(arbitrary, { seed: seedOf(seed, index), numRuns: 1 });
+export function sampleArbitrary<T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number): T {
+  const [value] = fc.sample(arbitrary, { seed: runSeedOf(seed, index), numRuns: 1 });
   return value!;
 }
 
 /** The seed of a run. No two runs of a campaign share one, up to 2^32 runs. */
-export function seedOf(seed: number, index: number): number {
+export function runSeedOf(seed: number, index: number): number {
   return mix(mix(seed ^ 0x5bd1e995) + index) | 0;
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { explain, type Suspect } from "./known-findings.ts";
+import { attributeToFindings, type CandidateFinding } from "./known-findings.ts";
 import type { RunResult } from "./run.ts";
 
 /** Two bugs break `first`, one of them and another break `second`; nothing is known of `third`. */
-const FINDINGS: readonly Suspect[] = [
+const FINDINGS: readonly CandidateFinding[] = [
   { id: "a", properties: ["first"] },
   { id: "b", properties: ["first", "second"] },
   { id: "c", properties: ["second"] },
@@ -16,7 +16,7 @@ const FINDINGS: readonly Suspect[] = [
  */
 async function explained(flaws: readonly (readonly [property: string, fixes: string])[], isLiveness = false) {
   const tried: string[] = [];
-  const findings = await explain({ property: "first" }, isLiveness, FINDINGS, async (ids) => {
+  const findings = await attributeToFindings({ property: "first" }, isLiveness, FINDINGS, async (ids) => {
     tried.push(ids.join(""));
     const left = flaws.find(([, fixes]) => fixes === "" || [...fixes].some((id) => !ids.includes(id)));
     const verdict = left === undefined ? { kind: "holds" } : { kind: "violated", violation: { property: left[0] } };

@@ -25,13 +25,13 @@ export const FindingSchema = Schema.Struct({
 
 export type Finding = typeof FindingSchema.Type;
 
-export type Suspect = Pick<Finding, "id" | "properties">;
+export type CandidateFinding = Pick<Finding, "id" | "properties">;
 
 /** Runs the scenario again with the fixes of some findings. Null if these fixes cannot be combined. */
-export type RunFixed = (ids: readonly string[]) => Promise<RunResult | null>;
+export type RunWithFixes = (ids: readonly string[]) => Promise<RunResult | null>;
 
 /** The findings that may violate a property. */
-export function suspectsOf<S extends Suspect>(findings: readonly S[], property: string): readonly S[] {
+export function candidateFindings<S extends CandidateFinding>(findings: readonly S[], property: string): readonly S[] {
   return findings.filter(({ properties }) => properties.includes(property));
 }
 
@@ -44,15 +44,15 @@ export function suspectsOf<S extends Suspect>(findings: readonly S[], property: 
  *
  * @param isLiveness whether the violation was found after the faults had stopped; a run that is excused then proves nothing
  */
-export async function explain(
+export async function attributeToFindings(
   { property }: Pick<Violation, "property">,
   isLiveness: boolean,
-  findings: readonly Suspect[],
-  runFixed: RunFixed,
+  findings: readonly CandidateFinding[],
+  runFixed: RunWithFixes,
 ): Promise<readonly string[] | null> {
-  const suspects = suspectsOf(findings, property).map(({ id }) => id);
+  const suspects = candidateFindings(findings, property).map(({ id }) => id);
   if (suspects.length === 0) return null;
-  const holds = (result: RunResult | null) => result !== null && isMended(result, isLiveness);
+  const holds = (result: RunResult | null) => result !== null && isFixed(result, isLiveness);
   let left: RunResult | null = null;
   for (const id of suspects) {
     left = await runFixed([id]);
@@ -64,7 +64,7 @@ export async function explain(
     tried = together.length;
     if (holds(left)) break;
     if (left?.verdict.kind !== "violated") return null;
-    const next = suspectsOf(findings, left.verdict.violation.property).map(({ id }) => id);
+    const next = candidateFindings(findings, left.verdict.violation.property).map(({ id }) => id);
     const more = next.filter((id) => !together.includes(id));
     if (more.length === 0) return null;
     together = [...together, ...more];
@@ -77,6 +77,6 @@ export async function explain(
 }
 
 /** Whether the run with a fix proves that the fix works. */
-export function isMended({ verdict, excuse }: RunResult, isLiveness: boolean): boolean {
+export function isFixed({ verdict, excuse }: RunResult, isLiveness: boolean): boolean {
   return verdict.kind === "holds" && !(isLiveness && excuse !== null);
 }

@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import { FileCoverageSchema } from "./code-coverage.ts";
-import { defaulting, described } from "./schema.ts";
+import { described, withDefault } from "./schema.ts";
 
 const Count = Schema.Int;
 
@@ -89,7 +89,7 @@ export const SuiteResultSchema = Schema.Struct({
   wallSeconds: Schema.Number,
   eventsPerSecond: Schema.Number,
   violations: Schema.Array(ViolationSchema),
-  knownFindings: defaulting(Schema.Array(KnownFindingSchema), []),
+  knownFindings: withDefault(Schema.Array(KnownFindingSchema), []),
   unknown: Schema.Array(
     Schema.Struct({
       run: Schema.NullOr(Count),
@@ -108,7 +108,7 @@ export const SuiteResultSchema = Schema.Struct({
     Count,
     "How many runs did not have to meet liveness properties, because their faults explain why the system did not come to rest.",
   ),
-  excuses: defaulting(
+  excuses: withDefault(
     Schema.Record(Schema.String, Count),
     {},
     "The same runs by explanation, with … in place of names and numbers.",
@@ -187,7 +187,7 @@ export const CampaignResultSchema = Schema.Struct({
   wallSeconds: Schema.Number,
   eventsPerSecond: Schema.Number,
   violations: Schema.Array(Schema.Struct({ ...ViolationSchema.fields, suite: Schema.String })),
-  knownFindings: defaulting(Schema.Array(Schema.Struct({ ...KnownFindingSchema.fields, suite: Schema.String })), []),
+  knownFindings: withDefault(Schema.Array(Schema.Struct({ ...KnownFindingSchema.fields, suite: Schema.String })), []),
   reached: Schema.Record(Schema.String, Count),
   hash: described(
     Schema.String,
@@ -213,7 +213,7 @@ export const CampaignResultSchema = Schema.Struct({
         run: Schema.NullOr(Count),
         seed: Count,
         message: described(Schema.String, "What happened, followed by the stack."),
-        replay: defaulting(Schema.NullOr(Schema.String), null, "The command that shows where it happens."),
+        replay: withDefault(Schema.NullOr(Schema.String), null, "The command that shows where it happens."),
       }),
     ),
     "Errors of seatrial itself or of a model, such as a worker that died, with the run that it was making.",

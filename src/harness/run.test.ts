@@ -3,11 +3,11 @@ import type { Property } from "../checkers/property.ts";
 import type { ToyTypes } from "../simulator/testing.ts";
 import { TraceRecorder } from "../simulator/trace.ts";
 import { type RunOptions, requestId, runInSlices, runScenario, type Verdict } from "./run.ts";
-import { neverAllOf, property, puts, type ToySuite, toyScenario, toySuite } from "./testing.ts";
+import { neverAllOf, type ToySuite, toyProperty, toyPuts, toyScenario, toySuite } from "./testing.ts";
 
 /** Pending as long as `reason` gives one. Time in milliseconds. */
 function eventually(id: string, reason: (nowMs: number) => string | null): Property<ToyTypes> {
-  return property(id, "eventually", ({ now }) => ({ pending: () => reason(now() / 1000) }));
+  return toyProperty(id, "eventually", ({ now }) => ({ pending: () => reason(now() / 1000) }));
 }
 
 function violation(verdict: Verdict) {
@@ -15,7 +15,7 @@ function violation(verdict: Verdict) {
 }
 
 describe("a property that cannot be decided", () => {
-  const undecided = property("toy/open", "always", (context) => ({
+  const undecided = toyProperty("toy/open", "always", (context) => ({
     atEnd() {
       context.undecided("too many orders");
       context.undecided("and more");
@@ -28,7 +28,7 @@ describe("a property that cannot be decided", () => {
   });
 
   test("does not hide a later violation", () => {
-    const violated = property("toy/bad", "always", (context) => ({ atEnd: () => context.violate("bad") }));
+    const violated = toyProperty("toy/bad", "always", (context) => ({ atEnd: () => context.violate("bad") }));
     const { verdict } = runScenario(toySuite([undecided, violated]), toyScenario());
     expect(violation(verdict)?.explanation).toBe("bad");
   });
@@ -85,7 +85,7 @@ describe("a run that holds", () => {
 
   test("lists reached properties by name, and counts the faults that struck", () => {
     const sometimes = (id: string, reached: boolean) =>
-      property(id, "sometimes", ({ reach }) => ({ onFault: () => reached && reach() }));
+      toyProperty(id, "sometimes", ({ reach }) => ({ onFault: () => reached && reach() }));
     const result = runScenario(
       toySuite([sometimes("toy/b", true), sometimes("toy/a", true), sometimes("toy/never", false)]),
       toyScenario({
@@ -105,7 +105,7 @@ describe("a run that holds", () => {
 
 describe("a violation", () => {
   test("has property, explanation, evidence, event and time, and ends the run", () => {
-    const scenario = toyScenario({ workload: puts(1, 2, 3, 4) });
+    const scenario = toyScenario({ workload: toyPuts(1, 2, 3, 4) });
     const result = runScenario(toySuite([neverAllOf("toy/three", [3])]), scenario);
     // 20 ms: the first beat is at 50 ms, so only the workload has happened. The request itself is not yet an event.
     expect(result.verdict).toEqual({
@@ -124,7 +124,7 @@ describe("a violation", () => {
   test("is the first one, even if others follow at the same event", () => {
     const [one, two] = [neverAllOf("toy/one", [2]), neverAllOf("toy/two", [2])];
     const never = eventually("toy/never", () => "never");
-    const scenario = toyScenario({ workload: puts(1, 2) });
+    const scenario = toyScenario({ workload: toyPuts(1, 2) });
     const first = (...properties: Property<ToyTypes>[]) =>
       violation(runScenario(toySuite(properties), scenario).verdict)?.property;
     expect([first(one, two, never), first(never, two, one)]).toEqual(["toy/one", "toy/two"]);
@@ -150,13 +150,13 @@ describe("a violation", () => {
 
   test("may be found by the final checks, if there was none before", () => {
     const ends: string[] = [];
-    const atEnd = property("toy/end", "always", ({ violate }) => ({
+    const atEnd = toyProperty("toy/end", "always", ({ violate }) => ({
       atEnd: () => {
         ends.push("asked");
         violate("at the end");
       },
     }));
-    const scenario = toyScenario({ workload: puts(1) });
+    const scenario = toyScenario({ workload: toyPuts(1) });
     expect(violation(runScenario(toySuite([atEnd]), scenario).verdict)).toMatchObject({
       property: "toy/end",
       atUs: 2_500_000,
@@ -168,13 +168,13 @@ describe("a violation", () => {
   });
 
   test("at the start ends the run before anything happens", () => {
-    const boot = property("toy/boot", "always", ({ violate }) => ({ onBoot: () => violate("started") }));
+    const boot = toyProperty("toy/boot", "always", ({ violate }) => ({ onBoot: () => violate("started") }));
     expect(runScenario(toySuite([boot]), toyScenario())).toMatchObject({ events: 0, virtualUs: 0 });
   });
 
   test("of an unwatched property does not count", () => {
     const suite = toySuite([neverAllOf("toy/one", [1]), neverAllOf("toy/two", [2])]);
-    const scenario = toyScenario({ workload: puts(1, 2) });
+    const scenario = toyScenario({ workload: toyPuts(1, 2) });
     const property = (ids: string[]) => violation(runScenario(suite, scenario, { properties: ids }).verdict)?.property;
     expect([property(["toy/two"]), property([]), property(["toy/one", "toy/two"])]).toEqual([
       "toy/two",
@@ -197,7 +197,7 @@ describe("a run that is not decided", () => {
   });
 
   test("is violated if it found a violation before the limit", () => {
-    const scenario = toyScenario({ workload: puts(1) });
+    const scenario = toyScenario({ workload: toyPuts(1) });
     const result = runScenario(toySuite([neverAllOf("toy/one", [1])]), scenario, { eventsMax: 1 });
     expect(result.verdict.kind).toBe("violated");
   });
@@ -219,11 +219,11 @@ describe("an excuse", () => {
     const suite = toySuite([], { excuse: () => "always" });
     expect(runScenario(suite, toyScenario()).excuse).toBeNull();
     const unsafe = toySuite([never, neverAllOf("toy/one", [1])], { excuse: () => "always" });
-    expect(violation(runScenario(unsafe, toyScenario({ workload: puts(1) })).verdict)?.property).toBe("toy/one");
+    expect(violation(runScenario(unsafe, toyScenario({ workload: toyPuts(1) })).verdict)?.property).toBe("toy/one");
   });
 
   test("does not skip the final checks", () => {
-    const atEnd = property("toy/end", "always", ({ violate }) => ({ atEnd: () => violate("lost") }));
+    const atEnd = toyProperty("toy/end", "always", ({ violate }) => ({ atEnd: () => violate("lost") }));
     const result = runScenario(toySuite([never, atEnd], { excuse: () => "gone" }), toyScenario());
     expect(violation(result.verdict)?.property).toBe("toy/end");
   });
@@ -233,10 +233,10 @@ describe("the phases", () => {
   test("each operation comes at its time, with its place in the workload, after faults of the same time", () => {
     const told: string[] = [];
     const suite = toySuite(
-      [property("toy/x", "always", ({ now }) => ({ onFault: (kind) => told.push(`${now()} ${kind}`) }))],
+      [toyProperty("toy/x", "always", ({ now }) => ({ onFault: (kind) => told.push(`${now()} ${kind}`) }))],
       { perform: (world, { value }, index) => told.push(`${world.now} op ${index} ${value}`) },
     );
-    const [one, two] = puts(10, 20);
+    const [one, two] = toyPuts(10, 20);
     runScenario(
       suite,
       toyScenario({
@@ -273,7 +273,7 @@ describe("the phases", () => {
 
   test("the network is calm after the heal", () => {
     const lossy = { network: { latencyMinUs: 1000, latencyJitterUs: 0, loss: 1 } };
-    const first = property("toy/heard", "sometimes", ({ now, reach, violate }) => ({
+    const first = toyProperty("toy/heard", "sometimes", ({ now, reach, violate }) => ({
       onStep: (_process, _before, _after, input) => {
         if (input.kind !== "receive") return;
         reach();
@@ -298,7 +298,7 @@ describe("a run again", () => {
   const scenario = toyScenario({
     seed: 5,
     network: { latencyJitterUs: 20_000, loss: 0.1, duplicate: 0.1, reorder: 0.3 },
-    workload: puts(1, 2, 3, 4, 5, 6, 7, 8),
+    workload: toyPuts(1, 2, 3, 4, 5, 6, 7, 8),
     faults: [{ kind: "crash", atMs: 300, target: "t1", downMs: 100, torn: true }],
   });
   const suite = toySuite([]);

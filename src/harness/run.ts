@@ -2,12 +2,12 @@ import type { MachineTypes, Micros, RequestId } from "../../models/kernel/index.
 import type { Evidence, Monitor, Property } from "../checkers/property.ts";
 import { type Agenda, TimedAgenda } from "../simulator/agenda.ts";
 import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../simulator/chooser.ts";
-import { armPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
+import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
 import type { WorldEvent } from "../simulator/process.ts";
 import type { TraceSink } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
 import type { Scenario } from "./scenario.ts";
-import { type AnySuite, SETTLE } from "./suite.ts";
+import { type AnySuite, DEFAULT_SETTLE } from "./suite.ts";
 
 /** A property that did not hold in a run. */
 export interface Violation {
@@ -153,7 +153,7 @@ class Run<T extends MachineTypes> {
       world.schedule(Math.round(operation.atMs * 1000), () => {
         if (operation.on === undefined) this.#suite.perform(world, operation, index, null);
         else
-          armPoint(world, operation.on, (self) => {
+          armFaultPoint(world, operation.on, (self) => {
             // The process is in the middle of a step, so the request comes right after that.
             world.schedule(world.now, () => this.#suite.perform(world, operation, index, self));
           });
@@ -168,7 +168,7 @@ class Run<T extends MachineTypes> {
     const { stayDown, stayApart } = this.#scenario.phases;
     this.#faults.heal(stayDown, stayApart);
     if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
-    const { pollMs, stayPolls } = this.#suite.settle ?? SETTLE;
+    const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
     const polls = Math.max(stayPolls, Math.ceil(this.#scenario.phases.settleMs / pollMs));
     let quiet = 0;
     let last: Pending | null = null;

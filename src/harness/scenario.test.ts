@@ -1,13 +1,13 @@
 import * as Schema from "effect/Schema";
 import { describe, expect, test } from "vitest";
 import { FAULT_KINDS } from "../simulator/faults.ts";
-import { generate } from "./fast-check.ts";
+import { sampleArbitrary } from "./fast-check.ts";
 import { ExpectationSchema, FaultSchema, ScheduleSchema, scenarioFields } from "./scenario.ts";
-import { check, renderPath } from "./schema.ts";
+import { renderPath, validate } from "./schema.ts";
 import { TOY_PROFILE, ToyScenarioSchema, toySuite } from "./testing.ts";
 
-function flaws(schema: Parameters<typeof check>[0], value: unknown): string[] {
-  const checked = check(schema, value);
+function flaws(schema: Parameters<typeof validate>[0], value: unknown): string[] {
+  const checked = validate(schema, value);
   return checked.kind === "fits" ? [] : checked.flaws.map(({ path, message }) => `${renderPath(path)}: ${message}`);
 }
 
@@ -35,7 +35,7 @@ const LEAST: Record<(typeof FAULT_KINDS)[number], object> = {
 describe("a fault", () => {
   test.each(FAULT_KINDS)("%s needs these fields, and strikes at the start by default", (kind) => {
     const least = { kind, ...LEAST[kind] };
-    expect(check(FaultSchema, least)).toMatchObject({ kind: "fits", value: { ...least, atMs: 0 } });
+    expect(validate(FaultSchema, least)).toMatchObject({ kind: "fits", value: { ...least, atMs: 0 } });
     for (const key of Object.keys(LEAST[kind])) {
       const { [key as never]: _, ...without } = least as Record<string, unknown>;
       expect(flaws(FaultSchema, without).join(), `${kind} without ${key}`).toMatch(new RegExp(`^${key}: `));
@@ -45,7 +45,7 @@ describe("a fault", () => {
 
   test("waits for a point, by default after the first effect of its kind", () => {
     const crash = { kind: "crash", target: "self", downMs: 5 };
-    expect(check(FaultSchema, { ...crash, on: { effect: "send" } })).toMatchObject({
+    expect(validate(FaultSchema, { ...crash, on: { effect: "send" } })).toMatchObject({
       value: { torn: false, on: { effect: "send", nth: 1, edge: "after" } },
     });
     expect(flaws(FaultSchema, { ...crash, on: { effect: "breathe" } }).join()).toMatch(/^on\.effect: /);
@@ -70,7 +70,7 @@ describe("a fault", () => {
 
 describe("a scenario", () => {
   test("has defaults for most fields", () => {
-    const checked = check(ToyScenarioSchema, { suite: "toy", system: { members: 3 }, phases: { chaosMs: 100 } });
+    const checked = validate(ToyScenarioSchema, { suite: "toy", system: { members: 3 }, phases: { chaosMs: 100 } });
     expect(checked).toMatchInlineSnapshot(`
       {
         "kind": "fits",
@@ -130,8 +130,11 @@ describe("a scenario", () => {
   test("that was generated fits its schema, which changes nothing, also after a JSON round trip", () => {
     const suite = toySuite([]);
     for (let index = 0; index < 100; index++) {
-      const scenario = generate(suite.arbitrary(TOY_PROFILE), 3, index);
-      expect(check(ToyScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({ kind: "fits", value: scenario });
+      const scenario = sampleArbitrary(suite.arbitrary(TOY_PROFILE), 3, index);
+      expect(validate(ToyScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
+        kind: "fits",
+        value: scenario,
+      });
     }
   });
 });
@@ -143,7 +146,7 @@ describe("a schedule", () => {
     { kind: "random", windowMs: 0 },
     { kind: "replay", windowMs: 20, choices: [0, 7, 12] },
   ])("$kind", (schedule) => {
-    expect(check(ScheduleSchema, schedule)).toEqual({ kind: "fits", value: schedule });
+    expect(validate(ScheduleSchema, schedule)).toEqual({ kind: "fits", value: schedule });
   });
 
   test("needs the fields of its kind", () => {
@@ -154,7 +157,7 @@ describe("a schedule", () => {
 });
 
 test("by default, a scenario is expected to hold", () => {
-  expect(check(ExpectationSchema, {})).toEqual({
+  expect(validate(ExpectationSchema, {})).toEqual({
     kind: "fits",
     value: { verdict: "holds", reached: [], notReached: [] },
   });

@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema";
 import { type FaultPointSpec, PointSchema } from "../simulator/fault-fields.ts";
 import { FaultSchema } from "../simulator/fault-kinds.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../simulator/profiles.ts";
-import { defaulting, described, Milliseconds, whole } from "./schema.ts";
+import { described, integer, Milliseconds, withDefault } from "./schema.ts";
 
 export { ClockProfileSchema, DiskProfileSchema, FaultSchema, NetworkProfileSchema, PointSchema };
 
@@ -20,11 +20,11 @@ export const ScheduleSchema = described(
       Schema.Struct({
         kind: Schema.Literal("pct"),
         depth: described(
-          whole(1, 20),
+          integer(1, 20),
           "The depth of the bugs to look for: how many events must be in a certain order.",
         ),
         ...window,
-        steps: described(whole(1, 10_000_000), "The expected number of choices, over which priorities change."),
+        steps: described(integer(1, 10_000_000), "The expected number of choices, over which priorities change."),
       }),
       "Probabilistic concurrency testing: links, timers and the scenario have random priorities, and a few of them change.",
     ),
@@ -33,7 +33,7 @@ export const ScheduleSchema = described(
       Schema.Struct({
         kind: Schema.Literal("replay"),
         ...window,
-        choices: described(Schema.Array(whole(0, 1_000_000)), "The lanes chosen in an earlier run, in order."),
+        choices: described(Schema.Array(integer(0, 1_000_000)), "The lanes chosen in an earlier run, in order."),
       }),
       "Each choice is the recorded one.",
     ),
@@ -43,7 +43,7 @@ export const ScheduleSchema = described(
 
 export const ExpectationSchema = described(
   Schema.Struct({
-    verdict: defaulting(Schema.Literals(["holds", "violated"]), "holds", "The verdict of the run."),
+    verdict: withDefault(Schema.Literals(["holds", "violated"]), "holds", "The verdict of the run."),
     property: Schema.optionalKey(
       described(Schema.String, "The id of the property that is violated, where the verdict is `violated`."),
     ),
@@ -56,8 +56,8 @@ export const ExpectationSchema = described(
     regressionOf: Schema.optionalKey(
       described(Schema.String, "The id of the property that the scenario violated when `replay --save` wrote it."),
     ),
-    reached: defaulting(Schema.Array(Schema.String), [], "The ids of `sometimes` properties that the run reaches."),
-    notReached: defaulting(
+    reached: withDefault(Schema.Array(Schema.String), [], "The ids of `sometimes` properties that the run reaches."),
+    notReached: withDefault(
       Schema.Array(Schema.String),
       [],
       "The ids of `sometimes` properties that the run does not reach.",
@@ -82,12 +82,12 @@ export function phasesSchema(settleMs: number) {
         Milliseconds,
         "How long faults and workload go on, in milliseconds. Then all faults end: the heal.",
       ),
-      settleMs: defaulting(
+      settleMs: withDefault(
         Milliseconds,
         settleMs,
         "How long after the heal everything that must eventually hold has to do so, in milliseconds.",
       ),
-      stayDown: defaulting(
+      stayDown: withDefault(
         Schema.Array(Schema.String),
         [],
         "Processes that do not start again at the heal. Only as many are lost as the system must survive the loss of.",
@@ -97,9 +97,9 @@ export function phasesSchema(settleMs: number) {
   );
 }
 
-/** A field for {@link phasesWithStayApart}. */
-export const StayApart = Schema.Struct({
-  stayApart: defaulting(
+/** A field for {@link phasesWithPartition}. */
+export const LastingPartition = Schema.Struct({
+  stayApart: withDefault(
     Schema.Array(Schema.String),
     [],
     "Processes that run and stay cut off from all others at the heal. Only as many are lost as the system must survive the loss of.",
@@ -107,8 +107,8 @@ export const StayApart = Schema.Struct({
 });
 
 /** {@link phasesSchema} for suites whose liveness properties ask nothing of processes that nobody can reach. */
-export function phasesWithStayApart(settleMs: number) {
-  return described(Schema.Struct({ ...phasesSchema(settleMs).fields, ...StayApart.fields }), PHASES);
+export function phasesWithPartition(settleMs: number) {
+  return described(Schema.Struct({ ...phasesSchema(settleMs).fields, ...LastingPartition.fields }), PHASES);
 }
 
 /** The fields that the scenarios of all suites share. A suite adds `system` and `workload`. */
@@ -118,16 +118,16 @@ export const scenarioFields = {
   module: Schema.optionalKey(
     described(Schema.String, "The file that defines the suite, from the top of the project, if it is not built in."),
   ),
-  seed: defaulting(
-    whole(-2_147_483_648, 4_294_967_295),
+  seed: withDefault(
+    integer(-2_147_483_648, 4_294_967_295),
     1,
     "Decides every random draw of the run, such as the latency of a message.",
   ),
-  schedule: defaulting(ScheduleSchema, { kind: "timed" }),
-  network: defaulting(NetworkProfileSchema, {}),
-  disk: defaulting(DiskProfileSchema, {}),
-  clock: defaulting(ClockProfileSchema, {}),
-  faults: defaulting(Schema.Array(FaultSchema), [], "The faults that strike during the chaos."),
+  schedule: withDefault(ScheduleSchema, { kind: "timed" }),
+  network: withDefault(NetworkProfileSchema, {}),
+  disk: withDefault(DiskProfileSchema, {}),
+  clock: withDefault(ClockProfileSchema, {}),
+  faults: withDefault(Schema.Array(FaultSchema), [], "The faults that strike during the chaos."),
   phases: phasesSchema(60_000),
   expect: Schema.optionalKey(ExpectationSchema),
 } as const;
@@ -146,7 +146,7 @@ export interface Operation {
 /** Everything that decides a run, as plain data. The same scenario gives the same trace hash on every machine. */
 export interface Scenario<Spec = unknown, Op extends Operation = Operation> extends Fields {
   /** `stayApart` is there only if the suite's schema has it. */
-  readonly phases: Fields["phases"] & Partial<typeof StayApart.Type>;
+  readonly phases: Fields["phases"] & Partial<typeof LastingPartition.Type>;
   readonly system: Spec;
   readonly workload: readonly Op[];
 }

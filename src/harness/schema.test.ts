@@ -1,24 +1,24 @@
 import { fc, test } from "@fast-check/vitest";
 import * as Schema from "effect/Schema";
 import { describe, expect } from "vitest";
-import { check, defaulting, Milliseconds, Rate, renderPath, whole, within } from "./schema.ts";
+import { integer, Milliseconds, numberIn, Probability, renderPath, validate, withDefault } from "./schema.ts";
 
 const Shape = Schema.Struct({
   name: Schema.String,
-  count: defaulting(whole(1, 10), 3),
-  inner: defaulting(Schema.Struct({ rate: defaulting(Rate, 0.5) }), {}),
-  list: defaulting(Schema.Array(Schema.Struct({ atMs: Milliseconds })), []),
+  count: withDefault(integer(1, 10), 3),
+  inner: withDefault(Schema.Struct({ rate: withDefault(Probability, 0.5) }), {}),
+  list: withDefault(Schema.Array(Schema.Struct({ atMs: Milliseconds })), []),
 });
 
 /** What is wrong, as lines of `path: message`. */
 function flaws(value: unknown): string[] {
-  const checked = check(Shape, value);
+  const checked = validate(Shape, value);
   return checked.kind === "fits" ? [] : checked.flaws.map(({ path, message }) => `${renderPath(path)}: ${message}`);
 }
 
 describe("check", () => {
   test("returns a value that fits, with defaults at every depth", () => {
-    expect(check(Shape, { name: "a" })).toEqual({
+    expect(validate(Shape, { name: "a" })).toEqual({
       kind: "fits",
       value: { name: "a", count: 3, inner: { rate: 0.5 }, list: [] },
     });
@@ -26,7 +26,7 @@ describe("check", () => {
 
   test("does not change its argument", () => {
     const given = Object.freeze({ name: "a", count: 4, list: Object.freeze([{ atMs: 1.5 }]) });
-    expect(check(Shape, given)).toMatchObject({ value: { count: 4, list: [{ atMs: 1.5 }] } });
+    expect(validate(Shape, given)).toMatchObject({ value: { count: 4, list: [{ atMs: 1.5 }] } });
     expect(Object.keys(given)).toEqual(["name", "count", "list"]);
   });
 
@@ -51,8 +51,8 @@ describe("check", () => {
   });
 
   test("the result fits again, and stays the same", () => {
-    const once = check(Shape, { name: "a", list: [{ atMs: 3 }] });
-    expect(once.kind === "fits" && check(Shape, once.value)).toEqual(once);
+    const once = validate(Shape, { name: "a", list: [{ atMs: 3 }] });
+    expect(once.kind === "fits" && validate(Shape, once.value)).toEqual(once);
   });
 });
 
@@ -70,13 +70,15 @@ describe("renderPath", () => {
 
 describe("numbers", () => {
   test.prop([fc.double()], { seed: 1, numRuns: 500 })("whole accepts only whole numbers of its range", (value) => {
-    expect(check(whole(-3, 3), value).kind).toBe(Number.isInteger(value) && Math.abs(value) <= 3 ? "fits" : "flawed");
+    expect(validate(integer(-3, 3), value).kind).toBe(
+      Number.isInteger(value) && Math.abs(value) <= 3 ? "fits" : "flawed",
+    );
   });
 
   test("ranges include both ends, and only numbers fit", () => {
-    const fits = (schema: Parameters<typeof check>[0], ...values: unknown[]) =>
-      values.map((value) => check(schema, value).kind === "fits");
-    expect(fits(whole(1, 3), 0, 1, 2.5, 3, 4, "2", Number.NaN)).toEqual([
+    const fits = (schema: Parameters<typeof validate>[0], ...values: unknown[]) =>
+      values.map((value) => validate(schema, value).kind === "fits");
+    expect(fits(integer(1, 3), 0, 1, 2.5, 3, 4, "2", Number.NaN)).toEqual([
       false,
       true,
       false,
@@ -85,14 +87,14 @@ describe("numbers", () => {
       false,
       false,
     ]);
-    expect(fits(within(0.5, 2), 0.49, 0.5, 2, 2.01, Number.POSITIVE_INFINITY)).toEqual([
+    expect(fits(numberIn(0.5, 2), 0.49, 0.5, 2, 2.01, Number.POSITIVE_INFINITY)).toEqual([
       false,
       true,
       true,
       false,
       false,
     ]);
-    expect(fits(Rate, -0.1, 0, 1, 1.1)).toEqual([false, true, true, false]);
+    expect(fits(Probability, -0.1, 0, 1, 1.1)).toEqual([false, true, true, false]);
     expect(fits(Milliseconds, -1, 0, 0.001, 604_800_000, 604_800_001)).toEqual([false, true, true, true, false]);
   });
 });

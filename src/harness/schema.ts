@@ -1,24 +1,24 @@
 import * as Schema from "effect/Schema";
 import * as SchemaIssue from "effect/SchemaIssue";
 
-export { defaulting, described, Milliseconds, Rate, whole, within } from "../simulator/schema.ts";
+export { described, integer, Milliseconds, numberIn, Probability, withDefault } from "../simulator/schema.ts";
 
 /** What is wrong with a value, and where. */
-export interface Flaw {
+export interface ValidationError {
   readonly path: readonly (string | number)[];
   /** What was expected. */
   readonly message: string;
 }
 
 /** A value that fits its schema, or its flaws. */
-export type Checked<T> =
+export type Validated<T> =
   | { readonly kind: "fits"; readonly value: T }
-  | { readonly kind: "flawed"; readonly flaws: readonly Flaw[] };
+  | { readonly kind: "flawed"; readonly flaws: readonly ValidationError[] };
 
 const format = SchemaIssue.makeFormatterStandardSchemaV1();
 
 /** Checks a value against a schema and fills in defaults. Finds all flaws; unknown fields are flaws, too. */
-export function check<S extends Schema.ConstraintDecoder<unknown>>(schema: S, value: unknown): Checked<S["Type"]> {
+export function validate<S extends Schema.ConstraintDecoder<unknown>>(schema: S, value: unknown): Validated<S["Type"]> {
   const result = Schema.decodeUnknownResult(schema, { errors: "all", onExcessProperty: "error" })(value);
   if (result._tag === "Success") return { kind: "fits", value: result.success };
   const flaws = format(result.failure.issue).issues.map(({ path, message }) => ({
@@ -29,12 +29,12 @@ export function check<S extends Schema.ConstraintDecoder<unknown>>(schema: S, va
 }
 
 /** The value with its defaults. Throws with all flaws if it does not fit; `what` says what the value is. */
-export function fitting<S extends Schema.ConstraintDecoder<unknown>>(
+export function decode<S extends Schema.ConstraintDecoder<unknown>>(
   schema: S,
   value: unknown,
   what: string,
 ): S["Type"] {
-  const checked = check(schema, value);
+  const checked = validate(schema, value);
   if (checked.kind === "flawed") throw new Error(`${what}: ${JSON.stringify(checked.flaws)}`);
   return checked.value;
 }

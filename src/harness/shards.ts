@@ -1,10 +1,10 @@
 import { hashTexts } from "../simulator/hash.ts";
 import { addFirstRuns } from "./campaign.ts";
-import { causeOf } from "./cause.ts";
+import { causeKeyOf } from "./cause.ts";
 import { type FileCoverage, mergeCodeCoverage } from "./code-coverage.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "./result.ts";
 import { sortedByKey } from "./suite-result.ts";
-import { decide } from "./verdict.ts";
+import { decideVerdict } from "./verdict.ts";
 
 type Verdict = CampaignResult["verdict"];
 
@@ -33,7 +33,7 @@ export function totalsOf(suites: readonly SuiteResult[]) {
  * @param parts in any order, each with `runHashes`. A part that ended early may lack suites
  * @throws SourceMismatchError if their coverage was measured on different sources
  */
-export function addedUp(parts: readonly CampaignResult[]): CampaignResult {
+export function mergeShards(parts: readonly CampaignResult[]): CampaignResult {
   const sorted = [...parts].sort((a, b) => a.shard.index - b.shard.index);
   const first = sorted[0]!;
   const names = [...new Set(sorted.flatMap(({ suites }) => suites.map(({ suite }) => suite)))];
@@ -45,7 +45,7 @@ export function addedUp(parts: readonly CampaignResult[]): CampaignResult {
   const missingParts = Array.from({ length: of }, (_, index) => ({ index, of })).filter(({ index }) =>
     sorted.every(({ shard }) => shard.index !== index),
   );
-  return decide({
+  return decideVerdict({
     ...first,
     ...totalsOf(suites),
     ...(missingParts.length > 0 && { missingParts }),
@@ -127,8 +127,8 @@ function hashIn(text: string): readonly [run: number, hash: string][] {
 function addedViolations(rows: readonly ViolationRow[]): readonly ViolationRow[] {
   const byCause = new Map<string, ViolationRow>();
   for (const row of [...rows].sort(byRun)) {
-    const before = byCause.get(causeOf(row));
-    byCause.set(causeOf(row), { ...(before ?? row), occurrences: (before?.occurrences ?? 0) + row.occurrences });
+    const before = byCause.get(causeKeyOf(row));
+    byCause.set(causeKeyOf(row), { ...(before ?? row), occurrences: (before?.occurrences ?? 0) + row.occurrences });
   }
   return [...byCause.values()];
 }

@@ -1,17 +1,17 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect } from "vitest";
-import { bits, streamKey } from "../simulator/random.ts";
-import { generate } from "./fast-check.ts";
+import { randomBits, streamKey } from "../simulator/random.ts";
+import { sampleArbitrary } from "./fast-check.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import { reduceList, SHRINK_BUDGET, shrink } from "./shrink.ts";
-import { neverAllOf, property, puts, TOY_PROFILE, type ToyScenario, toyScenario, toySuite } from "./testing.ts";
+import { neverAllOf, TOY_PROFILE, type ToyScenario, toyProperty, toyPuts, toyScenario, toySuite } from "./testing.ts";
 
 /** Some numbers below 200, drawn. */
 function drawn(count: number, seed: number): Set<number> {
   const key = streamKey(seed, "matter");
   const chosen = new Set<number>();
-  for (let i = 0; chosen.size < count; i++) chosen.add((bits(key, i, 0) >>> 0) % 200);
+  for (let i = 0; chosen.size < count; i++) chosen.add((randomBits(key, i, 0) >>> 0) % 200);
   return chosen;
 }
 
@@ -74,7 +74,7 @@ describe("shrink", () => {
     const suite = toySuite([neverAllOf("toy/all", matter)]);
     const scenario = toyScenario({
       system: { members: 1 },
-      workload: puts(...Array.from({ length: 200 }, (_, i) => i)),
+      workload: toyPuts(...Array.from({ length: 200 }, (_, i) => i)),
       phases: { chaosMs: 3000 },
     });
     // Times are round already, so that what is left to pay for is the list.
@@ -90,7 +90,7 @@ describe("shrink", () => {
     const suite = toySuite([neverAllOf("toy/seven", [7])]);
     // The same property fails without 3, but for another cause.
     const isSameCause = (scenario: Scenario) => values(scenario).includes(3);
-    const scenario = toyScenario({ workload: puts(1, 2, 3, 4, 7) });
+    const scenario = toyScenario({ workload: toyPuts(1, 2, 3, 4, 7) });
     const shrunk = shrink(suite, scenario, SHRINK_BUDGET, isSameCause);
     expect(values(shrunk.scenario)).toEqual([3, 7]);
     expect(shrunk.executions).toBeGreaterThan(shrink(suite, scenario).executions);
@@ -98,7 +98,7 @@ describe("shrink", () => {
 
   test("keeps the property: a simpler scenario that violates another one does not count", () => {
     const seven = neverAllOf("toy/seven", [7]);
-    const other = property("toy/other", "always", ({ violate }) => {
+    const other = toyProperty("toy/other", "always", ({ violate }) => {
       const seen = new Set<number>();
       return {
         onRequest: (_process, _id, { n }) => {
@@ -108,10 +108,10 @@ describe("shrink", () => {
       };
     });
     const suite = toySuite([seven, other]);
-    const both = toyScenario({ workload: puts(1, 2, 3, 4, 7) });
+    const both = toyScenario({ workload: toyPuts(1, 2, 3, 4, 7) });
     expect(values(shrink(suite, both).scenario)).toEqual([7]);
     // 7 does no harm before a third value: 3 is needed, and so 1 is, lest the other property fails.
-    const third = property("toy/third", "always", ({ violate }) => {
+    const third = toyProperty("toy/third", "always", ({ violate }) => {
       const seen = new Set<number>();
       return {
         onRequest: (_process, _id, { n }) => {
@@ -126,7 +126,7 @@ describe("shrink", () => {
 
   test("first removes everything after the violation, in one execution", () => {
     const scenario = toyScenario({
-      workload: puts(...Array.from({ length: 100 }, (_, i) => i)),
+      workload: toyPuts(...Array.from({ length: 100 }, (_, i) => i)),
       faults: [{ kind: "storm", atMs: 800, durationMs: 10 }],
       phases: { chaosMs: 5000 },
     });
@@ -138,7 +138,7 @@ describe("shrink", () => {
   });
 
   test("ends the chaos soon after the last action, if the violation comes at the end of the run", () => {
-    const never = property("toy/never", "eventually", () => {
+    const never = toyProperty("toy/never", "eventually", () => {
       let put = false;
       return {
         onRequest: (_process, _id, { n }) => {
@@ -147,7 +147,7 @@ describe("shrink", () => {
         pending: () => (put ? "3 was put" : null),
       };
     });
-    const scenario = toyScenario({ workload: puts(1, 2, 3), phases: { chaosMs: 3000, settleMs: 2000 } });
+    const scenario = toyScenario({ workload: toyPuts(1, 2, 3), phases: { chaosMs: 3000, settleMs: 2000 } });
     const shrunk = shrink(toySuite([never]), scenario);
     expect(values(shrunk.scenario)).toEqual([3]);
     expect(shrunk.scenario.phases.chaosMs).toBe(100);
@@ -183,7 +183,7 @@ describe("shrink", () => {
 
   test("makes each time as round as possible", () => {
     // Not before 400 ms; and 20 puts or more.
-    const late = property("toy/late", "always", ({ violate, now }) => {
+    const late = toyProperty("toy/late", "always", ({ violate, now }) => {
       let count = 0;
       return { onRequest: () => ++count >= 20 && now() >= 400_000 && violate("20 late puts") };
     });
@@ -195,7 +195,7 @@ describe("shrink", () => {
   test("stays within its budgets, and says if one ran out", () => {
     const matter = [...drawn(10, 3)];
     const suite = toySuite([neverAllOf("toy/all", matter)]);
-    const scenario = toyScenario({ workload: puts(...Array.from({ length: 200 }, (_, i) => i)) });
+    const scenario = toyScenario({ workload: toyPuts(...Array.from({ length: 200 }, (_, i) => i)) });
     const few = shrink(
       suite,
       { ...scenario, phases: { ...scenario.phases, chaosMs: 3000 } },
@@ -220,7 +220,7 @@ describe("shrink", () => {
         return toySuite([]).system(scenario);
       },
     });
-    expect(shrink(suite, toyScenario({ system: { members: 2 }, workload: puts(1) })).scenario.system).toMatchObject({
+    expect(shrink(suite, toyScenario({ system: { members: 2 }, workload: toyPuts(1) })).scenario.system).toMatchObject({
       members: 2,
     });
   });
@@ -230,7 +230,7 @@ describe("shrink", () => {
   });
 
   test("of generated scenarios: the result fails again, is never larger, and needs each of its actions", () => {
-    const crashed = property("toy/crashed", "always", ({ violate }) => {
+    const crashed = toyProperty("toy/crashed", "always", ({ violate }) => {
       const crashed = new Set<string>();
       return {
         onCrash: ({ id }) => crashed.add(id),
@@ -240,7 +240,7 @@ describe("shrink", () => {
     const suite = toySuite([crashed]);
     let found = 0;
     for (let index = 0; index < 200 && found < 12; index++) {
-      const scenario = generate(suite.arbitrary(TOY_PROFILE), 1, index);
+      const scenario = sampleArbitrary(suite.arbitrary(TOY_PROFILE), 1, index);
       const { verdict, hash } = runScenario(suite, scenario);
       if (verdict.kind !== "violated") continue;
       found++;
@@ -257,7 +257,7 @@ describe("shrink", () => {
 
   test("gives the same result each time", () => {
     const suite = toySuite([neverAllOf("toy/all", [3, 30])]);
-    const scenario = toyScenario({ workload: puts(...Array.from({ length: 50 }, (_, i) => i)) });
+    const scenario = toyScenario({ workload: toyPuts(...Array.from({ length: 50 }, (_, i) => i)) });
     expect(shrink(suite, scenario)).toEqual(shrink(suite, scenario));
   });
 });
@@ -265,7 +265,7 @@ describe("shrink", () => {
 describe("a violation of liveness", () => {
   /** The value 7 keeps the system from settling for good. With 5 alone, it takes 30 of the 100 seconds. */
   const suite = toySuite([
-    property("toy/settles", "eventually", ({ now }) => {
+    toyProperty("toy/settles", "eventually", ({ now }) => {
       const put = new Set<number>();
       return {
         onRequest: (_process, _id, { n }) => void put.add(n),
@@ -276,16 +276,16 @@ describe("a violation of liveness", () => {
   const phases = { chaosMs: 1000, settleMs: 100_000 };
 
   test("is shrunk with few runs that take the whole time to settle", () => {
-    const shrunk = shrink(suite, toyScenario({ phases, workload: puts(...Array.from({ length: 31 }, () => 1), 7) }));
+    const shrunk = shrink(suite, toyScenario({ phases, workload: toyPuts(...Array.from({ length: 31 }, () => 1), 7) }));
     expect(values(shrunk.scenario)).toEqual([7]);
     expect(shrunk.scenario.phases.settleMs).toBe(100_000);
     expect(shrunk.result).toEqual(runScenario(suite, shrunk.scenario));
-    const whole = runScenario(suite, toyScenario({ phases, workload: puts(7) })).events;
+    const whole = runScenario(suite, toyScenario({ phases, workload: toyPuts(7) })).events;
     expect(shrunk.events).toBeLessThan(4.5 * whole);
   });
 
   test("does not become a run that only settles late", () => {
-    const shrunk = shrink(suite, toyScenario({ phases, workload: puts(5, 1, 2, 3, 4, 6, 8, 7) }));
+    const shrunk = shrink(suite, toyScenario({ phases, workload: toyPuts(5, 1, 2, 3, 4, 6, 8, 7) }));
     expect(values(shrunk.scenario)).toEqual([7]);
     expect(shrunk.result).toEqual(runScenario(suite, shrunk.scenario));
   });

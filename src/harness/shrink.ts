@@ -1,11 +1,11 @@
 import type { Fault } from "../simulator/faults.ts";
-import { gistOf } from "./cause.ts";
+import { normalizeMessage } from "./cause.ts";
 import { type RunResult, runScenario, type Violation } from "./run.ts";
 import type { Operation, Scenario } from "./scenario.ts";
-import { type AnySuite, SETTLE } from "./suite.ts";
+import { type AnySuite, DEFAULT_SETTLE } from "./suite.ts";
 
 /** The result of shrinking, and its cost. */
-export interface Shrunk {
+export interface ShrinkResult {
   readonly scenario: Scenario;
   readonly result: RunResult;
   readonly violation: Violation;
@@ -54,7 +54,7 @@ export function shrink(
   scenario: Scenario,
   budget: ShrinkBudget = SHRINK_BUDGET,
   isSameCause?: IsSameCause,
-): Shrunk {
+): ShrinkResult {
   const shrunk = new Shrinker(suite, scenario, budget, () => true).run();
   const cost = { executions: shrunk.executions, events: shrunk.events };
   const run = (other: AnySuite, candidate: Scenario) => {
@@ -105,7 +105,7 @@ class Shrinker {
     this.#tried.add(JSON.stringify(scenario));
   }
 
-  run(): Shrunk {
+  run(): ShrinkResult {
     this.#cut();
     for (let size = -1; size !== this.#size(); ) {
       size = this.#size();
@@ -290,12 +290,12 @@ function isLiveness({ properties }: AnySuite, property: string): boolean {
 }
 
 function isAlike(one: Violation, other: Violation): boolean {
-  return one.property === other.property && gistOf(one.explanation) === gistOf(other.explanation);
+  return one.property === other.property && normalizeMessage(one.explanation) === normalizeMessage(other.explanation);
 }
 
 /** A time to settle in which a sound system mostly comes to rest. Null if it would save little, or the property is about safety. */
 function shortSettleMs(suite: AnySuite, { phases }: Scenario, property: string): number | null {
-  const { pollMs, stayPolls } = suite.settle ?? SETTLE;
+  const { pollMs, stayPolls } = suite.settle ?? DEFAULT_SETTLE;
   const ms = Math.ceil(Math.max(phases.settleMs * SETTLE_SHARE, 2 * pollMs * stayPolls));
   return isLiveness(suite, property) && 3 * ms <= phases.settleMs ? ms : null;
 }

@@ -1,13 +1,17 @@
 import { type Document, isAlias, isMap, isPair, isScalar, isSeq, type LineCounter, type Node } from "yaml";
 
 /** A position in a file. Lines and columns count from 1. */
-export interface Place {
+export interface SourcePosition {
   readonly line: number;
   readonly col: number;
 }
 
 /** The position of the value at a path of a YAML document; of its parent, if the key is missing. */
-export function placeOf(document: Document.Parsed, lines: LineCounter, path: readonly (string | number)[]): Place {
+export function positionOfPath(
+  document: Document.Parsed,
+  lines: LineCounter,
+  path: readonly (string | number)[],
+): SourcePosition {
   let node: Node | null = document.contents;
   let offset = node?.range?.[0] ?? 0;
   for (const key of path) {
@@ -17,10 +21,10 @@ export function placeOf(document: Document.Parsed, lines: LineCounter, path: rea
     offset = next.offset;
     node = next.node;
   }
-  return placeAt(lines, offset);
+  return positionAt(lines, offset);
 }
 
-export function placeAt(lines: LineCounter, offset: number): Place {
+export function positionAt(lines: LineCounter, offset: number): SourcePosition {
   const { line, col } = lines.linePos(offset);
   return { line: Math.max(line, 1), col: Math.max(col, 1) };
 }

@@ -1,5 +1,5 @@
 import { FAULT_KINDS } from "../simulator/faults.ts";
-import { addSums, type CampaignPlan, noSums, type Sums, type Tally } from "./campaign.ts";
+import { addTotals, type BatchCollector, type CampaignPlan, emptyTotals, type RunTotals } from "./campaign.ts";
 import type { SuiteResult } from "./result.ts";
 import type { AnySuite } from "./suite.ts";
 
@@ -8,9 +8,9 @@ export interface SuiteFacts
   extends Pick<SuiteResult, "violations" | "wallSeconds" | "plannedRuns">,
     Partial<Pick<SuiteResult, "knownFindings" | "mended" | "unknown" | "interrupted" | "code">> {
   /** The generated runs. */
-  readonly tally: Tally;
+  readonly tally: BatchCollector;
   /** The runs of the corpus. `unknown` has those that are undecided. */
-  readonly corpus: Sums;
+  readonly corpus: RunTotals;
 }
 
 /** The result of a suite. Its verdict is `unknown` until it is decided; see verdict.ts. */
@@ -19,9 +19,9 @@ export function suiteResultOf(
   plan: Pick<CampaignPlan, "profile" | "shard">,
   { tally, corpus, unknown = [], ...facts }: SuiteFacts,
 ): SuiteResult {
-  const sums = noSums();
-  addSums(sums, corpus);
-  addSums(sums, tally.sums);
+  const sums = emptyTotals();
+  addTotals(sums, corpus);
+  addTotals(sums, tally.sums);
   const { events, virtualUs, reached, struck, coverage, excused, excuses, firstReached, firstRuns } = sums;
   const sometimes = suite.properties.filter(({ kind }) => kind === "sometimes");
   return {

@@ -29,17 +29,17 @@ export interface Settle {
   readonly stayPolls: number;
 }
 
-export const SETTLE: Settle = { pollMs: 100, stayPolls: 15 };
+export const DEFAULT_SETTLE: Settle = { pollMs: 100, stayPolls: 15 };
 
 /** A file of the user's own, as it was read. */
-export interface GivenFile {
+export interface InputFile {
   /** As the user names it. */
   readonly path: string;
   readonly text: string;
 }
 
 /** The content of the user's own files. Warnings and flaws begin with their place: `file:line:column: …`. */
-export interface Given {
+export interface ParsedInput {
   /** Plain data that only the suite understands. */
   readonly objects: readonly unknown[];
   readonly warnings: readonly string[];
@@ -49,8 +49,8 @@ export interface Given {
 }
 
 /** How a suite reads manifests: for all runs of a campaign, or for a scenario that names their files. */
-export interface Manifests {
-  read(files: readonly GivenFile[]): Given;
+export interface ManifestReader {
+  read(files: readonly InputFile[]): ParsedInput;
   /**
    * Replaces the names of files in an unchecked scenario by their objects.
    *
@@ -84,11 +84,11 @@ export interface Suite<
   /**
    * Generates scenarios.
    *
-   * @param given the user's own objects that each run begins with; see {@link Manifests}
+   * @param given the user's own objects that each run begins with; see {@link ManifestReader}
    */
   arbitrary(profile: Profile, given?: readonly unknown[]): Arbitrary<S>;
   /** Left out: the suite takes no manifests. */
-  readonly manifests?: Manifests;
+  readonly manifests?: ManifestReader;
   /** A contradiction in a scenario that fits the schema, such as an unknown process: its path and what was expected. */
   contradiction(scenario: S): { readonly path: readonly (string | number)[]; readonly message: string } | null;
   /** The processes of a scenario. */
@@ -100,7 +100,7 @@ export interface Suite<
    * @param self the process that reached the point in `on`, or null
    */
   perform(world: World<T>, operation: Op, index: number, self: ProcessId | null): void;
-  /** Left out: {@link SETTLE}. */
+  /** Left out: {@link DEFAULT_SETTLE}. */
   readonly settle?: Settle;
   /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */
   probe(world: World<T>, poll: number): void;

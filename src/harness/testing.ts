@@ -6,23 +6,23 @@ import { EVEN_NETWORK, putSync, reply, send, setTimer, type ToyTypes, toySystem 
 import { type Arbitrary, fc } from "./fast-check.ts";
 import { requestId } from "./run.ts";
 import { scenarioFields } from "./scenario.ts";
-import { check, defaulting, Milliseconds, whole } from "./schema.ts";
+import { integer, Milliseconds, validate, withDefault } from "./schema.ts";
 import type { Profile, SuiteOf } from "./suite.ts";
 
 const OperationSchema = Schema.Struct({
   kind: Schema.Literal("put"),
   atMs: Milliseconds,
-  to: defaulting(Schema.String, "first"),
-  value: whole(0, 1_000_000),
-  count: defaulting(whole(1, 100), 1),
+  to: withDefault(Schema.String, "first"),
+  value: integer(0, 1_000_000),
+  count: withDefault(integer(1, 100), 1),
 });
 
 /** Members t1, t2, … send each other beats in a ring, and write the values that clients put. */
 export const ToyScenarioSchema = Schema.Struct({
   ...scenarioFields,
   suite: Schema.Literal("toy"),
-  system: Schema.Struct({ members: whole(1, 9), beatMs: defaulting(whole(1, 10_000), 50) }),
-  workload: defaulting(Schema.Array(OperationSchema), []),
+  system: Schema.Struct({ members: integer(1, 9), beatMs: withDefault(integer(1, 10_000), 50) }),
+  workload: withDefault(Schema.Array(OperationSchema), []),
 });
 
 export type ToyScenario = typeof ToyScenarioSchema.Type;
@@ -86,7 +86,7 @@ function memberIds(members: number): string[] {
 
 /** A scenario with an even network, instant fsyncs and a second of chaos, unless `parts` say otherwise. */
 export function toyScenario(parts: Readonly<Record<string, unknown>> = {}): ToyScenario {
-  const checked = check(ToyScenarioSchema, {
+  const checked = validate(ToyScenarioSchema, {
     suite: "toy",
     system: { members: 3 },
     network: EVEN_NETWORK,
@@ -99,7 +99,7 @@ export function toyScenario(parts: Readonly<Record<string, unknown>> = {}): ToyS
 }
 
 /** One put every ten milliseconds, with these values. */
-export function puts(...values: readonly number[]): ToyOperation[] {
+export function toyPuts(...values: readonly number[]): ToyOperation[] {
   return values.map((value, i) => ({ kind: "put", atMs: i * 10, to: "t1", value, count: 1 }));
 }
 
@@ -133,7 +133,7 @@ function toyArbitrary({ operationsMax, faultsMax, chaosMsMax }: Profile): Arbitr
     }));
 }
 
-export function property(
+export function toyProperty(
   id: string,
   kind: Property<ToyTypes>["kind"],
   monitor: (context: MonitorContext<ToyTypes>) => Monitor<ToyTypes>,
@@ -143,7 +143,7 @@ export function property(
 
 /** Violated as soon as clients have put all of these values, in any order. */
 export function neverAllOf(id: string, values: readonly number[]): Property<ToyTypes> {
-  return property(id, "always", ({ violate }) => {
+  return toyProperty(id, "always", ({ violate }) => {
     const missing = new Set(values);
     return {
       onRequest: (_process, _id, { n }) => {

@@ -1,6 +1,6 @@
 /** The verdict of a campaign. The command line, vitest, every report format and merged shards all take it from here. */
-import { counted } from "../narration/numbers.ts";
-import { listed } from "../narration/text.ts";
+import { pluralize } from "../narration/numbers.ts";
+import { joinNames } from "../narration/text.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
 
 /** Something beside a violation that keeps a campaign from passing. */
@@ -23,7 +23,7 @@ export interface Problem {
 const RECORDED = "the result was recorded as undecided";
 
 /** A result with the verdicts that follow from its facts, and the reasons for them. */
-export function decide(result: CampaignResult): CampaignResult {
+export function decideVerdict(result: CampaignResult): CampaignResult {
   const problems = problemsOf(result);
   const suites = result.suites.map((suite) => ({ ...suite, verdict: suiteVerdictOf(suite, result) }));
   const isViolated = suites.some(({ verdict }) => verdict === "violated");
@@ -68,8 +68,8 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
   const add = (kind: Problem["kind"], message: string) => problems.push({ kind, suite: suite.suite, message });
   const errors = faults.filter((fault) => fault.suite === suite.suite).length;
   if (suite.interrupted === true) add("interrupted", "the suite did not finish");
-  if (errors > 0) add("errors", `${counted(errors, "run")} ended with an error`);
-  if (suite.unknown.length > 0) add("undecided-runs", counted(suite.unknown.length, "undecided run"));
+  if (errors > 0) add("errors", `${pluralize(errors, "run")} ended with an error`);
+  if (suite.unknown.length > 0) add("undecided-runs", pluralize(suite.unknown.length, "undecided run"));
   // Violations and errors end runs early, which explains what is missing.
   if (suite.violations.length > 0 || errors > 0) return problems;
   if (suite.runs + suite.corpus === 0) add("no-runs", "no run was made");
@@ -77,7 +77,7 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
     add("no-runs", "none of the generated runs was made");
   // Another part may reach what this one does not.
   if (shard.of === 1 && suite.runs >= (suite.runsToReach ?? Number.POSITIVE_INFINITY))
-    for (const id of unreachedOf(suite)) add("unreached", `none of ${counted(suite.runs, "run")} reached ${id}`);
+    for (const id of unreachedOf(suite)) add("unreached", `none of ${pluralize(suite.runs, "run")} reached ${id}`);
   return problems;
 }
 
@@ -93,7 +93,7 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
   for (const suite of suites) {
     const unreached = unreachedOf(suite);
     if (unreached.length > 0 && suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
-      caveats.push(`Not tested, because none of ${counted(suite.runs, "run")} reached it: ${listed(unreached)}.`);
+      caveats.push(`Not tested, because none of ${pluralize(suite.runs, "run")} reached it: ${joinNames(unreached)}.`);
     if (isLivenessUnchecked(suite)) caveats.push(`${suite.suite}: no run had to meet the liveness properties.`);
   }
   return caveats;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { runScenario } from "../harness/run.ts";
 import { raftSuite } from "../suites/raft/suite.ts";
 import { mismatchOf } from "./corpus.ts";
-import { flawsOf } from "./scenarios.ts";
+import { validateScenario } from "./scenarios.ts";
 
 test.each([
   [true, "a reason", undefined],
@@ -12,7 +12,7 @@ test.each([
   [undefined, "a reason", undefined],
 ])("compares `expect: {excused: %s}` with the excuse %s", (excused, excuse, explanation) => {
   const expected = excused === undefined ? {} : { excused };
-  const checked = flawsOf(raftSuite, {
+  const checked = validateScenario(raftSuite, {
     suite: "raft",
     system: { voters: 1 },
     phases: { chaosMs: 0 },

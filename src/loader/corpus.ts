@@ -1,13 +1,19 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
-import { shownPath } from "../cluster/manifests/files.ts";
+import { displayPath } from "../cluster/manifests/files.ts";
 import type { RunResult, Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { readDocument } from "./document.ts";
 import { libraryRoots } from "./project.ts";
-import { type LoadedFailure, type LoadedScenario, loadEither, loadFailure, loadScenario } from "./scenarios.ts";
+import {
+  type LoadedFailure,
+  type LoadedScenario,
+  loadFailure,
+  loadScenario,
+  loadScenarioOrFailure,
+} from "./scenarios.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** A file that is run before the generated scenarios. */
@@ -21,7 +27,7 @@ export function namedScenarios(
 ): readonly LoadedScenario[] {
   const name = regressionsOnly ? /^regression-.*\.(ya?ml|json)$/ : /\.(ya?ml|json)$/;
   const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), name));
-  return files.map((file) => loadScenario(suites, shownPath(file))).filter((entry) => entry.suite === suite);
+  return files.map((file) => loadScenario(suites, displayPath(file))).filter((entry) => entry.suite === suite);
 }
 
 /** Whether a file is one of the named scenarios of a suite, which every checkout of the project has. */
@@ -35,7 +41,7 @@ export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
  * The failures that earlier runs of a suite have saved, in the order of their names, and the files that cannot be read.
  * Failures of seeded bugs and of suites that are not loaded are left out.
  */
-export function earlierFailures(
+export function savedFailures(
   suites: readonly AnySuite[],
   suite: AnySuite,
   reports: string,
@@ -44,15 +50,15 @@ export function earlierFailures(
   const unreadable: string[] = [];
   for (const file of filesIn(join(reports, "failures"), /\.json$/)) {
     try {
-      const entry = loadFailure(suites, shownPath(file));
+      const entry = loadFailure(suites, displayPath(file));
       if (entry.suite === suite && entry.failure.bug === null) entries.push(entry);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       if (isOfOtherSuite(suites, file)) continue;
       process.stderr.write(
-        `${error.lines.join("\n")}\nseatrial: this earlier failure is skipped: ${shownPath(file)}\n`,
+        `${error.lines.join("\n")}\nseatrial: this earlier failure is skipped: ${displayPath(file)}\n`,
       );
-      unreadable.push(shownPath(file));
+      unreadable.push(displayPath(file));
     }
   }
   return { entries, unreadable };
@@ -69,8 +75,8 @@ function isOfOtherSuite(suites: readonly AnySuite[], file: string): boolean {
 }
 
 /** The scenario and failure files at paths that the user names: files, or directories of files. */
-export function givenFiles(suites: readonly AnySuite[], paths: readonly string[]): readonly CorpusEntry[] {
-  return filesAt(paths).map((file) => loadEither(suites, file, warn));
+export function corpusAtPaths(suites: readonly AnySuite[], paths: readonly string[]): readonly CorpusEntry[] {
+  return filesAt(paths).map((file) => loadScenarioOrFailure(suites, file, warn));
 }
 
 /** The files at paths that the user names: files, or directories of YAML and JSON files. */
@@ -106,11 +112,11 @@ export function scenarioOfEntry(entry: CorpusEntry): Scenario {
 
 /** Whether `replay --save` wrote a scenario, to judge by its expectation or by the digest in its default name. */
 export function isSavedRegression(entry: LoadedScenario): boolean {
-  return entry.scenario.expect?.regressionOf !== undefined || /^regression-(.+-)?[0-9a-f]{6}$/.test(nameOf(entry));
+  return entry.scenario.expect?.regressionOf !== undefined || /^regression-(.+-)?[0-9a-f]{6}$/.test(entryName(entry));
 }
 
 /** The name of an entry: its file name without the extension. */
-export function nameOf({ file }: CorpusEntry): string {
+export function entryName({ file }: CorpusEntry): string {
   return (file.split(/[/\\]/).at(-1) ?? file).replace(/\.(ya?ml|json)$/, "");
 }
 
@@ -139,7 +145,7 @@ export function mismatchOf(
 ): Mismatch | null {
   const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
   const wanted = expect?.verdict ?? "holds";
-  const name = nameOf(entry);
+  const name = entryName(entry);
   const property = `scenario/${name}`;
   if (verdict.kind === "unknown") return null;
   const guarded = expect?.regressionOf;

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { type Document, LineCounter, parseDocument } from "yaml";
-import { decoded, reasonOf } from "../cluster/manifests/files.ts";
-import { type Flaw, renderPath } from "../harness/schema.ts";
-import { type Place, placeOf } from "../harness/source-positions.ts";
+import { decodeFileText, describeFsError } from "../cluster/manifests/files.ts";
+import { renderPath, type ValidationError } from "../harness/schema.ts";
+import { positionOfPath, type SourcePosition } from "../harness/source-positions.ts";
 import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
-import { improve } from "./schema-errors.ts";
+import { rewordSchemaError } from "./schema-errors.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** A YAML or JSON file: its value, and the line and column of each part of the value. */
@@ -26,9 +26,9 @@ export class SourceDocument {
   }
 
   /** `file:line:column: field: what was expected`, for each flaw, in the order of the lines. */
-  describe(flaws: readonly Flaw[], under: readonly (string | number)[] = []): readonly string[] {
+  describe(flaws: readonly ValidationError[], under: readonly (string | number)[] = []): readonly string[] {
     return flaws
-      .map((flaw) => ({ ...improve(flaw, valueAt(this.value, [...under, ...flaw.path])) }))
+      .map((flaw) => ({ ...rewordSchemaError(flaw, valueAt(this.value, [...under, ...flaw.path])) }))
       .map(({ path, message }) => ({ path: [...under, ...path], message }))
       .map(({ path, message }) => ({ path, message, at: this.#placeOf(path) }))
       .sort((a, b) => a.at.line - b.at.line || a.at.col - b.at.col)
@@ -44,7 +44,7 @@ export class SourceDocument {
   }
 
   /** @throws UsageError that describes the flaws */
-  reject(flaws: readonly Flaw[], under: readonly (string | number)[] = []): never {
+  reject(flaws: readonly ValidationError[], under: readonly (string | number)[] = []): never {
     throw new UsageError(...this.describe(flaws, under));
   }
 
@@ -54,13 +54,13 @@ export class SourceDocument {
       return document.toJS({ maxAliasCount: 100 });
     } catch (error) {
       // An alias without an anchor, or too many aliases.
-      throw new UsageError(`${this.file}: not well-formed: ${reasonOf(error)}`);
+      throw new UsageError(`${this.file}: not well-formed: ${describeFsError(error)}`);
     }
   }
 
-  #placeOf(path: readonly (string | number)[]): Place {
+  #placeOf(path: readonly (string | number)[]): SourcePosition {
     const { document, lines } = this.#parse();
-    return placeOf(document, lines, path);
+    return positionOfPath(document, lines, path);
   }
 
   #parse(): { readonly document: Document.Parsed; readonly lines: LineCounter } {
@@ -86,9 +86,9 @@ export class SourceDocument {
 export function readDocument(file: string): SourceDocument {
   let text: string;
   try {
-    text = decoded(readFileSync(file));
+    text = decodeFileText(readFileSync(file));
   } catch (error) {
-    throw new UsageError(`${file}: cannot be read: ${reasonOf(error)}`);
+    throw new UsageError(`${file}: cannot be read: ${describeFsError(error)}`);
   }
   return new SourceDocument(file, text);
 }

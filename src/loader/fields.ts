@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import type { Flaw } from "../harness/schema.ts";
+import type { ValidationError } from "../harness/schema.ts";
 import { didYouMean } from "../narration/nearest.ts";
 
 /** The parts of a JSON Schema that say which fields are valid. */
@@ -11,7 +11,7 @@ interface JsonSchema {
 }
 
 /** Adds the names of the valid fields to the message of each unknown-field error. */
-export function withValidFields(schema: Schema.Constraint, value: unknown): (flaw: Flaw) => Flaw {
+export function withValidFields(schema: Schema.Constraint, value: unknown): (flaw: ValidationError) => ValidationError {
   let root: JsonSchema | null = null;
   return (flaw) => {
     if (flaw.message !== "Unknown field") return flaw;
@@ -23,7 +23,7 @@ export function withValidFields(schema: Schema.Constraint, value: unknown): (fla
   };
 }
 
-function fieldsAt(schema: JsonSchema | undefined, value: unknown, path: Flaw["path"]): readonly string[] {
+function fieldsAt(schema: JsonSchema | undefined, value: unknown, path: ValidationError["path"]): readonly string[] {
   if (schema === undefined) return [];
   if (schema.anyOf !== undefined) {
     const { kind } = (value ?? {}) as { readonly kind?: unknown };

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { manifestAt, manifestsBelowPath } from "../cluster/manifests/files.ts";
+import { readManifestFile, readManifestTree } from "../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX } from "../cluster/manifests/index.ts";
-import type { AnySuite, Given, GivenFile } from "../harness/suite.ts";
+import type { AnySuite, InputFile, ParsedInput } from "../harness/suite.ts";
 import { UsageError } from "./usage-error.ts";
 
 /**
@@ -11,14 +11,14 @@ import { UsageError } from "./usage-error.ts";
  * @param warn gets the warnings about them
  * @throws UsageError when there are no objects, or a manifest has a mistake
  */
-export function manifestsBelow(suite: AnySuite, path: string, warn: (line: string) => void): readonly unknown[] {
+export function loadManifests(suite: AnySuite, path: string, warn: (line: string) => void): readonly unknown[] {
   const { manifests } = suite;
   if (manifests === undefined)
     throw new UsageError(`--manifests: suite ${suite.name} takes no manifests; try seatrial run control-plane`);
   if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
   const names = filesBelow(path);
   if (names.length === 0) throw new UsageError(`${path}: expected a directory with .yaml, .yml or .json files in it`);
-  const given = manifests.read(names.map(manifestFile));
+  const given = manifests.read(names.map(loadManifestFile));
   const objects = objectsOf(given, warn);
   if (objects.length === 0) throw new UsageError(`${path}: there are no objects in its files`);
   if (given.nothingRuns === true)
@@ -43,23 +43,23 @@ export function withManifests(
   if (manifests === undefined) return scenario;
   return manifests.inline(scenario, (names) => {
     const files = names.flatMap((name) => filesBelow(join(dirname(file), name)));
-    return objectsOf(manifests.read(files.map(manifestFile)), warn);
+    return objectsOf(manifests.read(files.map(loadManifestFile)), warn);
   });
 }
 
-function objectsOf({ objects, warnings, flaws }: Given, warn: (line: string) => void): readonly unknown[] {
+function objectsOf({ objects, warnings, flaws }: ParsedInput, warn: (line: string) => void): readonly unknown[] {
   for (const warning of warnings) warn(`warning: ${warning}`);
   if (flaws.length > 0) throw new UsageError(...flaws);
   return objects;
 }
 
 /** The content of a file with manifests; `-` is standard input. */
-export function manifestFile(path: string): GivenFile {
-  return asUsage(() => manifestAt(path, JSON_CHARACTERS_MAX * 2));
+export function loadManifestFile(path: string): InputFile {
+  return asUsage(() => readManifestFile(path, JSON_CHARACTERS_MAX * 2));
 }
 
 export function filesBelow(path: string): readonly string[] {
-  return asUsage(() => manifestsBelowPath(path));
+  return asUsage(() => readManifestTree(path));
 }
 
 /** A file that cannot be read is a mistake of whoever named it. */

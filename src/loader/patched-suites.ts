@@ -7,7 +7,7 @@ import { moduleOf } from "./project.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
 
 /** The suites of a worker, with and without patches in their models. Each is loaded when it is first needed. */
-export class Editions {
+export class PatchedSuites {
   readonly #modules: readonly string[];
   readonly #suites = new Map<string, Promise<AnySuite>>();
   #last = 0;
@@ -53,7 +53,7 @@ export class Editions {
 /** The code of the modules that patches edit, by the URL that they are loaded from: TypeScript, where they are not compiled. */
 async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<string, string>> {
   const modules = new Map<string, string>();
-  for (const [file, source] of sourcesWith(patches)) {
+  for (const [file, source] of patchedSources(patches)) {
     const url = moduleOf(file);
     modules.set(url, url === file ? source : await compileForPackage(source));
   }
@@ -65,7 +65,7 @@ async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<strin
  *
  * @throws EditError when an edit does not apply
  */
-export function sourcesWith(patches: readonly Patch[]): ReadonlyMap<string, string> {
+export function patchedSources(patches: readonly Patch[]): ReadonlyMap<string, string> {
   const files = new Set(patches.flatMap(({ edits }) => edits.map(({ file }) => file)));
   return new Map(
     [...files].map((file) => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { SUITES } from "../../test/fixtures/suites.ts";
-import { loadEither, loadFailure, loadScenario } from "./scenarios.ts";
+import { loadFailure, loadScenario, loadScenarioOrFailure } from "./scenarios.ts";
 import { UsageError } from "./usage-error.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-load-"));
@@ -198,7 +198,7 @@ describe("a failure file", () => {
   test("is recognized by its format", () => {
     const file = join(directory, "failure.json");
     writeFileSync(file, pretty(FAILURE));
-    expect(loadEither(SUITES, file)).toMatchObject({ kind: "failure", failure: { scenario: { seed: 1 } } });
+    expect(loadScenarioOrFailure(SUITES, file)).toMatchObject({ kind: "failure", failure: { scenario: { seed: 1 } } });
   });
 
   test("of another format is refused", () => {

@@ -1,6 +1,6 @@
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../harness/failure.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { check, type Flaw } from "../harness/schema.ts";
+import { type ValidationError, validate } from "../harness/schema.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { didYouMean } from "../narration/nearest.ts";
 import { readDocument, type SourceDocument } from "./document.ts";
@@ -40,7 +40,7 @@ export function loadFailure(suites: readonly AnySuite[], file: string): LoadedFa
 }
 
 /** Reads a scenario or failure file. Only failure files have the field `format`. */
-export function loadEither(
+export function loadScenarioOrFailure(
   suites: readonly AnySuite[],
   file: string,
   warn: Warn = silent,
@@ -63,7 +63,7 @@ function failureIn(suites: readonly AnySuite[], document: SourceDocument): Loade
         message: `expected ${FAILURE_FORMAT}, the format of this seatrial's failure files, not ${JSON.stringify(format)}`,
       },
     ]);
-  const checked = check(FailureSchema, document.value);
+  const checked = validate(FailureSchema, document.value);
   if (checked.kind === "flawed") document.reject(checked.flaws);
   const suite = suiteOf(suites, document);
   const scenario = checkScenario(suite, document, ["scenario"], silent);
@@ -101,16 +101,18 @@ function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuit
 
 function checkScenario(suite: AnySuite, document: SourceDocument, under: readonly string[], warn: Warn): Scenario {
   const value = under.reduce((at, key) => asObject(at)[key], document.value);
-  const flaws = flawsOf(suite, withManifests(suite, document.file, value, warn));
+  const flaws = validateScenario(suite, withManifests(suite, document.file, value, warn));
   return flaws.kind === "flawed" ? document.reject(flaws.flaws, under) : flaws.value;
 }
 
 /** Checks a scenario against the schema of its suite, and for contradictions between its fields. */
-export function flawsOf(
+export function validateScenario(
   suite: AnySuite,
   value: unknown,
-): { readonly kind: "fits"; readonly value: Scenario } | { readonly kind: "flawed"; readonly flaws: readonly Flaw[] } {
-  const checked = check(suite.schema, value);
+):
+  | { readonly kind: "fits"; readonly value: Scenario }
+  | { readonly kind: "flawed"; readonly flaws: readonly ValidationError[] } {
+  const checked = validate(suite.schema, value);
   if (checked.kind === "flawed")
     return { kind: "flawed", flaws: checked.flaws.map(withValidFields(suite.schema, value)) };
   const scenario = checked.value as Scenario;
@@ -123,7 +125,7 @@ export function flawsOf(
 }
 
 /** An operation or fault after the end of the chaos, which would never happen. */
-function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): Flaw | null {
+function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
   for (const [list, actions] of Object.entries({ workload, faults }))
     for (const [i, { atMs }] of actions.entries())
       if (atMs > chaosMs)
@@ -135,7 +137,7 @@ function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): Flaw | nu
 }
 
 /** An expectation that contradicts another one. */
-function contradictoryExpectation({ expect }: Scenario): Flaw | null {
+function contradictoryExpectation({ expect }: Scenario): ValidationError | null {
   for (const field of ["property", "finding"] as const)
     if (expect?.[field] !== undefined && expect.verdict === "holds")
       return { path: ["expect", field], message: "only valid with `verdict: violated`" };
@@ -145,11 +147,11 @@ function contradictoryExpectation({ expect }: Scenario): Flaw | null {
 }
 
 /** An expectation about a property that the suite does not have. */
-function unknownExpectation(suite: AnySuite, { expect }: Scenario): Flaw | null {
+function unknownExpectation(suite: AnySuite, { expect }: Scenario): ValidationError | null {
   if (expect === undefined) return null;
   const ids = suite.properties.map(({ id }) => id);
   const sometimes = suite.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id);
-  const wrong = (path: Flaw["path"], id: string, known: readonly string[]): Flaw | null => {
+  const wrong = (path: ValidationError["path"], id: string, known: readonly string[]): ValidationError | null => {
     if (known.includes(id)) return null;
     const hint = didYouMean(id, known);
     // A suite has dozens of properties. The full list would bury the hint.

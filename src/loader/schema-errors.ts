@@ -1,4 +1,4 @@
-import type { Flaw } from "../harness/schema.ts";
+import type { ValidationError } from "../harness/schema.ts";
 import { didYouMean } from "../narration/nearest.ts";
 
 /**
@@ -6,7 +6,7 @@ import { didYouMean } from "../narration/nearest.ts";
  *
  * @param value the value at the flaw's path; undefined if there is none
  */
-export function improve({ path, message }: Flaw, value: unknown): Flaw {
+export function rewordSchemaError({ path, message }: ValidationError, value: unknown): ValidationError {
   const kinds = kindsIn(message);
   if (kinds.length > 0) return aboutKind(path, kinds, value);
   if (message === "Missing key") return { path, message: "this field is required" };
@@ -37,7 +37,7 @@ function choicesIn(message: string): readonly string[] {
   return list === undefined ? [] : list.split(" | ").map((text) => JSON.parse(text) as string);
 }
 
-function aboutKind(path: Flaw["path"], kinds: readonly string[], value: unknown): Flaw {
+function aboutKind(path: ValidationError["path"], kinds: readonly string[], value: unknown): ValidationError {
   const list = kinds.join(", ");
   if (typeof value !== "object" || value === null || Array.isArray(value))
     return { path, message: `expected an object whose kind is one of ${list}, not ${shown(value)}` };

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { takeRegistered } from "../api/registry.ts";
+import { takeSimulations } from "../api/registry.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { didYouMean } from "../narration/nearest.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
@@ -95,7 +95,7 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   const url = plain + query;
   let loaded: SuitesModule;
   // What was defined until now is not this module's.
-  takeRegistered();
+  takeSimulations();
   try {
     await acceptProjectOf(file);
     acceptTestsIn(file);
@@ -103,7 +103,7 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   } catch (error) {
     throw new UsageError(`${module}: cannot be loaded as a module of suites: ${(error as Error).message}`);
   }
-  const defined = takeRegistered();
+  const defined = takeSimulations();
   // If the edits do not concern this module, it was not loaded again, and its simulations are those of the first time.
   const known = simulations.get(url) ?? (defined.length > 0 ? defined : (simulations.get(plain) ?? []));
   simulations.set(url, known);
@@ -128,7 +128,7 @@ export function pickSuites(suites: readonly AnySuite[], names: readonly string[]
 }
 
 /** The suite with only some of its properties; null for all. */
-export function watchedBy(suite: AnySuite, properties: readonly string[] | null): AnySuite {
+export function withOnlyProperties(suite: AnySuite, properties: readonly string[] | null): AnySuite {
   if (properties === null) return suite;
   return { ...suite, properties: suite.properties.filter(({ id }) => properties.includes(id)) };
 }

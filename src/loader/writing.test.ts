@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Reports } from "../../test/cli.ts";
 import { UsageError } from "./usage-error.ts";
-import { makeDirectory, mustBeWritable, writeWhole } from "./writing.ts";
+import { assertWritable, makeDirectory, writeAtomically } from "./writing.ts";
 
 let folder: Reports;
 
@@ -13,9 +13,9 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 test("creates missing directories, and leaves no temporary file behind", () => {
-  mustBeWritable({ "--json": folder.at("a", "b", "out.json"), "--junit": undefined });
-  writeWhole(folder.at("a", "b", "out.json"), "one");
-  writeWhole(folder.at("a", "b", "out.json"), "two");
+  assertWritable({ "--json": folder.at("a", "b", "out.json"), "--junit": undefined });
+  writeAtomically(folder.at("a", "b", "out.json"), "one");
+  writeAtomically(folder.at("a", "b", "out.json"), "two");
   expect(readFileSync(folder.at("a", "b", "out.json"), "utf8")).toBe("two");
   expect(readdirSync(folder.at("a", "b"))).toEqual(["out.json"]);
 });
@@ -24,15 +24,15 @@ test("appends to the job summary of GitHub Actions", () => {
   const summary = folder.at("summary");
   writeFileSync(summary, "earlier\n");
   vi.stubEnv("GITHUB_STEP_SUMMARY", summary);
-  mustBeWritable({ "--markdown": summary });
-  writeWhole(summary, "ours\n");
+  assertWritable({ "--markdown": summary });
+  writeAtomically(summary, "ours\n");
   vi.unstubAllEnvs();
   expect(readFileSync(summary, "utf8")).toBe("earlier\n\nours\n");
 });
 
 test("writes to a device without replacing it", () => {
-  mustBeWritable({ "--json": "/dev/null" });
-  writeWhole("/dev/null", "gone");
+  assertWritable({ "--json": "/dev/null" });
+  writeAtomically("/dev/null", "gone");
   expect(readFileSync("/dev/null", "utf8")).toBe("");
 });
 
@@ -44,7 +44,7 @@ test("names each option whose file cannot be written, with the reason", () => {
     `--junit ${folder.path}: cannot be written: it is a directory`,
     "--markdown /proc/nowhere/out: cannot be written: no directory can be created in /proc",
   ];
-  expect(() => mustBeWritable(outputs)).toThrow(new UsageError(...lines));
+  expect(() => assertWritable(outputs)).toThrow(new UsageError(...lines));
 });
 
 test("accepts a directory that already exists", () => {

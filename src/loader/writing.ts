@@ -1,7 +1,7 @@
 import { appendFileSync, lstatSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import process from "node:process";
-import { reasonOf } from "../cluster/manifests/files.ts";
+import { describeFsError } from "../cluster/manifests/files.ts";
 import { UsageError } from "./usage-error.ts";
 
 /**
@@ -27,7 +27,7 @@ export function makeDirectory(directory: string): void {
  *
  * @param options.mode the permissions of a new file
  */
-export function writeWhole(file: string, text: string, options: { readonly mode?: number } = {}): void {
+export function writeAtomically(file: string, text: string, options: { readonly mode?: number } = {}): void {
   if (isJobSummary(file)) {
     const isEmpty = (statSync(file, { throwIfNoEntry: false })?.size ?? 0) === 0;
     appendFileSync(file, isEmpty ? text : `\n${text}`);
@@ -37,7 +37,7 @@ export function writeWhole(file: string, text: string, options: { readonly mode?
     writeFileSync(file, text);
     return;
   }
-  const part = partOf(file);
+  const part = temporaryPathOf(file);
   makeDirectory(dirname(file));
   try {
     writeFileSync(part, text, options);
@@ -54,7 +54,7 @@ function isJobSummary(file: string): boolean {
 }
 
 /** The temporary name of a file that is not yet complete. */
-export function partOf(file: string): string {
+export function temporaryPathOf(file: string): string {
   return `${file}.${process.pid}.part`;
 }
 
@@ -64,14 +64,14 @@ export function partOf(file: string): string {
  * @param outputs the file of each option, such as `--json`
  * @throws UsageError that names option and file
  */
-export function mustBeWritable(outputs: Readonly<Record<string, string | undefined>>): void {
+export function assertWritable(outputs: Readonly<Record<string, string | undefined>>): void {
   const lines: string[] = [];
   for (const [option, file] of Object.entries(outputs)) {
     if (file === undefined) continue;
     try {
       tryOut(file);
     } catch (error) {
-      lines.push(`${option} ${file}: cannot be written: ${reasonOf(error)}`);
+      lines.push(`${option} ${file}: cannot be written: ${describeFsError(error)}`);
     }
   }
   if (lines.length > 0) throw new UsageError(...lines);
@@ -81,7 +81,7 @@ function tryOut(file: string): void {
   if (isDirectory(file)) throw new Error("it is a directory");
   if (!isReplaceable(file)) return;
   makeDirectory(dirname(file));
-  const part = partOf(file);
+  const part = temporaryPathOf(file);
   writeFileSync(part, "");
   rmSync(part);
 }

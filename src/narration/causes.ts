@@ -10,7 +10,7 @@ const DEPTH_MAX = 8;
  * Finds the event that caused another one: the one that sent a message or set a timer. It recognizes a message by object
  * identity, because the world delivers the same object that was sent.
  */
-export class Causes {
+export class CausalityTracker {
   readonly #sentIn = new WeakMap<object, number>();
   readonly #setIn = new Map<string, number>();
   readonly #causeOf = new Map<number, number>();

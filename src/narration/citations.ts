@@ -1,7 +1,7 @@
 import type { TraceEntry } from "../simulator/trace.ts";
 import { WEIGHT } from "./narrator.ts";
-import { isIn } from "./relevance.ts";
-import type { Incident, Line } from "./story.ts";
+import { mentionsName } from "./relevance.ts";
+import type { StoryLine, StorySubject } from "./story.ts";
 
 /** The number of requests, and of facts, whose lines are kept. */
 const REMEMBERED = 100_000;
@@ -13,13 +13,13 @@ const LINES_MAX = 16;
 const WORD = /[\p{L}\p{N}_]/u;
 
 /** Finds the events that an explanation cites: requests with their answers, facts such as `index 5`, names and values. */
-export class Citations {
-  readonly #ofRequest = new Map<string, Line[]>();
-  readonly #ofFact = new Map<string, Line[]>();
+export class CitationFinder {
+  readonly #ofRequest = new Map<string, StoryLine[]>();
+  readonly #ofFact = new Map<string, StoryLine[]>();
   readonly #processes = new Set<string>();
 
   /** @param lines those about this entry */
-  take({ what, process }: TraceEntry, lines: readonly Line[]): void {
+  take({ what, process }: TraceEntry, lines: readonly StoryLine[]): void {
     if (process !== null) this.#processes.add(process.id);
     const id = requestOf(what);
     for (const line of lines) {
@@ -35,28 +35,36 @@ export class Citations {
    *
    * @param lines all that are known, in the order of the run
    */
-  of(incident: Incident, lines: readonly Line[]): readonly Line[] {
+  of(incident: StorySubject, lines: readonly StoryLine[]): readonly StoryLine[] {
     const text = spelledOut(incident.explanation);
     const withEvidence = `${text} ${JSON.stringify(incident.evidence)}`;
-    const requests = [...this.#ofRequest].flatMap(([id, own]) => (isIn(id, withEvidence) ? own : []));
-    const facts = [...this.#ofFact].flatMap(([fact, own]) => (isIn(fact, text) ? firstOfEach(fact, own, text) : []));
+    const requests = [...this.#ofRequest].flatMap(([id, own]) => (mentionsName(id, withEvidence) ? own : []));
+    const facts = [...this.#ofFact].flatMap(([fact, own]) =>
+      mentionsName(fact, text) ? firstOfEach(fact, own, text) : [],
+    );
     const names = namesIn(lines);
     const values = valuesIn(text).filter((value) => !names.has(value) && !this.#processes.has(value));
-    const origins = values.flatMap((value) => lines.find((line) => isTold(line) && isIn(value, line.what, WORD)) ?? []);
+    const origins = values.flatMap(
+      (value) => lines.find((line) => isTold(line) && mentionsName(value, line.what, WORD)) ?? [],
+    );
     return [...requests, ...facts, ...this.#withAnswers(origins)].filter(({ event }) => event <= incident.event);
   }
 
   /** For each name or number of the explanation that no chosen line has, the last line that has it. */
-  missingFrom(chosen: readonly Line[], { explanation }: Incident, lines: readonly Line[]): readonly Line[] {
-    const added: Line[] = [];
-    const ensure = (has: (line: Line) => boolean, among = lines) => {
+  missingFrom(
+    chosen: readonly StoryLine[],
+    { explanation }: StorySubject,
+    lines: readonly StoryLine[],
+  ): readonly StoryLine[] {
+    const added: StoryLine[] = [];
+    const ensure = (has: (line: StoryLine) => boolean, among = lines) => {
       if (chosen.some(has) || added.some(has)) return;
       const last = among.findLast((line) => line.weight >= WEIGHT.change && has(line)) ?? among.findLast(has);
       if (last !== undefined) added.push(last);
     };
     let rest = explanation;
     for (const name of namesIn(lines)) {
-      if (name.length < 2 || this.#processes.has(name) || !isIn(name, explanation)) continue;
+      if (name.length < 2 || this.#processes.has(name) || !mentionsName(name, explanation)) continue;
       ensure(({ about }) => about.includes(name));
       rest = rest.replaceAll(name, "");
     }
@@ -66,13 +74,13 @@ export class Citations {
       // `term 3` is `term=3` or `"term":3` in a message of the user's own.
       const field = new RegExp(`\\b${word}"?[ =:]"?${number}\\b`, "i");
       if (lines.some(({ what }) => field.test(what))) ensure(({ what }) => field.test(what));
-      else ensure((line) => ofClients.includes(line) && isIn(number!, line.what, WORD), ofClients);
+      else ensure((line) => ofClients.includes(line) && mentionsName(number!, line.what, WORD), ofClients);
     }
     return this.#withAnswers(added).filter((line) => known.has(line));
   }
 
   /** These lines, and the other half of each request or answer among them. */
-  #withAnswers(lines: readonly Line[]): readonly Line[] {
+  #withAnswers(lines: readonly StoryLine[]): readonly StoryLine[] {
     return lines.flatMap(
       (line) => line.about.map((id) => this.#ofRequest.get(id)).find((own) => own?.includes(line)) ?? [line],
     );
@@ -84,7 +92,7 @@ function requestOf(what: TraceEntry["what"]): string | null {
   return what.kind === "effect" && what.effect.kind === "reply" ? what.effect.id : null;
 }
 
-function remember(map: Map<string, Line[]>, key: string, line: Line): void {
+function remember(map: Map<string, StoryLine[]>, key: string, line: StoryLine): void {
   const known = map.get(key);
   if (known === undefined) map.set(key, [line]);
   else if (known.length < LINES_MAX) known.push(line);
@@ -92,20 +100,20 @@ function remember(map: Map<string, Line[]>, key: string, line: Line): void {
 }
 
 /** The verb of a line: `commits`, `answers`. */
-function kindOf({ what }: Line): string {
+function kindOf({ what }: StoryLine): string {
   return what.split(" ", 1)[0]!;
 }
 
 /** Of each kind of line about a fact, those of the processes that the explanation names, or else the first. */
-function firstOfEach(fact: string, lines: readonly Line[], text: string): readonly Line[] {
+function firstOfEach(fact: string, lines: readonly StoryLine[], text: string): readonly StoryLine[] {
   const number = /\d+$/.exec(fact)?.[0] ?? "";
   return [...new Set(lines.map(kindOf))]
     .flatMap((kind) => {
       const alike = lines.filter((line) => kindOf(line) === kind);
-      const named = alike.filter(({ who }) => isIn(who, text));
+      const named = alike.filter(({ who }) => mentionsName(who, text));
       return /^\w+ \d+$/.test(fact) || named.length === 0 ? [...new Set([alike[0]!, ...named])] : named;
     })
-    .map((line) => (number === "" || isIn(number, line.what) ? line : { ...line, note: fact }));
+    .map((line) => (number === "" || mentionsName(number, line.what) ? line : { ...line, note: fact }));
 }
 
 /** Adds `version 40` to `from version 57 to 40`. */
@@ -121,10 +129,10 @@ function valuesIn(text: string): readonly string[] {
   return [...new Set([...quoted, ...words.filter((word) => /\p{L}/u.test(word) && /\d/.test(word))])];
 }
 
-function namesIn(lines: readonly Line[]): ReadonlySet<string> {
+function namesIn(lines: readonly StoryLine[]): ReadonlySet<string> {
   return new Set(lines.flatMap(({ about }) => about));
 }
 
-function isTold({ weight }: Line): boolean {
+function isTold({ weight }: StoryLine): boolean {
   return weight > WEIGHT.plumbing;
 }

@@ -1,9 +1,9 @@
 import type { Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { FAULT, SCENARIO } from "./faults.ts";
+import { FAULT_LABEL, SCENARIO_ACTOR } from "./faults.ts";
 import { WEIGHT } from "./narrator.ts";
-import type { Incident, Line } from "./story.ts";
-import { listed, span } from "./text.ts";
+import type { StoryLine, StorySubject } from "./story.ts";
+import { formatMicros, joinNames } from "./text.ts";
 
 /** A run with more faults than this has not been shrunk far. Its story has only those that seem to matter. */
 const FAULTS_MAX = 50;
@@ -12,7 +12,7 @@ const FAULTS_MAX = 50;
 export class FaultLines {
   readonly #planned: readonly Fault[];
   readonly #seen = new Set<Fault>();
-  readonly #lines: Line[] = [];
+  readonly #lines: StoryLine[] = [];
 
   /** @param planned the faults of the scenario */
   constructor(planned: readonly Fault[]) {
@@ -20,7 +20,7 @@ export class FaultLines {
   }
 
   /** @param lines those about this entry */
-  take({ what, atUs }: TraceEntry, [line]: readonly Line[]): void {
+  take({ what, atUs }: TraceEntry, [line]: readonly StoryLine[]): void {
     if (line === undefined || this.#seen.size > FAULTS_MAX) return;
     if (what.kind === "fault") this.#seen.add(what.fault);
     else if (what.kind !== "words") return;
@@ -41,15 +41,15 @@ export class FaultLines {
   }
 
   /** A line for each fault; none if there are too many. */
-  of(incident: Incident): readonly Line[] {
+  of(incident: StorySubject): readonly StoryLine[] {
     if (Math.max(this.#seen.size, this.#planned.length) > FAULTS_MAX) return [];
     const unstruck = this.#planned.filter((fault) => !this.#seen.has(fault));
     return [
       ...this.#lines.filter(({ event }) => event <= incident.event),
-      ...unstruck.map((fault, i): Line => {
-        const what = `${FAULT} ${fault.kind} of ${aimOf(fault)} does not strike: ${whyNot(fault, incident)}`;
+      ...unstruck.map((fault, i): StoryLine => {
+        const what = `${FAULT_LABEL} ${fault.kind} of ${aimOf(fault)} does not strike: ${whyNot(fault, incident)}`;
         const place = { event: incident.event, atUs: Math.min(startOf(fault), incident.atUs), number: -1 - i };
-        return { who: SCENARIO, what, weight: WEIGHT.turn, about: [], ...place };
+        return { who: SCENARIO_ACTOR, what, weight: WEIGHT.turn, about: [], ...place };
       }),
     ];
   }
@@ -63,13 +63,13 @@ function startOf({ atMs }: Fault): number {
 function aimOf(fault: Fault): string {
   if ("target" in fault) return fault.target === "self" ? "whichever process gets there" : fault.target;
   if ("from" in fault) return `the link from ${fault.from} to ${fault.to}`;
-  if ("side" in fault) return listed(fault.side);
-  return "groups" in fault ? listed(fault.groups.flat()) : "the whole network";
+  if ("side" in fault) return joinNames(fault.side);
+  return "groups" in fault ? joinNames(fault.groups.flat()) : "the whole network";
 }
 
-function whyNot(fault: Fault, { atUs }: Incident): string {
+function whyNot(fault: Fault, { atUs }: StorySubject): string {
   const { on } = fault;
-  if (startOf(fault) > atUs) return `it is due ${span(startOf(fault) - atUs)} later`;
+  if (startOf(fault) > atUs) return `it is due ${formatMicros(startOf(fault) - atUs)} later`;
   if (on === undefined) return "the run or its chaos has ended first";
   const effect = `${on.effect}${on.detail === undefined ? "" : ` ${on.detail}`}`;
   return `it waits for ${on.nth > 1 ? `number ${on.nth} of ` : ""}"${effect}" by ${on.process ?? "any process"}, which does not come`;

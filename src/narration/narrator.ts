@@ -10,7 +10,7 @@ export const WEIGHT = { plumbing: 0, detail: 1, change: 2, turn: 3 } as const;
 export type Weight = (typeof WEIGHT)[keyof typeof WEIGHT];
 
 /** One line of a trace, in the words of the field: `who → whom  what`. */
-export interface Told {
+export interface NarratedLine {
   readonly who: ProcessId;
   /** The other process, if it is about a message. */
   readonly whom?: ProcessId;
@@ -34,7 +34,7 @@ export interface Narrator<T extends MachineTypes> {
    * The lines about an entry; none if the entry needs no line of its own. An entry in `words` is the end of the process: its
    * state is the last one, and `durable` is what its disk has left.
    */
-  tell(entry: TraceEntry<T>): readonly Told[];
+  tell(entry: TraceEntry<T>): readonly NarratedLine[];
   /** The lines about what a process has done as it started. The entry has its first state. */
-  tellStart?(entry: TraceEntry<T>): readonly Told[];
+  tellStart?(entry: TraceEntry<T>): readonly NarratedLine[];
 }

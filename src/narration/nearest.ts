@@ -1,5 +1,5 @@
 /** The known name that the user probably meant: one with few typos, or the only one that begins with the given text. */
-export function nearest(given: string, known: readonly string[]): string | null {
+export function nearestName(given: string, known: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = Math.max(1, Math.floor(given.length * 0.4)) + 1;
   for (const name of known) {
@@ -15,7 +15,7 @@ export function nearest(given: string, known: readonly string[]): string | null 
 
 /** ` (did you mean X?)`, or nothing if no known name is similar. */
 export function didYouMean(given: string, known: readonly string[]): string {
-  const name = nearest(given, known);
+  const name = nearestName(given, known);
   return name === null ? "" : ` (did you mean ${name}?)`;
 }
 

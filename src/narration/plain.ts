@@ -1,7 +1,7 @@
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { type Narrator, type Told, WEIGHT } from "./narrator.ts";
-import { quoted } from "./text.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
+import { quoteValue } from "./text.ts";
 
 /** A text may be an error message, whose cause comes last. */
 const TEXT_MAX = 400;
@@ -11,7 +11,7 @@ const VALUE_MAX = 120;
 export class PlainNarrator implements Narrator<MachineTypes> {
   #sent: unknown = null;
 
-  tell({ what, process }: TraceEntry): readonly Told[] {
+  tell({ what, process }: TraceEntry): readonly NarratedLine[] {
     if (process === null) return [];
     const { id } = process;
     if (what.kind === "lost")
@@ -45,10 +45,10 @@ export class PlainNarrator implements Narrator<MachineTypes> {
 
 /** `append term=3 entries=[…]`: the kind of a value, and its fields. */
 function valueText(value: unknown): string {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return quoted(value, TEXT_MAX);
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return quoteValue(value, TEXT_MAX);
   const { kind, ...fields } = value as Readonly<Record<string, unknown>>;
   const parts = Object.entries(fields).map(
-    ([name, field]) => `${name}=${quoted(field, typeof field === "string" ? TEXT_MAX : VALUE_MAX)}`,
+    ([name, field]) => `${name}=${quoteValue(field, typeof field === "string" ? TEXT_MAX : VALUE_MAX)}`,
   );
   return [...(typeof kind === "string" ? [kind] : []), ...parts].join(" ");
 }

@@ -1,4 +1,4 @@
-import type { Told } from "./narrator.ts";
+import type { NarratedLine } from "./narrator.ts";
 
 /** What stands in place of a secret value. */
 export const HIDDEN = "***";
@@ -56,7 +56,7 @@ export class Redactor {
   }
 
   /** A line of a trace without the values. */
-  line<T extends Told>(line: T): T {
+  line<T extends NarratedLine>(line: T): T {
     if (this.isEmpty) return line;
     const { who, whom, ...words } = line;
     return { ...line, ...this.data(words) };

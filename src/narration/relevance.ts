@@ -1,13 +1,13 @@
-import { FAULT, SCENARIO } from "./faults.ts";
+import { FAULT_LABEL, SCENARIO_ACTOR } from "./faults.ts";
 import { WEIGHT } from "./narrator.ts";
-import type { Incident, Line } from "./story.ts";
+import type { StoryLine, StorySubject } from "./story.ts";
 
 /**
  * Scores how much a line has to do with an incident. The score is higher if the line shares rare names with the explanation, if
  * it is the first about such a name, if it is close to the incident's event in the chain of causes, and if it changed much.
  */
-export class Relevance {
-  readonly #incident: Incident;
+export class RelevanceScorer {
+  readonly #incident: StorySubject;
   /** The distance of each event in the chain of causes. */
   readonly #chain: ReadonlyMap<number, number>;
   /** The score of each name. */
@@ -17,9 +17,9 @@ export class Relevance {
   /** The processes that a fault has struck. */
   readonly #struck = new Set<string>();
   /** The lines in which what the explanation names first appears: what made it, or asked for it. */
-  readonly #origins = new Set<Line>();
+  readonly #origins = new Set<StoryLine>();
 
-  constructor(lines: readonly Line[], incident: Incident, chain: ReadonlyMap<number, number>) {
+  constructor(lines: readonly StoryLine[], incident: StorySubject, chain: ReadonlyMap<number, number>) {
     this.#incident = incident;
     this.#chain = chain;
     const counts = new Map<string, number>();
@@ -29,7 +29,8 @@ export class Relevance {
     }
     const worth = (name: string) => Math.max(0.2, 4 / (1 + Math.log2(counts.get(name)!) / 2));
     const text = `${incident.explanation} ${JSON.stringify(incident.evidence)}`;
-    for (const name of counts.keys()) if (name.length > 1 && isIn(name, text)) this.#names.set(name, worth(name));
+    for (const name of counts.keys())
+      if (name.length > 1 && mentionsName(name, text)) this.#names.set(name, worth(name));
     this.#aliases = aliasesOf(new Set(this.#names.keys()), lines);
     for (const [alias, name] of this.#aliases) this.#names.set(alias, this.#names.get(name)!);
     const named = new Set(this.#names.keys());
@@ -50,7 +51,7 @@ export class Relevance {
     }
   }
 
-  of(line: Line): number {
+  of(line: StoryLine): number {
     let named = 0;
     // Two names of the same thing count once.
     const things = new Set([...namesOf(line)].map((name) => this.#aliases.get(name) ?? name));
@@ -69,10 +70,10 @@ export class Relevance {
   }
 
   /** Faults start a story, and the processes that they struck are its subject. */
-  #extra(line: Line, named: number): number {
+  #extra(line: StoryLine, named: number): number {
     if (isFault(line)) return line.about.some((name) => this.#names.has(name)) ? 3 : 1;
     // The end of a fault explains little.
-    if (line.who === SCENARIO) return -2;
+    if (line.who === SCENARIO_ACTOR) return -2;
     const isTurn = line.weight === WEIGHT.turn;
     const isStruck = this.#struck.has(line.who) || (line.whom !== undefined && this.#struck.has(line.whom));
     const ofStruck = isStruck && line.weight >= WEIGHT.change && (named >= 1 || isTurn) ? 1.2 : 0;
@@ -83,16 +84,16 @@ export class Relevance {
 /** A fault with more targets than this says nothing about any one of them. */
 const FEW = 3;
 
-function isFault({ who, what }: Line): boolean {
-  return who === SCENARIO && what.startsWith(FAULT);
+function isFault({ who, what }: StoryLine): boolean {
+  return who === SCENARIO_ACTOR && what.startsWith(FAULT_LABEL);
 }
 
 /** Whether a line is about a fault between processes. A long run has many, and most have nothing to do with the incident. */
-export function isNetworkFault(line: Line): boolean {
-  return isFault(line) && line.what.startsWith(`${FAULT} network`);
+export function isNetworkFault(line: StoryLine): boolean {
+  return isFault(line) && line.what.startsWith(`${FAULT_LABEL} network`);
 }
 
-function namesOf({ who, whom, about }: Line): Set<string> {
+function namesOf({ who, whom, about }: StoryLine): Set<string> {
   return new Set(whom === undefined ? [who, ...about] : [who, whom, ...about]);
 }
 
@@ -100,7 +101,7 @@ function namesOf({ who, whom, about }: Line): Set<string> {
 const LINES_MIN = 3;
 
 /** The other names of what is named: an explanation may have the UID of an object, and a command its name. */
-function aliasesOf(named: ReadonlySet<string>, lines: readonly Line[]): ReadonlyMap<string, string> {
+function aliasesOf(named: ReadonlySet<string>, lines: readonly StoryLine[]): ReadonlyMap<string, string> {
   const together = new Map<string, { lines: number; others: readonly string[] }>();
   for (const { about } of lines)
     for (const name of about) {
@@ -121,7 +122,7 @@ function aliasesOf(named: ReadonlySet<string>, lines: readonly Line[]): Readonly
 }
 
 /** Whether a text contains a whole name: `m1` is neither in `m12` nor in `m1/a`. */
-export function isIn(name: string, text: string, part = /[\p{L}\p{N}_/-]/u): boolean {
+export function mentionsName(name: string, text: string, part = /[\p{L}\p{N}_/-]/u): boolean {
   for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
     const [before, after] = [text.charAt(at - 1), text.charAt(at + name.length)];
     if (!part.test(before) && !part.test(after)) return true;

@@ -1,9 +1,9 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Told } from "./narrator.ts";
-import { printable, shortened } from "./text.ts";
+import type { NarratedLine } from "./narrator.ts";
+import { printable, truncate } from "./text.ts";
 
 /** `m1`, or `m1 → m2` for a message. */
-export function actorsOf({ who, whom }: Told): string {
+export function actorsOf({ who, whom }: NarratedLine): string {
   return whom === undefined ? who : `${who} → ${whom}`;
 }
 
@@ -13,7 +13,7 @@ export function timeText(atUs: Micros): string {
 }
 
 /** A time before an incident: `-14.205 s`, `-80 ms`, `-0.3 ms`. */
-export function beforeText(us: Micros): string {
+export function relativeTimeText(us: Micros): string {
   if (us === 0) return "0";
   if (us < 1000) return `-${Math.max(0.1, us / 1000).toFixed(1)} ms`;
   return us < 1e6 ? `-${Math.round(us / 1000)} ms` : `-${(us / 1e6).toFixed(us < 1e9 ? 3 : 0)} s`;
@@ -24,7 +24,7 @@ export function beforeText(us: Micros): string {
  *
  * @param width the maximum length of a line; 0 for no limit
  */
-export class Columns {
+export class ColumnFormatter {
   readonly #width: number;
   #actors: number;
 
@@ -34,7 +34,7 @@ export class Columns {
   }
 
   /** @param mayWrap whether a long text continues on further lines, or is cut */
-  line(time: string, told: Told, times = 1, mayWrap = false): string {
+  line(time: string, told: NarratedLine, times = 1, mayWrap = false): string {
     const actors = printable(actorsOf(told));
     // As wide as the longest actors so far, except for very long ones.
     this.#actors = Math.max(this.#actors, Math.min(actors.length, 30));
@@ -43,7 +43,7 @@ export class Columns {
     const what = printable(told.what);
     if (this.#width === 0) return start + what + again;
     const room = Math.max(20, this.#width - start.length - again.length);
-    return start + (mayWrap ? rowsOf(what, room).join(`\n${" ".repeat(start.length)}`) : shortened(what, room)) + again;
+    return start + (mayWrap ? rowsOf(what, room).join(`\n${" ".repeat(start.length)}`) : truncate(what, room)) + again;
   }
 }
 

@@ -1,19 +1,19 @@
 import { WEIGHT } from "./narrator.ts";
-import type { Line } from "./story.ts";
-import { span } from "./text.ts";
+import type { StoryLine } from "./story.ts";
+import { formatMicros } from "./text.ts";
 
 /** The same text for all repeats of a line. */
-export function repeatKeyOf({ who, whom = "", what, same }: Line): string {
+export function repeatKeyOf({ who, whom = "", what, same }: StoryLine): string {
   return `${who} ${whom} ${same ?? what}`;
 }
 
 /** Counts the repeats of lines. */
-export class Repeats {
-  readonly #lines: readonly Line[];
-  readonly #byKey = new Map<string, Line[]>();
+export class RepeatCounter {
+  readonly #lines: readonly StoryLine[];
+  readonly #byKey = new Map<string, StoryLine[]>();
 
   /** @param lines in the order of the run */
-  constructor(lines: readonly Line[]) {
+  constructor(lines: readonly StoryLine[]) {
     this.#lines = lines;
     for (const line of lines) {
       const key = repeatKeyOf(line);
@@ -24,11 +24,11 @@ export class Repeats {
   }
 
   /** The first line in which the same request had another outcome than in this repeated one; null if there is none. */
-  firstDifferent(line: Line): Line | null {
+  firstDifferent(line: StoryLine): StoryLine | null {
     const end = line.what.indexOf(": ");
     if (end < 0 || line.same === undefined || this.#repeatsOf(line).length < 2) return null;
     const request = line.what.slice(0, end + 2);
-    const isOther = (other: Line) =>
+    const isOther = (other: StoryLine) =>
       other.who === line.who &&
       other.weight > WEIGHT.plumbing &&
       other.same !== line.same &&
@@ -37,21 +37,21 @@ export class Repeats {
   }
 
   /** The lines of a story, each with the number of the repeats that it stands for. */
-  counted(story: readonly Line[]): readonly Line[] {
+  counted(story: readonly StoryLine[]): readonly StoryLine[] {
     const shown = new Set(story.map(({ number }) => number));
     const last = new Map(story.map((line) => [repeatKeyOf(line), line]));
     return story.map((line) => {
       // A line with a note stands for one event.
       if (line.note !== undefined || last.get(repeatKeyOf(line)) !== line) return line;
-      const isFolded = ({ number, weight }: Line) => weight === line.weight && !shown.has(number);
+      const isFolded = ({ number, weight }: StoryLine) => weight === line.weight && !shown.has(number);
       const all = this.#repeatsOf(line).filter((one) => one.number === line.number || isFolded(one));
       if (all.length < 2) return line;
       const us = all.at(-1)!.atUs - all[0]!.atUs;
-      return { ...line, note: `${all.length} times${us === 0 ? "" : ` in ${span(us)}`}` };
+      return { ...line, note: `${all.length} times${us === 0 ? "" : ` in ${formatMicros(us)}`}` };
     });
   }
 
-  #repeatsOf(line: Line): readonly Line[] {
+  #repeatsOf(line: StoryLine): readonly StoryLine[] {
     return this.#byKey.get(repeatKeyOf(line)) ?? [];
   }
 }

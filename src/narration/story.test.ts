@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { ProcessView } from "../simulator/system.ts";
-import type { Happening, TraceEntry } from "../simulator/trace.ts";
-import { WORDS } from "../simulator/trace.ts";
-import { SCENARIO } from "./faults.ts";
-import { type Told, WEIGHT } from "./narrator.ts";
-import { Columns } from "./render.ts";
-import { type Incident, Story, withNote } from "./story.ts";
+import type { TraceEntry, TraceEvent } from "../simulator/trace.ts";
+import { EVENT_WORDS } from "../simulator/trace.ts";
+import { SCENARIO_ACTOR } from "./faults.ts";
+import { type NarratedLine, WEIGHT } from "./narrator.ts";
+import { ColumnFormatter } from "./render.ts";
+import { Story, type StorySubject, withNote } from "./story.ts";
 
 type Types = { state: null; message: object; request: null; response: null; record: null; durable: null; config: null };
 
@@ -15,7 +15,7 @@ const clock = { now: 0, wall: 0 };
 class Run {
   readonly story = new Story();
 
-  happens(event: number, process: string, what: Happening<Types>, ...told: readonly Partial<Told>[]): this {
+  happens(event: number, process: string, what: TraceEvent<Types>, ...told: readonly Partial<NarratedLine>[]): this {
     const view = { id: process } as ProcessView<Types>;
     const entry: TraceEntry<Types> = { event, atUs: event * 1e6, process: view, hash: 0, what, text: () => "" };
     this.story.take(
@@ -26,7 +26,7 @@ class Run {
   }
 
   of(explanation: string, event: number): readonly string[] {
-    const incident: Incident = { explanation, evidence: {}, event, atUs: event * 1e6 };
+    const incident: StorySubject = { explanation, evidence: {}, event, atUs: event * 1e6 };
     return this.story.of(incident).map(({ what }) => what);
   }
 }
@@ -34,14 +34,21 @@ class Run {
 describe("a story", () => {
   test("has the lines about names in the explanation, and no others", () => {
     const run = new Run();
-    for (let i = 0; i < 50; i++) run.happens(i, "m1", WORDS, { what: `writes other-${i}`, about: [`other-${i}`] });
-    run.happens(50, "m1", WORDS, { what: "writes k", about: ["k/1"] });
-    run.happens(51, "m1", WORDS, { what: "writes k/12", about: ["k/12"] });
+    for (let i = 0; i < 50; i++)
+      run.happens(i, "m1", EVENT_WORDS, { what: `writes other-${i}`, about: [`other-${i}`] });
+    run.happens(50, "m1", EVENT_WORDS, { what: "writes k", about: ["k/1"] });
+    run.happens(51, "m1", EVENT_WORDS, { what: "writes k/12", about: ["k/12"] });
     expect(run.of('"k/1" is lost', 60)).toEqual(["writes k"]);
   });
 
   test("has everything that changed something if the explanation points to nothing", () => {
-    const run = new Run().happens(1, "m1", WORDS, { what: "is asked" }, { what: "beats", weight: WEIGHT.plumbing });
+    const run = new Run().happens(
+      1,
+      "m1",
+      EVENT_WORDS,
+      { what: "is asked" },
+      { what: "beats", weight: WEIGHT.plumbing },
+    );
     expect(run.of("they differ", 9)).toEqual(["is asked"]);
   });
 
@@ -49,31 +56,31 @@ describe("a story", () => {
     const message = { kind: "ack" };
     const run = new Run()
       .happens(1, "m2", { kind: "effect", effect: { kind: "send", to: "m1", message } }, { what: "hears of it" })
-      .happens(2, "m3", WORDS, { what: "has nothing to do with it" })
+      .happens(2, "m3", EVENT_WORDS, { what: "has nothing to do with it" })
       .happens(3, "m1", { kind: "step", before: null, input: { kind: "receive", from: "m2", message, ...clock } });
     expect(run.of("it is wrong", 3)).toEqual(["hears of it"]);
   });
 
   test("begins with the fault, even if it struck long ago and many events followed", () => {
-    const run = new Run().happens(0, "m1", WORDS, {
-      who: SCENARIO,
+    const run = new Run().happens(0, "m1", EVENT_WORDS, {
+      who: SCENARIO_ACTOR,
       what: "FAULT m1 is killed",
       weight: WEIGHT.turn,
       about: ["m1"],
     });
-    for (let i = 1; i < 50_000; i++) run.happens(i, "m2", WORDS, { what: `writes ${i}` });
-    run.happens(50_000, "m1", WORDS, { what: "forgets op3", about: ["op3"] });
+    for (let i = 1; i < 50_000; i++) run.happens(i, "m2", EVENT_WORDS, { what: `writes ${i}` });
+    run.happens(50_000, "m1", EVENT_WORDS, { what: "forgets op3", about: ["op3"] });
     expect(run.of("op3 is lost", 50_000)).toEqual(["FAULT m1 is killed", "forgets op3"]);
   });
 
   test("has few network faults, what first made a named object, and commands that use another name of it", () => {
     const run = new Run();
-    const fault = { who: SCENARIO, weight: WEIGHT.turn, about: ["m1"] };
+    const fault = { who: SCENARIO_ACTOR, weight: WEIGHT.turn, about: ["m1"] };
     const ofSet = { about: ["default/web", "uid-1"] };
-    run.happens(1, "m1", WORDS, { ...ofSet, what: "create web" });
+    run.happens(1, "m1", EVENT_WORDS, { ...ofSet, what: "create web" });
     for (let i = 2; i < 20; i++)
-      run.happens(i, "m1", WORDS, { ...fault, what: `FAULT network ${i}` }, { ...ofSet, what: `update ${i}` });
-    run.happens(20, "user", WORDS, { what: "scale web", weight: WEIGHT.turn, about: ["default/web"] });
+      run.happens(i, "m1", EVENT_WORDS, { ...fault, what: `FAULT network ${i}` }, { ...ofSet, what: `update ${i}` });
+    run.happens(20, "user", EVENT_WORDS, { what: "scale web", weight: WEIGHT.turn, about: ["default/web"] });
     const told = run.of("m1 makes too many pods for uid-1", 21);
     expect(told).toHaveLength(14);
     expect(told[0]).toBe("create web");
@@ -84,9 +91,9 @@ describe("a story", () => {
   test("shows a request together with its answer, and only the last of repeated lines", () => {
     const asked = { what: "get k", about: ["k/1"] };
     const run = new Run()
-      .happens(1, "c1", WORDS, asked)
-      .happens(2, "c1", WORDS, { ...asked, what: "get k: 1" })
-      .happens(3, "c1", WORDS, { ...asked, what: "get k: 1" });
+      .happens(1, "c1", EVENT_WORDS, asked)
+      .happens(2, "c1", EVENT_WORDS, { ...asked, what: "get k: 1" })
+      .happens(3, "c1", EVENT_WORDS, { ...asked, what: "get k: 1" });
     expect(run.story.of({ explanation: "k/1", evidence: {}, event: 9, atUs: 9e6 })).toMatchObject([
       { what: "get k: 1", event: 3 },
     ]);
@@ -97,7 +104,7 @@ describe("a story has what the explanation cites", () => {
   /** So many lines about the named key that no other one has room. */
   function crowded(run: Run): Run {
     for (let i = 100; i < 140; i++)
-      run.happens(i, "m1", WORDS, { what: `writes k/1=${i}`, weight: WEIGHT.turn, about: ["k/1"] });
+      run.happens(i, "m1", EVENT_WORDS, { what: `writes k/1=${i}`, weight: WEIGHT.turn, about: ["k/1"] });
     return run;
   }
 
@@ -126,8 +133,12 @@ describe("a story has what the explanation cites", () => {
   });
 
   test("the first line that makes a fact true, however long ago", () => {
-    const run = new Run().happens(1, "m2", WORDS, { what: "renews", weight: WEIGHT.plumbing, facts: ["version 40"] });
-    for (let i = 2; i < 41_000; i++) run.happens(2, "m2", WORDS, { what: "beats", weight: WEIGHT.plumbing });
+    const run = new Run().happens(1, "m2", EVENT_WORDS, {
+      what: "renews",
+      weight: WEIGHT.plumbing,
+      facts: ["version 40"],
+    });
+    for (let i = 2; i < 41_000; i++) run.happens(2, "m2", EVENT_WORDS, { what: "beats", weight: WEIGHT.plumbing });
     const [first] = crowded(run).story.of({
       explanation: "k/1 goes from version 57 to 40",
       evidence: {},
@@ -139,9 +150,13 @@ describe("a story has what the explanation cites", () => {
 });
 
 test("a story folds repeats, and keeps the first outcome that differs", () => {
-  const run = new Run().happens(1, "m1", WORDS, { what: "create: timeout", same: "timeout", weight: WEIGHT.detail });
+  const run = new Run().happens(1, "m1", EVENT_WORDS, {
+    what: "create: timeout",
+    same: "timeout",
+    weight: WEIGHT.detail,
+  });
   for (let i = 2; i < 14; i++)
-    run.happens(i, "m1", WORDS, { what: `create: pod-${i} is over quota`, same: "quota", about: ["k/1"] });
+    run.happens(i, "m1", EVENT_WORDS, { what: `create: pod-${i} is over quota`, same: "quota", about: ["k/1"] });
   const lines = run.story.of({ explanation: "k/1 is short", evidence: {}, event: 20, atUs: 2e7 });
   expect(lines.map((line) => withNote(line).what)).toEqual([
     "create: timeout",
@@ -151,7 +166,9 @@ test("a story folds repeats, and keeps the first outcome that differs", () => {
 
 test("a line of a story continues on further rows, and loses no word", () => {
   const what = `${"refused because ".repeat(20)}${"x".repeat(70)} used: pods=6`;
-  const rows = new Columns(60).line("0", { who: "m1", what, weight: WEIGHT.change, about: [] }, 1, true).split("\n");
+  const rows = new ColumnFormatter(60)
+    .line("0", { who: "m1", what, weight: WEIGHT.change, about: [] }, 1, true)
+    .split("\n");
   expect(Math.max(...rows.map(({ length }) => length))).toBeLessThanOrEqual(60);
   expect(rows.join("").replaceAll(" ", "")).toBe(`0m1${what.replaceAll(" ", "")}`);
 });

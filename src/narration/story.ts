@@ -1,16 +1,16 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { Causes } from "./causes.ts";
-import { Citations } from "./citations.ts";
+import { CausalityTracker } from "./causes.ts";
+import { CitationFinder } from "./citations.ts";
 import { FaultLines } from "./fault-lines.ts";
-import { SCENARIO, VIOLATED } from "./faults.ts";
-import { type Told, WEIGHT } from "./narrator.ts";
-import { isNetworkFault, Relevance } from "./relevance.ts";
-import { Repeats, repeatKeyOf } from "./repeats.ts";
+import { SCENARIO_ACTOR, VIOLATED_LABEL } from "./faults.ts";
+import { type NarratedLine, WEIGHT } from "./narrator.ts";
+import { isNetworkFault, RelevanceScorer } from "./relevance.ts";
+import { RepeatCounter, repeatKeyOf } from "./repeats.ts";
 
 /** A line with its position in the run. */
-export interface Line extends Told {
+export interface StoryLine extends NarratedLine {
   readonly event: number;
   readonly atUs: Micros;
   /** The number of lines before it. */
@@ -20,7 +20,7 @@ export interface Line extends Told {
 }
 
 /** The event that a story explains, usually a violation. */
-export interface Incident {
+export interface StorySubject {
   /** A sentence with the names of all objects and processes involved. */
   readonly explanation: string;
   readonly evidence: Readonly<Record<string, unknown>>;
@@ -40,7 +40,7 @@ const OTHERS_MIN = 9;
 /** The maximum number of network faults in the story of a run that has too many faults to show all. */
 const NETWORK_FAULTS_MAX = 2;
 
-/** The minimum score of a line in a story (see {@link Relevance}). */
+/** The minimum score of a line in a story (see {@link RelevanceScorer}). */
 const SCORE_MIN = 2.6;
 
 /**
@@ -48,14 +48,14 @@ const SCORE_MIN = 2.6;
  * messages and timers that caused its event, and changes of the objects that it names.
  */
 export class Story {
-  readonly #causes = new Causes();
-  readonly #citations = new Citations();
+  readonly #causes = new CausalityTracker();
+  readonly #citations = new CitationFinder();
   readonly #faults: FaultLines;
   #told = 0;
   /** The time of the last event of a process. */
   #last: Micros = -1;
-  #changes: Line[] = [];
-  #others: Line[] = [];
+  #changes: StoryLine[] = [];
+  #others: StoryLine[] = [];
 
   /** @param faults those of the scenario, so that the story can name the ones that do not strike */
   constructor(faults: readonly Fault[] = []) {
@@ -63,13 +63,13 @@ export class Story {
   }
 
   /** Adds the lines about an entry. */
-  take(entry: TraceEntry, told: readonly Told[]): void {
+  take(entry: TraceEntry, told: readonly NarratedLine[]): void {
     this.#causes.take(entry);
     if (entry.process !== null) this.#last = entry.atUs;
-    const lines: Line[] = [];
+    const lines: StoryLine[] = [];
     for (const one of told) {
       // The line about the violation does not explain it.
-      if (one.who === SCENARIO && one.what.startsWith(VIOLATED)) continue;
+      if (one.who === SCENARIO_ACTOR && one.what.startsWith(VIOLATED_LABEL)) continue;
       const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#told++ };
       lines.push(line);
       if (one.weight >= WEIGHT.change) this.#changes.push(line);
@@ -82,14 +82,14 @@ export class Story {
   }
 
   /** The few lines that led to an incident, in the order of the run. */
-  of(incident: Incident): readonly Line[] {
+  of(incident: StorySubject): readonly StoryLine[] {
     const lines = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
     const inOrder = lines.toSorted(byPlace);
     const required = distinct([...this.#faults.of(incident), ...this.#citations.of(incident, inOrder)]);
     const shown = new Set(required.map(({ number }) => number));
     const others = this.#ranked(lines, incident).filter(({ number }) => !shown.has(number));
     const chosen = [...required, ...others.slice(0, Math.max(OTHERS_MIN, LINES_MAX - required.length))];
-    const repeats = new Repeats(inOrder);
+    const repeats = new RepeatCounter(inOrder);
     const keys = new Set(chosen.map(repeatKeyOf));
     const different = chosen
       .flatMap((line) => repeats.firstDifferent(line) ?? [])
@@ -99,8 +99,8 @@ export class Story {
   }
 
   /** The lines that have to do with an incident, without repeats, the most relevant first. */
-  #ranked(lines: readonly Line[], incident: Incident): readonly Line[] {
-    const relevance = new Relevance(lines, incident, this.#causesOf(incident));
+  #ranked(lines: readonly StoryLine[], incident: StorySubject): readonly StoryLine[] {
+    const relevance = new RelevanceScorer(lines, incident, this.#causesOf(incident));
     const scored = lines.map((line) => ({ line, score: relevance.of(line) }));
     const completed = new Set(scored.flatMap(({ line }) => openingsOf(line)));
     // If a line has a request with its answer, the line with the request alone is not needed.
@@ -118,33 +118,33 @@ export class Story {
   }
 
   /** An incident between two events, such as a property that is still pending at a time limit, has no cause. */
-  #causesOf({ event, atUs }: Incident): ReadonlyMap<number, number> {
+  #causesOf({ event, atUs }: StorySubject): ReadonlyMap<number, number> {
     return this.#last === atUs ? this.#causes.of(event) : new Map();
   }
 }
 
 /** A line of a story with its note as a part of its text. */
-export function withNote({ note, ...line }: Line): Line {
+export function withNote({ note, ...line }: StoryLine): StoryLine {
   return note === undefined ? line : { ...line, what: `${line.what} (${note})` };
 }
 
-function byPlace(a: Line, b: Line): number {
+function byPlace(a: StoryLine, b: StoryLine): number {
   return a.atUs - b.atUs || a.number - b.number;
 }
 
 /** Each line once, in its first version. */
-function distinct(lines: readonly Line[]): Line[] {
+function distinct(lines: readonly StoryLine[]): StoryLine[] {
   const seen = new Set<number>();
   return lines.filter(({ number }) => !seen.has(number) && seen.add(number));
 }
 
 interface Scored {
-  readonly line: Line;
+  readonly line: StoryLine;
   readonly score: number;
 }
 
 /** If a line is repeated, the last one counts. */
-function lastOfEach(lines: readonly Scored[], textOf: (line: Line) => string): Scored[] {
+function lastOfEach(lines: readonly Scored[], textOf: (line: StoryLine) => string): Scored[] {
   const last = new Map<string, Scored>();
   for (const one of lines) {
     const text = textOf(one.line);
@@ -154,18 +154,18 @@ function lastOfEach(lines: readonly Scored[], textOf: (line: Line) => string): S
   return [...last.values()];
 }
 
-function textOf({ who, whom = "", what }: Line): string {
+function textOf({ who, whom = "", what }: StoryLine): string {
   return `${who} ${whom} ${what}`;
 }
 
 /** The part of a line before each of its colons. */
-function openingsOf(line: Line): string[] {
+function openingsOf(line: StoryLine): string[] {
   const text = textOf(line);
   return [...text.matchAll(/: /g)].map(({ index }) => text.slice(0, index));
 }
 
 /** Drops old lines, except turns such as faults and new leaders. */
-function thinned(lines: readonly Line[]): Line[] {
+function thinned(lines: readonly StoryLine[]): StoryLine[] {
   const from = lines.length - REMEMBERED;
   const old = lines.slice(0, from).filter(({ weight }) => weight === WEIGHT.turn);
   return [...old.slice(-REMEMBERED / 2), ...lines.slice(from)];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { listed, printable, quoted, shortened, span } from "./text.ts";
+import { formatMicros, joinNames, printable, quoteValue, truncate } from "./text.ts";
 
 describe("text for a terminal", () => {
   test.each([
@@ -13,18 +13,18 @@ describe("text for a terminal", () => {
   });
 
   test("is never cut inside a character", () => {
-    expect(shortened("abcdef", 6)).toBe("abcdef");
-    expect(shortened("abcdefg", 6)).toBe("abcde…");
-    expect(shortened("abcd🙂g", 6)).toBe("abcd…");
-    expect(quoted({ key: "a long value" }, 12)).toBe('{"key":"a l…');
-    expect(quoted(undefined)).toBe("nothing");
+    expect(truncate("abcdef", 6)).toBe("abcdef");
+    expect(truncate("abcdefg", 6)).toBe("abcde…");
+    expect(truncate("abcd🙂g", 6)).toBe("abcd…");
+    expect(quoteValue({ key: "a long value" }, 12)).toBe('{"key":"a l…');
+    expect(quoteValue(undefined)).toBe("nothing");
   });
 
   test("lists a few names, and counts the rest", () => {
-    expect(listed([])).toBe("nobody");
-    expect(listed(["a"])).toBe("a");
-    expect(listed(["a", "b", "c"])).toBe("a, b and c");
-    expect(listed(["a", "b", "c", "d"], 2)).toBe("a, b and 2 more");
+    expect(joinNames([])).toBe("nobody");
+    expect(joinNames(["a"])).toBe("a");
+    expect(joinNames(["a", "b", "c"])).toBe("a, b and c");
+    expect(joinNames(["a", "b", "c", "d"], 2)).toBe("a, b and 2 more");
   });
 
   test.each([
@@ -34,6 +34,6 @@ describe("text for a terminal", () => {
     [1_500_000, "1.5 s"],
     [300_000_000, "5 min"],
   ])("%d us is %s", (us, text) => {
-    expect(span(us)).toBe(text);
+    expect(formatMicros(us)).toBe(text);
   });
 });

@@ -17,7 +17,7 @@ export function printableLines(text: string): string {
 }
 
 /** Cuts a text to a maximum length. `…` marks the cut. */
-export function shortened(text: string, length: number): string {
+export function truncate(text: string, length: number): string {
   if (text.length <= length) return text;
   // Never cut a surrogate pair in half.
   const end = /[\ud800-\udbff]/.test(text.charAt(length - 2)) ? length - 2 : length - 1;
@@ -25,25 +25,25 @@ export function shortened(text: string, length: number): string {
 }
 
 /** Cuts the middle out of a long text. The cause in a message is at its beginning or at its end. */
-export function abridged(text: string, length: number): string {
+export function truncateMiddle(text: string, length: number): string {
   if (text.length <= length) return text;
   const end = text.slice(-Math.floor(length / 2)).replace(/^[\udc00-\udfff]/, "");
-  return shortened(text, length - end.length) + end;
+  return truncate(text, length - end.length) + end;
 }
 
 /** A value as JSON, cut to a maximum length. */
-export function quoted(value: unknown, length = 40): string {
-  return shortened(typeof value === "string" ? JSON.stringify(value) : (JSON.stringify(value) ?? "nothing"), length);
+export function quoteValue(value: unknown, length = 40): string {
+  return truncate(typeof value === "string" ? JSON.stringify(value) : (JSON.stringify(value) ?? "nothing"), length);
 }
 
 /** `a, b and c`, or `a, b and 5 more` if there are too many names. */
-export function listed(names: readonly string[], most = 6): string {
+export function joinNames(names: readonly string[], most = 6): string {
   if (names.length > most) return `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
   return names.length < 2 ? (names[0] ?? "nobody") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
 /** A duration: `80 ms`, `4.2 s`, `5 min`. */
-export function span(us: number): string {
+export function formatMicros(us: number): string {
   const ms = us / 1000;
   if (ms < 1) return `${Math.round(us)} µs`;
   if (ms < 1000) return `${Math.round(ms)} ms`;

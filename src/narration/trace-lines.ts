@@ -1,12 +1,12 @@
 import type { MachineTypes, Micros } from "../../models/kernel/index.ts";
 import type { System } from "../simulator/system.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { isEnd, isStart, tellOfWorld } from "./faults.ts";
-import { type Narrator, type Told, WEIGHT } from "./narrator.ts";
+import { isProcessExit, isProcessStart, narrateWorldEvent } from "./faults.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
 import { PlainNarrator } from "./plain.ts";
 import type { Redactor } from "./redactor.ts";
-import { actorsOf, Columns, timeText } from "./render.ts";
-import { printable, span } from "./text.ts";
+import { actorsOf, ColumnFormatter, timeText } from "./render.ts";
+import { formatMicros, printable } from "./text.ts";
 
 export interface LineFormat {
   /** One whole event per line, as JSON. The other fields then have no effect. */
@@ -25,16 +25,16 @@ export interface LineFormat {
 export function narrationOf(
   narrator: Narrator<MachineTypes> = new PlainNarrator(),
   redactor?: Redactor,
-): (entry: TraceEntry) => readonly Told[] {
+): (entry: TraceEntry) => readonly NarratedLine[] {
   if (redactor !== undefined && !redactor.isEmpty) {
     const narrate = narrationOf(narrator);
     return (entry) => narrate(entry).map((line) => redactor.line(line));
   }
   const sentAt = new WeakMap<object, Micros>();
   return (entry) => {
-    const ofWorld = tellOfWorld(entry);
-    if (ofWorld !== null && isStart(entry)) return [ofWorld, ...(narrator.tellStart?.(entry) ?? [])];
-    if (ofWorld !== null) return isEnd(entry) ? [ofWorld, ...narrator.tell(entry)] : [ofWorld];
+    const ofWorld = narrateWorldEvent(entry);
+    if (ofWorld !== null && isProcessStart(entry)) return [ofWorld, ...(narrator.tellStart?.(entry) ?? [])];
+    if (ofWorld !== null) return isProcessExit(entry) ? [ofWorld, ...narrator.tell(entry)] : [ofWorld];
     const { what, atUs } = entry;
     if (what.kind === "effect" && what.effect.kind === "send") sentAt.set(what.effect.message as object, atUs);
     const told = narrator.tell(entry);
@@ -43,7 +43,7 @@ export function narrationOf(
     const took = atUs - (sentAt.get(what.input.message as object) ?? atUs);
     return took < LATE_US
       ? told
-      : [{ ...told[0], what: `${told[0].what} (sent ${span(took)} earlier)` }, ...told.slice(1)];
+      : [{ ...told[0], what: `${told[0].what} (sent ${formatMicros(took)} earlier)` }, ...told.slice(1)];
   };
 }
 
@@ -51,12 +51,12 @@ export function narrationOf(
 const LATE_US = 200_000;
 
 /** Writes the lines of a trace. */
-export interface Lines {
+export interface LineWriter {
   /** The number of lines so far. */
   readonly count: number;
   /** The number of lines that were not written because they are plumbing. */
   readonly leftOut: number;
-  take(entry: TraceEntry, told: readonly Told[]): void;
+  take(entry: TraceEntry, told: readonly NarratedLine[]): void;
   /** Writes the last line. */
   end(): void;
 }
@@ -67,13 +67,17 @@ export interface Lines {
  * @param concealed a replacer for JSON.stringify that hides secrets
  * @param write is called with each line
  */
-export function linesIn(format: LineFormat, concealed: System<MachineTypes>["concealed"], write: Write): Lines {
+export function createLineWriter(
+  format: LineFormat,
+  concealed: System<MachineTypes>["concealed"],
+  write: Write,
+): LineWriter {
   return format.json ? new JsonLines(concealed, write) : new TextLines(format, write);
 }
 
 type Write = (line: string) => void;
 
-class JsonLines implements Lines {
+class JsonLines implements LineWriter {
   count = 0;
   readonly leftOut = 0;
   readonly #concealed: System<MachineTypes>["concealed"];
@@ -84,7 +88,7 @@ class JsonLines implements Lines {
     this.#write = write;
   }
 
-  take({ event, atUs, process, hash, what, text }: TraceEntry, told: readonly Told[]): void {
+  take({ event, atUs, process, hash, what, text }: TraceEntry, told: readonly NarratedLine[]): void {
     const fields =
       what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...what, text: text().trim() };
     const place = { event, atUs, process: process?.id ?? null, hash: hash.toString(16).padStart(8, "0") };
@@ -99,21 +103,21 @@ class JsonLines implements Lines {
 }
 
 /** Joins equal lines in a row into one, with their number. */
-class TextLines implements Lines {
+class TextLines implements LineWriter {
   count = 0;
   leftOut = 0;
   readonly #format: LineFormat;
   readonly #write: Write;
-  readonly #columns: Columns;
-  #last: { readonly told: Told; readonly atUs: number; times: number } | null = null;
+  readonly #columns: ColumnFormatter;
+  #last: { readonly told: NarratedLine; readonly atUs: number; times: number } | null = null;
 
   constructor(format: LineFormat, write: Write) {
     this.#format = format;
     this.#write = write;
-    this.#columns = new Columns(format.width);
+    this.#columns = new ColumnFormatter(format.width);
   }
 
-  take({ atUs }: TraceEntry, told: readonly Told[]): void {
+  take({ atUs }: TraceEntry, told: readonly NarratedLine[]): void {
     for (const one of told) {
       if (one.weight === WEIGHT.plumbing && !this.#format.all) {
         this.leftOut++;

@@ -1,10 +1,18 @@
 import type { FileCoverage } from "../harness/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { printable, shortened } from "../narration/text.ts";
-import { compareText, groupBy, isTaken, MESSAGES, type RuleRow, ruleRowsOf, usedColumns } from "./coverage/rules.ts";
+import { printable, truncate } from "../narration/text.ts";
+import {
+  compareText,
+  groupBy,
+  isRuleHit,
+  MESSAGES_COMPONENT,
+  type RuleRow,
+  ruleRowsOf,
+  usedColumns,
+} from "./coverage/rules.ts";
 import { codeShares, fraction, missedOf, percent } from "./coverage/share.ts";
 import { allFiles, ruleShare } from "./coverage/totals.ts";
-import { count, table, wrapped } from "./format.ts";
+import { formatCount, formatTable, wrapText } from "./format.ts";
 
 const WIDTH = 100;
 const NAME_WIDTH_MAX = 56;
@@ -18,7 +26,7 @@ export function renderCoverage(result: CampaignResult): string {
 function situationBlocks({ suite, reached }: SuiteResult): readonly string[] {
   const lines = Object.entries(reached)
     .sort(([a, runsOfA], [b, runsOfB]) => runsOfA - runsOfB || compareText(a, b))
-    .map(([id, runs]) => `${(runs === 0 ? "never" : count(runs)).padStart(9)}  ${printable(id)}`);
+    .map(([id, runs]) => `${(runs === 0 ? "never" : formatCount(runs)).padStart(9)}  ${printable(id)}`);
   return lines.length === 0 ? [] : [[`${printable(suite)}: runs that reached each situation`, ...lines].join("\n")];
 }
 
@@ -32,10 +40,10 @@ function ruleBlocks(suite: SuiteResult): readonly string[] {
   const head = [
     title,
     "  A cell has the number of digits of its count: 1 is 1 to 9, 3 is 100 to 999. A dot means never.",
-    wrapped(legend.join(" "), WIDTH, "  "),
+    wrapText(legend.join(" "), WIDTH, "  "),
   ];
   const groups = [...groupBy(rows, ({ component }) => component)].sort(
-    ([a], [b]) => Number(a === MESSAGES) - Number(b === MESSAGES) || compareText(a, b),
+    ([a], [b]) => Number(a === MESSAGES_COMPONENT) - Number(b === MESSAGES_COMPONENT) || compareText(a, b),
   );
   return [head.join("\n"), ...groups.map(([component, group]) => componentBlock(component, group, columns, letters))];
 }
@@ -50,15 +58,15 @@ function componentBlock(
   const share = ruleShare(rows);
   const title = printable(component) + (share.total === 0 ? "" : `: ${fraction(share)} rules, ${percent(share)}`);
   const line = (name: string, cells: readonly string[]): string =>
-    `  ${shortened(name, NAME_WIDTH_MAX).padEnd(NAME_WIDTH_MAX)}  ${cells.join(" ")}`.trimEnd();
+    `  ${truncate(name, NAME_WIDTH_MAX).padEnd(NAME_WIDTH_MAX)}  ${cells.join(" ")}`.trimEnd();
   const label = ({ name }: RuleRow): string =>
     `  ${printable(name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name)}`;
   const digits = (hits: number): string => (hits === 0 ? "·" : String(Math.min(String(hits).length, 9)));
   const cellsOf = ({ counts }: RuleRow): readonly string[] => columns.map((column) => digits(counts[column] ?? 0));
   return [
-    line(title, rows.some(isTaken) ? letters : []),
-    ...rows.filter((row) => !isTaken(row)).map((row) => line(label(row), ["never"])),
-    ...rows.filter(isTaken).map((row) => line(label(row), cellsOf(row))),
+    line(title, rows.some(isRuleHit) ? letters : []),
+    ...rows.filter((row) => !isRuleHit(row)).map((row) => line(label(row), ["never"])),
+    ...rows.filter(isRuleHit).map((row) => line(label(row), cellsOf(row))),
   ].join("\n");
 }
 
@@ -72,9 +80,9 @@ function codeBlocks(files: readonly FileCoverage[]): readonly string[] {
     printable(file.path),
     percent(lines).padStart(5),
     percent(branches).padStart(8),
-    lines.covered === 0 ? "all" : shortened(missedRanges(file).join(" "), 40),
+    lines.covered === 0 ? "all" : truncate(missedRanges(file).join(" "), 40),
   ]);
-  return [table([["files with gaps", "lines", "branches", "lines that never ran"], ...rows])];
+  return [formatTable([["files with gaps", "lines", "branches", "lines that never ran"], ...rows])];
 }
 
 /** The lines that never ran, such as `12-15`. Only a line that ran ends a range. */

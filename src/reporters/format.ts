@@ -1,7 +1,7 @@
-export { count, counted } from "../narration/numbers.ts";
+export { formatCount, pluralize } from "../narration/numbers.ts";
 
 /** A large number, short: `950`, `12.3 k`, `4.5 M`. */
-export function short(value: number): string {
+export function shortNumber(value: number): string {
   if (value < 1000) return value < 10 && !Number.isInteger(value) ? value.toFixed(1) : String(Math.round(value));
   if (value < 1e6) return `${(value / 1e3).toFixed(1)} k`;
   if (value < 1e9) return `${(value / 1e6).toFixed(1)} M`;
@@ -9,7 +9,7 @@ export function short(value: number): string {
 }
 
 /** A duration: `0.4 s`, `42 s`, `3 min 5 s`, `2.5 h`, `12 days`. */
-export function duration(seconds: number): string {
+export function formatSeconds(seconds: number): string {
   if (seconds < 10) return `${seconds.toFixed(1)} s`;
   if (seconds < 120) return `${Math.round(seconds)} s`;
   if (seconds < 7200) return `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
@@ -18,7 +18,7 @@ export function duration(seconds: number): string {
 }
 
 /** Text in columns. A column is aligned to the right if it has only numbers below its heading. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function formatTable(rows: readonly (readonly string[])[]): string {
   const widths: number[] = [];
   for (const row of rows)
     for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, cell.length);
@@ -36,7 +36,7 @@ export function table(rows: readonly (readonly string[])[]): string {
 }
 
 /** Text broken between words into indented lines. A line is longer than `width` only if one word is. */
-export function wrapped(text: string, width: number, indentation: string): string {
+export function wrapText(text: string, width: number, indentation: string): string {
   const lines: string[] = [];
   let line = "";
   for (const word of text.split(" ")) {

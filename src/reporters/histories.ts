@@ -1,7 +1,7 @@
 import type { HistoryEvidence, HistoryResult } from "../harness/histories.ts";
 import { printable } from "../narration/text.ts";
-import { count, counted, table } from "./format.ts";
-import { type Paint, PLAIN } from "./text.ts";
+import { formatCount, formatTable, pluralize } from "./format.ts";
+import { type Colors, NO_COLORS } from "./text.ts";
 
 /** How many of the ordered calls are shown: the last ones. */
 const LAST_SHOWN = 6;
@@ -17,7 +17,7 @@ export function printableResult(result: HistoryResult): HistoryResult {
 }
 
 /** The verdict on one history file, for a terminal: one line, with the evidence below it. */
-export function renderHistory(result: HistoryResult, paint: Paint = PLAIN): string {
+export function renderHistory(result: HistoryResult, paint: Colors = NO_COLORS): string {
   const { file, verdict, claim, reason, evidence, explanation, hint } = printableResult(result);
   const facts = paint.faint(`  ${size(result)}, ${milliseconds(result.milliseconds)}`);
   const below = [...explanation, ...(hint === null ? [] : [hint])].map((line) => `    ${line}\n`).join("");
@@ -29,7 +29,7 @@ export function renderHistory(result: HistoryResult, paint: Paint = PLAIN): stri
     case "notLinearizable":
       return `${paint.bad("✗")} ${file}: ${paint.bad(`not ${claim}`)}${facts}\n${evidence === null ? "" : renderEvidence(evidence)}${below}`;
     case null:
-      return `${paint.bad("!")} ${file}: not checked: the file has ${counted(result.flawsFound, "mistake")}\n`;
+      return `${paint.bad("!")} ${file}: not checked: the file has ${pluralize(result.flawsFound, "mistake")}\n`;
   }
 }
 
@@ -37,11 +37,11 @@ function renderEvidence({ partition, calls, ordered, last, stuck }: HistoryEvide
   const at = partition === null ? "" : `key ${JSON.stringify(partition)}: `;
   const shown = last.slice(-LAST_SHOWN);
   const lines: string[] = [];
-  if (ordered === 0) lines.push(`    ${at}none of ${counted(calls, "call")} can come first.`);
+  if (ordered === 0) lines.push(`    ${at}none of ${pluralize(calls, "call")} can come first.`);
   else {
     const which = shown.length === ordered ? "" : `; the last ${shown.length}`;
     lines.push(
-      `    ${at}${count(ordered)} of ${counted(calls, "call")} can be put into an order that explains the answers${which}:`,
+      `    ${at}${formatCount(ordered)} of ${pluralize(calls, "call")} can be put into an order that explains the answers${which}:`,
       rows(shown, ({ state }) => `then ${middle(state, STATE_WIDTH)}`),
     );
   }
@@ -62,7 +62,7 @@ function rows<R extends Row>(list: readonly R[], after: (row: R) => string): str
     middle(row.operation, OPERATION_WIDTH),
     after(row),
   ]);
-  return table(cells).replace(/^/gm, "      ");
+  return formatTable(cells).replace(/^/gm, "      ");
 }
 
 /** The lines of a call. In some files, a call has only one. */
@@ -73,14 +73,14 @@ function linesOf({ line, answeredLine }: Row): string {
 
 function size({ operations, failed, unanswered }: HistoryResult): string {
   const parts = [
-    ...(failed > 0 ? [`${count(failed)} failed`] : []),
-    ...(unanswered > 0 ? [`${count(unanswered)} without answer`] : []),
+    ...(failed > 0 ? [`${formatCount(failed)} failed`] : []),
+    ...(unanswered > 0 ? [`${formatCount(unanswered)} without answer`] : []),
   ];
-  return `${counted(operations, "operation")}${parts.length === 0 ? "" : ` (${parts.join(", ")})`}`;
+  return `${pluralize(operations, "operation")}${parts.length === 0 ? "" : ` (${parts.join(", ")})`}`;
 }
 
 function milliseconds(value: number): string {
-  return `${value < 10 ? value.toFixed(1) : count(value)} ms`;
+  return `${value < 10 ? value.toFixed(1) : formatCount(value)} ms`;
 }
 
 /** Cuts the middle out of a long text, because an append changes its end. */

@@ -1,7 +1,7 @@
 import type { CampaignResult } from "../harness/result.ts";
-import * as json from "./json.ts";
-import * as junit from "./junit.ts";
-import * as markdown from "./markdown.ts";
+import { renderJson } from "./json.ts";
+import { renderJunit } from "./junit.ts";
+import { renderMarkdown } from "./markdown.ts";
 
 /** A format in which the result of a campaign can be written to a file. */
 interface Reporter {
@@ -17,13 +17,13 @@ export const REPORTERS = [
   {
     name: "json",
     description: "write the whole result as JSON (seatrial schema result describes it)",
-    render: json.render,
+    render: renderJson,
   },
-  { name: "junit", description: "write JUnit XML, with one test case per property", render: junit.render },
+  { name: "junit", description: "write JUnit XML, with one test case per property", render: renderJunit },
   {
     name: "markdown",
     description: "write a summary in Markdown, for example to $GITHUB_STEP_SUMMARY",
-    render: markdown.render,
+    render: renderMarkdown,
   },
 ] as const satisfies readonly Reporter[];
 

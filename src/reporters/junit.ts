@@ -1,13 +1,13 @@
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { caveatsOf, isLivenessUnchecked, type Problem, problemsOf } from "../harness/verdict.ts";
-import { nameOfFinding, sightings } from "./known.ts";
+import { describeOccurrences, nameOfFinding } from "./known.ts";
 
 /**
  * JUnit XML for a CI server, with one test case per property. Whatever leaves the campaign undecided is an error. Skipped are
  * properties that no run has checked, `sometimes` properties that no run has reached, and properties that only known findings violate: other tools report
  * expected failures in the same way.
  */
-export function render(result: CampaignResult): string {
+export function renderJunit(result: CampaignResult): string {
   const problems = problemsOf(result);
   const own = (suite: string) => problems.filter((problem) => problem.suite === suite);
   const suites = result.suites.map((suite) => suiteElement(suite, result, own(suite.suite)));
@@ -61,14 +61,14 @@ function element(
   const counts = `tests="${cases.length}" failures="${number("failure")}" errors="${number("error")}" skipped="${number("skipped")}"`;
   const time = seconds.toFixed(3);
   return [
-    `  <testsuite name="${escaped(suite)}" ${counts} time="${time}">`,
+    `  <testsuite name="${escapeXml(suite)}" ${counts} time="${time}">`,
     "    <properties>",
     ...Object.entries(properties)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => `      <property name="${name}" value="${escaped(String(value))}"/>`),
+      .map(([name, value]) => `      <property name="${name}" value="${escapeXml(String(value))}"/>`),
     "    </properties>",
     ...cases.map(({ name, element }) => {
-      const head = `    <testcase classname="${escaped(suite)}" name="${escaped(name)}" time="0"`;
+      const head = `    <testcase classname="${escapeXml(suite)}" name="${escapeXml(name)}" time="0"`;
       return element === "" ? `${head}/>` : `${head}>\n${element}\n    </testcase>`;
     }),
     "  </testsuite>",
@@ -92,15 +92,15 @@ function skippedCase(name: string, why: string): Case {
 
 function problemCase({ kind, suite, message }: Problem): Case {
   const name = suite === null ? message : `${suite}: ${message}`;
-  return { name, outcome: "error", element: `      <error message="${escaped(name)}" type="${kind}"/>` };
+  return { name, outcome: "error", element: `      <error message="${escapeXml(name)}" type="${kind}"/>` };
 }
 
 function knownCase(name: string, findings: SuiteResult["knownFindings"]): Case {
   const told = findings.map(
     (finding) =>
-      `known finding ${nameOfFinding(finding)}, ${sightings(finding)}: ${finding.title} (${finding.affects})`,
+      `known finding ${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${finding.affects})`,
   );
-  const element = `      <skipped type="known finding" message="${escaped(told.join("; "))}"/>`;
+  const element = `      <skipped type="known finding" message="${escapeXml(told.join("; "))}"/>`;
   return { name, outcome: "skipped", element };
 }
 
@@ -117,7 +117,7 @@ function violationCase(violations: SuiteResult["violations"]): Case {
     ].join("\n"),
   );
   const { property, explanation } = first!;
-  const element = `      <failure message="${escaped(explanation)}" type="${escaped(property)}">${escaped(details.join("\n\n"))}</failure>`;
+  const element = `      <failure message="${escapeXml(explanation)}" type="${escapeXml(property)}">${escapeXml(details.join("\n\n"))}</failure>`;
   return { name: property, outcome: "failure", element };
 }
 
@@ -129,7 +129,7 @@ function undecidedCases({ unknown }: SuiteResult): Case[] {
       ...(replay === undefined ? [] : [`replay: ${replay}`]),
     ])
     .join("\n");
-  const element = `      <error message="${unknown.length} undecided" type="undecided">${escaped(details)}</error>`;
+  const element = `      <error message="${unknown.length} undecided" type="undecided">${escapeXml(details)}</error>`;
   return [{ name: "undecided runs", outcome: "error", element }];
 }
 
@@ -137,12 +137,12 @@ function faultCase({ run, seed, message, replay }: CampaignResult["faults"][numb
   const name = run === null ? "fault in the corpus" : `fault in run ${run}`;
   const where = run === null ? [] : [`run ${run}, scenario seed ${seed}`];
   const details = [...where, message, ...(replay === null ? [] : [`replay: ${replay}`])].join("\n");
-  const element = `      <error message="${escaped(message.split("\n")[0]!)}" type="fault">${escaped(details)}</error>`;
+  const element = `      <error message="${escapeXml(message.split("\n")[0]!)}" type="fault">${escapeXml(details)}</error>`;
   return { name, outcome: "error", element };
 }
 
 /** Escapes XML text or an attribute. U+FFFD replaces characters that XML does not allow. */
-export function escaped(text: string): string {
+export function escapeXml(text: string): string {
   return text
     .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, "\ufffd")
     .replaceAll("&", "&amp;")

@@ -1,5 +1,5 @@
 import type { KnownFindingRow } from "../harness/result.ts";
-import { counted } from "./format.ts";
+import { pluralize } from "./format.ts";
 
 /** The name by which people look for a finding: its upstream issue, such as etcd#12345, or else its id. */
 export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "reference">): string {
@@ -7,7 +7,7 @@ export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "r
 }
 
 /** Where a finding was seen: `3 runs`, `1 run and 2 files`. */
-export function sightings({ runs, files }: Pick<KnownFindingRow, "runs" | "files">): string {
-  const parts = [...(runs > 0 ? [counted(runs, "run")] : []), ...(files > 0 ? [counted(files, "file")] : [])];
+export function describeOccurrences({ runs, files }: Pick<KnownFindingRow, "runs" | "files">): string {
+  const parts = [...(runs > 0 ? [pluralize(runs, "run")] : []), ...(files > 0 ? [pluralize(files, "file")] : [])];
   return parts.join(" and ");
 }

@@ -1,9 +1,9 @@
 import { isConditionError } from "../harness/condition-error.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/result.ts";
-import { caveatsOf, decide } from "../harness/verdict.ts";
-import { printable, shortened } from "../narration/text.ts";
-import { count, counted, duration, short } from "./format.ts";
-import { nameOfFinding, sightings } from "./known.ts";
+import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
+import { printable, truncate } from "../narration/text.ts";
+import { formatCount, formatSeconds, pluralize, shortNumber } from "./format.ts";
+import { describeOccurrences, nameOfFinding } from "./known.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
 
@@ -28,8 +28,8 @@ interface Section {
 const RANK = { verdict: 0, failure: 1, story: 2, detail: 3 } as const;
 
 /** A summary for the page of a CI job, or for a comment on a pull request. */
-export function render(given: CampaignResult, { coverage }: MarkdownOptions = {}): string {
-  const result = decide(given);
+export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOptions = {}): string {
+  const result = decideVerdict(given);
   const sections: Section[] = [];
   const add = (rank: number, lines: readonly string[]) => {
     if (lines.length > 0) sections.push({ rank, text: lines.join("\n") });
@@ -63,7 +63,7 @@ function fitted(sections: readonly Section[]): readonly string[] {
   }
   const texts = sections.filter((section) => kept.has(section)).map((section) => section.text);
   const omitted = sections.length - kept.size;
-  const notice = `**${counted(omitted, "section")} did not fit here.** The log and the campaign page have everything.`;
+  const notice = `**${pluralize(omitted, "section")} did not fit here.** The log and the campaign page have everything.`;
   return omitted === 0 ? texts : [...texts, notice];
 }
 
@@ -74,7 +74,7 @@ function setting(result: CampaignResult): string {
     ...(schedule === undefined ? [] : [`schedule ${text(schedule)}`]),
     ...(manifests === undefined ? [] : [`manifests ${code(manifests)}`]),
     ...(shard.of > 1 ? [`part ${shard.index + 1} of ${shard.of}`] : []),
-    `${counted(workers, "worker")}, ${duration(wallSeconds)}`,
+    `${pluralize(workers, "worker")}, ${formatSeconds(wallSeconds)}`,
     ...(suites.some(({ runs }) => runs > 0) ? [`hash ${code(hash)}`] : []),
     `seatrial ${text(seatrial)}, Node.js ${text(node)}`,
   ].join("; ");
@@ -91,24 +91,24 @@ function suiteTable({ suites }: CampaignResult): string[] {
 
 function suiteRow(suite: SuiteResult): string {
   const missed = Object.values(suite.reached).filter((runs) => runs === 0).length;
-  const runs = suite.corpus > 0 ? `${count(suite.runs)} + ${suite.corpus}` : count(suite.runs);
+  const runs = suite.corpus > 0 ? `${formatCount(suite.runs)} + ${suite.corpus}` : formatCount(suite.runs);
   const cells = [
     text(suite.suite),
     MARKS[suite.verdict],
     runs,
-    duration(suite.virtualSeconds),
-    short(suite.events),
-    short(suite.eventsPerSecond),
+    formatSeconds(suite.virtualSeconds),
+    shortNumber(suite.events),
+    shortNumber(suite.eventsPerSecond),
     String(suite.violations.length),
     `${missed} of ${Object.keys(suite.reached).length}`,
-    counted(suite.excused, "run"),
+    pluralize(suite.excused, "run"),
   ];
   return `| ${cells.join(" | ")} |`;
 }
 
 function violationPart(violation: ViolationRow): string[] {
   const { property, explanation, run, occurrences, actionsBefore, actionsAfter, replay, scenarioFile } = violation;
-  const where = run === null ? "by a corpus file" : `in ${counted(occurrences, "run")}, first in run ${run}`;
+  const where = run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
   return [
     `### ❌ ${code(property)}`,
     "",
@@ -124,8 +124,8 @@ function violationPart(violation: ViolationRow): string[] {
 function storyPart({ story = [], property }: ViolationRow): string[] {
   if (story.length === 0) return [];
   const earlier = story.length - STORY_LINES_MAX;
-  const lines = story.slice(-STORY_LINES_MAX).map((line) => shortened(line, TEXT_LENGTH_MAX));
-  const notice = earlier > 0 ? [`(the replay shows ${counted(earlier, "earlier line")})`] : [];
+  const lines = story.slice(-STORY_LINES_MAX).map((line) => truncate(line, TEXT_LENGTH_MAX));
+  const notice = earlier > 0 ? [`(the replay shows ${pluralize(earlier, "earlier line")})`] : [];
   return folded(`What led to ${property}`, fenced([...notice, ...lines]));
 }
 
@@ -144,7 +144,7 @@ function errorPart({ suite, run, seed, message, replay }: CampaignResult["faults
   const kind = isConditionError(message) ? "Error in a condition" : "Internal error";
   return [
     `**${kind}** in ${text(suite)}, ${run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`}:`,
-    ...fenced(shortened(message, 4 * TEXT_LENGTH_MAX).split("\n")),
+    ...fenced(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),
     ...(replay === null ? [] : fenced([replay])),
   ];
 }
@@ -152,17 +152,17 @@ function errorPart({ suite, run, seed, message, replay }: CampaignResult["faults
 function unreachedPart({ suite, reached, runs }: SuiteResult): string[] {
   const missed = Object.keys(reached).filter((id) => reached[id] === 0);
   if (missed.length === 0 || runs === 0) return [];
-  return folded(`${suite}: never reached: ${counted(missed.length, "situation")}`, [missed.map(code).join(", ")]);
+  return folded(`${suite}: never reached: ${pluralize(missed.length, "situation")}`, [missed.map(code).join(", ")]);
 }
 
 function findingsPart({ suites }: CampaignResult): string[] {
   const findings = suites.flatMap(({ knownFindings }) => knownFindings);
   if (findings.length === 0) return [];
   return folded(
-    `${counted(findings.length, "known finding")}: bugs of the real software, not counted as violations`,
+    `${pluralize(findings.length, "known finding")}: bugs of the real software, not counted as violations`,
     findings.map(
       (finding) =>
-        `- **Known finding ${text(nameOfFinding(finding))}**, ${sightings(finding)}: ${text(`${finding.title} (${finding.affects})`)}`,
+        `- **Known finding ${text(nameOfFinding(finding))}**, ${describeOccurrences(finding)}: ${text(`${finding.title} (${finding.affects})`)}`,
     ),
   );
 }
@@ -177,14 +177,14 @@ function fenced(lines: readonly string[]): string[] {
 }
 
 function code(words: string): string {
-  return `\`${shortened(printable(words), TEXT_LENGTH_MAX).replaceAll("`", "'")}\``;
+  return `\`${truncate(printable(words), TEXT_LENGTH_MAX).replaceAll("`", "'")}\``;
 }
 
 function text(words: string): string {
-  return cell(shortened(words, TEXT_LENGTH_MAX));
+  return markdownCell(truncate(words, TEXT_LENGTH_MAX));
 }
 
 /** Text for a table cell: without line breaks and control characters, and with Markdown escaped. */
-export function cell(words: string): string {
+export function markdownCell(words: string): string {
   return printable(words.replaceAll(/\s+/g, " ").replaceAll(/([\\`*_<>|[\]#])/g, "\\$1"));
 }

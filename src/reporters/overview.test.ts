@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decide } from "../harness/verdict.ts";
+import { decideVerdict } from "../harness/verdict.ts";
 import { SUITES } from "../suites/index.ts";
 import { invariantsOf } from "./invariants.ts";
 import { SAMPLE_HOLDS, SAMPLE_SUITE } from "./sample.ts";
@@ -9,7 +9,7 @@ const suites = SUITES.map(({ name, properties }) => ({ ...SAMPLE_HOLDS.suites[0]
 const RESULT = { ...SAMPLE_HOLDS, suites };
 
 test("five suites fit one screen, with the invariants by name", () => {
-  const rendered = text.render(RESULT, text.PLAIN, { width: 80, page: "reports/campaign.html" });
+  const rendered = text.renderText(RESULT, text.NO_COLORS, { width: 80, page: "reports/campaign.html" });
   const lines = rendered.split("\n");
   expect(lines.length).toBeLessThanOrEqual(22);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
@@ -18,7 +18,7 @@ test("five suites fit one screen, with the invariants by name", () => {
     expect(rendered).toContain(`✓ ${name}`);
   expect(rendered).toContain("Campaign page: reports/campaign.html");
   expect(rendered).not.toContain("etcd#12345");
-  expect(text.render(RESULT, text.PLAIN, { verbose: true })).toContain("etcd#12345");
+  expect(text.renderText(RESULT, text.NO_COLORS, { verbose: true })).toContain("etcd#12345");
 });
 
 test("the invariants name only properties that exist", () => {
@@ -29,6 +29,6 @@ test("the invariants name only properties that exist", () => {
 test("an invariant has no check mark if its suite is violated or undecided", () => {
   const [raft, store, cluster] = suites;
   const changed = [{ ...raft!, violations: SAMPLE_SUITE.violations }, store!, { ...cluster!, runs: 0, corpus: 0 }];
-  const verdicts = invariantsOf(decide({ ...RESULT, suites: changed })).map(({ verdict }) => verdict);
+  const verdicts = invariantsOf(decideVerdict({ ...RESULT, suites: changed })).map(({ verdict }) => verdict);
   expect(verdicts).toEqual(["violated", "unknown", "unknown"]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { CampaignResultSchema } from "../harness/result.ts";
-import { check } from "../harness/schema.ts";
+import { validate } from "../harness/schema.ts";
 import { renderCoverage } from "./coverage.ts";
-import { count, counted, duration, short, table, wrapped } from "./format.ts";
+import { formatCount, formatSeconds, formatTable, pluralize, shortNumber, wrapText } from "./format.ts";
 import { REPORTERS } from "./index.ts";
 import * as json from "./json.ts";
 import * as junit from "./junit.ts";
@@ -13,8 +13,8 @@ import * as text from "./text.ts";
 // `vitest -u` rewrites the golden files. Review their diff.
 describe("a result, rendered", () => {
   test("as text", async () => {
-    await expect(text.render(SAMPLE)).toMatchFileSnapshot("golden/violated.txt");
-    await expect(text.render(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.txt");
+    await expect(text.renderText(SAMPLE)).toMatchFileSnapshot("golden/violated.txt");
+    await expect(text.renderText(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.txt");
   });
 
   test("as the table of rule by fault", async () => {
@@ -22,19 +22,19 @@ describe("a result, rendered", () => {
   });
 
   test("as Markdown", async () => {
-    await expect(markdown.render(SAMPLE)).toMatchFileSnapshot("golden/violated.md.txt");
-    await expect(markdown.render(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.md.txt");
+    await expect(markdown.renderMarkdown(SAMPLE)).toMatchFileSnapshot("golden/violated.md.txt");
+    await expect(markdown.renderMarkdown(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.md.txt");
   });
 
   test("as JUnit XML", async () => {
-    await expect(junit.render(SAMPLE)).toMatchFileSnapshot("golden/violated.xml.txt");
-    await expect(junit.render(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.xml.txt");
+    await expect(junit.renderJunit(SAMPLE)).toMatchFileSnapshot("golden/violated.xml.txt");
+    await expect(junit.renderJunit(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.xml.txt");
   });
 
   test("as JSON that its schema accepts", () => {
-    const parsed: unknown = JSON.parse(json.render(SAMPLE));
+    const parsed: unknown = JSON.parse(json.renderJson(SAMPLE));
     expect(parsed).toEqual(SAMPLE);
-    expect(check(CampaignResultSchema, parsed).kind).toBe("fits");
+    expect(validate(CampaignResultSchema, parsed).kind).toBe("fits");
   });
 });
 
@@ -45,9 +45,9 @@ test.each(REPORTERS)("the file format $name shows the properties of a result", (
 test("a result of corpus files alone has no hash, and no list of situations that were not reached", () => {
   const suites = [{ ...SAMPLE_SUITE, runs: 0, verdict: "holds" as const, violations: [], unknown: [] }];
   const result = { ...SAMPLE_HOLDS, suites };
-  expect(text.render(result)).toContain("Reached 1 of 2 situations");
-  expect(text.render(result)).toContain("See what happens in a file: npx seatrial replay FILE --trace");
-  for (const rendered of [text.render(result), markdown.render(result)]) {
+  expect(text.renderText(result)).toContain("Reached 1 of 2 situations");
+  expect(text.renderText(result)).toContain("See what happens in a file: npx seatrial replay FILE --trace");
+  for (const rendered of [text.renderText(result), markdown.renderMarkdown(result)]) {
     expect(rendered).not.toMatch(/never reached:|no run reached/);
     expect(rendered).not.toContain(result.hash);
   }
@@ -56,24 +56,24 @@ test("a result of corpus files alone has no hash, and no list of situations that
 test("JUnit XML replaces characters that XML forbids", () => {
   const [violation] = SAMPLE_SUITE.violations;
   const odd = { ...violation!, explanation: '\u0000 \u001b[31m \ud800 ]]> "quoted" é' };
-  const xml = junit.render({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations: [odd] }] });
+  const xml = junit.renderJunit({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations: [odd] }] });
   expect(xml).toContain('message="\ufffd \ufffd[31m \ufffd ]]&gt; &quot;quoted&quot; é"');
 });
 
 test("text uses the given paint", () => {
-  const paint = { ...text.PLAIN, bad: (part: string) => `<${part}>` };
-  expect(text.render(SAMPLE, paint)).toContain("raft: <VIOLATED>");
+  const paint = { ...text.NO_COLORS, bad: (part: string) => `<${part}>` };
+  expect(text.renderText(SAMPLE, paint)).toContain("raft: <VIOLATED>");
 });
 
 test("formats numbers, durations and columns", () => {
-  expect([0, 999, 1000, 1_234_567].map(count)).toEqual(["0", "999", "1,000", "1,234,567"]);
-  expect([counted(1, "run"), counted(2, "run"), counted(2, "property", "properties")]).toEqual([
+  expect([0, 999, 1000, 1_234_567].map(formatCount)).toEqual(["0", "999", "1,000", "1,234,567"]);
+  expect([pluralize(1, "run"), pluralize(2, "run"), pluralize(2, "property", "properties")]).toEqual([
     "1 run",
     "2 runs",
     "2 properties",
   ]);
-  expect([0.25, 7, 999, 1500, 2.5e6, 3e9].map(short)).toEqual(["0.3", "7", "999", "1.5 k", "2.5 M", "3.0 G"]);
-  expect([0.04, 9.96, 61, 125, 7300, 200_000].map(duration)).toEqual([
+  expect([0.25, 7, 999, 1500, 2.5e6, 3e9].map(shortNumber)).toEqual(["0.3", "7", "999", "1.5 k", "2.5 M", "3.0 G"]);
+  expect([0.04, 9.96, 61, 125, 7300, 200_000].map(formatSeconds)).toEqual([
     "0.0 s",
     "10.0 s",
     "61 s",
@@ -82,11 +82,11 @@ test("formats numbers, durations and columns", () => {
     "2.3 days",
   ]);
   expect(
-    table([
+    formatTable([
       ["a", "n"],
       ["bb", "1"],
       ["c", "22"],
     ]),
   ).toBe("a    n\nbb   1\nc   22");
-  expect(wrapped("one two three", 8, "  ")).toBe("  one\n  two\n  three");
+  expect(wrapText("one two three", 8, "  ")).toBe("  one\n  two\n  three");
 });

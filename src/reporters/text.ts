@@ -1,13 +1,13 @@
 import { isConditionError } from "../harness/condition-error.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { caveatsOf, decide } from "../harness/verdict.ts";
-import { listed, printable, shortened } from "../narration/text.ts";
-import { count, counted, duration, short, wrapped } from "./format.ts";
+import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
+import { joinNames, printable, truncate } from "../narration/text.ts";
+import { formatCount, formatSeconds, pluralize, shortNumber, wrapText } from "./format.ts";
 import { invariantsOf } from "./invariants.ts";
-import { nameOfFinding, sightings } from "./known.ts";
+import { describeOccurrences, nameOfFinding } from "./known.ts";
 
 /** Functions that highlight parts of a text, for example with colours. */
-export interface Paint {
+export interface Colors {
   readonly good: (text: string) => string;
   readonly bad: (text: string) => string;
   readonly doubtful: (text: string) => string;
@@ -17,7 +17,7 @@ export interface Paint {
 const same = (text: string) => text;
 
 /** No colour. */
-export const PLAIN: Paint = { good: same, bad: same, doubtful: same, faint: same };
+export const NO_COLORS: Colors = { good: same, bad: same, doubtful: same, faint: same };
 
 export interface TextOptions {
   /** Show every suite in detail, with all its known findings and gaps. */
@@ -39,20 +39,20 @@ const FINDINGS_MAX = 2;
 
 /** How text is laid out. */
 interface Layout {
-  readonly paint: Paint;
+  readonly paint: Colors;
   readonly verbose: boolean;
   /** Escapes text and breaks it into indented lines. */
   paragraph(text: string, indentation?: string): string;
 }
 
 /** The result of a campaign for a terminal: what ran, what was found, and what was not covered. */
-export function render(given: CampaignResult, paint: Paint = PLAIN, options: TextOptions = {}): string {
-  const result = decide(given);
+export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, options: TextOptions = {}): string {
+  const result = decideVerdict(given);
   const width = Math.min(options.width || WIDTH_MAX, WIDTH_MAX);
   const layout: Layout = {
     paint,
     verbose: options.verbose ?? false,
-    paragraph: (text, indentation = "  ") => wrapped(printable(text), width, indentation),
+    paragraph: (text, indentation = "  ") => wrapText(printable(text), width, indentation),
   };
   const parts =
     layout.verbose || result.suites.length <= 1
@@ -65,7 +65,7 @@ export function render(given: CampaignResult, paint: Paint = PLAIN, options: Tex
 
 const VERDICTS = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" } as const;
 
-function painted(verdict: SuiteResult["verdict"], paint: Paint, length = 0): string {
+function painted(verdict: SuiteResult["verdict"], paint: Colors, length = 0): string {
   const painter = { holds: paint.good, violated: paint.bad, unknown: paint.doubtful }[verdict];
   return painter(VERDICTS[verdict]) + " ".repeat(Math.max(0, length - VERDICTS[verdict].length));
 }
@@ -75,7 +75,7 @@ function painted(verdict: SuiteResult["verdict"], paint: Paint, length = 0): str
 function overview(result: CampaignResult, layout: Layout): string[] {
   const { suites } = result;
   const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
-  const exempt = `Liveness was not checked in ${counted(excused, "run")} whose faults rule out recovery.`;
+  const exempt = `Liveness was not checked in ${pluralize(excused, "run")} whose faults rule out recovery.`;
   const notes = [
     ...findingLines(
       suites.flatMap(({ knownFindings }) => knownFindings),
@@ -97,13 +97,13 @@ function overview(result: CampaignResult, layout: Layout): string[] {
   ];
 }
 
-function suiteTable(suites: readonly SuiteResult[], paint: Paint): string {
+function suiteTable(suites: readonly SuiteResult[], paint: Colors): string {
   const rows = suites.map(({ runs, corpus, reached, properties, virtualSeconds, wallSeconds }) => [
-    count(runs + corpus),
+    formatCount(runs + corpus),
     String(properties.filter(({ kind }) => kind !== "sometimes").length),
     `${Object.values(reached).filter((times) => times > 0).length} of ${Object.keys(reached).length}`,
-    duration(virtualSeconds),
-    duration(wallSeconds),
+    formatSeconds(virtualSeconds),
+    formatSeconds(wallSeconds),
   ]);
   const heads = ["runs", "properties", "situations", "simulated", "took"];
   const widths = heads.map((head, column) => Math.max(head.length, ...rows.map((row) => row[column]!.length)));
@@ -120,14 +120,14 @@ function suiteTable(suites: readonly SuiteResult[], paint: Paint): string {
   ].join("\n");
 }
 
-function invariantLines(result: CampaignResult, paint: Paint): string {
+function invariantLines(result: CampaignResult, paint: Colors): string {
   const rows = invariantsOf(result);
   const width = Math.max(...rows.map(({ name }) => name.length));
   const marks = { holds: paint.good("✓"), violated: paint.bad("✗"), unknown: paint.doubtful("?") };
   return rows
     .map(({ name, verdict, runs, knownFindings }) => {
-      const but = knownFindings === 0 ? "" : `, but for ${counted(knownFindings, "known finding")}`;
-      const said = { holds: `in ${counted(runs, "run")}${but}`, violated: "violated", unknown: "undecided" }[verdict];
+      const but = knownFindings === 0 ? "" : `, but for ${pluralize(knownFindings, "known finding")}`;
+      const said = { holds: `in ${pluralize(runs, "run")}${but}`, violated: "violated", unknown: "undecided" }[verdict];
       return `  ${marks[verdict]} ${name.padEnd(width)}  ${paint.faint(said)}`;
     })
     .join("\n");
@@ -149,7 +149,7 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
   // Each corpus file is about one situation, and need not reach the others.
   if (missed.length > 0 && suite.runs > 0)
     lines.push(
-      paint.doubtful(paragraph(`Situations that no run reached: ${listed(missed, verbose ? missed.length : 6)}.`)),
+      paint.doubtful(paragraph(`Situations that no run reached: ${joinNames(missed, verbose ? missed.length : 6)}.`)),
     );
   lines.push(...mendedLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout));
   for (const violation of suite.violations) lines.push("", violationPart(violation, suite, layout));
@@ -177,11 +177,11 @@ function undecidedLines({ unknown }: SuiteResult, { paint, paragraph }: Layout, 
 
 function whatRan({ runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond }: SuiteResult): string {
   const made = [
-    ...(runs > 0 || corpus === 0 ? [counted(runs, "generated run")] : []),
-    ...(corpus > 0 ? [counted(corpus, "corpus file")] : []),
+    ...(runs > 0 || corpus === 0 ? [pluralize(runs, "generated run")] : []),
+    ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
   ].join(" and ");
-  const speed = `${counted(events, "event")}, ${short(eventsPerSecond)} a second`;
-  return `${made} in ${duration(wallSeconds)}: ${duration(virtualSeconds)} of virtual time (${speed}).`;
+  const speed = `${pluralize(events, "event")}, ${shortNumber(eventsPerSecond)} a second`;
+  return `${made} in ${formatSeconds(wallSeconds)}: ${formatSeconds(virtualSeconds)} of virtual time (${speed}).`;
 }
 
 function whatWasChecked({ properties, reached }: SuiteResult): string {
@@ -189,20 +189,20 @@ function whatWasChecked({ properties, reached }: SuiteResult): string {
   const sometimes = Object.values(reached);
   const reachedCount = sometimes.filter((runs) => runs > 0).length;
   return [
-    `Checked ${counted(number("always"), "property", "properties")} at every step`,
+    `Checked ${pluralize(number("always"), "property", "properties")} at every step`,
     `and ${number("eventually")} after the faults had stopped.`,
     ...(sometimes.length === 0
       ? []
-      : [`Reached ${reachedCount} of ${counted(sometimes.length, "situation")} that runs should reach.`]),
+      : [`Reached ${reachedCount} of ${pluralize(sometimes.length, "situation")} that runs should reach.`]),
   ].join(" ");
 }
 
 function whatWasExcused({ excused, excuses }: SuiteResult): string {
   const reasons = Object.entries(excuses).sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1));
   // An excuse ends with the names that differ from run to run, and "…" stands for them here.
-  const told = reasons.map(([excuse, runs]) => `${excuse.replace(/: [^:]*…[^:]*$/, "")} (${counted(runs, "run")})`);
+  const told = reasons.map(([excuse, runs]) => `${excuse.replace(/: [^:]*…[^:]*$/, "")} (${pluralize(runs, "run")})`);
   const why = told.length === 0 ? "." : `: ${told.join("; ")}.`;
-  return `Liveness was not checked in ${counted(excused, "run")}, because the faults keep the system from recovering${why}`;
+  return `Liveness was not checked in ${pluralize(excused, "run")}, because the faults keep the system from recovering${why}`;
 }
 
 function findingLines(
@@ -212,10 +212,14 @@ function findingLines(
 ): string[] {
   if (findings.length > most && !verbose) {
     const number = new Set(findings.map(({ id }) => id)).size;
-    return [paragraph(`Reproduced ${counted(number, "known bug")} of the real software (not counted as a violation).`)];
+    return [
+      paragraph(`Reproduced ${pluralize(number, "known bug")} of the real software (not counted as a violation).`),
+    ];
   }
   return findings.flatMap((finding) => [
-    paragraph(`Known finding ${nameOfFinding(finding)}, ${sightings(finding)}: ${finding.title} (${finding.affects}).`),
+    paragraph(
+      `Known finding ${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${finding.affects}).`,
+    ),
     ...(finding.replay === null ? [] : [paint.faint(`    See it: ${printable(finding.replay)}`)]),
   ]);
 }
@@ -226,14 +230,14 @@ function violationPart(violation: SuiteResult["violations"][number], suite: Suit
   const where = run === null ? "by a corpus file" : `first in run ${run}`;
   const lines = [
     `  ${paint.bad("✗")} ${printable(property)}  ${paint.faint(`violated ${times(occurrences)}, ${where}`)}`,
-    paragraph(shortened(explanation, EXPLANATION_LENGTH_MAX), "    "),
+    paragraph(truncate(explanation, EXPLANATION_LENGTH_MAX), "    "),
   ];
   const source = suite.properties.find(({ id }) => id === property)?.source;
   if (source !== undefined) lines.push(paint.faint(paragraph(`Source: ${source}`, "    ")));
   if (violation.shrinkExecutions > 0)
     lines.push(
       paragraph(
-        `Shrunk from ${actionsBefore} to ${counted(actionsAfter, "fault or operation", "faults and operations")}, ${count(violation.eventsBefore)} to ${counted(violation.eventsAfter, "event")}, in ${duration(violation.shrinkSeconds)} (${counted(violation.shrinkExecutions, "execution")}).`,
+        `Shrunk from ${actionsBefore} to ${pluralize(actionsAfter, "fault or operation", "faults and operations")}, ${formatCount(violation.eventsBefore)} to ${pluralize(violation.eventsAfter, "event")}, in ${formatSeconds(violation.shrinkSeconds)} (${pluralize(violation.shrinkExecutions, "execution")}).`,
         "    ",
       ),
     );
@@ -257,13 +261,13 @@ function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
       const text = `${suite}, ${what}: ${message}`.split("\n");
       return [...text, ...(replay === null ? [] : [`  Replay: ${replay}`])].map((line) => `  ${printable(line)}`);
     });
-    const more = errors.length > most ? [`  ... and ${count(errors.length - most)} more.`] : [];
+    const more = errors.length > most ? [`  ... and ${formatCount(errors.length - most)} more.`] : [];
     return [paint.bad(heading), ...lines, ...more].join("\n");
   };
   return [
-    part(`A mistake in a condition ended ${counted(mistakes.length, "run")}:`, mistakes, 1),
+    part(`A mistake in a condition ended ${pluralize(mistakes.length, "run")}:`, mistakes, 1),
     part(
-      `${counted(internal.length, "internal error")}, not a failure of the simulated system:`,
+      `${pluralize(internal.length, "internal error")}, not a failure of the simulated system:`,
       internal,
       EXAMPLES_MAX,
     ),
@@ -299,12 +303,12 @@ function closing(result: CampaignResult, { paint, paragraph, verbose }: Layout, 
 }
 
 function times(occurrences: number): string {
-  return occurrences === 1 ? "once" : `in ${count(occurrences)} runs`;
+  return occurrences === 1 ? "once" : `in ${formatCount(occurrences)} runs`;
 }
 
 function counts(numbers: Readonly<Record<string, number>>): string {
   return Object.entries(numbers)
     .sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1))
-    .map(([name, number]) => `${name} ${count(number)}`)
+    .map(([name, number]) => `${name} ${formatCount(number)}`)
     .join(", ");
 }

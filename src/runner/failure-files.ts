@@ -1,16 +1,16 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
-import { reasonOf, shownPath } from "../cluster/manifests/files.ts";
+import { describeFsError, displayPath } from "../cluster/manifests/files.ts";
 import { FAILURE_FORMAT, type Failure } from "../harness/failure.ts";
 import type { Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { NODE_VERSION, VERSION } from "../loader/project.ts";
-import { makeDirectory, writeWhole } from "../loader/writing.ts";
+import { makeDirectory, writeAtomically } from "../loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
 /** A violation as it was found. */
-export interface Found {
+export interface FoundRun {
   readonly suite: string;
   readonly bug: string | null;
   readonly origin: Failure["origin"];
@@ -28,7 +28,7 @@ export interface Found {
  * @param finished the violation after shrinking; null if it was not shrunk, or not yet
  * @param replay the command that replays the file
  */
-export function failureOf(found: Found, finished: FinishedViolation | null, replay: string): Failure {
+export function failureOf(found: FoundRun, finished: FinishedViolation | null, replay: string): Failure {
   const shown = finished ?? { ...found, eventHashes: "", shrinking: null };
   const { scenario, violation, hash, events, eventHashes, shrinking } = shown;
   const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
@@ -64,7 +64,7 @@ export function failureOf(found: Found, finished: FinishedViolation | null, repl
 }
 
 /** The name of a failure file. The same run always gets the same name. */
-export function failureFileName({ suite, violation, hash }: Pick<Found, "suite" | "violation" | "hash">): string {
+export function failureFileName({ suite, violation, hash }: Pick<FoundRun, "suite" | "violation" | "hash">): string {
   return `${suite}-${propertySlug(suite, violation.property)}-${hash.slice(0, 8)}.json`;
 }
 
@@ -74,18 +74,18 @@ export function propertySlug(suite: string, id: string): string {
 }
 
 /** The page of a failure file. */
-export function pageBeside(file: string): string {
+export function pagePathOf(file: string): string {
   return file.replace(/\.json$/, ".html");
 }
 
 /** The command that replays a file. */
-export function replayCommand(file: string, suites: readonly string[]): string {
-  return `npx seatrial replay ${quoted(shownPath(file))}${suitesOptions(suites)}`;
+export function fileReplayCommand(file: string, suites: readonly string[]): string {
+  return `npx seatrial replay ${shellQuote(displayPath(file))}${suitesOptions(suites)}`;
 }
 
 /** The `--suites` options that a command needs to load the same modules, with a space before each. */
 export function suitesOptions(modules: readonly string[]): string {
-  return modules.map((module) => ` --suites ${quoted(projectPath(module))}`).join("");
+  return modules.map((module) => ` --suites ${shellQuote(projectPath(module))}`).join("");
 }
 
 /** A path from the current directory, with slashes, so that it also fits a checkout in another place. */
@@ -94,12 +94,12 @@ export function projectPath(path: string): string {
 }
 
 /** An argument for a shell. */
-export function quoted(path: string): string {
+export function shellQuote(path: string): string {
   return /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
 
 /** Writes files. An error is printed and remembered but not thrown, so that a full disk does not end a campaign. */
-export class Output {
+export class OutputFiles {
   readonly #failed: string[] = [];
 
   /** Whether everything could be written. */
@@ -119,7 +119,7 @@ export class Output {
 
   /** Writes a file as a whole or not at all. */
   write(file: string, text: string, options: { readonly mode?: number } = {}): boolean {
-    return this.attempt(file, () => writeWhole(file, text, options));
+    return this.attempt(file, () => writeAtomically(file, text, options));
   }
 
   /** Writes a failure file. If that is impossible, prints its content on one line, so that the failure is not lost. */
@@ -131,7 +131,7 @@ export class Output {
 
   /** Removes a failure file that a better one has replaced, and its page. */
   remove(file: string): void {
-    for (const one of [file, pageBeside(file)]) rmSync(one, { force: true });
+    for (const one of [file, pagePathOf(file)]) rmSync(one, { force: true });
   }
 
   /** Performs an action that writes to `what`, and remembers if it fails. */
@@ -140,7 +140,7 @@ export class Output {
       action();
       return true;
     } catch (error) {
-      const line = `${shownPath(what)}: cannot be written: ${reasonOf(error)}`;
+      const line = `${displayPath(what)}: cannot be written: ${describeFsError(error)}`;
       if (!this.#failed.includes(line)) process.stderr.write(`seatrial: ${line}\n`);
       this.#failed.push(line);
       return false;

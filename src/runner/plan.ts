@@ -2,7 +2,7 @@
 import process from "node:process";
 import type { CampaignPlan } from "../harness/campaign.ts";
 import type { AnySuite, Profile } from "../harness/suite.ts";
-import { manifestsBelow } from "../loader/manifests.ts";
+import { loadManifests } from "../loader/manifests.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
 /** The schedule that each value of `--schedule` puts into every generated scenario. */
@@ -27,7 +27,7 @@ export function scenarioSettings(
   return {
     profile: profileOf(suite, profile),
     ...(schedule !== undefined && { focus: { schedule: SCHEDULES[schedule] } }),
-    ...(manifests !== undefined && { given: manifestsBelow(suite, manifests, warn) }),
+    ...(manifests !== undefined && { given: loadManifests(suite, manifests, warn) }),
   };
 }
 

@@ -7,7 +7,7 @@ import { simulate as define, type Simulation } from "../api/index.ts";
 import type { MonitorContext } from "../checkers/property.ts";
 import { scenarioOf } from "../harness/campaign.ts";
 import type { Failure } from "../harness/failure.ts";
-import { always, eventually, mustHold, type Running, simulate, sometimes } from "./vitest.ts";
+import { always, eventually, mustHold, type RunningProcess, simulate, sometimes } from "./vitest.ts";
 
 const processes = {
   coordinator: { peers: ["a"], isCoordinator: true },
@@ -54,7 +54,7 @@ describe("a test", () => {
       reports.remove();
     }
   }
-  const committed = (nodes: readonly Running<TwoPhaseCommit>[]) =>
+  const committed = (nodes: readonly RunningProcess<TwoPhaseCommit>[]) =>
     nodes.filter(({ state }) => Object.values(state.log).includes("committed")).length;
 
   test("fails if a run is undecided", () => {
@@ -86,8 +86,12 @@ describe("a test", () => {
   });
 
   test.each([
-    ["expect", (nodes: readonly Running<TwoPhaseCommit>[]) => expect(committed(nodes)).toBe(0), "expected 1 to be +0"],
-    ["assert", (nodes: readonly Running<TwoPhaseCommit>[]) => assert.equal(committed(nodes), 0), "1 == 0"],
+    [
+      "expect",
+      (nodes: readonly RunningProcess<TwoPhaseCommit>[]) => expect(committed(nodes)).toBe(0),
+      "expected 1 to be +0",
+    ],
+    ["assert", (nodes: readonly RunningProcess<TwoPhaseCommit>[]) => assert.equal(committed(nodes), 0), "1 == 0"],
   ])("takes a failed %s for a violation, and shrinks it", (_name, check, message) => {
     for (const property of [always<TwoPhaseCommit>("none", check), eventually<TwoPhaseCommit>("none", check)]) {
       expect(() => trial([property])).toThrow(

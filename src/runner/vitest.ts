@@ -6,37 +6,37 @@ import type { ProgramSimulation } from "../api/program.ts";
 import { simulate as define, type Simulation, type SimulationSuite } from "../api/simulate.ts";
 import {
   addRun,
+  BatchCollector,
   type CampaignPlan,
+  emptyTotals,
   type FoundViolation,
-  noSums,
   runBatch,
   scenarioOf,
-  Tally,
 } from "../harness/campaign.ts";
-import { seedOf } from "../harness/fast-check.ts";
+import { runSeedOf } from "../harness/fast-check.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { type SuiteFacts, suiteResultOf } from "../harness/suite-result.ts";
 import { caveatsOf } from "../harness/verdict.ts";
-import { earlierFailures, mismatchOf, namedScenarios, scenarioOfEntry } from "../loader/corpus.ts";
+import { mismatchOf, namedScenarios, savedFailures, scenarioOfEntry } from "../loader/corpus.ts";
 import { printable } from "../narration/text.ts";
 import * as text from "../reporters/text.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { campaignResultOf } from "./campaign/result.ts";
-import { failureFileName, failureOf, Output, replayCommand } from "./failure-files.ts";
+import { failureFileName, failureOf, fileReplayCommand, OutputFiles } from "./failure-files.ts";
 import { ReplayCommands } from "./replay/command.ts";
-import { verdictOf } from "./replay/report.ts";
-import { retell } from "./tasks/replay.ts";
-import { shrunkViolation } from "./tasks/tasks.ts";
+import { verdictLines } from "./replay/report.ts";
+import { replayScenario } from "./tasks/replay.ts";
+import { shrinkViolation } from "./tasks/tasks.ts";
 
 export {
-  type Answer,
   always,
   type Condition,
+  type ConditionResult,
   eventually,
-  type Running,
+  type RunningProcess,
   sometimes,
 } from "../api/properties.ts";
 
@@ -99,8 +99,8 @@ interface Trial {
 export function mustHold(suite: AnySuite, trial: Trial): void {
   const { runs, seed, module, reports } = trial;
   const commands = new ReplayCommands(suite, { modules: [module] });
-  const { entries, unreadable } = earlierFailures([suite], suite, reports);
-  const corpus = noSums();
+  const { entries, unreadable } = savedFailures([suite], suite, reports);
+  const corpus = emptyTotals();
   const unknown: SuiteResult["unknown"][number][] = unreadable.map((file) => ({
     run: null,
     reason: `${file}: cannot be read`,
@@ -122,7 +122,7 @@ export function mustHold(suite: AnySuite, trial: Trial): void {
   // The profile that `seatrial run` has by default, so that a seed gives the same runs in both.
   const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: RUNS };
   const plan = { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } };
-  const tally = new Tally();
+  const tally = new BatchCollector();
   for (let run = 0; run < runs && tally.violationCount + tally.faults.length === 0; run++)
     tally.add(runBatch(suite, plan, [run]));
   const [found] = tally.violations;
@@ -133,7 +133,7 @@ export function mustHold(suite: AnySuite, trial: Trial): void {
     { tally, corpus, unknown, plannedRuns: runs, violations: [], wallSeconds: 0 },
     commands,
   );
-  if (result.verdict !== "holds") throw plainError(text.render(result, text.PLAIN, { width: WIDTH }));
+  if (result.verdict !== "holds") throw plainError(text.renderText(result, text.NO_COLORS, { width: WIDTH }));
   for (const caveat of caveatsOf(result)) process.stderr.write(`${printable(`${suite.summary}: ${caveat}`)}\n`);
 }
 
@@ -145,7 +145,7 @@ function resultOf(suite: AnySuite, plan: CampaignPlan, facts: SuiteFacts, comman
     row.run === null || i > 0 ? row : { ...row, replay: replayOf(row.run) },
   );
   const faults = facts.tally.faults.map(({ run, message }) => {
-    return { suite: suite.name, run, seed: seedOf(seed, run) >>> 0, message, replay: replayOf(run) };
+    return { suite: suite.name, run, seed: runSeedOf(seed, run) >>> 0, message, replay: replayOf(run) };
   });
   const how = { profile: profile.name, seed, shard, workers: 1, interrupted: false, stoppedBy: null };
   return campaignResultOf({ ...how, suites: [{ ...result, unknown }], faults });
@@ -169,19 +169,19 @@ function savedFailure(
 ): Error {
   const origin = { seed, profile, run: run.run };
   const found = { ...run, suite: suite.name, bug: null, origin, modules: [module] };
-  const finished = shrunkViolation(suite, run.scenario);
+  const finished = shrinkViolation(suite, run.scenario);
   const path = join(reports, "failures", failureFileName(found));
-  const byFile = replayCommand(path, [module]);
-  new Output().writeFailure(path, failureOf(found, finished, byFile));
+  const byFile = fileReplayCommand(path, [module]);
+  new OutputFiles().writeFailure(path, failureOf(found, finished, byFile));
   return storyOf(suite, finished.scenario, commands.forViolation(found, finished) ?? byFile);
 }
 
 /** An error whose message shows what led to a violation. */
 function storyOf(suite: AnySuite, scenario: Scenario, command: string, name = suite.summary): Error {
   const format = { json: false, all: false, width: WIDTH };
-  const retold = retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
+  const retold = replayScenario(suite, { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
   const subject = { name, suite, scenario, failure: null, loaded: null };
-  const story = verdictOf({ ...subject, retold, known: [], width: WIDTH, paint: text.PLAIN });
+  const story = verdictLines({ ...subject, retold, known: [], width: WIDTH, paint: text.NO_COLORS });
   return plainError([...story, "", `  Replay: ${command}`].join("\n"));
 }
 

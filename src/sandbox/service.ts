@@ -1,16 +1,16 @@
-import type { Resident } from "./node/resident.ts";
+import type { ResidentProgram } from "./node/resident.ts";
 
 /** Describes a message that a service receives or sends. */
-export type Wording = (bytes: string, isAnswer: boolean) => string;
+export type MessageFormatter = (bytes: string, isAnswer: boolean) => string;
 /** A program that the tested one needs, such as a database. It fails like any other process. */
-export interface Neighbour {
+export interface Service {
   /** Its main file: a path or a URL. */
   readonly program: string | URL;
   readonly env?: Readonly<Record<string, string>>;
   /** Faults strike its process and its host [true]. The network between it and others fails in any case. */
   readonly mayFail?: boolean;
   /** What a message to or from it says, for `replay`. Left out: it talks http. */
-  readonly wording?: Wording;
+  readonly wording?: MessageFormatter;
   /** A part that takes long to start and stays in a worker. The program finds its exports as `$resident`. */
-  readonly resident?: () => Resident;
+  readonly resident?: () => ResidentProgram;
 }

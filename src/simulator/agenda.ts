@@ -1,7 +1,7 @@
 import type { Micros } from "../../models/kernel/index.ts";
 
 /** Something that is due at a time. */
-export interface Pending {
+export interface ScheduledItem {
   /**
    * A directed link, the timers of a process, or the scenario. Within a lane, what is due first happens first, whatever a
    * chooser decides.
@@ -10,7 +10,7 @@ export interface Pending {
 }
 
 /** Everything that is due, and the choice of what happens next. */
-export interface Agenda<P extends Pending> {
+export interface Agenda<P extends ScheduledItem> {
   readonly size: number;
   /** Virtual time: when the last item taken happened. It never goes back. */
   readonly now: Micros;
@@ -32,7 +32,7 @@ const ARITY = 4;
  * The agenda of a timed run: what is due first happens first. Of two items that are due at the same time, the one that was
  * pushed first does. A heap with four children a node, in three parallel arrays.
  */
-export class TimedAgenda<P extends Pending> implements Agenda<P> {
+export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
   size = 0;
   now: Micros = 0;
   takenDue: Micros = 0;

@@ -1,6 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Agenda, Pending } from "./agenda.ts";
-import { bits, type StreamKey, streamKey } from "./random.ts";
+import type { Agenda, ScheduledItem } from "./agenda.ts";
+import { randomBits, type StreamKey, streamKey } from "./random.ts";
 
 /** Decides what happens next: gets the lanes in which something may happen, in ascending order, and returns an index. */
 export interface Chooser {
@@ -23,7 +23,7 @@ interface Entry<P> {
  * than `windowUs` after the earliest item of all. An item that has to wait is late by no more than that, as in a slow
  * network, so a real system with bounded delays could show every such order. An infinite window allows all orders.
  */
-export class ChosenAgenda<P extends Pending> implements Agenda<P> {
+export class ChosenAgenda<P extends ScheduledItem> implements Agenda<P> {
   size = 0;
   now: Micros = 0;
   takenDue: Micros = 0;
@@ -136,7 +136,7 @@ function isBefore<P>(left: Entry<P>, right: Entry<P>): boolean {
 export function randomChooser(seed: string | number): Chooser {
   const key = streamKey(seed, "chooser/random");
   let step = 0;
-  return { choose: (lanes) => (bits(key, step++, 0) >>> 0) % lanes.length };
+  return { choose: (lanes) => (randomBits(key, step++, 0) >>> 0) % lanes.length };
 }
 
 /**
@@ -149,7 +149,7 @@ export function randomChooser(seed: string | number): Chooser {
 export function pctChooser(seed: string | number, depth: number, stepsExpected: number): Chooser {
   const key: StreamKey = streamKey(seed, "chooser/pct");
   const changes = new Map<number, number>();
-  for (let d = 1; d < depth; d++) changes.set((bits(key, d, 1) >>> 0) % Math.max(1, stepsExpected), d);
+  for (let d = 1; d < depth; d++) changes.set((randomBits(key, d, 1) >>> 0) % Math.max(1, stepsExpected), d);
   const priorities = new Map<number, number>();
   let step = 0;
   const highest = (lanes: readonly number[]): number => {
@@ -160,7 +160,7 @@ export function pctChooser(seed: string | number, depth: number, stepsExpected: 
   const priorityOf = (lane: number): number => {
     const known = priorities.get(lane);
     if (known !== undefined) return known;
-    const drawn = depth + (bits(key, lane, 2) >>> 0);
+    const drawn = depth + (randomBits(key, lane, 2) >>> 0);
     priorities.set(lane, drawn);
     return drawn;
   };

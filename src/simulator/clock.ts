@@ -1,5 +1,5 @@
 import type { ClockReading, Micros } from "../../models/kernel/index.ts";
-import { type StreamKey, uniform } from "./random.ts";
+import { randomUniform, type StreamKey } from "./random.ts";
 import type { ClockProfile } from "./system.ts";
 
 /**
@@ -70,7 +70,7 @@ export class HostClock {
 
 /** Draws the clocks of a host from a profile. */
 export function drawClock(profile: ClockProfile, key: StreamKey, index: number): HostClock {
-  const drift = (uniform(key, index, 0) * 2 - 1) * profile.driftMax;
-  const skew = Math.round((uniform(key, index, 1) * 2 - 1) * profile.skewMaxUs);
+  const drift = (randomUniform(key, index, 0) * 2 - 1) * profile.driftMax;
+  const skew = Math.round((randomUniform(key, index, 1) * 2 - 1) * profile.skewMaxUs);
   return new HostClock(profile.driftMax === 0 ? 1 : 1 + drift, skew);
 }

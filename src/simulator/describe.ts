@@ -3,7 +3,7 @@ import { EVENT, type Timer, type WorldEvent } from "./process.ts";
 import type { System } from "./system.ts";
 
 /** A message, a record or an effect as JSON. {@link System.concealed} hides what traces must not show. */
-export function show<T extends MachineTypes>(system: System<T>, value: unknown): string {
+export function toTraceJson<T extends MachineTypes>(system: System<T>, value: unknown): string {
   return JSON.stringify(value, system.concealed);
 }
 
@@ -11,10 +11,10 @@ export function show<T extends MachineTypes>(system: System<T>, value: unknown):
 export function describeEvent<T extends MachineTypes>(system: System<T>, event: WorldEvent<T>): string {
   switch (event.kind) {
     case EVENT.deliver:
-      return `receive from ${event.from} ${show(system, event.payload)}`;
+      return `receive from ${event.from} ${toTraceJson(system, event.payload)}`;
     case EVENT.timer:
       return `timer ${(event.payload as Timer<T>).name}`;
     default:
-      return `request ${event.from} ${show(system, event.payload)}`;
+      return `request ${event.from} ${toTraceJson(system, event.payload)}`;
   }
 }

@@ -1,5 +1,5 @@
 import type { DiskFormat, MachineTypes, Micros } from "../../models/kernel/index.ts";
-import { between, heavyTail, type StreamKey } from "./random.ts";
+import { randomHeavyTail, randomInt, type StreamKey } from "./random.ts";
 import type { DiskProfile } from "./system.ts";
 
 const SALT = { sync: 0, survivors: 1, torn: 2, files: 3 } as const;
@@ -46,7 +46,9 @@ export class Disk<T extends MachineTypes> {
   /** How long the next fsync takes. */
   syncLatencyUs(): Micros {
     const { syncMinUs, syncJitterUs, tailDoublingsMax } = this.#profile;
-    return syncMinUs + this.slowUs + heavyTail(this.#key, this.#syncs++, SALT.sync, syncJitterUs, tailDoublingsMax);
+    return (
+      syncMinUs + this.slowUs + randomHeavyTail(this.#key, this.#syncs++, SALT.sync, syncJitterUs, tailDoublingsMax)
+    );
   }
 
   /** Makes all written records durable. */
@@ -66,11 +68,11 @@ export class Disk<T extends MachineTypes> {
     const unsynced = this.#unsynced;
     const crash = this.#crashes++;
     if (unsynced.length === 0) return;
-    const survivors = between(this.#key, crash, SALT.survivors, 0, unsynced.length - (torn ? 1 : 0));
+    const survivors = randomInt(this.#key, crash, SALT.survivors, 0, unsynced.length - (torn ? 1 : 0));
     const kept = unsynced.slice(0, survivors);
     if (torn && survivors < unsynced.length) {
       const pieces = this.#format.pieces(unsynced[survivors]!);
-      kept.push(...pieces.slice(0, between(this.#key, crash, SALT.torn, 0, pieces.length - 1)));
+      kept.push(...pieces.slice(0, randomInt(this.#key, crash, SALT.torn, 0, pieces.length - 1)));
     }
     for (const record of kept) this.durable = this.#format.write(this.durable, record);
     unsynced.length = 0;
@@ -102,7 +104,7 @@ export class Disk<T extends MachineTypes> {
     const crash = this.#crashes++;
     const left = files.map((name, i) => {
       const count = unsynced.filter((record) => file!(record) === name).length;
-      return between(this.#key, crash, SALT.files + i, 0, count);
+      return randomInt(this.#key, crash, SALT.files + i, 0, count);
     });
     for (const record of unsynced)
       if (left[files.indexOf(file!(record))]!-- > 0) this.durable = this.#format.write(this.durable, record);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { MachineTypes } from "../../models/kernel/index.ts";
-import { Dispatch } from "./dispatch.ts";
+import { ObserverDispatch } from "./dispatch.ts";
 import type { Concerns, ProcessView, System } from "./system.ts";
 
 const CONCERNS: Record<string, Concerns> = {
@@ -22,7 +22,7 @@ test("a step reaches the observers of its changes and its message, once each and
       heard.push(this.name);
     },
   }));
-  const dispatch = new Dispatch(system as unknown as System<MachineTypes>, observers);
+  const dispatch = new ObserverDispatch(system as unknown as System<MachineTypes>, observers);
   const step = (state: number, received: string | null) => {
     dispatch.step({ state } as ProcessView<MachineTypes>, 0, { kind: "timer", name: "", now: 0, wall: 0 }, received);
     return heard.splice(0).join(" ");

@@ -47,7 +47,7 @@ class Audience<T extends MachineTypes> {
 }
 
 /** Calls the observers that an event concerns, by their hooks and {@link Observer.concerns}, in their order. */
-export class Dispatch<T extends MachineTypes> {
+export class ObserverDispatch<T extends MachineTypes> {
   readonly boots: Observer<T>[] = [];
   readonly crashes: Observer<T>[] = [];
   readonly requests: Observer<T>[] = [];

@@ -10,16 +10,16 @@ import {
 } from "../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
 import { RuleCoverage } from "./coverage.ts";
-import { describeEvent, show } from "./describe.ts";
-import { Dispatch } from "./dispatch.ts";
+import { describeEvent, toTraceJson } from "./describe.ts";
+import { ObserverDispatch } from "./dispatch.ts";
 import { FaultPoints } from "./fault-points.ts";
 import { RollingHash } from "./hash.ts";
 import { Lanes } from "./lanes.ts";
-import { describeFate, type Fate, Network } from "./network.ts";
+import { describeSendOutcome, Network, type SendOutcome } from "./network.ts";
 import { ANY_INCARNATION, EVENT, MARK, type Process, STALL, type Timer, WorldEvent } from "./process.ts";
 import { messageDetail, type System } from "./system.ts";
 import { Timers } from "./timers.ts";
-import { type Happening, type TraceSink, WORDS } from "./trace.ts";
+import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
@@ -32,7 +32,7 @@ export class Executor<T extends MachineTypes> {
   events = 0;
   /** Set to end the run. */
   stopped = false;
-  dispatch: Dispatch<T>;
+  dispatch: ObserverDispatch<T>;
   readonly lanes: Lanes;
   readonly network: Network<T>;
   readonly points: FaultPoints;
@@ -54,7 +54,7 @@ export class Executor<T extends MachineTypes> {
     this.#processes = processes;
     this.#agenda = agenda;
     this.#trace = options.trace ?? null;
-    this.dispatch = new Dispatch(system, []);
+    this.dispatch = new ObserverDispatch(system, []);
     this.lanes = new Lanes(processes.size);
     this.network = new Network(system, agenda, this.lanes, options);
     this.points = new FaultPoints((message) => messageDetail(system, message));
@@ -336,7 +336,7 @@ export class Executor<T extends MachineTypes> {
   }
 
   /** Adds an entry to the trace, if there is one. */
-  tell(process: Process<T> | null, text: () => string, what: Happening<T> = WORDS): void {
+  tell(process: Process<T> | null, text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
     this.#trace?.tell({ event: this.events, atUs: this.#agenda.now, process, hash: this.hash.low, what, text });
   }
 
@@ -349,10 +349,10 @@ export class Executor<T extends MachineTypes> {
   }
 
   #tellEffect(process: Process<T>, effect: Effect<T>): void {
-    this.tell(process, () => `  ${show(this.#system, effect)}`, { kind: "effect", effect });
+    this.tell(process, () => `  ${toTraceJson(this.#system, effect)}`, { kind: "effect", effect });
   }
 
-  #tellFate(process: Process<T>, to: ProcessId, fate: Exclude<Fate, "onItsWay">): void {
-    this.tell(process, () => describeFate(fate, to), { kind: "lost", to });
+  #tellFate(process: Process<T>, to: ProcessId, fate: Exclude<SendOutcome, "onItsWay">): void {
+    this.tell(process, () => describeSendOutcome(fate, to), { kind: "lost", to });
   }
 }

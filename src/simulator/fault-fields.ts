@@ -1,6 +1,6 @@
 /** The fields that kinds of fault share. */
 import * as Schema from "effect/Schema";
-import { defaulting, described, Milliseconds, Rate, whole } from "./schema.ts";
+import { described, integer, Milliseconds, Probability, withDefault } from "./schema.ts";
 
 export const PointSchema = described(
   Schema.Struct({
@@ -17,8 +17,8 @@ export const PointSchema = described(
         "The kind of the message, record or response, what the suite calls the message, or the name of the timer or note. Left out: any.",
       ),
     ),
-    nth: defaulting(whole(1, 1_000_000), 1, "Which of these effects it is, counted from `atMs` on."),
-    edge: defaulting(
+    nth: withDefault(integer(1, 1_000_000), 1, "Which of these effects it is, counted from `atMs` on."),
+    edge: withDefault(
       Schema.Literals(["before", "after"]),
       "after",
       "Whether it is right before the effect or right after it.",
@@ -31,34 +31,38 @@ export const PointSchema = described(
 export type FaultPointSpec = typeof PointSchema.Type;
 
 /** Ids or roles of processes, or hosts; at least one. */
-export const Names = Schema.Array(Schema.String).check(Schema.isMinLength(1));
+export const TargetNames = Schema.Array(Schema.String).check(Schema.isMinLength(1));
 
-export const start = {
-  atMs: defaulting(
+export const startFields = {
+  atMs: withDefault(
     Milliseconds,
     0,
     "When it strikes, in milliseconds from the start of the run. With `on`: from when it waits for its point.",
   ),
   on: Schema.optionalKey(PointSchema),
 };
-export const lasting = { durationMs: described(Milliseconds, "How long it lasts, in milliseconds.") };
-export const down = { downMs: described(Milliseconds, "After how many milliseconds the processes start again.") };
-export const target = {
-  ...start,
+export const durationFields = { durationMs: described(Milliseconds, "How long it lasts, in milliseconds.") };
+export const downtimeFields = {
+  downMs: described(Milliseconds, "After how many milliseconds the processes start again."),
+};
+export const targetField = {
+  ...startFields,
   target: described(
     Schema.String,
     "The id of a process; a role such as `leader`; `self`, the process that reached the point in `on`; or a host, which stands for all its processes.",
   ),
 };
-export const between = {
-  ...start,
-  ...lasting,
+export const linkFields = {
+  ...startFields,
+  ...durationFields,
   from: described(Schema.String, "Who sends: a process, role or host, as in `target` of other faults."),
   to: described(Schema.String, "Who receives: a process, role or host, as in `target` of other faults."),
 };
-export const noise = {
-  loss: Schema.optionalKey(described(Rate, "The share of messages that are lost.")),
-  duplicate: Schema.optionalKey(described(Rate, "The share of messages that arrive twice.")),
-  reorder: Schema.optionalKey(described(Rate, "The share of messages that may overtake those sent before them.")),
+export const noiseFields = {
+  loss: Schema.optionalKey(described(Probability, "The share of messages that are lost.")),
+  duplicate: Schema.optionalKey(described(Probability, "The share of messages that arrive twice.")),
+  reorder: Schema.optionalKey(
+    described(Probability, "The share of messages that may overtake those sent before them."),
+  ),
   delayMs: Schema.optionalKey(described(Milliseconds, "How much longer each message takes, in milliseconds.")),
 };

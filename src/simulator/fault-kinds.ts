@@ -1,13 +1,21 @@
 /**
  * Each kind of fault, once as data and once as what it does. A new kind needs an entry in {@link FaultSchema}, a case in
- * {@link strikeLinks} or {@link strikeProcess}, a generator in `suites/shared/fault-arbitrary.ts`, and words in
+ * {@link injectLinkFault} or {@link injectProcessFault}, a generator in `suites/shared/fault-arbitrary.ts`, and words in
  * `narration/faults.ts`.
  */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
-import { between, down, lasting, Names, noise, start, target } from "./fault-fields.ts";
-import type { Clog, Link, LinkTrouble } from "./link.ts";
-import { defaulting, described, Milliseconds, whole, within } from "./schema.ts";
+import {
+  downtimeFields,
+  durationFields,
+  linkFields,
+  noiseFields,
+  startFields,
+  TargetNames,
+  targetField,
+} from "./fault-fields.ts";
+import type { Clog, Link, LinkDegradation } from "./link.ts";
+import { described, integer, Milliseconds, numberIn, withDefault } from "./schema.ts";
 import type { World } from "./world.ts";
 
 function kind<const K extends string, F extends Schema.Struct.Fields>(name: K, description: string, fields: F) {
@@ -17,87 +25,91 @@ function kind<const K extends string, F extends Schema.Struct.Fields>(name: K, d
 /** Trouble for a run, as data. Reports list the kinds in this order, and generated runs depend on it: new kinds come last. */
 export const FaultSchema = Schema.Union([
   kind("crash", "The power of the target's host fails. Writes that were not synced may be lost.", {
-    ...target,
-    ...down,
-    torn: defaulting(
+    ...targetField,
+    ...downtimeFields,
+    torn: withDefault(
       Schema.Boolean,
       false,
       "Whether the first write that is lost leaves a part of itself on the disk.",
     ),
   }),
-  kind("kill", "The target dies and its host stays up. No write is lost.", { ...target, ...down }),
-  kind("pause", "The target takes no step. Its clock runs on.", { ...target, ...lasting }),
+  kind("kill", "The target dies and its host stays up. No write is lost.", { ...targetField, ...downtimeFields }),
+  kind("pause", "The target takes no step. Its clock runs on.", { ...targetField, ...durationFields }),
   kind("slow", "Each step of the target takes longer.", {
-    ...target,
-    ...lasting,
-    stepUs: described(whole(1, 10_000_000), "How much longer, in microseconds."),
+    ...targetField,
+    ...durationFields,
+    stepUs: described(integer(1, 10_000_000), "How much longer, in microseconds."),
   }),
   kind("partition", "The processes of `side` and all others do not hear each other.", {
-    ...start,
-    ...lasting,
-    side: described(Names, "Processes, roles or hosts."),
-    direction: defaulting(
+    ...startFields,
+    ...durationFields,
+    side: described(TargetNames, "Processes, roles or hosts."),
+    direction: withDefault(
       Schema.Literals(["both", "in", "out"]),
       "both",
       "`both`: neither side hears the other; `in`: `side` does not hear the others; `out`: the others do not hear `side`.",
     ),
   }),
-  kind("link", "One directed link loses, duplicates, reorders or delays messages.", { ...between, ...noise }),
+  kind("link", "One directed link loses, duplicates, reorders or delays messages.", { ...linkFields, ...noiseFields }),
   kind("clog", "One directed link holds messages back and releases them when the fault ends.", {
-    ...between,
+    ...linkFields,
     messages: Schema.optionalKey(
       described(
-        Names,
+        TargetNames,
         "Only messages of these names are held back, for instance those of one stream; also between processes of one host, because something other than the network may hold them. Left out: all messages that use the network.",
       ),
     ),
   }),
-  kind("storm", "All links lose, duplicate, reorder or delay messages.", { ...start, ...lasting, ...noise }),
+  kind("storm", "All links lose, duplicate, reorder or delay messages.", {
+    ...startFields,
+    ...durationFields,
+    ...noiseFields,
+  }),
   kind("slowDisk", "Each fsync of the target takes longer.", {
-    ...target,
-    ...lasting,
+    ...targetField,
+    ...durationFields,
     syncMs: described(Milliseconds, "How much longer, in milliseconds."),
   }),
   kind(
     "fullDisk",
     "The target's disk is full. The target stops at its next write, and starts again when there is room.",
-    { ...target, ...lasting },
+    { ...targetField, ...durationFields },
   ),
   kind(
     "corrupt",
     "A record on the target's disk rots. The target crashes, a checksum reveals the damage, and the target never starts again. Strikes only where the system must survive that.",
-    target,
+    targetField,
   ),
   kind("clockRate", "The clocks of the target's host run at another rate.", {
-    ...target,
-    ...lasting,
-    rate: described(within(0.5, 2), "1.01 is 1 % fast."),
+    ...targetField,
+    ...durationFields,
+    rate: described(numberIn(0.5, 2), "1.01 is 1 % fast."),
   }),
   kind("clockJump", "The calendar clock of the target's host jumps.", {
-    ...target,
-    byMs: described(within(-3_600_000, 3_600_000), "How far it jumps, in milliseconds. Below 0: back."),
+    ...targetField,
+    byMs: described(numberIn(-3_600_000, 3_600_000), "How far it jumps, in milliseconds. Below 0: back."),
   }),
   kind("partial", "Processes hear each other only within a group. Those in no group hear everyone.", {
-    ...start,
-    ...lasting,
+    ...startFields,
+    ...durationFields,
     groups: described(
-      Schema.Array(Names).check(Schema.isMinLength(1)),
+      Schema.Array(TargetNames).check(Schema.isMinLength(1)),
       "Processes, roles or hosts. A process may be in several groups.",
     ),
   }),
   kind(
     "refuse",
     "New messages from one process to another are refused, and the sender is told at once. Strikes connections only.",
-    between,
+    linkFields,
   ),
   kind("hungDisk", "No fsync of the target returns before the fault ends. The target is up and accepts connections.", {
-    ...target,
-    ...lasting,
+    ...targetField,
+    ...durationFields,
   }),
   kind(
     "crashByFile",
     "Like `crash`, but each file on the disk loses its last unsynced writes independently of the others.",
-    { ...target, ...down },
+    { ...targetField, ...downtimeFields },
   ),
 ]);
 
@@ -111,27 +123,27 @@ export type ProcessFault = Extract<Fault, { readonly target: string }>;
 export type LinkFault = Exclude<Fault, ProcessFault>;
 
 /** The processes that a fault strikes; `others`: those that it parts them from. */
-export interface Struck {
+export interface FaultTargets {
   readonly targets: readonly ProcessId[];
   readonly others: readonly ProcessId[];
 }
 
 /** Ends a fault. */
-export type Undo = () => void;
+export type HealFault = () => void;
 
 /** Faults that strike a host as a whole: its power, its clocks. */
 const STRIKE_HOSTS: ReadonlySet<Fault["kind"]> = new Set(["crash", "crashByFile", "corrupt", "clockRate", "clockJump"]);
 
-export function strikesHost({ kind }: ProcessFault): boolean {
+export function affectsHost({ kind }: ProcessFault): boolean {
   return STRIKE_HOSTS.has(kind);
 }
 
 /** Strikes one process. Null when the fault cannot strike it. */
-export function strikeProcess<T extends MachineTypes>(
+export function injectProcessFault<T extends MachineTypes>(
   world: World<T>,
   id: ProcessId,
   fault: ProcessFault,
-): Undo | null {
+): HealFault | null {
   const process = world.process(id);
   const { disk, clock, incarnation } = process;
   const isUp = process.status === "up";
@@ -191,12 +203,12 @@ export function strikeProcess<T extends MachineTypes>(
  *
  * @param resolve the processes that a name in the fault stands for
  */
-export function strikeLinks<T extends MachineTypes>(
+export function injectLinkFault<T extends MachineTypes>(
   world: World<T>,
   fault: LinkFault,
-  struck: Struck,
+  struck: FaultTargets,
   resolve: (name: string) => readonly ProcessId[],
-): Undo | null {
+): HealFault | null {
   const { links, words, strike } = linkStrike(world, fault, struck, resolve);
   if (links.length === 0) return null;
   world.tell(() => `fault ${fault.kind}${words}`, { kind: "fault", fault, ...struck });
@@ -210,13 +222,13 @@ interface LinkStrike {
   readonly links: readonly Link[];
   /** Whom it strikes, for the trace. */
   readonly words: string;
-  strike(this: void, link: Link): Undo;
+  strike(this: void, link: Link): HealFault;
 }
 
 function linkStrike<T extends MachineTypes>(
   world: World<T>,
   fault: LinkFault,
-  { targets: from, others: to }: Struck,
+  { targets: from, others: to }: FaultTargets,
   resolve: (name: string) => readonly ProcessId[],
 ): LinkStrike {
   const words = ` from ${from.join(" ")} to ${to.join(" ")}`;
@@ -240,13 +252,13 @@ function linkStrike<T extends MachineTypes>(
     case "partition": {
       const heard = fault.direction === "out" ? [] : networkLinks(world, to, from);
       const told = fault.direction === "in" ? [] : networkLinks(world, from, to);
-      return { links: [...heard, ...told], words: `: ${from.join(" ")} | ${to.join(" ")}`, strike: cut(world) };
+      return { links: [...heard, ...told], words: `: ${from.join(" ")} | ${to.join(" ")}`, strike: cutLink(world) };
     }
     case "partial": {
       const groups = fault.groups.map((group) => group.flatMap(resolve));
       const hear = (a: ProcessId, b: ProcessId) => groups.some((group) => group.includes(a) && group.includes(b));
       const links = networkLinks(world, from, from).filter((link) => !hear(link.from, link.to));
-      return { links, words: `: ${groups.map((group) => group.join(" ")).join(" | ")}`, strike: cut(world) };
+      return { links, words: `: ${groups.map((group) => group.join(" ")).join(" | ")}`, strike: cutLink(world) };
     }
   }
 }
@@ -262,7 +274,7 @@ export function networkLinks<T extends MachineTypes>(
 }
 
 /** Nothing gets through a link. What is sent again waits until it is whole. */
-export function cut<T extends MachineTypes>(world: World<T>): (link: Link) => Undo {
+export function cutLink<T extends MachineTypes>(world: World<T>): (link: Link) => HealFault {
   return (link) => {
     link.cuts++;
     return () => {
@@ -272,12 +284,12 @@ export function cut<T extends MachineTypes>(world: World<T>): (link: Link) => Un
   };
 }
 
-function refuse(link: Link): Undo {
+function refuse(link: Link): HealFault {
   link.refusals++;
   return () => link.refusals--;
 }
 
-function clog<T extends MachineTypes>(world: World<T>, held: Clog): (link: Link) => Undo {
+function clog<T extends MachineTypes>(world: World<T>, held: Clog): (link: Link) => HealFault {
   return (link) => {
     link.clogs.push(held);
     return () => {
@@ -292,8 +304,8 @@ function disturb({
   duplicate = 0,
   reorder = 0,
   delayMs = 0,
-}: Extract<Fault, { readonly kind: "link" | "storm" }>): (link: Link) => Undo {
-  const trouble: LinkTrouble = { loss, duplicate, reorder, delayUs: Math.round(delayMs * 1000) };
+}: Extract<Fault, { readonly kind: "link" | "storm" }>): (link: Link) => HealFault {
+  const trouble: LinkDegradation = { loss, duplicate, reorder, delayUs: Math.round(delayMs * 1000) };
   return ({ troubles }) => {
     troubles.push(trouble);
     return () => troubles.splice(troubles.indexOf(trouble), 1);

@@ -1,33 +1,33 @@
 import type { MachineTypes, Micros, ProcessId } from "../../models/kernel/index.ts";
 import type { FaultPointSpec } from "./fault-fields.ts";
 import {
-  cut,
+  affectsHost,
+  cutLink,
   type Fault,
+  type FaultTargets,
+  type HealFault,
+  injectLinkFault,
+  injectProcessFault,
   networkLinks,
   type ProcessFault,
-  type Struck,
-  strikeLinks,
-  strikeProcess,
-  strikesHost,
-  type Undo,
 } from "./fault-kinds.ts";
 import type { World } from "./world.ts";
 
 export type { FaultPointSpec } from "./fault-fields.ts";
-export { FAULT_KINDS, type Fault, type Struck } from "./fault-kinds.ts";
+export { FAULT_KINDS, type Fault, type FaultTargets } from "./fault-kinds.ts";
 
 /** How long a fault without a duration counts as active in {@link RuleCoverage}. */
 const MOMENT_MS = 1000;
 
 /** A fault that lasts until its `end` is called. */
-export interface Strike extends Struck {
+export interface ActiveFault extends FaultTargets {
   end(): void;
 }
 
 /** Lets the faults of a scenario strike a world, and heals them. */
 export class FaultInjector<T extends MachineTypes> {
   readonly #world: World<T>;
-  readonly #active = new Set<Undo>();
+  readonly #active = new Set<HealFault>();
   #healed = false;
   /** How many faults struck, by kind. A fault without a target to strike does not count. */
   readonly struck = new Map<Fault["kind"], number>();
@@ -41,7 +41,7 @@ export class FaultInjector<T extends MachineTypes> {
     for (const fault of faults)
       this.#world.schedule(Math.round(fault.atMs * 1000), () => {
         if (fault.on === undefined) this.#strikeForAWhile(fault, null);
-        else armPoint(this.#world, fault.on, (self) => this.#strikeForAWhile(fault, self));
+        else armFaultPoint(this.#world, fault.on, (self) => this.#strikeForAWhile(fault, self));
       });
   }
 
@@ -67,7 +67,8 @@ export class FaultInjector<T extends MachineTypes> {
   #keepApart(id: ProcessId): void {
     const world = this.#world;
     const others = world.processes.map((other) => other.id);
-    for (const link of [...networkLinks(world, [id], others), ...networkLinks(world, others, [id])]) cut(world)(link);
+    for (const link of [...networkLinks(world, [id], others), ...networkLinks(world, others, [id])])
+      cutLink(world)(link);
     world.keepApart(id);
   }
 
@@ -81,14 +82,14 @@ export class FaultInjector<T extends MachineTypes> {
    *
    * @param self the process that the fault may name as `self`
    */
-  strike(fault: Fault, self: string | null): Strike | null {
+  strike(fault: Fault, self: string | null): ActiveFault | null {
     if (this.#healed) return null;
     const world = this.#world;
     const struck = this.#struckBy(fault, self);
     const undo =
       "target" in fault
         ? this.#strikeTargets(fault, struck.targets)
-        : strikeLinks(world, fault, struck, (name) => this.#resolve(name, self));
+        : injectLinkFault(world, fault, struck, (name) => this.#resolve(name, self));
     if (undo === null) {
       world.tell(() => `fault ${fault.kind} finds nothing to strike`);
       return null;
@@ -105,7 +106,7 @@ export class FaultInjector<T extends MachineTypes> {
     return { targets: struck.targets, others: struck.others, end };
   }
 
-  #struckBy(fault: Fault, self: string | null): Struck {
+  #struckBy(fault: Fault, self: string | null): FaultTargets {
     const all = (names: readonly string[]) => [...new Set(names.flatMap((name) => this.#resolve(name, self)))];
     if ("target" in fault) return { targets: all([fault.target]), others: [] };
     if ("from" in fault) return { targets: all([fault.from]), others: all([fault.to]) };
@@ -116,15 +117,15 @@ export class FaultInjector<T extends MachineTypes> {
   }
 
   /** Strikes each target; a fault of a whole host only the first that it can strike. */
-  #strikeTargets(fault: ProcessFault, targets: readonly ProcessId[]): Undo | null {
-    const undos: Undo[] = [];
+  #strikeTargets(fault: ProcessFault, targets: readonly ProcessId[]): HealFault | null {
+    const undos: HealFault[] = [];
     for (const target of targets) {
       const what = { kind: "fault", fault, targets: [target], others: [] } as const;
       this.#world.tell(() => `fault ${fault.kind} strikes ${target}`, what);
-      const undo = strikeProcess(this.#world, target, fault);
+      const undo = injectProcessFault(this.#world, target, fault);
       if (undo === null) continue;
       undos.push(undo);
-      if (strikesHost(fault)) break;
+      if (affectsHost(fault)) break;
     }
     if (undos.length === 0) return null;
     return () => {
@@ -144,7 +145,7 @@ function durationUs(fault: Fault): Micros {
 }
 
 /** Waits for a point. Does nothing if the point names a process that does not exist. */
-export function armPoint<T extends MachineTypes>(
+export function armFaultPoint<T extends MachineTypes>(
   world: World<T>,
   on: FaultPointSpec,
   fire: (process: string) => void,

@@ -1,9 +1,9 @@
 import type { MachineTypes, Micros, ProcessId } from "../../models/kernel/index.ts";
-import { between, heavyTail, type StreamKey, streamKey, uniform } from "./random.ts";
-import { isCalled, type NetworkProfile, type System } from "./system.ts";
+import { randomHeavyTail, randomInt, randomUniform, type StreamKey, streamKey } from "./random.ts";
+import { isMessageNamed, type NetworkProfile, type System } from "./system.ts";
 
 /** How a fault disturbs a link for a while. Of several, the delays add up and the highest probabilities count. */
-export interface LinkTrouble {
+export interface LinkDegradation {
   /** The probability for one message. The profile's counts where it is higher. */
   readonly loss: number;
   readonly duplicate: number;
@@ -36,7 +36,7 @@ export class Link {
   readonly clogs: Clog[] = [];
   /** When the last message that keeps the order arrives. */
   lastDueUs: Micros = 0;
-  readonly troubles: LinkTrouble[];
+  readonly troubles: LinkDegradation[];
   /** Datagrams between connected processes; see System.isDatagram. */
   datagrams: Link | null = null;
   #seed: string | number;
@@ -49,7 +49,7 @@ export class Link {
     connection = false,
     local = false,
     retransmits = false,
-    troubles: LinkTrouble[] = [],
+    troubles: LinkDegradation[] = [],
   ) {
     this.from = from;
     this.to = to;
@@ -74,7 +74,7 @@ export class Link {
 }
 
 /** Copies the state of the same link in another world. Both worlds must have the same seed. */
-export function takeOverLink(link: Link, other: Link): void {
+export function copyLinkState(link: Link, other: Link): void {
   const { sent, cuts, refusals, lastDueUs } = other;
   Object.assign(link, { sent, cuts, refusals, lastDueUs });
   link.clogs.push(...other.clogs);
@@ -87,7 +87,7 @@ const LOCAL = { minUs: 20, maxUs: 50 } as const;
 const SALT = { loss: 0, duplicate: 1, latency: 2, copyLatency: 3, reorder: 4, resend: 5 } as const;
 
 /** The arrival of a message that waits until its link is no longer cut. */
-export const WAITS = -2;
+export const ARRIVES_AFTER_HEAL = -2;
 
 /** How long TCP waits before it sends something again; each time it is twice as long. */
 const RESEND_US = 200_000;
@@ -97,9 +97,9 @@ const RESENDS_MAX = 8;
  * When the next message on a link arrives. The profile and the link's troubles decide whether it is lost, delayed or
  * reordered. A message that is not reordered does not overtake the one before it.
  *
- * @returns the time of arrival, -1 if the message is lost, or {@link WAITS}
+ * @returns the time of arrival, -1 if the message is lost, or {@link ARRIVES_AFTER_HEAL}
  */
-export function arrival(link: Link, profile: NetworkProfile, nowUs: Micros): Micros {
+export function arrivalTime(link: Link, profile: NetworkProfile, nowUs: Micros): Micros {
   const number = link.sent++;
   if (link.local) return localArrival(link, number, nowUs);
   const { key, troubles } = link;
@@ -111,14 +111,15 @@ export function arrival(link: Link, profile: NetworkProfile, nowUs: Micros): Mic
     reorder = Math.max(reorder, trouble.reorder);
     delayUs += trouble.delayUs;
   }
-  if (link.cuts > 0) return link.retransmits ? WAITS : -1;
-  if (loss > 0 && uniform(key, number, SALT.loss) < loss) {
+  if (link.cuts > 0) return link.retransmits ? ARRIVES_AFTER_HEAL : -1;
+  if (loss > 0 && randomUniform(key, number, SALT.loss) < loss) {
     if (!link.retransmits) return -1;
     delayUs += resendDelay(key, number, loss);
   }
   const { latencyMinUs, latencyJitterUs, tailDoublingsMax } = profile;
-  let dueUs = nowUs + latencyMinUs + delayUs + heavyTail(key, number, SALT.latency, latencyJitterUs, tailDoublingsMax);
-  if (reorder === 0 || link.connection || uniform(key, number, SALT.reorder) >= reorder) {
+  let dueUs =
+    nowUs + latencyMinUs + delayUs + randomHeavyTail(key, number, SALT.latency, latencyJitterUs, tailDoublingsMax);
+  if (reorder === 0 || link.connection || randomUniform(key, number, SALT.reorder) >= reorder) {
     if (dueUs < link.lastDueUs) dueUs = link.lastDueUs;
     else link.lastDueUs = dueUs;
   }
@@ -128,14 +129,14 @@ export function arrival(link: Link, profile: NetworkProfile, nowUs: Micros): Mic
 /** How much later a message arrives that was lost at first. */
 function resendDelay(key: StreamKey, number: number, loss: number): Micros {
   let delayUs = RESEND_US;
-  for (let resend = 1; resend < RESENDS_MAX && uniform(key, number, SALT.resend + resend) < loss; resend++)
+  for (let resend = 1; resend < RESENDS_MAX && randomUniform(key, number, SALT.resend + resend) < loss; resend++)
     delayUs += RESEND_US * 2 ** resend;
   return delayUs;
 }
 
 /** Between processes of one host, no message is lost or overtakes another. */
 function localArrival(link: Link, number: number, nowUs: Micros): Micros {
-  const dueUs = nowUs + between(link.key, number, SALT.latency, LOCAL.minUs, LOCAL.maxUs);
+  const dueUs = nowUs + randomInt(link.key, number, SALT.latency, LOCAL.minUs, LOCAL.maxUs);
   if (dueUs > link.lastDueUs) link.lastDueUs = dueUs;
   return link.lastDueUs;
 }
@@ -143,7 +144,7 @@ function localArrival(link: Link, number: number, nowUs: Micros): Micros {
 /** Whether a fault holds a message back on its link. */
 export function isHeldBack<T extends MachineTypes>(link: Link, message: T["message"], system: System<T>): boolean {
   return link.clogs.some(
-    ({ messages }) => messages === null || messages.some((name) => isCalled(system, message, name)),
+    ({ messages }) => messages === null || messages.some((name) => isMessageNamed(system, message, name)),
   );
 }
 
@@ -154,8 +155,10 @@ export function copyArrival(link: Link, profile: NetworkProfile, nowUs: Micros):
   for (let i = 0; i < link.troubles.length; i++) duplicate = Math.max(duplicate, link.troubles[i]!.duplicate);
   if (duplicate === 0) return -1;
   const number = link.sent - 1;
-  if (uniform(link.key, number, SALT.duplicate) >= duplicate) return -1;
+  if (randomUniform(link.key, number, SALT.duplicate) >= duplicate) return -1;
   const { latencyMinUs, latencyJitterUs, tailDoublingsMax } = profile;
   // The copy takes another route: its own delay is about ten times as long, and it keeps no order.
-  return nowUs + latencyMinUs + 10 * heavyTail(link.key, number, SALT.copyLatency, latencyJitterUs, tailDoublingsMax);
+  return (
+    nowUs + latencyMinUs + 10 * randomHeavyTail(link.key, number, SALT.copyLatency, latencyJitterUs, tailDoublingsMax)
+  );
 }

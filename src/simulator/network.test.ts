@@ -1,6 +1,6 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect } from "vitest";
-import { arrival, copyArrival, Link } from "./network.ts";
+import { arrivalTime, copyArrival, Link } from "./network.ts";
 import type { NetworkProfile } from "./system.ts";
 import { EVEN_NETWORK } from "./testing.ts";
 
@@ -12,7 +12,7 @@ function share(of: readonly boolean[]): number {
 
 /** Arrivals of messages sent one every `gapUs`. */
 function arrivals(link: Link, profile: NetworkProfile, count: number, gapUs = 0): number[] {
-  return Array.from({ length: count }, (_, i) => arrival(link, profile, i * gapUs));
+  return Array.from({ length: count }, (_, i) => arrivalTime(link, profile, i * gapUs));
 }
 
 describe("a link", () => {
@@ -42,7 +42,7 @@ describe("a link", () => {
     const dues = arrivals(link, { ...EVEN_NETWORK, loss: 0.2 }, 10_000);
     expect(share(dues.map((due) => due < 0))).toBeCloseTo(0.2, 1);
     const copied = dues.map(() => {
-      arrival(link, EVEN_NETWORK, 0);
+      arrivalTime(link, EVEN_NETWORK, 0);
       return copyArrival(link, { ...EVEN_NETWORK, duplicate: 0.1 }, 0) >= 0;
     });
     expect(share(copied)).toBeGreaterThan(0.08);
@@ -54,7 +54,7 @@ describe("a link", () => {
     const profile = { ...JITTERY, reorder: 1, duplicate: 1, loss: 0.2 };
     link.troubles.push({ loss: 0, duplicate: 1, reorder: 1, delayUs: 100 });
     const dues = Array.from({ length: 1000 }, (_, i) => {
-      const due = arrival(link, profile, i * 50);
+      const due = arrivalTime(link, profile, i * 50);
       expect(copyArrival(link, profile, i * 50)).toBe(-1);
       return due;
     });
@@ -66,8 +66,8 @@ describe("a link", () => {
   test("never does either at rate 0, and always at rate 1", () => {
     const link = new Link(1, "a", "b");
     for (let i = 0; i < 500; i++) {
-      expect(arrival(link, { ...JITTERY, loss: 1 }, 0)).toBe(-1);
-      expect(arrival(link, JITTERY, 0)).toBeGreaterThanOrEqual(200);
+      expect(arrivalTime(link, { ...JITTERY, loss: 1 }, 0)).toBe(-1);
+      expect(arrivalTime(link, JITTERY, 0)).toBeGreaterThanOrEqual(200);
       expect(copyArrival(link, JITTERY, 0)).toBe(-1);
       expect(copyArrival(link, { ...JITTERY, duplicate: 1 }, 0)).toBeGreaterThanOrEqual(200);
     }
@@ -77,15 +77,15 @@ describe("a link", () => {
     const link = new Link(1, "a", "b");
     link.troubles.push({ loss: 0, duplicate: 0, reorder: 1, delayUs: 5000 });
     link.troubles.push({ loss: 0, duplicate: 1, reorder: 0, delayUs: 300 });
-    expect(arrival(link, EVEN_NETWORK, 0)).toBe(1000 + 5300);
+    expect(arrivalTime(link, EVEN_NETWORK, 0)).toBe(1000 + 5300);
     expect(copyArrival(link, EVEN_NETWORK, 0)).toBe(1000);
     link.troubles.length = 0;
-    expect(arrival(link, EVEN_NETWORK, 0)).toBe(1000);
+    expect(arrivalTime(link, EVEN_NETWORK, 0)).toBe(1000);
     link.troubles.push(
       { loss: 1, duplicate: 0, reorder: 0, delayUs: 0 },
       { loss: 0, duplicate: 0, reorder: 0, delayUs: 0 },
     );
-    expect(arrival(link, EVEN_NETWORK, 0)).toBe(-1);
+    expect(arrivalTime(link, EVEN_NETWORK, 0)).toBe(-1);
   });
 
   test("draws by the number of the message, so a lost message does not change the others", () => {
@@ -94,7 +94,7 @@ describe("a link", () => {
     const troubled = new Link(1, "a", "b");
     const seen = Array.from({ length: 100 }, (_, i) => {
       troubled.cuts = i % 3 === 0 ? 1 : 0;
-      return arrival(troubled, { ...profile, loss: i % 5 === 0 ? 1 : 0 }, 0);
+      return arrivalTime(troubled, { ...profile, loss: i % 5 === 0 ? 1 : 0 }, 0);
     });
     expect(seen).toEqual(plain.map((due, i) => (i % 3 === 0 || i % 5 === 0 ? -1 : due)));
   });

@@ -1,14 +1,14 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
 import type { Lanes } from "./lanes.ts";
-import { arrival, copyArrival, isHeldBack, Link, takeOverLink, WAITS } from "./link.ts";
+import { ARRIVES_AFTER_HEAL, arrivalTime, copyArrival, copyLinkState, isHeldBack, Link } from "./link.ts";
 import { ANY_INCARNATION, EVENT, type EventCopies, type Process, WorldEvent } from "./process.ts";
 import type { NetworkProfile, System } from "./system.ts";
 
 export * from "./link.ts";
 
 /** What happens to a message when it is sent. */
-export type Fate = "onItsWay" | "lost" | "refused";
+export type SendOutcome = "onItsWay" | "lost" | "refused";
 
 /** The links between the processes of a world, and the messages that faults hold back. */
 export class Network<T extends MachineTypes> {
@@ -63,7 +63,7 @@ export class Network<T extends MachineTypes> {
   }
 
   /** A process sends something, also to itself. */
-  send(from: Process<T>, to: Process<T>, message: T["message"]): Fate {
+  send(from: Process<T>, to: Process<T>, message: T["message"]): SendOutcome {
     const { now } = this.#agenda;
     if (to === from) {
       this.#agenda.push(now, this.#delivery(from, to, to.incarnation, message));
@@ -76,10 +76,10 @@ export class Network<T extends MachineTypes> {
       return "refused";
     }
     const profile = this.calm ? this.#calmProfile : this.#profile;
-    const due = arrival(way, profile, now);
+    const due = arrivalTime(way, profile, now);
     if (due === -1) return "lost";
     const event = this.#delivery(from, to, way.connection ? to.incarnation : ANY_INCARNATION, message);
-    if (due === WAITS || (link.clogs.length > 0 && isHeldBack(link, message, this.#system))) {
+    if (due === ARRIVES_AFTER_HEAL || (link.clogs.length > 0 && isHeldBack(link, message, this.#system))) {
       this.#held.push({ link, event });
       return "onItsWay";
     }
@@ -108,7 +108,7 @@ export class Network<T extends MachineTypes> {
         const before = other.#links[from.index]![to.index];
         if (before === undefined) continue;
         const link = this.link(from, to);
-        takeOverLink(link, before);
+        copyLinkState(link, before);
         if (before.datagrams !== null) this.#datagrams(link).sent = before.datagrams.sent;
       }
     this.#held = other.#held.map(({ link, event }) => {
@@ -154,8 +154,8 @@ export class Network<T extends MachineTypes> {
       return;
     }
     if (link.clogs.length > 0 || back.clogs.length > 0) return;
-    const reached = arrival(link, profile, this.#agenda.now);
-    const due = reached < 0 ? -1 : arrival(back, profile, reached);
+    const reached = arrivalTime(link, profile, this.#agenda.now);
+    const due = reached < 0 ? -1 : arrivalTime(back, profile, reached);
     if (due >= 0) this.#agenda.push(due, this.#delivery(to, from, from.incarnation, refusal));
   }
 
@@ -166,6 +166,6 @@ export class Network<T extends MachineTypes> {
 }
 
 /** What the trace says about a message that does not arrive. */
-export function describeFate(fate: Exclude<Fate, "onItsWay">, to: ProcessId): string {
+export function describeSendOutcome(fate: Exclude<SendOutcome, "onItsWay">, to: ProcessId): string {
   return fate === "lost" ? `  lost on its way to ${to}` : `  ${to} takes no connection`;
 }

@@ -1,5 +1,5 @@
 import type { Effect, Machine, MachineTypes, Micros, ProcessId, TimerName } from "../../models/kernel/index.ts";
-import type { Pending } from "./agenda.ts";
+import type { ScheduledItem } from "./agenda.ts";
 import { drawClock, type HostClock } from "./clock.ts";
 import { Disk } from "./disk.ts";
 import { type StreamKey, streamKey } from "./random.ts";
@@ -16,7 +16,7 @@ export const EVENT = { deliver: 0, timer: 1, resume: 2, request: 3, action: 4 } 
 export const MARK = { start: 6, end: 7 } as const;
 
 /** An item on the agenda of a world. Its fields are only declared, which makes it faster to construct. */
-export class WorldEvent<T extends MachineTypes> implements Pending {
+export class WorldEvent<T extends MachineTypes> implements ScheduledItem {
   /** One of {@link EVENT}. */
   declare readonly kind: number;
   declare readonly lane: number;

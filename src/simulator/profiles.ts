@@ -1,26 +1,26 @@
 import * as Schema from "effect/Schema";
-import { defaulting, described, Rate, whole, within } from "./schema.ts";
+import { described, integer, numberIn, Probability, withDefault } from "./schema.ts";
 
-const Micros = whole(0, 10_000_000);
+const Micros = integer(0, 10_000_000);
 
 const TailDoublings = described(
-  whole(0, 20),
+  integer(0, 20),
   "The longest jitter is 2^tailDoublingsMax times the shortest, because the tail of the distribution is heavy.",
 );
 
 export const NetworkProfileSchema = described(
   Schema.Struct({
-    latencyMinUs: defaulting(Micros, 200, "The shortest time that a message takes, in microseconds."),
-    latencyJitterUs: defaulting(
+    latencyMinUs: withDefault(Micros, 200, "The shortest time that a message takes, in microseconds."),
+    latencyJitterUs: withDefault(
       Micros,
       300,
       "Half of the messages take less than this beyond the minimum, in microseconds; each doubling of the delay halves what is left.",
     ),
-    tailDoublingsMax: defaulting(TailDoublings, 6),
-    loss: defaulting(Rate, 0, "The share of messages that are lost."),
-    duplicate: defaulting(Rate, 0, "The share of messages that arrive twice."),
-    reorder: defaulting(
-      Rate,
+    tailDoublingsMax: withDefault(TailDoublings, 6),
+    loss: withDefault(Probability, 0, "The share of messages that are lost."),
+    duplicate: withDefault(Probability, 0, "The share of messages that arrive twice."),
+    reorder: withDefault(
+      Probability,
       0,
       "The share of messages that may overtake those sent before them on the same link. The others arrive in order.",
     ),
@@ -30,26 +30,26 @@ export const NetworkProfileSchema = described(
 
 export const DiskProfileSchema = described(
   Schema.Struct({
-    syncMinUs: defaulting(Micros, 100, "The shortest time that an fsync takes, in microseconds."),
-    syncJitterUs: defaulting(
+    syncMinUs: withDefault(Micros, 100, "The shortest time that an fsync takes, in microseconds."),
+    syncJitterUs: withDefault(
       Micros,
       100,
       "Half of the fsyncs take less than this beyond the minimum, in microseconds; each doubling of the delay halves what is left.",
     ),
-    tailDoublingsMax: defaulting(TailDoublings, 6),
+    tailDoublingsMax: withDefault(TailDoublings, 6),
   }),
   "How disks behave while no fault strikes them.",
 );
 
 export const ClockProfileSchema = described(
   Schema.Struct({
-    driftMax: defaulting(
-      within(0, 0.5),
+    driftMax: withDefault(
+      numberIn(0, 0.5),
       0,
       "Each host's clock runs at a rate drawn from [1 - driftMax, 1 + driftMax].",
     ),
-    skewMaxUs: defaulting(
-      whole(0, 86_400_000_000),
+    skewMaxUs: withDefault(
+      integer(0, 86_400_000_000),
       0,
       "Each host's calendar clock is off by up to this many microseconds, either way.",
     ),

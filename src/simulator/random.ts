@@ -12,7 +12,7 @@ export function streamKey(seed: string | number, name: string): StreamKey {
 }
 
 /** 32 bits for an address of a stream, as a signed integer. Several draws at one address need different salts. */
-export function bits(key: StreamKey, address: number, salt: number): number {
+export function randomBits(key: StreamKey, address: number, salt: number): number {
   let h = Math.imul(address ^ Math.imul(salt, 0x9e3779b1), 0x85ebca6b) ^ key;
   h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);
   h = Math.imul(h ^ (h >>> 12), 0x297a2d39) ^ Math.imul(key, 0x27d4eb2f);
@@ -21,13 +21,13 @@ export function bits(key: StreamKey, address: number, salt: number): number {
 }
 
 /** A number in [0, 1) for an address of a stream. */
-export function uniform(key: StreamKey, address: number, salt: number): number {
-  return (bits(key, address, salt) >>> 0) * 2 ** -32;
+export function randomUniform(key: StreamKey, address: number, salt: number): number {
+  return (randomBits(key, address, salt) >>> 0) * 2 ** -32;
 }
 
 /** A whole number in [min, max] for an address of a stream. */
-export function between(key: StreamKey, address: number, salt: number, min: number, max: number): number {
-  return min + Math.floor(uniform(key, address, salt) * (max - min + 1));
+export function randomInt(key: StreamKey, address: number, salt: number, min: number, max: number): number {
+  return min + Math.floor(randomUniform(key, address, salt) * (max - min + 1));
 }
 
 /**
@@ -35,9 +35,15 @@ export function between(key: StreamKey, address: number, salt: number, min: numb
  * value halves what is left, up to `doublingsMax` doublings (a Pareto tail of exponent 1, cut off). Integer arithmetic
  * only, so that it is the same on every machine.
  */
-export function heavyTail(key: StreamKey, address: number, salt: number, scale: number, doublingsMax: number): number {
+export function randomHeavyTail(
+  key: StreamKey,
+  address: number,
+  salt: number,
+  scale: number,
+  doublingsMax: number,
+): number {
   if (scale <= 0) return 0;
-  const h = bits(key, address, salt);
+  const h = randomBits(key, address, salt);
   const doublings = Math.min(Math.clz32(h), doublingsMax);
   const floor = doublings === 0 ? 0 : scale * ((1 << (doublings - 1)) >>> 0);
   const width = doublings === 0 ? scale : floor;

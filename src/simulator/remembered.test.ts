@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Remembered } from "./remembered.ts";
+import { LruCache } from "./remembered.ts";
 
 /** Asks for a text; a new value is made where none is remembered. */
-function ask(values: Remembered<object>, text: string): object {
+function ask(values: LruCache<object>, text: string): object {
   const known = values.get(text);
   if (known !== undefined) return known;
   const value = { text };
@@ -14,7 +14,7 @@ function ask(values: Remembered<object>, text: string): object {
 test("a text keeps its value until too many others were asked for", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(9), { maxLength: 60 }), fc.integer({ min: 1, max: 5 }), (asked, keep) => {
-      const values = new Remembered<object>(keep);
+      const values = new LruCache<object>(keep);
       const given = asked.map((text) => ask(values, String(text)));
       expect(given).toEqual(asked.map((text) => ({ text: String(text) })));
       for (const [i, text] of asked.entries()) {
@@ -27,7 +27,7 @@ test("a text keeps its value until too many others were asked for", () => {
 });
 
 test("values that nobody asks for are forgotten", () => {
-  const values = new Remembered<object>(2);
+  const values = new LruCache<object>(2);
   const first = ask(values, "a");
   for (const text of ["b", "c", "d", "e"]) ask(values, text);
   expect(values.get("a")).toBeUndefined();

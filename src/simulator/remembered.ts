@@ -2,12 +2,12 @@
 let epoch = 0;
 
 /** Empties all caches of this thread. */
-export function forgetAllRemembered(): void {
+export function clearAllCaches(): void {
   epoch++;
 }
 
 /** A cache by text that keeps the entries used last. Values are shared, so nobody may change them. */
-export class Remembered<V> {
+export class LruCache<V> {
   readonly #keep: number;
   #recent = new Map<string, V>();
   #older = new Map<string, V>();

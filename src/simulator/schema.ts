@@ -7,7 +7,7 @@ export function described<S extends Schema.Top>(schema: S, description: string):
 }
 
 /** A field that may be left out; it then has this value. */
-export function defaulting<S extends Schema.Constraint>(schema: S, value: S["Encoded"], description?: string) {
+export function withDefault<S extends Schema.Constraint>(schema: S, value: S["Encoded"], description?: string) {
   // The annotations only tell the reader of the JSON Schema.
   const annotations = description === undefined ? { default: value } : { default: value, description };
   const annotated = (schema as unknown as Schema.Top).annotate(annotations) as unknown as S;
@@ -15,17 +15,17 @@ export function defaulting<S extends Schema.Constraint>(schema: S, value: S["Enc
 }
 
 /** A whole number in a range, both ends included. */
-export function whole(minimum: number, maximum: number) {
+export function integer(minimum: number, maximum: number) {
   return Schema.Int.check(Schema.isBetween({ minimum, maximum }));
 }
 
 /** A number in a range, both ends included. */
-export function within(minimum: number, maximum: number) {
+export function numberIn(minimum: number, maximum: number) {
   return Schema.Finite.check(Schema.isBetween({ minimum, maximum }));
 }
 
 /** A probability. */
-export const Rate = within(0, 1);
+export const Probability = numberIn(0, 1);
 
 /** A point in time or a duration in milliseconds, up to a week; fractions of a microsecond are rounded. */
-export const Milliseconds = within(0, 604_800_000);
+export const Milliseconds = numberIn(0, 604_800_000);

@@ -84,7 +84,11 @@ export function messageDetail<T extends MachineTypes>(system: System<T>, message
  * Whether a message goes by a name: its kind, its detail, or the first words of its detail (`apiCall create` stands for
  * `apiCall create pods`).
  */
-export function isCalled<T extends MachineTypes>(system: System<T>, message: T["message"], name: string): boolean {
+export function isMessageNamed<T extends MachineTypes>(
+  system: System<T>,
+  message: T["message"],
+  name: string,
+): boolean {
   if (system.messageKind(message) === name) return true;
   const detail = messageDetail(system, message);
   return detail === name || detail.startsWith(`${name} `);

@@ -2,7 +2,7 @@ import type { MachineTypes, SetTimer, TimerName } from "../../models/kernel/inde
 import type { Agenda } from "./agenda.ts";
 import type { Lanes } from "./lanes.ts";
 import type { Process, Timer, WorldEvent } from "./process.ts";
-import { between } from "./random.ts";
+import { randomInt } from "./random.ts";
 
 /** Sets and cancels the timers of processes. */
 export class Timers<T extends MachineTypes> {
@@ -17,7 +17,7 @@ export class Timers<T extends MachineTypes> {
   set(process: Process<T>, { name, minUs, maxUs }: SetTimer): void {
     const timer = process.timer(name, this.#lanes.timers(process.index));
     const arming = timer.armings++;
-    const duration = minUs === maxUs ? minUs : between(process.keyOf(timer), arming, 0, minUs, maxUs);
+    const duration = minUs === maxUs ? minUs : randomInt(process.keyOf(timer), arming, 0, minUs, maxUs);
     timer.dueUs = this.#agenda.now + process.clock.toTrue(duration);
     timer.set = true;
     if (process.inbox.length > 0) process.forgetFiring(timer);

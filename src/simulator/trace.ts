@@ -1,20 +1,20 @@
 import type { Effect, Input, MachineTypes, Micros, ProcessId } from "../../models/kernel/index.ts";
-import type { Fault, Struck } from "./faults.ts";
+import type { Fault, FaultTargets } from "./faults.ts";
 import type { ProcessView } from "./system.ts";
 
 /** What happened, as data. A narrator puts it into words. */
-export type Happening<T extends MachineTypes> =
+export type TraceEvent<T extends MachineTypes> =
   /** A process took an input. `before` is its earlier state; the process itself has the new one. */
   | { readonly kind: "step"; readonly input: Input<T>; readonly before: T["state"] }
   /** A process carries out an effect. If the effect is a message that is lost, `lost` follows. */
   | { readonly kind: "effect"; readonly effect: Effect<T> }
   /** The last message of the process does not arrive. */
   | { readonly kind: "lost"; readonly to: ProcessId }
-  | ({ readonly kind: "fault" | "faultEnds"; readonly fault: Fault } & Struck)
+  | ({ readonly kind: "fault" | "faultEnds"; readonly fault: Fault } & FaultTargets)
   /** Anything else. Only {@link TraceEntry.text} says what. */
   | { readonly kind: "words" };
 
-export const WORDS = { kind: "words" } as const;
+export const EVENT_WORDS = { kind: "words" } as const;
 
 /** One thing that happened in a world. */
 export interface TraceEntry<T extends MachineTypes = MachineTypes> {
@@ -25,7 +25,7 @@ export interface TraceEntry<T extends MachineTypes = MachineTypes> {
   readonly process: ProcessView<T> | null;
   /** 32 bits of the rolling hash after the event. */
   readonly hash: number;
-  readonly what: Happening<T>;
+  readonly what: TraceEvent<T>;
   /** The entry as text, with messages and records as JSON. Slow. */
   text(): string;
 }
@@ -44,7 +44,7 @@ export interface TraceLine {
   readonly hash: number;
 }
 
-export function lineOf({ event, atUs, process, hash, text }: TraceEntry): TraceLine {
+export function traceLineOf({ event, atUs, process, hash, text }: TraceEntry): TraceLine {
   return { event, atUs, process: process?.id ?? "", text: text(), hash };
 }
 
@@ -53,7 +53,7 @@ export class TraceRecorder implements TraceSink {
   readonly lines: TraceLine[] = [];
 
   tell(entry: TraceEntry): void {
-    this.lines.push(lineOf(entry));
+    this.lines.push(traceLineOf(entry));
   }
 }
 

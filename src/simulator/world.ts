@@ -1,14 +1,14 @@
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
 import { type Agenda, TimedAgenda } from "./agenda.ts";
 import type { RuleCoverage } from "./coverage.ts";
-import { Dispatch } from "./dispatch.ts";
+import { ObserverDispatch } from "./dispatch.ts";
 import { Executor } from "./executor.ts";
 import type { FaultPoints } from "./fault-points.ts";
 import type { RollingHash } from "./hash.ts";
 import type { Link, Network } from "./network.ts";
 import { EVENT, EventCopies, MARK, type Process, processesOf, STALL, WorldEvent } from "./process.ts";
 import type { Observer, System } from "./system.ts";
-import { type Happening, type TraceSink, WORDS } from "./trace.ts";
+import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
@@ -88,7 +88,7 @@ export class World<T extends MachineTypes> {
 
   /** Replaces all observers. They are called in this order. */
   observe(observers: readonly Observer<T>[]): void {
-    this.#executor.dispatch = new Dispatch(this.system, observers);
+    this.#executor.dispatch = new ObserverDispatch(this.system, observers);
   }
 
   /** Virtual time, in microseconds from the start of the run. */
@@ -298,7 +298,7 @@ export class World<T extends MachineTypes> {
   }
 
   /** Adds an entry to the trace, if there is one. */
-  tell(text: () => string, what: Happening<T> = WORDS): void {
+  tell(text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
     this.#executor.tell(null, text, what);
   }
 }

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { type CampaignPlan, type FoundViolation, runBatch, runsOf } from "../harness/campaign.ts";
+import { type CampaignPlan, type FoundViolation, runBatch, runNumbersOf } from "../harness/campaign.ts";
 import type { AnySuite } from "../harness/suite.ts";
-import { forWorkers, loadFindings } from "../runner/bugs/known-findings.ts";
-import { Pool } from "../runner/workers/pool.ts";
+import { findingsForWorkers, loadFindings } from "../runner/bugs/known-findings.ts";
+import { WorkerPool } from "../runner/workers/pool.ts";
 import { SUITES } from "./index.ts";
 
 /** A run of a cluster takes about ten times as long as one of Raft or the store. */
@@ -11,7 +11,7 @@ const RUNS: Readonly<Record<string, number>> = { raft: 20, store: 10, "control-p
 /** The violations that no known finding explains. */
 async function unexplained(suite: AnySuite, violations: readonly FoundViolation[]): Promise<readonly string[]> {
   if (violations.length === 0) return [];
-  const pool = new Pool({ workers: 1, suites: [], findings: forWorkers(loadFindings([suite])) });
+  const pool = new WorkerPool({ workers: 1, suites: [], findings: findingsForWorkers(loadFindings([suite])) });
   try {
     const left: string[] = [];
     for (const { run, scenario, violation } of violations)
@@ -34,7 +34,7 @@ test.each(SUITES.map((suite) => [suite.name, suite] as const))(
       runs,
       shard: { index: 0, of: 1 },
     };
-    const { sums, violations, unknown, faults } = runBatch(suite, plan, runsOf(plan));
+    const { sums, violations, unknown, faults } = runBatch(suite, plan, runNumbersOf(plan));
     expect({ runs: sums.runs, unknown, faults }).toEqual({ runs, unknown: [], faults: [] });
     expect(await unexplained(suite, violations)).toEqual([]);
     expect(Object.keys(sums.struck).length).toBeGreaterThan(1);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { generate } from "../harness/fast-check.ts";
+import { sampleArbitrary } from "../harness/fast-check.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { controlPlaneSuite } from "./control-plane/suite.ts";
 import { raftSuite } from "./raft/suite.ts";
@@ -68,7 +68,7 @@ function withValue(state: Readonly<Record<string, unknown>>, [key, ...rest]: rea
 const SUITES: readonly AnySuite[] = [raftSuite, storeSuite, controlPlaneSuite];
 
 describe.each(SUITES)("observers of $name", (suite) => {
-  const scenario = generate(suite.arbitrary(suite.profiles["smoke"]!), 1, 0);
+  const scenario = sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, 0);
   const { fields, changed } = suite.system(scenario);
 
   test.each(Object.entries(CASES[suite.name as keyof typeof CASES]))("a change of %s is one of %j", (path, names) => {

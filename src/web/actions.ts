@@ -1,12 +1,12 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
-import { concealed } from "../cluster/scenario/secrets.ts";
+import { redactingReplacer } from "../cluster/scenario/secrets.ts";
 import { requestId } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { FAULT, tellOfWorld } from "../narration/faults.ts";
-import { shortened } from "../narration/text.ts";
+import { FAULT_LABEL, narrateWorldEvent } from "../narration/faults.ts";
+import { truncate } from "../narration/text.ts";
 import { FAULT_KINDS, type Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { nameOf } from "./parts.ts";
+import { manifestLabel } from "./parts.ts";
 import type { Recording, Row } from "./recording.ts";
 
 /** A scenario with its run. */
@@ -27,11 +27,11 @@ export function actionText(action: { readonly kind: string }): string {
     atMs: _,
     on: _on,
     ...fields
-  } = JSON.parse(JSON.stringify(action, concealed)) as Readonly<Record<string, unknown>>;
+  } = JSON.parse(JSON.stringify(action, redactingReplacer)) as Readonly<Record<string, unknown>>;
   const words = Object.entries(fields)
     .filter(([, value]) => !isEmpty(value))
     .map(([key, value]) => `${key} ${valueText(value)}`);
-  return shortened([kind, words.join(", ")].join(" "), LENGTH_MAX);
+  return truncate([kind, words.join(", ")].join(" "), LENGTH_MAX);
 }
 
 /** A request of a client of a served cluster: `patch secrets default/s` */
@@ -41,7 +41,7 @@ function requestText(request: ApiRequest): string {
 }
 
 /** A fault or an operation as its run tells it. */
-export interface ActionTold {
+export interface DescribedAction {
   /** With the names of processes instead of roles such as `leader`, if it took place. */
   readonly text: string;
   /** Its first line in the run; null: it has none. */
@@ -51,19 +51,19 @@ export interface ActionTold {
 }
 
 /** The faults of a scenario, in the words of its run. */
-export function faultsTold({ scenario, recording }: Made): readonly ActionTold[] {
+export function describeFaults({ scenario, recording }: Made): readonly DescribedAction[] {
   return scenario.faults.map((fault, i) => {
     const rows = recording.faults.flatMap(({ index, place = -1 }) =>
       index === i ? (recording.rows[place] ?? []) : [],
     );
-    const texts = new Set(rows.map(({ what }) => what.replace(`${FAULT} `, "")));
+    const texts = new Set(rows.map(({ what }) => what.replace(`${FAULT_LABEL} `, "")));
     const text = texts.size === 0 ? `${actionText(fault)} (did not take place)` : [...texts].join("; ");
     return { text, row: rows[0] ?? null, trigger: triggerText(fault.on) };
   });
 }
 
 /** The operations of a scenario in the words of its run, where a person or a client outside gives a command. */
-export function operationsTold({ scenario, recording }: Made): readonly ActionTold[] {
+export function describeOperations({ scenario, recording }: Made): readonly DescribedAction[] {
   const inside = new Set<string>(["", ...recording.processes]);
   const commands = recording.rows.filter(({ who }) => !inside.has(who));
   const told = new Set<Row>();
@@ -80,9 +80,9 @@ export function operationsTold({ scenario, recording }: Made): readonly ActionTo
   });
 }
 
-/** The texts of {@link operationsTold}. */
+/** The texts of {@link describeOperations}. */
 export function operationTexts(made: Made): readonly string[] {
-  return operationsTold(made).map(({ text }) => text);
+  return describeOperations(made).map(({ text }) => text);
 }
 
 /** `just after the leader sends appendEntries` */
@@ -122,7 +122,7 @@ function roleText(name: string): string {
 function faultText(fault: Fault): string {
   const { targets, others } = namedBy(fault);
   const what = { kind: "fault", fault, targets: targets.map(roleText), others: others.map(roleText) } as const;
-  return tellOfWorld({ what } as unknown as TraceEntry)!.what.replace(`${FAULT} `, "");
+  return narrateWorldEvent({ what } as unknown as TraceEntry)!.what.replace(`${FAULT_LABEL} `, "");
 }
 
 function namedBy(fault: Fault): { readonly targets: readonly string[]; readonly others: readonly string[] } {
@@ -139,7 +139,7 @@ function valueText(value: unknown): string {
   const fields = Object.entries(value)
     .filter(([, inner]) => !isEmpty(inner))
     .map(([key, inner]) => (key === "kind" ? valueText(inner) : `${key} ${valueText(inner)}`));
-  return nameOf(value) ?? `(${fields.join(", ")})`;
+  return manifestLabel(value) ?? `(${fields.join(", ")})`;
 }
 
 /** Fields with these values say nothing. */

@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
-import { type Branch, isCertain, nextBranch, steepestIn, withRuns } from "./branches.ts";
+import { addBranch, type Branch, isMostlyViolated, nextBranch, steepestRise } from "./branches.ts";
 
 test("finds the event after which a violation is certain", () => {
   const oddsAt = (event: number) => (event < 137 ? 1 : 10);
   let branches: readonly Branch[] = [];
   const tryAt = (afterEvent: number) => {
-    branches = withRuns(branches, { afterEvent, runs: 10, violated: oddsAt(afterEvent) });
+    branches = addBranch(branches, { afterEvent, runs: 10, violated: oddsAt(afterEvent) });
   };
   tryAt(0);
   tryAt(1000);
   for (let next = nextBranch(branches); next !== null; next = nextBranch(branches)) tryAt(next);
-  expect(steepestIn(branches)?.map(({ afterEvent }) => afterEvent)).toEqual([136, 137]);
+  expect(steepestRise(branches)?.map(({ afterEvent }) => afterEvent)).toEqual([136, 137]);
   expect(branches.length).toBeLessThan(15);
 });
 
 test("looks no further if chance decides nothing", () => {
   const always = [0, 1000].map((afterEvent) => ({ afterEvent, runs: 10, violated: 10 }));
   expect(nextBranch(always)).toBeNull();
-  expect(isCertain(always)).toBe(true);
+  expect(isMostlyViolated(always)).toBe(true);
 });

@@ -12,38 +12,38 @@ const JUMP_MIN = 0.4;
 /** With such odds from the start, it is no chance: they cannot rise much. */
 const CERTAIN = 1 - JUMP_MIN;
 
-export function oddsOf({ runs, violated }: Branch): number {
+export function violationRate({ runs, violated }: Branch): number {
   return runs === 0 ? 0 : violated / runs;
 }
 
 /** With a result for the same event, if there is one. In the order of events. */
-export function withRuns(branches: readonly Branch[], { afterEvent, runs, violated }: Branch): readonly Branch[] {
+export function addBranch(branches: readonly Branch[], { afterEvent, runs, violated }: Branch): readonly Branch[] {
   const same = branches.find((one) => one.afterEvent === afterEvent) ?? { runs: 0, violated: 0 };
   const sum = { afterEvent, runs: same.runs + runs, violated: same.violated + violated };
   return [...branches.filter((one) => one !== same), sum].sort((a, b) => a.afterEvent - b.afterEvent);
 }
 
 /** Whether the violation comes in most runs, whatever is drawn. */
-export function isCertain([first]: readonly Branch[]): boolean {
-  return first !== undefined && oddsOf(first) >= CERTAIN;
+export function isMostlyViolated([first]: readonly Branch[]): boolean {
+  return first !== undefined && violationRate(first) >= CERTAIN;
 }
 
 /** The two neighbours between which the odds rise most; null: they rise nowhere. */
-export function steepestIn(branches: readonly Branch[]): readonly [Branch, Branch] | null {
+export function steepestRise(branches: readonly Branch[]): readonly [Branch, Branch] | null {
   let best: readonly [Branch, Branch] | null = null;
   for (const [i, branch] of branches.entries()) {
     const before = branches[i - 1];
     if (before === undefined) continue;
-    const rise = oddsOf(branch) - oddsOf(before);
-    if (rise > 0 && (best === null || rise > oddsOf(best[1]) - oddsOf(best[0]))) best = [before, branch];
+    const rise = violationRate(branch) - violationRate(before);
+    if (rise > 0 && (best === null || rise > violationRate(best[1]) - violationRate(best[0]))) best = [before, branch];
   }
   return best;
 }
 
 /** The event at which to branch next, to find out where the odds rise; null: that is known, or they do not. */
 export function nextBranch(branches: readonly Branch[]): number | null {
-  const jump = steepestIn(branches);
-  if (jump === null || oddsOf(jump[1]) - oddsOf(jump[0]) < JUMP_MIN) return null;
+  const jump = steepestRise(branches);
+  if (jump === null || violationRate(jump[1]) - violationRate(jump[0]) < JUMP_MIN) return null;
   const [from, to] = [jump[0].afterEvent, jump[1].afterEvent];
   return to - from <= 1 ? null : Math.floor((from + to) / 2);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { append, mapSet, orderedMapFrom, vectorFrom } from "../../models/kernel/index.ts";
-import { byTopic, changesBetween } from "./changes.ts";
+import { changesBetween, sortByRelevance } from "./changes.ts";
 
 test("names the smallest parts that have changed, also in maps and vectors", () => {
   const before = {
@@ -25,7 +25,9 @@ test("begins with what a text is about", () => {
   const changes = ["raft.commitIndex", "raft.log[3]", "store.compactRevision"].map((path) => ({
     ...{ path, before: 1, after: 2 },
   }));
-  const paths = byTopic(changes, "m2 does not hold what it held: compacted up to revision 33").map(({ path }) => path);
+  const paths = sortByRelevance(changes, "m2 does not hold what it held: compacted up to revision 33").map(
+    ({ path }) => path,
+  );
   expect(paths).toEqual(["store.compactRevision", "raft.commitIndex", "raft.log[3]"]);
 });
 

@@ -1,10 +1,10 @@
 import { mapEntries, type OrderedMap, slice, type Vector } from "../../models/kernel/index.ts";
 
 /** Hides what nobody should read, as a replacer of JSON.stringify does. */
-export type Concealed = (key: string, value: unknown) => unknown;
+export type RedactingReplacer = (key: string, value: unknown) => unknown;
 
 /** A value in a state that has become another one. */
-export interface Change {
+export interface StateChange {
   /** `raft.log[3].term` */
   readonly path: string;
   /** Undefined: it was not there. */
@@ -23,8 +23,13 @@ export function fieldsOf(value: object): readonly (readonly [string, unknown])[]
 }
 
 /** The smallest parts of a state that a step has changed, but not more than `most`. What both share is not looked at. */
-export function changesBetween(before: unknown, after: unknown, concealed: Concealed, most: number): readonly Change[] {
-  const changes: Change[] = [];
+export function changesBetween(
+  before: unknown,
+  after: unknown,
+  concealed: RedactingReplacer,
+  most: number,
+): readonly StateChange[] {
+  const changes: StateChange[] = [];
   // What is added or removed as a whole may have something to conceal anywhere in it.
   const hidden = (value: unknown) => (isObject(value) ? JSON.parse(JSON.stringify(value, concealed)) : value);
   const compare = (path: string, old: unknown, now: unknown) => {
@@ -47,9 +52,9 @@ export function changesBetween(before: unknown, after: unknown, concealed: Conce
 }
 
 /** The changes, those first that a text is about: `compactRevision` comes first where it says "compacted up to revision 33". */
-export function byTopic(changes: readonly Change[], text: string): readonly Change[] {
+export function sortByRelevance(changes: readonly StateChange[], text: string): readonly StateChange[] {
   const topic = text.toLowerCase();
-  const scoreOf = ({ path }: Change) => {
+  const scoreOf = ({ path }: StateChange) => {
     const words = new Set(path.match(/[A-Z]?[a-z]{4,}/g)?.map((word) => word.toLowerCase()));
     return [...words].filter((word) => topic.includes(word)).length;
   };

@@ -1,14 +1,14 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { EndpointSlice, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
-import { objectsOf } from "../cluster/system/exemptions.ts";
+import { cachedObjects } from "../cluster/system/exemptions.ts";
 import type { ProcessView } from "../simulator/system.ts";
 import {
-  Camera,
-  type Film,
-  type Sight,
-  sightOfNode,
-  sightOfPod,
-  sightOfService,
+  nodeStatusOf,
+  podStatusOf,
+  type Status,
+  type StatusHistory,
+  StatusRecorder,
+  serviceStatusOf,
 } from "../tools/outages/status-history.ts";
 import { countUpTo, type Recording, stateAfter } from "./recording.ts";
 
@@ -21,7 +21,7 @@ export interface ClusterObjects {
 }
 
 /** What the API says after an event, and what runs then. */
-export interface ClusterAt extends ClusterObjects {
+export interface ClusterSnapshot extends ClusterObjects {
   /** The nodes that are up. */
   readonly up: ReadonlySet<string>;
   /** The UIDs of the pods whose programs run. */
@@ -39,16 +39,16 @@ export function processesAt(recording: Recording, event: number): readonly View[
 }
 
 /** The cluster after an event. Null for a run without an API server. */
-export function clusterAt(recording: Recording, event: number): ClusterAt | null {
+export function clusterAt(recording: Recording, event: number): ClusterSnapshot | null {
   const views = processesAt(recording, event);
   if (!views.some(({ state }) => state?.kind === "apiServer")) return null;
   const runtimes = views.flatMap(({ state }) => (state?.kind === "runtime" ? [state] : []));
   const containers = runtimes.flatMap((runtime) => runtime.containers);
   return {
-    nodes: objectsOf<Node>(views, "nodes"),
-    pods: objectsOf<Pod>(views, "pods"),
-    services: objectsOf<Service>(views, "services"),
-    slices: objectsOf<EndpointSlice>(views, "endpointslices"),
+    nodes: cachedObjects<Node>(views, "nodes"),
+    pods: cachedObjects<Pod>(views, "pods"),
+    services: cachedObjects<Service>(views, "services"),
+    slices: cachedObjects<EndpointSlice>(views, "endpointslices"),
     up: new Set(runtimes.map(({ config }) => config.node)),
     running: new Set(containers.filter(({ state }) => state === "running").map(({ podUid }) => podUid)),
   };
@@ -60,8 +60,8 @@ const MOMENTS = 500;
 const WATCHED: readonly string[] = ["nodes", "pods", "services", "endpointslices"];
 
 /** What happened to services, nodes and pods over a whole run. Null for a run without an API server. */
-export function filmOf(recording: Recording): Film | null {
-  const camera = new Camera();
+export function statusHistoryOf(recording: Recording): StatusHistory | null {
+  const camera = new StatusRecorder();
   const requests = requestsIn(recording);
   const shares = new Map<string, number>();
   const untilUs = recording.result.virtualUs;
@@ -83,15 +83,15 @@ export function filmOf(recording: Recording): Film | null {
   return isCluster ? camera.film(untilUs / 1e6) : null;
 }
 
-function sightsOf(cluster: ClusterAt, shares: ReadonlyMap<string, number>): readonly Sight[] {
+function sightsOf(cluster: ClusterSnapshot, shares: ReadonlyMap<string, number>): readonly Status[] {
   const { nodes, pods, services, slices, up, running } = cluster;
   return [
     ...services.map((service) => {
       const { namespace = "default", name } = service.metadata;
-      return sightOfService(service, slices, shares.get(`${namespace}/${name}`) ?? null);
+      return serviceStatusOf(service, slices, shares.get(`${namespace}/${name}`) ?? null);
     }),
-    ...nodes.map((node) => sightOfNode(node, up.has(node.metadata.name))),
-    ...pods.map((pod) => sightOfPod(pod, running.has(pod.metadata.uid ?? ""))),
+    ...nodes.map((node) => nodeStatusOf(node, up.has(node.metadata.name))),
+    ...pods.map((pod) => podStatusOf(pod, running.has(pod.metadata.uid ?? ""))),
   ];
 }
 

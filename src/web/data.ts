@@ -1,13 +1,13 @@
 import type { Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
-import type { Line } from "../narration/story.ts";
-import type { CheckResult, Problem } from "../tools/outages/index.ts";
+import type { StoryLine } from "../narration/story.ts";
+import type { CheckProblem, CheckResult } from "../tools/outages/index.ts";
 import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
-import type { Packed } from "./recording.ts";
+import type { PackedRecording } from "./recording.ts";
 
 /** What must hold, in a sentence, and where that comes from. */
-export interface Rule {
+export interface PropertyDescription {
   readonly summary: string;
   readonly source: string;
   /** Its definition, if that was found. */
@@ -15,7 +15,10 @@ export interface Rule {
 }
 
 /** @param files where to look for their definitions */
-export function rulesOf(properties: AnySuite["properties"], files: readonly SourceFile[] = []): PageData["rules"] {
+export function describeProperties(
+  properties: AnySuite["properties"],
+  files: readonly SourceFile[] = [],
+): PageData["rules"] {
   return Object.fromEntries(
     properties.map(({ id, summary = "", source }) => {
       const location = locateProperty(files, { id, source });
@@ -34,16 +37,16 @@ export interface PageData {
   /** The ids of the only properties that are checked. Left out: all are. */
   readonly properties?: readonly string[];
   /** What each property says, by its id. */
-  readonly rules: Readonly<Record<string, Rule>>;
+  readonly rules: Readonly<Record<string, PropertyDescription>>;
   readonly scenario: Scenario;
   /** The violation, if it is known before the page has made the run. */
   readonly violation?: Pick<Violation, "property" | "explanation" | "atUs">;
   /** What led to the violation, if that is known before the page has made the run. */
-  readonly story?: readonly Line[];
+  readonly story?: readonly StoryLine[];
   /** Whether the violation needs every fault and operation of the scenario. */
   readonly isShrunk?: boolean;
   /** The run, if the page cannot make it itself. */
-  readonly recorded?: Packed;
+  readonly recorded?: PackedRecording;
   /** The code of the models and properties. A recorded run only has that of the violated property. */
   readonly sources?: PackedSources;
 }
@@ -53,7 +56,7 @@ export interface CheckData {
   /** The manifests, as the user named them. */
   readonly paths: readonly string[];
   readonly result: CheckResult;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly CheckProblem[];
   /** What happens in each incident, by its name. */
   readonly summaries: Readonly<Record<string, string>>;
 }

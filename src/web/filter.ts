@@ -13,17 +13,20 @@ export interface Filter {
 export const NO_FILTER: Filter = { query: "", process: "", object: "" };
 
 export function isFiltering({ query, process, object }: Filter): boolean {
-  return termsOf(query).length > 0 || process !== "" || object !== "";
+  return searchTermsOf(query).length > 0 || process !== "" || object !== "";
 }
 
 /** The words and phrases of a query, in lower case. */
-export function termsOf(query: string): readonly string[] {
+export function searchTermsOf(query: string): readonly string[] {
   return [...query.toLowerCase().matchAll(/"([^"]+)"|[^\s"]+/g)].map(([word, phrase]) => phrase ?? word);
 }
 
 /** The places of the lines that pass. A query also finds the names of the rules that the step of a line took. */
-export function placesPassing({ rows, origins }: Recording, { query, process, object }: Filter): readonly number[] {
-  const terms = termsOf(query);
+export function matchingRowIndexes(
+  { rows, origins }: Recording,
+  { query, process, object }: Filter,
+): readonly number[] {
+  const terms = searchTermsOf(query);
   const places: number[] = [];
   for (const [place, { who, whom = "", what, about }] of rows.entries()) {
     // A fault has no actor, but is about its targets.

@@ -2,8 +2,8 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../models/machinery/meta.ts";
 import { wallOf } from "../../models/machinery/time.ts";
 import { tableOf } from "../cluster/http/tables/index.ts";
-import { concealed } from "../cluster/scenario/secrets.ts";
-import { objectsOf } from "../cluster/system/exemptions.ts";
+import { redactingReplacer } from "../cluster/scenario/secrets.ts";
+import { cachedObjects } from "../cluster/system/exemptions.ts";
 import { processesAt } from "./cluster.ts";
 import type { Recording } from "./recording.ts";
 
@@ -54,7 +54,7 @@ export function objectsNamedIn(text: string, recording: Recording, event: number
     .sort((a, b) => (pathOf(a) < pathOf(b) ? -1 : 1))
     .slice(0, OBJECTS_MAX)
     .map((chain) => {
-      const object = JSON.parse(JSON.stringify(chain.at(-1), concealed)) as KubeObject;
+      const object = JSON.parse(JSON.stringify(chain.at(-1), redactingReplacer)) as KubeObject;
       return { object, depth: chain.length - 1, isNamed: named.has(chain.at(-1)!), figures: figuresOf(object) };
     });
 }
@@ -63,7 +63,7 @@ function objectsAt(recording: Recording, event: number): readonly KubeObject[] {
   const processes = processesAt(recording, event);
   const caches = processes.flatMap(({ state }) => (state?.kind === "apiServer" ? state.caches : []));
   const resources = new Set(caches.flatMap(({ resource, objects }) => (objects.size > 0 ? [resource] : [])));
-  return [...resources].flatMap((resource) => objectsOf(processes, resource));
+  return [...resources].flatMap((resource) => cachedObjects(processes, resource));
 }
 
 function isNamed({ kind, metadata: { name, namespace } }: KubeObject, words: ReadonlySet<string>): boolean {

@@ -3,7 +3,7 @@ import type { Scenario } from "../harness/scenario.ts";
 export type Path = readonly (string | number)[];
 
 /** A part of a scenario that people may want to edit on its own. */
-export interface Part {
+export interface EditablePart {
   readonly title: string;
   readonly path: Path;
   readonly value: unknown;
@@ -12,7 +12,7 @@ export interface Part {
 const SETTINGS = ["system", "network", "disk", "clock", "phases", "schedule"] as const;
 
 /** The manifests in a scenario, then its settings. */
-export function partsOf(scenario: Scenario): readonly Part[] {
+export function editablePartsOf(scenario: Scenario): readonly EditablePart[] {
   const { system, workload } = scenario;
   const holders = [
     { path: ["system"] as Path, holder: system },
@@ -25,12 +25,12 @@ export function partsOf(scenario: Scenario): readonly Part[] {
   return [...manifests, ...SETTINGS.map((name) => ({ title: name, path: [name], value: scenario[name] }))];
 }
 
-function partOf(value: unknown, path: Path): Part {
-  return { title: nameOf(value) ?? path.join(" "), path, value };
+function partOf(value: unknown, path: Path): EditablePart {
+  return { title: manifestLabel(value) ?? path.join(" "), path, value };
 }
 
 /** `Deployment default/web`; null: it is no object of Kubernetes. */
-export function nameOf(value: unknown): string | null {
+export function manifestLabel(value: unknown): string | null {
   const { kind, metadata } = (value ?? {}) as {
     readonly kind?: unknown;
     readonly metadata?: { readonly name?: string; readonly namespace?: string };

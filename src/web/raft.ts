@@ -1,8 +1,8 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import { entryAt, lastIndex } from "../../models/raft/log.ts";
 import type { Entry, Index, RaftState } from "../../models/raft/types.ts";
-import { listed, shortened } from "../narration/text.ts";
-import type { Concealed } from "./changes.ts";
+import { joinNames, truncate } from "../narration/text.ts";
+import type { RedactingReplacer } from "./changes.ts";
 import { countUpTo, type Recording } from "./recording.ts";
 
 /** A member of Raft after an event. */
@@ -73,10 +73,10 @@ export function indexesToShow(members: readonly Member[], named: readonly Index[
 const COMMAND_MAX = 400;
 
 /** An entry in words. Commands of a cluster's store may hold Secrets. */
-export function entryText(entry: Entry, concealed: Concealed): string {
+export function entryText(entry: Entry, concealed: RedactingReplacer): string {
   if (entry.kind === "noop") return "no-op";
-  if (entry.kind === "command") return shortened(String(concealed("command", entry.command)), COMMAND_MAX);
+  if (entry.kind === "command") return truncate(String(concealed("command", entry.command)), COMMAND_MAX);
   const { voters, votersOutgoing, learners } = entry.configuration;
-  const outgoing = votersOutgoing.length === 0 ? "" : `; outgoing voters ${listed(votersOutgoing, 9)}`;
-  return `voters ${listed(voters, 9)}${outgoing}${learners.length === 0 ? "" : `; learners ${listed(learners, 9)}`}`;
+  const outgoing = votersOutgoing.length === 0 ? "" : `; outgoing voters ${joinNames(votersOutgoing, 9)}`;
+  return `voters ${joinNames(voters, 9)}${outgoing}${learners.length === 0 ? "" : `; learners ${joinNames(learners, 9)}`}`;
 }

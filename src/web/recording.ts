@@ -2,15 +2,15 @@ import type { Draft, MachineTypes, Micros, ProcessId } from "../../models/kernel
 import { type RunResult, runInSlices, runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
-import { type Told, WEIGHT } from "../narration/narrator.ts";
+import { type NarratedLine, WEIGHT } from "../narration/narrator.ts";
 import { Story } from "../narration/story.ts";
 import { narrationOf } from "../narration/trace-lines.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import type { Probes } from "./code/calls.ts";
-import { type Origin, StepLog } from "./code/steps.ts";
+import { type LineOrigin, StepLog } from "./code/steps.ts";
 
 /** A line of a run, as the page shows it. */
-export interface Row extends Told {
+export interface Row extends NarratedLine {
   readonly event: number;
   readonly atUs: Micros;
   /** When the message that arrives here was sent; null: the line is about no message. */
@@ -22,7 +22,7 @@ export interface Row extends Told {
 }
 
 /** The time in which a fault was active. */
-export interface Span {
+export interface FaultInterval {
   readonly kind: string;
   /** The processes that it struck. */
   readonly targets: readonly ProcessId[];
@@ -35,7 +35,7 @@ export interface Span {
 }
 
 /** What a process was from some event on; null: it was down. */
-export interface Moment {
+export interface ProcessSnapshot {
   readonly event: number;
   readonly state: unknown;
 }
@@ -46,9 +46,9 @@ export interface Recording {
   readonly rows: readonly Row[];
   /** The rows that led to the violation, by their numbers. */
   readonly story: ReadonlySet<number>;
-  readonly faults: readonly Span[];
+  readonly faults: readonly FaultInterval[];
   /** The states of each process, in order. They are immutable, and share what did not change. */
-  readonly states: ReadonlyMap<ProcessId, readonly Moment[]>;
+  readonly states: ReadonlyMap<ProcessId, readonly ProcessSnapshot[]>;
   /** The rolling hash after each event: where it differs, two runs went apart. */
   readonly hashes: readonly number[];
   /** The time of each event. */
@@ -57,13 +57,13 @@ export interface Recording {
   /** The places of the rows about the step or the effect at which the property failed. */
   readonly violating?: readonly number[];
   /** The step behind each row. Only a script with probes records that. */
-  readonly origins?: readonly (Origin | null)[];
+  readonly origins?: readonly (LineOrigin | null)[];
   /** The probes that led to the violation. */
   readonly violationProbes?: Int32Array | null;
 }
 
 /** Runs a scenario and keeps all of it. */
-export function record(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
+export function recordRun(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
   const recorder = new Recorder(suite, scenario, probes);
   const result = runScenario(suite, scenario, { trace: recorder });
   return recorder.end(result);
@@ -83,19 +83,19 @@ export function* recordInSlices(
 }
 
 class Recorder {
-  readonly #narrate: (entry: TraceEntry) => readonly Told[];
+  readonly #narrate: (entry: TraceEntry) => readonly NarratedLine[];
   readonly #story: Story;
   readonly #rows: Row[] = [];
-  readonly #spans: Draft<Span>[] = [];
+  readonly #spans: Draft<FaultInterval>[] = [];
   readonly #active = new Map<unknown, number>();
-  readonly #states = new Map<ProcessId, Moment[]>();
+  readonly #states = new Map<ProcessId, ProcessSnapshot[]>();
   readonly #sent = new WeakMap<object, Pick<TraceEntry, "event" | "atUs">>();
   readonly #hashes: number[] = [];
   readonly #times: Micros[] = [];
   readonly #suite: AnySuite;
   readonly #scenario: Scenario;
   readonly #steps: StepLog | null;
-  readonly #origins: (Origin | null)[] = [];
+  readonly #origins: (LineOrigin | null)[] = [];
   /** The places of the latest rows about a step or an effect of the current event. */
   #observed: readonly number[] = [];
   #violating: readonly number[] = [];
@@ -138,7 +138,7 @@ class Recorder {
     // A time limit that passes is not the fault of the step before it.
     const violating = failed?.kind === "always" ? this.#violating : [];
     const story = this.#rows.flatMap((row, i) =>
-      notes.has(keyOf(row)) || isVerdict(row) || violating.includes(i) ? [i] : [],
+      notes.has(keyOf(row)) || isViolationRow(row) || violating.includes(i) ? [i] : [],
     );
     for (const place of story) {
       const note = notes.get(keyOf(this.#rows[place]!));
@@ -159,10 +159,10 @@ class Recorder {
   }
 
   /** Properties see a step or an effect right after the trace does. */
-  #watchForViolation({ event, atUs, process }: TraceEntry, told: readonly Told[]): void {
+  #watchForViolation({ event, atUs, process }: TraceEntry, told: readonly NarratedLine[]): void {
     const last = this.#rows[this.#observed[0] ?? -1];
     if (last?.event !== event || last.atUs !== atUs) this.#observed = [];
-    if (told.some(isVerdict)) {
+    if (told.some(isViolationRow)) {
       this.#violating = this.#observed;
       this.#violationProbes = this.#steps?.probes() ?? null;
     } else if (process !== null && told.length > 0) {
@@ -207,7 +207,7 @@ function keyOf({ event, who, whom, what }: Pick<Row, "event" | "who" | "whom" | 
 }
 
 /** Whether a row is the violation itself. */
-export function isVerdict({ who, what }: Pick<Row, "who" | "what">): boolean {
+export function isViolationRow({ who, what }: Pick<Row, "who" | "what">): boolean {
   return who === "" && what.startsWith("VIOLATED");
 }
 
@@ -247,18 +247,18 @@ export function firstDifference(before: Recording, after: Recording): number | n
 }
 
 /** A recording as plain data, for pages that cannot run it again. */
-export interface Packed extends Omit<Recording, "story" | "states" | "origins" | "violationProbes"> {
+export interface PackedRecording extends Omit<Recording, "story" | "states" | "origins" | "violationProbes"> {
   readonly story: readonly number[];
-  readonly states: readonly (readonly [ProcessId, readonly Moment[]])[];
+  readonly states: readonly (readonly [ProcessId, readonly ProcessSnapshot[]])[];
 }
 
 /** @param hasStates the processes whose states are kept. Here, they no longer share anything. */
-export function packed(recording: Recording, hasStates: (id: ProcessId) => boolean): Packed {
+export function packRecording(recording: Recording, hasStates: (id: ProcessId) => boolean): PackedRecording {
   const states = [...recording.states].filter(([id]) => hasStates(id));
   const { origins: _origins, violationProbes: _probes, ...plain } = recording;
   return { ...plain, story: [...recording.story], states };
 }
 
-export function unpacked(data: Packed): Recording {
+export function unpackRecording(data: PackedRecording): Recording {
   return { ...data, story: new Set(data.story), states: new Map(data.states) };
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { appendEntry, compactTo, EMPTY_LOG } from "../../models/raft/log.ts";
 import type { RaftState } from "../../models/raft/types.ts";
-import { concealed } from "../cluster/scenario/secrets.ts";
+import { redactingReplacer } from "../cluster/scenario/secrets.ts";
 import { definitionAround, locateProperty } from "./code/sources.ts";
-import { NO_FILTER, objectNamesIn, placesPassing } from "./filter.ts";
+import { matchingRowIndexes, NO_FILTER, objectNamesIn } from "./filter.ts";
 import { fragmentOf, parseFragment } from "./link.ts";
 import { entryText, firstConflict, indexesToShow, type Member } from "./raft.ts";
 import type { Recording, Row } from "./recording.ts";
@@ -30,7 +30,7 @@ describe("filters", () => {
     [{ process: "m2" }, [0, 1]],
     [{ object: "term 2", query: "leader" }, [3]],
   ])("%j", (filter, places) => {
-    expect(placesPassing({ rows } as unknown as Recording, { ...NO_FILTER, ...filter })).toEqual(places);
+    expect(matchingRowIndexes({ rows } as unknown as Recording, { ...NO_FILTER, ...filter })).toEqual(places);
   });
 
   test("offer each object once, under the name that lines show", () => {
@@ -77,7 +77,7 @@ describe("the logs of Raft", () => {
 
   test("a command that writes a Secret is hidden", () => {
     const command = JSON.stringify({ key: "/registry/secrets/default/s", value: "hunter2" });
-    expect(entryText({ kind: "command", term: 1, command }, concealed)).toBe("***");
+    expect(entryText({ kind: "command", term: 1, command }, redactingReplacer)).toBe("***");
   });
 });
 

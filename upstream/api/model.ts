@@ -4,7 +4,7 @@ import { listRequest } from "../../models/machinery/client/requests.ts";
 import { raftRules } from "../../models/raft/index.ts";
 import { storeMember } from "../../models/store/index.ts";
 import { testConfig } from "../../models/store/testing/cluster.ts";
-import { apiOverHttp, customResources } from "../../src/cluster/http/index.ts";
+import { createApiListener, customResources } from "../../src/cluster/http/index.ts";
 import type { Answer, Request } from "./requests.ts";
 
 /** How long a watch is followed: longer than any of `requests.yaml` lasts. */
@@ -16,7 +16,7 @@ export function startModel(): (request: Request) => Answer {
   world.start("m1", storeMember(raftRules), testConfig("m1", ["m1"], { watchWindow: 1000 }));
   world.start("a", apiServer, apiServerConfig("a", ["m1"]));
   world.advance(5_000_000);
-  const listener = apiOverHttp({
+  const listener = createApiListener({
     call: (_http, request, answer) => answer(world.call("a", request)),
     watch(_http, request, watcher) {
       const seen = world.watch("a", request);

@@ -3,13 +3,13 @@ import { ATTACHMENTS, type VolumeAttachment } from "../../models/machinery/attac
 import type { Deployment, EndpointSlice, KubeObject, Lease, Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { KubectlCommand } from "../../src/cluster/index.ts";
 import { readManifests } from "../../src/cluster/manifests/index.ts";
-import { INCIDENTS, loadCalmly } from "../../src/tools/outages/index.ts";
+import { applyManifests, INCIDENTS } from "../../src/tools/outages/index.ts";
 import { HELP_AFTER_SECONDS, OUT_OF_SERVICE, type Pair } from "./pairs.ts";
 import { struckNodes } from "./target.ts";
 import { Recording, type Timeline } from "./timeline.ts";
 import { viewOf } from "./view.ts";
 
-type Calm = ReturnType<typeof loadCalmly>;
+type Calm = ReturnType<typeof applyManifests>;
 
 export const manifestsOf = ({ manifests }: Pair): string =>
   readFileSync(new URL(`manifests/${manifests}.yaml`, import.meta.url), "utf8");
@@ -33,7 +33,7 @@ export function nodesOf({ zones }: Pair, prefix: string): readonly Node[] {
 
 /** The calm cluster of `check`, from which each incident starts. */
 export function calmClusterOf(pair: Pair): Calm {
-  return loadCalmly(readManifests([{ path: pair.manifests, text: manifestsOf(pair) }]), nodesOf(pair, "node"));
+  return applyManifests(readManifests([{ path: pair.manifests, text: manifestsOf(pair) }]), nodesOf(pair, "node"));
 }
 
 /** What `check` sees when the incident strikes just after a heartbeat. */

@@ -17,39 +17,39 @@ import {
 import type { ApiServerMessage, ReviewOutcome } from "../../../models/machinery/api.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import {
-  type AskedCall,
-  type AskedWatch,
-  answerTo,
-  askedBy,
+  type ApiCall,
+  type ApiWatch,
   customResources,
-  errorLine,
   type HttpRequest,
-  isToldAsEvent,
+  isWatchErrorEvent,
+  parseApiRequest,
   type ServedResource,
-  statusAnswer,
+  toHttpResponse,
+  toStatusResponse,
   undefinedResource,
   WATCH_HEADERS,
+  watchErrorLine,
   watchLines,
 } from "../../cluster/http/index.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
-import { chunkText, closesAfter, requestIn, responseText, streamHead } from "./connections.ts";
+import { chunkText, closesConnection, parseRequest, responseText, streamHead } from "./connections.ts";
 import {
-  addressOf,
-  failed,
-  type Review,
-  WEBHOOKS,
+  WEBHOOK_PROCESS,
   type WebhookCall,
+  type WebhookReview,
+  webhookAddress,
   webhookAnswer,
+  webhookFailure,
   webhookRequest,
 } from "./webhook-calls.ts";
 
 /** What a client waits for on a connection. */
 type Waiting =
-  | { readonly kind: "call"; readonly http: HttpRequest; readonly asked: AskedCall }
+  | { readonly kind: "call"; readonly http: HttpRequest; readonly asked: ApiCall }
   | {
       readonly kind: "watch";
       readonly http: HttpRequest;
-      readonly asked: AskedWatch;
+      readonly asked: ApiWatch;
       readonly isOpen: boolean;
       /** Whether it has got events. */
       readonly isTold: boolean;
@@ -72,7 +72,7 @@ interface ServedState extends ApiServerState {
 }
 
 /** An API server that programs reach by TLS, and all others by the messages of the models. */
-export interface ServedTypes extends Omit<ApiServerTypes, "message" | "state"> {
+export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> {
   readonly state: ServedState;
   readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
 }
@@ -88,7 +88,7 @@ const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
  *
  * @param programs the processes that may connect
  */
-export function servedOverHttp(server: Machine<ApiServerTypes>, programs: readonly ProcessId[]): Machine<ServedTypes> {
+export function withHttpApi(server: Machine<ApiServerTypes>, programs: readonly ProcessId[]): Machine<HttpApiTypes> {
   const isProgram = new Set(programs);
   return {
     boot(durable, config, reading) {
@@ -106,7 +106,7 @@ export function servedOverHttp(server: Machine<ApiServerTypes>, programs: readon
       }
       if (input.kind === "timer" && input.name.startsWith(WEBHOOK)) {
         const turn = new HttpTurn(server, isProgram, state, input);
-        turn.endWebhook(input.name.slice(WEBHOOK.length), failed("context deadline exceeded"));
+        turn.endWebhook(input.name.slice(WEBHOOK.length), webhookFailure("context deadline exceeded"));
         return turn.done();
       }
       const step = server.step(state, input as never);
@@ -117,15 +117,15 @@ export function servedOverHttp(server: Machine<ApiServerTypes>, programs: readon
       return turn.done();
     },
     // It keeps nothing on disk.
-    disk: server.disk as unknown as DiskFormat<ServedTypes>,
+    disk: server.disk as unknown as DiskFormat<HttpApiTypes>,
   };
 }
 
 function isReview(effect: Effect<ApiServerTypes>): boolean {
-  return effect.kind === "send" && effect.to === WEBHOOKS;
+  return effect.kind === "send" && effect.to === WEBHOOK_PROCESS;
 }
 
-function send(to: ProcessId, message: ProgramTypes["message"]): Effect<ServedTypes> {
+function send(to: ProcessId, message: ProgramTypes["message"]): Effect<HttpApiTypes> {
   return { kind: "send", to, message };
 }
 
@@ -142,7 +142,7 @@ class HttpTurn {
   readonly #server: Machine<ApiServerTypes>;
   readonly #programs: ReadonlySet<ProcessId>;
   readonly #clock: ClockReading;
-  readonly #effects: Effect<ServedTypes>[] = [];
+  readonly #effects: Effect<HttpApiTypes>[] = [];
 
   constructor(
     server: Machine<ApiServerTypes>,
@@ -156,7 +156,7 @@ class HttpTurn {
     this.#clock = { now, wall };
   }
 
-  done(): Step<ServedTypes> {
+  done(): Step<HttpApiTypes> {
     return { state: this.state, effects: this.#effects };
   }
 
@@ -169,7 +169,7 @@ class HttpTurn {
     }
     if (kind === "gone") {
       for (const [id, { to }] of mapEntries(this.state.webhooks))
-        if (to === from) this.endWebhook(id, failed("connection reset by peer"));
+        if (to === from) this.endWebhook(id, webhookFailure("connection reset by peer"));
       for (const [id, { client }] of mapEntries(this.state.connections)) if (client === from) this.#forget(id);
       return;
     }
@@ -195,7 +195,7 @@ class HttpTurn {
   carryOut(effects: readonly Effect<ApiServerTypes>[]): void {
     for (const effect of effects) {
       if (isReview(effect)) {
-        this.#callWebhook((effect as { readonly message: unknown }).message as Review);
+        this.#callWebhook((effect as { readonly message: unknown }).message as WebhookReview);
         continue;
       }
       const asked = effect.kind === "send" ? askedOf(effect.message as ApiServerMessage) : "";
@@ -209,11 +209,11 @@ class HttpTurn {
 
   // ---- Admission webhooks that the programs serve
 
-  #callWebhook(review: Review): void {
+  #callWebhook(review: WebhookReview): void {
     const { id, call } = review;
-    const address = addressOf(review);
+    const address = webhookAddress(review);
     if (address === null || !this.#programs.has(address.host)) {
-      this.#tellReview(review, failed(`no program has the address ${call.url}`));
+      this.#tellReview(review, webhookFailure(`no program has the address ${call.url}`));
       return;
     }
     const { host: to, port } = address;
@@ -232,7 +232,7 @@ class HttpTurn {
       const outcome = webhookAnswer(all);
       if (outcome !== null) this.endWebhook(id, outcome);
       else this.state = { ...this.state, webhooks: mapSet(this.state.webhooks, id, { ...webhook, text: all }) };
-    } else this.endWebhook(id, failed(kind === "refused" ? "connection refused" : "EOF"));
+    } else this.endWebhook(id, webhookFailure(kind === "refused" ? "connection refused" : "EOF"));
   }
 
   /** The call of a webhook is over, one way or another. */
@@ -245,19 +245,19 @@ class HttpTurn {
     this.#tellReview(webhook.review, outcome);
   }
 
-  #tellReview({ id, flight }: Review, outcome: ReviewOutcome): void {
-    this.#ask(WEBHOOKS, { kind: "apiReviewed", id, flight, outcome });
+  #tellReview({ id, flight }: WebhookReview, outcome: ReviewOutcome): void {
+    this.#ask(WEBHOOK_PROCESS, { kind: "apiReviewed", id, flight, outcome });
   }
 
   /** Reads the next request of a connection, unless the client still waits for the answer to the last one. */
   #read(id: string): void {
     const connection = mapGet(this.state.connections, id);
     if (connection === undefined || connection.waiting !== null) return;
-    const read = requestIn(connection.text);
+    const read = parseRequest(connection.text);
     if (read === null) return;
     const http = read.request;
     const next = { ...connection, text: read.rest, requests: connection.requests + 1 };
-    const asked = askedBy(http, this.#custom(), USER);
+    const asked = parseApiRequest(http, this.#custom(), USER);
     if (asked.kind === "answered") {
       this.#keep(id, next);
       this.#respond(id, http, responseText(asked.response, http));
@@ -278,7 +278,7 @@ class HttpTurn {
     const { waiting } = connection;
     if (message.kind === "apiAnswer" && waiting?.kind === "call") {
       const { http, asked } = waiting;
-      this.#respond(id, http, responseText(answerTo(asked, message.response, this.#clock.wall), http));
+      this.#respond(id, http, responseText(toHttpResponse(asked, message.response, this.#clock.wall), http));
     } else if (message.kind === "apiWatchEvents" && waiting?.kind === "watch") {
       this.#open(id);
       if (message.events.length === 0) return;
@@ -287,12 +287,12 @@ class HttpTurn {
       this.#keep(id, { ...told, waiting: { ...waiting, isOpen: true, isTold: true } });
     } else if (message.kind === "apiWatchEnd" && waiting?.kind === "watch") {
       const { status } = message;
-      if (status !== null && !waiting.isOpen && !isToldAsEvent(status)) {
-        this.#respond(id, waiting.http, responseText(statusAnswer(status), waiting.http));
+      if (status !== null && !waiting.isOpen && !isWatchErrorEvent(status)) {
+        this.#respond(id, waiting.http, responseText(toStatusResponse(status), waiting.http));
         return;
       }
       this.#open(id);
-      this.#respond(id, waiting.http, (status === null ? "" : chunkText(errorLine(status))) + chunkText(""));
+      this.#respond(id, waiting.http, (status === null ? "" : chunkText(watchErrorLine(status))) + chunkText(""));
     }
   }
 
@@ -308,7 +308,7 @@ class HttpTurn {
   #respond(id: string, http: HttpRequest, text: string): void {
     this.#write(id, text);
     this.#keep(id, { ...mapGet(this.state.connections, id)!, waiting: null });
-    if (closesAfter(http)) {
+    if (closesConnection(http)) {
       this.#close(id);
       this.#forget(id);
     } else this.#read(id);

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { generate } from "../../harness/fast-check.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
 import { runScenario } from "../../harness/run.ts";
-import { check, fitting } from "../../harness/schema.ts";
-import { always, type Cluster, eventually, type GivenCluster, simulate } from "../index.ts";
-import { takeRegistered } from "../registry.ts";
-import type { OperatedSuite } from "./suite.ts";
+import { decode, validate } from "../../harness/schema.ts";
+import { always, type Cluster, type ClusterSetup, eventually, simulate } from "../index.ts";
+import { takeSimulations } from "../registry.ts";
+import type { OperatorSuite } from "./suite.ts";
 
 const top = fileURLToPath(new URL("../../..", import.meta.url));
 const example = join(top, "examples/operator");
@@ -18,7 +18,7 @@ symlinkSync(join(top, "node_modules"), join(directory, "node_modules"));
 writeFileSync(join(directory, "package.json"), `{ "type": "module" }`);
 afterAll(() => {
   rmSync(directory, { recursive: true, force: true });
-  takeRegistered();
+  takeSimulations();
 });
 
 function programOf(name: string, source: string): string {
@@ -27,9 +27,9 @@ function programOf(name: string, source: string): string {
   return file;
 }
 
-function run(suite: OperatedSuite, parts: object) {
+function run(suite: OperatorSuite, parts: object) {
   const phases = { chaosMs: 15_000, settleMs: 20_000 };
-  const scenario = fitting(suite.schema, { suite: suite.name, phases, ...parts }, "a scenario");
+  const scenario = decode(suite.schema, { suite: suite.name, phases, ...parts }, "a scenario");
   expect(suite.contradiction(scenario)).toBeNull();
   return runScenario(suite, scenario);
 }
@@ -131,9 +131,9 @@ test("clients ask a program, and it is looked at while the system settles", () =
   });
   const workload = [5000, 6000].map((atMs) => ({ kind: "request", atMs, to: "operator-1" }));
   expect(run(suite, { system: { nodes: 0 }, workload }).verdict).toEqual({ kind: "holds" });
-  const drawn = generate(suite.arbitrary(suite.profiles["smoke"]!), 1, 1);
+  const drawn = sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, 1);
   expect(drawn.workload.some(({ kind }) => kind === "request")).toBe(true);
-  expect([check(suite.schema, drawn).kind, suite.contradiction(drawn)]).toEqual(["fits", null]);
+  expect([validate(suite.schema, drawn).kind, suite.contradiction(drawn)]).toEqual(["fits", null]);
 });
 
 test("a program serves an admission webhook", () => {
@@ -202,5 +202,5 @@ test.each([
     /objects\[0\].*spec.containers: Required/,
   ],
 ])("a cluster with a mistake is refused: %j", (cluster, message) => {
-  expect(() => simulate<Cluster>("flawed", { cluster: cluster as GivenCluster, properties: [] })).toThrow(message);
+  expect(() => simulate<Cluster>("flawed", { cluster: cluster as ClusterSetup, properties: [] })).toThrow(message);
 });

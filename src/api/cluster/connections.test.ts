@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { chunkText, closesAfter, requestIn, responseText } from "./connections.ts";
+import { chunkText, closesConnection, parseRequest, responseText } from "./connections.ts";
 
 const bytesOf = (text: string) => Buffer.from(text, "utf8").toString("latin1");
 
@@ -10,11 +10,11 @@ test.each([
     `PUT /a?b=c HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n${chunkText("a")}${chunkText("éb")}${chunkText("")}`,
   ],
 ])("a request with %s is read once all of it has come", (_, text) => {
-  for (let length = 0; length < text.length; length++) expect(requestIn(text.slice(0, length))).toBeNull();
-  const read = requestIn(`${text}GET / HTTP/1.1\r\nConnection: close\r\n\r\n`)!;
+  for (let length = 0; length < text.length; length++) expect(parseRequest(text.slice(0, length))).toBeNull();
+  const read = parseRequest(`${text}GET / HTTP/1.1\r\nConnection: close\r\n\r\n`)!;
   expect(read.request).toMatchObject({ method: "PUT", url: "/a?b=c", body: bytesOf("aéb") });
-  const next = requestIn(read.rest)!;
-  expect([next.request.method, next.rest, closesAfter(read.request), closesAfter(next.request)]).toEqual([
+  const next = parseRequest(read.rest)!;
+  expect([next.request.method, next.rest, closesConnection(read.request), closesConnection(next.request)]).toEqual([
     "GET",
     "",
     false,

@@ -3,13 +3,13 @@ import type { HttpRequest, HttpResponse } from "../../cluster/http/index.ts";
 /** The text of http/1.1 on a connection. One character stands for one byte. */
 
 /** A whole request, and what follows it on the connection. */
-export interface Read {
+export interface ParsedRequest {
   readonly request: HttpRequest;
   readonly rest: string;
 }
 
 /** The first request in the text of a connection. Null: the rest of it is still to come. */
-export function requestIn(text: string): Read | null {
+export function parseRequest(text: string): ParsedRequest | null {
   const end = text.indexOf("\r\n\r\n");
   if (end < 0) return null;
   const [first = "", ...lines] = text.slice(0, end).split("\r\n");
@@ -49,7 +49,7 @@ function chunksIn(text: string, from: number): Body | null {
 }
 
 /** Whether the server closes the connection after its answer. */
-export function closesAfter({ headers }: HttpRequest): boolean {
+export function closesConnection({ headers }: HttpRequest): boolean {
   return headers["connection"] === "close";
 }
 

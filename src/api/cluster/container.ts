@@ -1,11 +1,11 @@
 import type { BootReading, DiskFormat, Effect, Machine, Micros, Step } from "../../../models/kernel/index.ts";
 import {
+  connectionRefusal,
   digestProgram,
   nodeProgram,
   type ProgramConfig,
   type ProgramTypes,
   type ProgramView,
-  refusalOf,
 } from "../../sandbox/node/machine.ts";
 
 /** What JSON does not show of a state. */
@@ -39,7 +39,7 @@ const START = "start";
  * A program in a container. When it ends, it is started again after a while, as by a kubelet, with the files of its image: what it has
  * written is gone.
  */
-export const container: Machine<ContainerTypes> = {
+export const containerMachine: Machine<ContainerTypes> = {
   boot(_records, config, reading) {
     const hidden = { program: null, config, hostBoots: reading.hostBoots };
     const view = { exports: null, seen: null, exitCode: null, printed: [] };
@@ -57,7 +57,7 @@ export const container: Machine<ContainerTypes> = {
       const response = { error: "the program does not run" };
       return { state: idle, effects: [{ kind: "reply", id: input.id, response }] };
     }
-    const refusal = input.kind === "receive" ? refusalOf(input.message) : null;
+    const refusal = input.kind === "receive" ? connectionRefusal(input.message) : null;
     if (input.kind !== "receive" || refusal === null) return { state: idle, effects: [] };
     return { state: idle, effects: [{ kind: "send", to: input.from, message: refusal }] };
   },

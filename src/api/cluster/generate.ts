@@ -1,24 +1,24 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
-import { castOf } from "../../cluster/system/process-ids.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { EPISODE_KINDS } from "../../suites/kubernetes/episodes.ts";
-import { SHORT } from "../../suites/kubernetes/paces.ts";
-import { generatedScenario, type Size } from "../../suites/kubernetes/scenario.ts";
-import { inOrder, weighted } from "../../suites/shared/arbitrary.ts";
-import type { Habits } from "../fault-points.ts";
-import { trouble } from "../faults.ts";
+import { SHORT_TIMINGS } from "../../suites/kubernetes/paces.ts";
+import { type ClusterSize, clusterScenario } from "../../suites/kubernetes/scenario.ts";
+import { inTimeOrder, weighted } from "../../suites/shared/arbitrary.ts";
+import type { FaultFreeRun } from "../fault-points.ts";
+import { requestsAndFaults } from "../faults.ts";
 import type { ClientRequest } from "../requests.ts";
-import type { GivenCluster, OperatedScenario } from "./suite.ts";
+import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 
 /** What is the same in all runs. */
-export interface Ground {
+export interface OperatorSetup {
   readonly suite: string;
   /** The cluster as the user describes it, and the same with defaults. */
-  readonly options: GivenCluster;
+  readonly options: ClusterSetup;
   readonly spec: ClusterSpec;
   /** The user's objects. Undefined: each run has workloads of its own. */
   readonly objects: readonly unknown[] | undefined;
@@ -33,7 +33,7 @@ export interface Ground {
 const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
 /** Faults strike when a program has just sent something, and last about as long as the timers of controllers. */
-const HABITS: Habits = {
+const HABITS: FaultFreeRun = {
   points: [
     { effect: "send", detail: "data" },
     { effect: "send", detail: "connect" },
@@ -42,22 +42,22 @@ const HABITS: Habits = {
 };
 
 /** A cluster with people who use it, whose parts fail, and programs beside it that fail as well. */
-export function generated(profile: Profile, ground: Ground): Arbitrary<OperatedScenario> {
+export function operatorScenario(profile: Profile, ground: OperatorSetup): Arbitrary<OperatorScenario> {
   const { suite, options, spec, objects, ids, asked, faults, settleMs } = ground;
   const flavour = {
     workloads: WORKLOAD_KINDS,
     episodes: EPISODE_KINDS,
     sizes: sizesOf(options, spec),
-    pace: SHORT,
+    pace: SHORT_TIMINGS,
     ...(faults === undefined ? {} : { faults }),
   };
-  return generatedScenario(profile, objects, flavour).chain((drawn) => {
+  return clusterScenario(profile, objects, flavour).chain((drawn) => {
     const { chaosMs, stayDown } = drawn.phases;
     // The generated workloads need the programs in their images.
     const images = [...spec.images, ...drawn.system.images];
     const system = { ...drawn.system, ...givenFields(options, spec), images };
-    const { apiServers, nodes } = castOf(system);
-    const scenario: OperatedScenario = {
+    const { apiServers, nodes } = topologyOf(system);
+    const scenario: OperatorScenario = {
       ...drawn,
       suite,
       system,
@@ -66,21 +66,24 @@ export function generated(profile: Profile, ground: Ground): Arbitrary<OperatedS
     };
     if (ids.length === 0) return fc.constant(scenario);
     const struck = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: HABITS };
-    return trouble({ ...profile, chaosMsMax: chaosMs }, struck).map((more) => {
-      const { workload, faults } = more as Pick<OperatedScenario, "faults"> & { readonly workload: ClientRequest[] };
+    return requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, struck).map((more) => {
+      const { workload, faults } = more as Pick<OperatorScenario, "faults"> & { readonly workload: ClientRequest[] };
       return {
         ...scenario,
-        workload: inOrder([...scenario.workload, ...workload], chaosMs),
-        faults: inOrder([...scenario.faults, ...faults], chaosMs),
+        workload: inTimeOrder([...scenario.workload, ...workload], chaosMs),
+        faults: inTimeOrder([...scenario.faults, ...faults], chaosMs),
       };
     });
   });
 }
 
 /** The size of a cluster, as far as the user has not decided it. */
-function sizesOf(options: GivenCluster, spec: ClusterSpec): Arbitrary<Size> {
-  const or = <K extends Exclude<keyof Size, "snapshots">>(field: K, drawn: Arbitrary<Size[K]>): Arbitrary<Size[K]> =>
-    options[field] === undefined ? drawn : fc.constant((spec as unknown as Size)[field]);
+function sizesOf(options: ClusterSetup, spec: ClusterSpec): Arbitrary<ClusterSize> {
+  const or = <K extends Exclude<keyof ClusterSize, "snapshots">>(
+    field: K,
+    drawn: Arbitrary<ClusterSize[K]>,
+  ): Arbitrary<ClusterSize[K]> =>
+    options[field] === undefined ? drawn : fc.constant((spec as unknown as ClusterSize)[field]);
   return fc.record({
     masters: or("masters", weighted([2, 1], [1, 3])),
     nodes: or("nodes", fc.constantFrom(1, 2, 3)),
@@ -94,7 +97,7 @@ function sizesOf(options: GivenCluster, spec: ClusterSpec): Arbitrary<Size> {
 }
 
 /** The fields that the user has given, with defaults inside them. Objects are those of the run. */
-function givenFields(options: GivenCluster, spec: ClusterSpec): Partial<ClusterSpec> {
+function givenFields(options: ClusterSetup, spec: ClusterSpec): Partial<ClusterSpec> {
   const names = Object.keys(options).filter((name) => name !== "objects" && name !== "manifests");
   return Object.fromEntries(names.map((name) => [name, spec[name as keyof ClusterSpec]]));
 }

@@ -10,7 +10,7 @@ const API = "kubernetes.default.svc";
  *
  * @param apiServers each connection goes to one of them, as behind the service `kubernetes`
  */
-export function inCluster(config: ProgramConfig, apiServers: readonly ProcessId[]): ProgramConfig {
+export function inClusterConfig(config: ProgramConfig, apiServers: readonly ProcessId[]): ProgramConfig {
   return {
     ...config,
     env: { KUBERNETES_SERVICE_HOST: API, KUBERNETES_SERVICE_PORT: "443", POD_NAMESPACE: "default", ...config.env },

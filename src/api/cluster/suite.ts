@@ -4,48 +4,48 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../properties/cluster/ledger.ts";
 import type { Monitor, MonitorContext, Property } from "../../checkers/property.ts";
 import type { ClusterOptions } from "../../cluster/index.ts";
-import { manifestsNamed } from "../../cluster/manifests/files.ts";
+import { readManifestPaths } from "../../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX } from "../../cluster/manifests/index.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts";
-import { lostProcessesExcuse } from "../../cluster/system/exemptions.ts";
-import { castOf } from "../../cluster/system/process-ids.ts";
-import { perform } from "../../cluster/system/requests.ts";
-import { contradiction } from "../../cluster/system/validation.ts";
+import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { performOperation } from "../../cluster/system/requests.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
 import { requestId } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { check, defaulting, renderPath } from "../../harness/schema.ts";
+import { renderPath, validate, withDefault } from "../../harness/schema.ts";
 import type { Profile, Suite } from "../../harness/suite.ts";
-import { bundled } from "../../sandbox/node/bundle.ts";
+import { bundleProgram } from "../../sandbox/node/bundle.ts";
 import type { HttpRequest, ProgramConfig } from "../../sandbox/node/machine.ts";
 import { checkPlatform } from "../../sandbox/node/self-test.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import type { World } from "../../simulator/world.ts";
-import { CLUSTER_PARTS, type ClusterSuite } from "../../suites/kubernetes/suite-parts.ts";
-import { idOf } from "../names.ts";
+import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../../suites/kubernetes/suite-parts.ts";
+import { toKebabCase } from "../names.ts";
 import { guardProperties } from "../obstacles.ts";
 import { applySettings, type ProgramSettings } from "../program-settings.ts";
-import { type ConditionContext, running } from "../properties.ts";
+import { type ConditionContext, runningProcesses } from "../properties.ts";
 import { type ClientRequest, requestSchema } from "../requests.ts";
 import type { ContainerTypes } from "./container.ts";
-import { generated } from "./generate.ts";
-import { OperatedNarrator } from "./narrator.ts";
-import { inCluster } from "./programs.ts";
-import { isProgram, type OperatedTypes, operatedSystem, PROGRAM_FIELD } from "./system.ts";
-import { viewOf } from "./view.ts";
+import { operatorScenario } from "./generate.ts";
+import { OperatorNarrator } from "./narrator.ts";
+import { inClusterConfig } from "./programs.ts";
+import { isProgram, type OperatorTypes, operatorSystem, PROGRAM_FIELD } from "./system.ts";
+import { clusterViewOf } from "./view.ts";
 
 /** What a cluster is started with. What is left out differs from run to run. */
-export interface GivenCluster extends Omit<ClusterOptions, "manifests"> {
+export interface ClusterSetup extends Omit<ClusterOptions, "manifests"> {
   /** Manifests, or directories with manifests: paths from the directory in which the command runs, or URLs. */
   readonly manifests?: string | URL | readonly (string | URL)[];
 }
 
 /** A Kubernetes cluster, and the user's own program beside it, such as an operator. Only `cluster` and `properties` are needed. */
-export interface ClusterSimulation<T extends OperatedTypes = OperatedTypes> extends ProgramSettings {
+export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes> extends ProgramSettings {
   /** `nodes`, `masters`, `manifests`, and whatever else the field `system` of a scenario has. */
-  readonly cluster: GivenCluster;
+  readonly cluster: ClusterSetup;
   /** What must hold. Conditions see the objects of the cluster, and the programs. */
   readonly properties: readonly Property<T>[];
   /** The main file of a program that uses the API: JavaScript or TypeScript, as a path or a URL. */
@@ -66,13 +66,13 @@ export interface ClusterSimulation<T extends OperatedTypes = OperatedTypes> exte
   readonly settleMs?: number;
 }
 
-export type OperatedOperation = ClusterOperation | ClientRequest;
-export type OperatedScenario = Scenario<ClusterSpec, OperatedOperation>;
-export type OperatedSuite = Suite<OperatedTypes, ClusterSpec, OperatedOperation, OperatedScenario>;
+export type OperatorOperation = ClusterOperation | ClientRequest;
+export type OperatorScenario = Scenario<ClusterSpec, OperatorOperation>;
+export type OperatorSuite = Suite<OperatorTypes, ClusterSpec, OperatorOperation, OperatorScenario>;
 
-export function clusterSuite(name: string, simulation: ClusterSimulation): OperatedSuite {
+export function clusterSuite(name: string, simulation: ClusterSimulation): OperatorSuite {
   const { cluster, program, nodes = 1, request, look, chaosMs = 30_000, settleMs = 120_000 } = simulation;
-  const id = idOf(name);
+  const id = toKebabCase(name);
   const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
   // Mistakes show at once, and not in the first run.
@@ -80,11 +80,11 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
   const spec = specOf(options);
   const own = objectsOf(name, objects, [manifests].flat());
   if (program !== undefined) checkPlatform();
-  const bundle = program === undefined ? null : bundled(program);
+  const bundle = program === undefined ? null : bundleProgram(program);
   const properties = simulation.properties.map(
-    (property): Property<OperatedTypes> => ({ ...property, monitor: (context) => watched(property, context) }),
+    (property): Property<OperatorTypes> => ({ ...property, monitor: (context) => watched(property, context) }),
   );
-  const configOf = (own: ProcessId, scenario: OperatedScenario): ProgramConfig => {
+  const configOf = (own: ProcessId, scenario: OperatorScenario): ProgramConfig => {
     const config = {
       id: own,
       program: bundle!.file,
@@ -93,27 +93,27 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
       peers: ids,
       ...applySettings(simulation, own, ids),
     };
-    return inCluster(config, castOf(scenario.system).apiServers);
+    return inClusterConfig(config, topologyOf(scenario.system).apiServers);
   };
   const schema = Schema.Struct({
     ...clusterFields,
     suite: Schema.Literal(id),
-    workload: defaulting(Schema.Array(Schema.Union([OperationSchema, requestSchema(asked)])), []),
+    workload: withDefault(Schema.Array(Schema.Union([OperationSchema, requestSchema(asked)])), []),
   });
   return {
-    ...(CLUSTER_PARTS as unknown as OperatedSuite),
+    ...(CLUSTER_SUITE_BASE as unknown as OperatorSuite),
     name: id,
     summary: name,
-    schema: schema as unknown as OperatedSuite["schema"],
+    schema: schema as unknown as OperatorSuite["schema"],
     profiles: profilesOf(chaosMs),
     properties: (bundle === null ? properties : guardProperties(properties)).map((property) => ({
       ...property,
-      id: `${id}/${idOf(property.id)}`,
+      id: `${id}/${toKebabCase(property.id)}`,
     })),
     rules: [],
     settle: { pollMs: 1000, stayPolls: 10 },
     arbitrary: (profile, given = own) =>
-      generated(profile, {
+      operatorScenario(profile, {
         suite: id,
         options,
         spec,
@@ -123,28 +123,28 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
         settleMs,
         ...kindsOf(simulation),
       }),
-    contradiction: (scenario) => contradiction(ofCluster(scenario), ids),
+    contradiction: (scenario) => findScenarioError(ofCluster(scenario), ids),
     system: (scenario) =>
-      operatedSystem(
+      operatorSystem(
         scenario.system,
         ids.map((own) => configOf(own, scenario)),
       ),
     perform(world, operation, index) {
       if (operation.kind === "request") world.request(operation.to, requestId(index, 0), request!(operation.n));
-      else perform(world as unknown as World<ClusterTypes>, operation, index);
+      else performOperation(world as unknown as World<ClusterTypes>, operation, index);
     },
     probe(world, poll) {
-      CLUSTER_PARTS.probe(world as unknown as World<ClusterTypes>, poll);
+      CLUSTER_SUITE_BASE.probe(world as unknown as World<ClusterTypes>, poll);
       if (look !== undefined) for (const own of ids) world.request(own, `look${poll}.${own}`, { look });
     },
-    excuse: (world) => lostProcessesExcuse(world.processes as unknown as readonly ProcessView<ClusterTypes>[]),
-    narrator: () => new OperatedNarrator(),
+    excuse: (world) => lostProcessExemption(world.processes as unknown as readonly ProcessView<ClusterTypes>[]),
+    narrator: () => new OperatorNarrator(),
   };
 }
 
 /** The cluster that the options describe, with defaults. Throws an error that names the first mistake in them. */
-function specOf(options: Omit<GivenCluster, "manifests" | "objects">): ClusterSpec {
-  const checked = check(SystemSchema, options);
+function specOf(options: Omit<ClusterSetup, "manifests" | "objects">): ClusterSpec {
+  const checked = validate(SystemSchema, options);
   if (checked.kind === "fits") return checked.value;
   const { path, message } = checked.flaws[0]!;
   throw new Error(`${renderPath(["cluster", ...path])}: ${message}`);
@@ -161,9 +161,9 @@ function objectsOf(
   manifests: readonly (string | URL)[],
 ): readonly unknown[] | undefined {
   const inCode = objects.map((object, i) => ({ path: `objects[${i}]`, text: JSON.stringify(object, null, 2) }));
-  const files = [...inCode, ...manifestsNamed(manifests, JSON_CHARACTERS_MAX * 2)];
+  const files = [...inCode, ...readManifestPaths(manifests, JSON_CHARACTERS_MAX * 2)];
   if (files.length === 0) return undefined;
-  const { objects: read, flaws } = CLUSTER_PARTS.manifests.read(files);
+  const { objects: read, flaws } = CLUSTER_SUITE_BASE.manifests.read(files);
   if (flaws.length > 0) throw new Error(`the cluster of ${JSON.stringify(name)}:\n${flaws.join("\n")}`);
   return read;
 }
@@ -173,25 +173,25 @@ function kindsOf({ faults }: ClusterSimulation): { readonly faults?: readonly Fa
 }
 
 /** The scenario without the requests to programs. */
-function ofCluster(scenario: OperatedScenario): ClusterScenario {
-  const isOfCluster = (operation: OperatedOperation): operation is ClusterOperation => operation.kind !== "request";
+function ofCluster(scenario: OperatorScenario): ClusterScenario {
+  const isOfCluster = (operation: OperatorOperation): operation is ClusterOperation => operation.kind !== "request";
   return { ...scenario, workload: scenario.workload.filter(isOfCluster) };
 }
 
 /** The monitor of a property whose condition sees the cluster. */
-function watched(property: Property<OperatedTypes>, context: MonitorContext<OperatedTypes>): Monitor<OperatedTypes> {
+function watched(property: Property<OperatorTypes>, context: MonitorContext<OperatorTypes>): Monitor<OperatorTypes> {
   // The ledger only looks at members of the store.
   const ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
   const programs = () =>
-    running(
+    runningProcesses(
       context.processes.filter(
         ({ state }) => state !== null && isProgram(state),
       ) as unknown as readonly ProcessView<ContainerTypes>[],
     );
-  const view = { content: viewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
-  const seen: ConditionContext<OperatedTypes> = { ...context, view };
+  const view = { content: clusterViewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
+  const seen: ConditionContext<OperatorTypes> = { ...context, view };
   const own = property.monitor(seen);
-  return ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatedTypes>;
+  return ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
 }
 
 function profilesOf(chaosMsMax: number): ClusterSuite["profiles"] {

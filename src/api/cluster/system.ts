@@ -4,16 +4,16 @@ import { strategyWithRules } from "../../cluster/http/validation-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { apiServerWith, clusterSystem } from "../../cluster/system/system.ts";
 import type { ProgramConfig, ProgramTypes } from "../../sandbox/node/machine.ts";
-import { refusalOf } from "../../sandbox/node/machine.ts";
+import { connectionRefusal } from "../../sandbox/node/machine.ts";
 import { hashData } from "../../simulator/hash.ts";
 import type { ProcessSpec, ProcessView, System } from "../../simulator/system.ts";
-import { servedOverHttp } from "./api-server.ts";
-import { type ContainerState, container, digestContainer } from "./container.ts";
+import { withHttpApi } from "./api-server.ts";
+import { type ContainerState, containerMachine, digestContainer } from "./container.ts";
 import type { ClusterView } from "./view.ts";
-import { WEBHOOKS } from "./webhook-calls.ts";
+import { WEBHOOK_PROCESS } from "./webhook-calls.ts";
 
 /** The types of all processes of a cluster, and of the programs beside it. */
-export interface OperatedTypes extends MachineTypes {
+export interface OperatorTypes extends MachineTypes {
   readonly state: ClusterTypes["state"] | ContainerState;
   readonly message: ClusterTypes["message"] | ProgramTypes["message"];
   readonly request: ClusterTypes["request"] | ProgramTypes["request"];
@@ -28,7 +28,7 @@ export interface OperatedTypes extends MachineTypes {
 /** The field whose changes are those of programs. */
 export const PROGRAM_FIELD = "program";
 
-export function isProgram(state: OperatedTypes["state"]): state is ContainerState {
+export function isProgram(state: OperatorTypes["state"]): state is ContainerState {
   return state.kind === "program";
 }
 
@@ -37,24 +37,24 @@ const PACKETS: ReadonlySet<string> = new Set([
   ..."connect accept refused data end reset gone durable datagram".split(" "),
 ] satisfies string[]);
 
-export function isPacket(message: OperatedTypes["message"]): message is ProgramTypes["message"] {
+export function isPacket(message: OperatorTypes["message"]): message is ProgramTypes["message"] {
   return PACKETS.has(message.kind);
 }
 
 const SERVER = apiServerWith({ strategyFor: strategyWithRules });
 
 /** A cluster whose API servers also speak http, and programs on hosts of their own. */
-export function operatedSystem(spec: ClusterSpec, programs: readonly ProgramConfig[]): System<OperatedTypes> {
+export function operatorSystem(spec: ClusterSpec, programs: readonly ProgramConfig[]): System<OperatorTypes> {
   // The types of the cluster's own processes are among those of all.
-  const cluster = clusterSystem(spec) as unknown as System<OperatedTypes>;
+  const cluster = clusterSystem(spec) as unknown as System<OperatorTypes>;
   const ids = programs.map(({ id }) => id);
   const isOfProgram = new Set<ProcessId>(ids);
-  const served = (process: ProcessSpec<OperatedTypes>): ProcessSpec<OperatedTypes> => {
+  const served = (process: ProcessSpec<OperatorTypes>): ProcessSpec<OperatorTypes> => {
     if ((process.config as ClusterTypes["config"]).kind !== "apiServer") return process;
-    const config = { ...process.config, webhooks: WEBHOOKS } as OperatedTypes["config"];
-    return { ...process, config, machine: servedOverHttp(SERVER, ids) as unknown as Machine<OperatedTypes> };
+    const config = { ...process.config, webhooks: WEBHOOK_PROCESS } as OperatorTypes["config"];
+    return { ...process, config, machine: withHttpApi(SERVER, ids) as unknown as Machine<OperatorTypes> };
   };
-  const machine = container as unknown as Machine<OperatedTypes>;
+  const machine = containerMachine as unknown as Machine<OperatorTypes>;
   const fields = [...cluster.fields!, PROGRAM_FIELD];
   const programBit = 1 << (fields.length - 1);
   const isTcp = (from: ProcessId, to: ProcessId) => isOfProgram.has(from) || isOfProgram.has(to);
@@ -67,7 +67,7 @@ export function operatedSystem(spec: ClusterSpec, programs: readonly ProgramConf
     connected: (from, to) => isTcp(from, to) || cluster.connected!(from, to),
     retransmits: isTcp,
     isDatagram: ({ kind }) => kind === "datagram",
-    refusal: (message) => (isPacket(message) ? refusalOf(message) : cluster.refusal!(message)),
+    refusal: (message) => (isPacket(message) ? connectionRefusal(message) : cluster.refusal!(message)),
     reset: (ended, told) => (isTcp(ended, told) ? { kind: "gone" } : cluster.reset!(ended, told)),
     passesDisk: (message) => !isPacket(message) && cluster.passesDisk!(message),
     digestMessage: (message) => (isPacket(message) ? hashData(message) : cluster.digestMessage(message)),
@@ -80,6 +80,6 @@ export function operatedSystem(spec: ClusterSpec, programs: readonly ProgramConf
   };
 }
 
-function isOfCluster({ config }: ProcessView<OperatedTypes>): boolean {
+function isOfCluster({ config }: ProcessView<OperatorTypes>): boolean {
   return "kind" in config;
 }

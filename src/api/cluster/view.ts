@@ -2,14 +2,14 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { keyFor } from "../../../models/machinery/meta.ts";
 import { resourceNamed } from "../../../models/machinery/resources.ts";
 import type { ClusterLedger, Stored } from "../../../properties/cluster/ledger.ts";
-import type { Running } from "../properties.ts";
+import type { RunningProcess } from "../properties.ts";
 import type { ContainerTypes } from "./container.ts";
 import type { ObjectsByResource } from "./resources.ts";
 
 /** What conditions on a cluster see: its objects as they are in the store, and the programs beside it. */
 export interface ClusterView {
   /** The user's programs that are running. */
-  readonly programs: readonly Running<ContainerTypes>[];
+  readonly programs: readonly RunningProcess<ContainerTypes>[];
   /** All objects of a resource: `deployments`, `pods`, `widgets.example.com`. */
   list<R extends keyof ObjectsByResource>(resource: R): readonly ObjectsByResource[R][];
   // biome-ignore lint/suspicious/noExplicitAny: a custom resource has the type that its user gives it
@@ -36,7 +36,10 @@ function objectOf(stored: Stored): KubeObject {
   return made;
 }
 
-export function viewOf(ledger: ClusterLedger, programs: () => readonly Running<ContainerTypes>[]): ClusterView {
+export function clusterViewOf(
+  ledger: ClusterLedger,
+  programs: () => readonly RunningProcess<ContainerTypes>[],
+): ClusterView {
   const list = (resource: string): readonly KubeObject[] => Array.from(ledger.all(resource).values(), objectOf);
   const get = (resource: string, name: string, namespace = "default"): KubeObject | undefined => {
     const stored =

@@ -1,29 +1,31 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { ApiServerMessage, ReviewOutcome } from "../../../models/machinery/api.ts";
-import { requestIn } from "./connections.ts";
+import { parseRequest } from "./connections.ts";
 
 /** An API server asks for the call of an admission webhook. */
-export type Review = Extract<ApiServerMessage, { readonly kind: "apiReview" }>;
+export type WebhookReview = Extract<ApiServerMessage, { readonly kind: "apiReview" }>;
 
 /** The call of a webhook that one of the user's programs serves: a connection on which the API server is the client. */
 export interface WebhookCall {
   readonly to: ProcessId;
-  readonly review: Review;
+  readonly review: WebhookReview;
   /** What has come of the answer. */
   readonly text: string;
 }
 
 /** The process that the messages of webhooks are for. There is none: the API server calls them itself. */
-export const WEBHOOKS: ProcessId = "webhooks";
+export const WEBHOOK_PROCESS: ProcessId = "webhooks";
 
 /** The host of a webhook, and its port. Null: the address is not valid. */
-export function addressOf({ call: { url } }: Review): { readonly host: string; readonly port: number } | null {
+export function webhookAddress({
+  call: { url },
+}: WebhookReview): { readonly host: string; readonly port: number } | null {
   if (!URL.canParse(url)) return null;
   const { hostname, port, protocol } = new URL(url);
   return { host: hostname, port: Number(port) || (protocol === "https:" ? 443 : 80) };
 }
 
-export function webhookRequest({ call: { url }, review }: Review): string {
+export function webhookRequest({ call: { url }, review }: WebhookReview): string {
   const { pathname, search, host } = new URL(url);
   const body = Buffer.from(JSON.stringify(review), "utf8").toString("latin1");
   const headers = [`host: ${host}`, "content-type: application/json", `content-length: ${body.length}`];
@@ -33,17 +35,17 @@ export function webhookRequest({ call: { url }, review }: Review): string {
 /** What a webhook has answered, or null: the rest of the answer is still to come. */
 export function webhookAnswer(text: string): ReviewOutcome | null {
   // An answer has the form of a request, with its status in the place of the path.
-  const read = requestIn(text);
+  const read = parseRequest(text);
   if (read === null) return null;
   const { url: status, body } = read.request;
-  if (status !== "200") return failed(`the webhook answered with status ${status}`);
+  if (status !== "200") return webhookFailure(`the webhook answered with status ${status}`);
   try {
     return { kind: "answered", review: JSON.parse(Buffer.from(body, "latin1").toString("utf8")) };
   } catch {
-    return failed("the answer of the webhook is no JSON");
+    return webhookFailure("the answer of the webhook is no JSON");
   }
 }
 
-export function failed(why: string): ReviewOutcome {
+export function webhookFailure(why: string): ReviewOutcome {
   return { kind: "failed", message: `failed to call webhook: ${why}` };
 }

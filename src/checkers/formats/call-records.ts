@@ -1,6 +1,13 @@
-import type { Clock } from "./clock.ts";
+import type { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
-import { flaw, type HistoryEvent, type HistoryFlaw, isEventType, processOf, shown } from "./events.ts";
+import {
+  formatValue,
+  type HistoryError,
+  type HistoryEvent,
+  historyError,
+  isEventType,
+  processNameOf,
+} from "./events.ts";
 
 /** The names that fields of a record may have, in lower case and without underscores. */
 const NAMES = {
@@ -57,21 +64,28 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 export function eventsOfRecord(
   fields: ReadonlyMap<Field, unknown>,
   { line, call, clock, ednOf }: RecordContext,
-): readonly (HistoryEvent | HistoryFlaw)[] {
+): readonly (HistoryEvent | HistoryError)[] {
   const read = (field: Field): Edn | null => (fields.has(field) ? ednOf(fields.get(field), line) : null);
   const isThere = (field: Field) => fields.has(field) && fields.get(field) !== null && fields.get(field) !== "";
-  const process = processOf(read("process"));
+  const process = processNameOf(read("process"));
   const f = read("f");
   const start = clock.at(fields.get("start"));
   const end = isThere("end") ? clock.at(fields.get("end")) : Number.POSITIVE_INFINITY;
   if (process === null)
-    return [flaw(line, "process", `expected the name or number of a client, not ${shown(read("process"), "json")}`)];
-  if (f?.kind !== "string") return [flaw(line, "f", `expected an operation such as "read", not ${shown(f, "json")}`)];
+    return [
+      historyError(
+        line,
+        "process",
+        `expected the name or number of a client, not ${formatValue(read("process"), "json")}`,
+      ),
+    ];
+  if (f?.kind !== "string")
+    return [historyError(line, "f", `expected an operation such as "read", not ${formatValue(f, "json")}`)];
   if (start === null || end === null) {
     const wrong = start === null ? "start" : "end";
-    return [flaw(line, "time", `expected the time of the ${wrong}, not ${shown(read(wrong), "json")}`)];
+    return [historyError(line, "time", `expected the time of the ${wrong}, not ${formatValue(read(wrong), "json")}`)];
   }
-  if (end < start) return [flaw(line, "time", "expected an end after the start, not before it")];
+  if (end < start) return [historyError(line, "time", "expected an end after the start, not before it")];
   const type = String(fields.get("type") ?? "").toLowerCase();
   const failed = fields.get("ok") === false || fields.get("ok") === "false";
   const outcome = isEventType(type) && type !== "invoke" ? type : isThere("error") ? "info" : failed ? "fail" : "ok";
@@ -85,6 +99,6 @@ export function eventsOfRecord(
 export interface RecordContext {
   readonly line: number;
   readonly call: number;
-  readonly clock: Clock;
+  readonly clock: TimestampReader;
   readonly ednOf: (value: unknown, line: number) => Edn;
 }

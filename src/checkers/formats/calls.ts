@@ -1,5 +1,12 @@
 import type { Notation } from "./edn.ts";
-import { type EventStream, flaw, type HistoryEvent, type HistoryFlaw, isFlaw, named } from "./events.ts";
+import {
+  type EventStream,
+  formatName,
+  type HistoryError,
+  type HistoryEvent,
+  historyError,
+  isHistoryError,
+} from "./events.ts";
 
 /** A recorded call: its two events, and their positions in the history. */
 export interface RecordedCall {
@@ -29,7 +36,7 @@ export interface CallCounts {
   /** The lines of invocations to which the file has no answer at all. */
   readonly open: readonly number[];
   /** Flaws of lines; if there are none, those of calls. */
-  readonly flaws: readonly HistoryFlaw[];
+  readonly flaws: readonly HistoryError[];
 }
 
 type OpenCall = Omit<RecordedCall, "completion" | "returnedAt">;
@@ -39,15 +46,15 @@ type OpenCall = Omit<RecordedCall, "completion" | "returnedAt">;
  * end come last, with an unknown outcome.
  */
 export function joinCalls(events: EventStream, notation: Notation, visit: (call: RecordedCall) => void): CallCounts {
-  const name = (text: string) => named(text, notation);
+  const name = (text: string) => formatName(text, notation);
   const lines: number[] = [];
-  const flaws: HistoryFlaw[] = [];
-  const flawsOfLines: HistoryFlaw[] = [];
+  const flaws: HistoryError[] = [];
+  const flawsOfLines: HistoryError[] = [];
   const open = new Map<string | number, OpenCall>();
   const names = new FreeNames();
   let [operations, failed, unanswered] = [0, 0, 0];
   for (const event of events) {
-    if (isFlaw(event)) {
+    if (isHistoryError(event)) {
       flawsOfLines.push(event);
       continue;
     }
@@ -60,20 +67,20 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
       if (call !== undefined) {
         const { f, line: since } = call.invocation;
         const message = `expected a process without an open call, not ${process}, whose ${f} of line ${since} is not answered yet`;
-        flaws.push(flaw(line, "process", message));
+        flaws.push(historyError(line, "process", message));
       }
       open.set(id, { process: names.take(process), number: operations++, invocation: event, invokedAt: position });
       continue;
     }
     if (call === undefined) {
       const message = `expected ${name("invoke")} first, not ${name(type)}: process ${process} has no open call`;
-      flaws.push(flaw(line, "type", message));
+      flaws.push(historyError(line, "type", message));
       continue;
     }
     open.delete(id);
     const { f, line: since } = call.invocation;
     if (event.f !== f)
-      flaws.push(flaw(line, "f", `expected ${name(f)}, as in its call on line ${since}, not ${name(event.f)}`));
+      flaws.push(historyError(line, "f", `expected ${name(f)}, as in its call on line ${since}, not ${name(event.f)}`));
     if (type === "info") unanswered++;
     else names.give(process, call.process);
     if (type === "fail") failed++;

@@ -1,8 +1,8 @@
 import type { SequentialModel } from "../history.ts";
-import { type CellOp, cellsModel, HELD } from "../models/cells.ts";
+import { LOCK_HELD, type MultiRegisterOp, multiRegisterModel } from "../models/cells.ts";
 import type { RecordedCall } from "./calls.ts";
-import { type Edn, type Notation, print } from "./edn.ts";
-import { type HistoryEvent, type HistoryFlaw, named, shown } from "./events.ts";
+import { type Edn, type Notation, printEdn } from "./edn.ts";
+import { formatName, formatValue, type HistoryError, type HistoryEvent } from "./events.ts";
 
 /** What an operation of a history does with a register. A lock is a register that is held, or has nothing. */
 type Deed = "read" | "write" | "delete" | "append" | "cas" | "acquire" | "release";
@@ -17,7 +17,7 @@ interface ModelOperations {
 const REGISTER = { read: "read", write: "write" } as const;
 
 /** The models that are registers, by the names that users give. */
-export const MODELS = {
+export const REGISTER_MODELS = {
   register: { isStore: false, deeds: REGISTER },
   "cas-register": { isStore: false, deeds: { ...REGISTER, cas: "cas" } },
   kv: {
@@ -27,14 +27,14 @@ export const MODELS = {
   mutex: { isStore: false, deeds: { acquire: "acquire", release: "release", lock: "acquire", unlock: "release" } },
 } as const satisfies Readonly<Record<string, ModelOperations>>;
 
-export type RegisterModelName = keyof typeof MODELS;
+export type RegisterModelName = keyof typeof REGISTER_MODELS;
 
 /** The notation of an empty text. */
 const EMPTY = '""';
 
 /** Turns calls into operations on registers. */
-export class CellReader {
-  readonly flaws: HistoryFlaw[] = [];
+export class RegisterReader {
+  readonly flaws: HistoryError[] = [];
   readonly #of: ModelOperations;
   readonly #notation: Notation;
   readonly #strictCas: boolean;
@@ -52,13 +52,13 @@ export class CellReader {
   }
 
   /** If a store never answers nothing, it answers an empty text where nothing is. */
-  model(): SequentialModel<string | null, CellOp> {
+  model(): SequentialModel<string | null, MultiRegisterOp> {
     const nothing = this.#of.isStore && !this.#sawNothing ? EMPTY : null;
     for (const deletion of this.#deletions) deletion.value = nothing;
-    return { ...cellsModel, initial: this.#initial === null ? nothing : this.#text(this.#initial) };
+    return { ...multiRegisterModel, initial: this.#initial === null ? nothing : this.#text(this.#initial) };
   }
 
-  read(call: RecordedCall): CellOp | null {
+  read(call: RecordedCall): MultiRegisterOp | null {
     const { invocation, completion } = call;
     const { f: name, line, value } = invocation;
     const { deeds, isStore } = this.#of;
@@ -67,12 +67,12 @@ export class CellReader {
     if (!this.#repeats(call, "key")) return null;
     if (isStore && isNothing(invocation.key))
       return this.#flaw(line, "key", `expected the key, not ${this.#shown(invocation.key)}`);
-    const key = isNothing(invocation.key) ? null : print(invocation.key!, this.#notation);
+    const key = isNothing(invocation.key) ? null : printEdn(invocation.key!, this.#notation);
     if (deed === "read") {
       if (completion.type !== "ok") return null;
       // A record of a whole call has the answer here, and so has what Knossos writes.
-      if (invocation.call === null && !isNothing(value) && print(value!) !== print(completion.value ?? value!)) {
-        const where = `what ${name} is answered stands in its ${named("ok", this.#notation)}`;
+      if (invocation.call === null && !isNothing(value) && printEdn(value!) !== printEdn(completion.value ?? value!)) {
+        const where = `what ${name} is answered stands in its ${formatName("ok", this.#notation)}`;
         return this.#flaw(line, "value", `expected ${this.#nil()}, not ${this.#shown(value)}: ${where}`);
       }
       if (completion.value === null)
@@ -88,7 +88,7 @@ export class CellReader {
       return deletion;
     }
     if (deed === "acquire" || deed === "release") {
-      const [from, to] = deed === "acquire" ? [null, HELD] : [HELD, null];
+      const [from, to] = deed === "acquire" ? [null, LOCK_HELD] : [LOCK_HELD, null];
       return completion.type === "fail"
         ? null
         : { kind: "cas", name, key, from, to, ok: completion.type === "ok" || undefined };
@@ -99,11 +99,11 @@ export class CellReader {
     if (deed === "append" && value.kind !== "string")
       return this.#flaw(line, "value", `expected a string, not ${this.#shown(value)}`);
     if (completion.type === "fail") return null;
-    if (deed === "append") return { kind: "append", name, key, value: print(value) };
+    if (deed === "append") return { kind: "append", name, key, value: printEdn(value) };
     return { kind: "write", name, key, value: this.#text(value) };
   }
 
-  #cas({ invocation: { f: name, line, value }, completion }: RecordedCall, key: string | null): CellOp | null {
+  #cas({ invocation: { f: name, line, value }, completion }: RecordedCall, key: string | null): MultiRegisterOp | null {
     const [from, to, more] = value?.kind === "vector" || value?.kind === "list" ? value.items : [];
     if (from === undefined || to === undefined || more !== undefined) {
       const example = this.#notation === "edn" ? "[1 3]" : "[1,3]";
@@ -117,7 +117,7 @@ export class CellReader {
 
   /** The notation of a value; null: it is nothing. */
   #text(value: Edn): string | null {
-    return value.kind === "nil" ? null : print(value, this.#notation);
+    return value.kind === "nil" ? null : printEdn(value, this.#notation);
   }
 
   /**
@@ -128,22 +128,22 @@ export class CellReader {
     const [asked, answered] = [invocation[field], completion[field]];
     if (isNothing(answered) || answered === asked || answered!.kind === "boolean") return true;
     if (field === "value" && completion.type !== "ok" && answered!.kind !== asked?.kind) return true;
-    if (asked !== null && print(answered!) === print(asked)) return true;
+    if (asked !== null && printEdn(answered!) === printEdn(asked)) return true;
     const expected = `expected ${this.#shown(asked)}, as in its call on line ${invocation.line}`;
     this.#flaw(completion.line, field, `${expected}, not ${this.#shown(answered)}`);
     return false;
   }
 
   #unknown({ f, line }: HistoryEvent): null {
-    const known = Object.keys(this.#of.deeds).map((name) => named(name, this.#notation));
+    const known = Object.keys(this.#of.deeds).map((name) => formatName(name, this.#notation));
     return this.#flaw(
       line,
       "f",
-      `expected one of the model's operations ${known.join(", ")}, not ${named(f, this.#notation)}`,
+      `expected one of the model's operations ${known.join(", ")}, not ${formatName(f, this.#notation)}`,
     );
   }
 
-  #flaw(line: number, field: HistoryFlaw["field"], message: string): null {
+  #flaw(line: number, field: HistoryError["field"], message: string): null {
     this.flaws.push({ line, field, message });
     return null;
   }
@@ -153,7 +153,7 @@ export class CellReader {
   }
 
   #shown(value: Edn | null): string {
-    return shown(value, this.#notation);
+    return formatValue(value, this.#notation);
   }
 }
 

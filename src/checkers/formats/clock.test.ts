@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Clock } from "./clock.ts";
+import { TimestampReader } from "./clock.ts";
 
 test("dates count in nanoseconds, whatever their zone, month and year", () => {
   const dates = [
@@ -8,7 +8,7 @@ test("dates count in nanoseconds, whatever their zone, month and year", () => {
     "2000-03-01T00:00:00+02:00",
     "2026-05-02T10:11:12.101-0330",
   ];
-  const clock = new Clock();
+  const clock = new TimestampReader();
   clock.at("1970-01-01T00:00:00Z");
   const milliseconds = dates.map((date) => clock.at(date)! / 1e6);
   expect(milliseconds).toEqual([
@@ -20,7 +20,7 @@ test("dates count in nanoseconds, whatever their zone, month and year", () => {
 });
 
 test("numbers keep their differences, and other values are no times", () => {
-  const clock = new Clock();
+  const clock = new TimestampReader();
   const times = ["\u00001789442762673427901", "\u00001789442762673427903"];
   expect(times.map((time) => clock.at(time))).toEqual([0, 2]);
   expect([null, "soon", {}, "2026-05-02"].map((value) => clock.at(value))).toEqual([null, null, null, null]);

@@ -4,7 +4,7 @@ import { LONG_NUMBER } from "./json-objects.ts";
  * Reads times in any unit: numbers, or text such as `2026-05-02T10:11:12.101Z`. They become numbers that count from the
  * first time of the file, so that nanoseconds since 1970 stay exact.
  */
-export class Clock {
+export class TimestampReader {
   #first: number | bigint | null = null;
 
   /** The time; null: the value is none. */

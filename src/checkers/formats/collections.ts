@@ -1,11 +1,11 @@
 import { QueueChecker } from "../queue.ts";
 import { SetChecker } from "../set.ts";
 import type { RecordedCall } from "./calls.ts";
-import { type Edn, type Notation, print } from "./edn.ts";
-import { flaw, type HistoryFlaw, named, shown } from "./events.ts";
+import { type Edn, type Notation, printEdn } from "./edn.ts";
+import { formatName, formatValue, type HistoryError, historyError } from "./events.ts";
 
 /** What is wrong with a set or a queue, and the line that shows it; null: nothing is. */
-export interface CollectionFault {
+export interface CollectionViolation {
   readonly line: number | null;
   readonly message: string;
 }
@@ -22,7 +22,7 @@ export const COLLECTIONS = { set: ["add", "read"], queue: ["enqueue", "dequeue",
 
 /** Takes the calls of a set or a queue, and replays them in their order for the checker. */
 export class CollectionCalls {
-  readonly flaws: HistoryFlaw[] = [];
+  readonly flaws: HistoryError[] = [];
   readonly #kind: keyof typeof COLLECTIONS;
   readonly #notation: Notation;
   readonly #steps: Step[] = [];
@@ -44,15 +44,19 @@ export class CollectionCalls {
     const id = String(number);
     const isOk = completion.type === "ok";
     if (!(COLLECTIONS[this.#kind] as readonly string[]).includes(f)) {
-      const known = COLLECTIONS[this.#kind].map((name) => named(name, this.#notation)).join(", ");
+      const known = COLLECTIONS[this.#kind].map((name) => formatName(name, this.#notation)).join(", ");
       this.flaws.push(
-        flaw(line, "f", `expected one of the model's operations ${known}, not ${named(f, this.#notation)}`),
+        historyError(
+          line,
+          "f",
+          `expected one of the model's operations ${known}, not ${formatName(f, this.#notation)}`,
+        ),
       );
     } else if (f === "add" || f === "enqueue") {
       const checker = f === "add" ? this.#set : this.#queue;
-      const value = invocation.value === null ? null : print(invocation.value, this.#notation);
+      const value = invocation.value === null ? null : printEdn(invocation.value, this.#notation);
       if (value === null) {
-        this.flaws.push(flaw(line, "value", "expected what is put in, not nothing"));
+        this.flaws.push(historyError(line, "value", "expected what is put in, not nothing"));
         return;
       }
       if (completion.type !== "fail") begin(() => checker.add(value));
@@ -66,7 +70,8 @@ export class CollectionCalls {
     } else if (f === "dequeue") {
       const { value } = completion;
       if (completion.type === "info") begin(() => this.#queue.maybeTakeOut(null));
-      if (isOk && value !== null && value.kind !== "nil") end(() => this.#queue.takeOut(print(value, this.#notation)));
+      if (isOk && value !== null && value.kind !== "nil")
+        end(() => this.#queue.takeOut(printEdn(value, this.#notation)));
     } else if (isOk) {
       this.isComplete = true;
       const elements = this.#elements(completion.value, completion.line);
@@ -75,7 +80,7 @@ export class CollectionCalls {
   }
 
   /** The first fault; null: there is none. */
-  fault(): CollectionFault | null {
+  fault(): CollectionViolation | null {
     for (const { take, line } of this.#steps.sort((a, b) => a.at - b.at)) {
       const message = take();
       if (typeof message === "string") return { line, message };
@@ -90,9 +95,11 @@ export class CollectionCalls {
 
   #elements(value: Edn | null, line: number): readonly string[] {
     if (value?.kind === "vector" || value?.kind === "list" || value?.kind === "set")
-      return value.items.map((item) => print(item, this.#notation));
+      return value.items.map((item) => printEdn(item, this.#notation));
     if (value?.kind !== "nil")
-      this.flaws.push(flaw(line, "value", `expected all elements, such as [1 2], not ${shown(value, this.#notation)}`));
+      this.flaws.push(
+        historyError(line, "value", `expected all elements, such as [1 2], not ${formatValue(value, this.#notation)}`),
+      );
     return [];
   }
 }

@@ -1,8 +1,8 @@
 import { eventsOfRecord, recordFields } from "./call-records.ts";
-import { Clock } from "./clock.ts";
+import { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
-import { type EventStream, flaw } from "./events.ts";
-import { linesOf } from "./text.ts";
+import { type EventStream, historyError } from "./events.ts";
+import { forEachLine } from "./text.ts";
 
 /** What spreadsheets put between fields, with a field and what follows it. */
 const SEPARATORS = {
@@ -18,11 +18,11 @@ type Separator = keyof typeof SEPARATORS;
  * numbers are numbers, empty fields are nothing, and everything else is text. Between fields are commas, semicolons or tabs.
  */
 export function* readCsv(text: string): EventStream {
-  const clock = new Clock();
+  const clock = new TimestampReader();
   let names: readonly string[] | null = null;
   let separator: Separator = ",";
   let calls = 0;
-  for (const { line, content } of linesOf(text)) {
+  for (const { line, content } of forEachLine(text)) {
     if (names === null) {
       separator = separatorOf(content);
       names = cellsOf(content, separator);
@@ -34,7 +34,7 @@ export function* readCsv(text: string): EventStream {
     if (cells.every((cell) => cell === "")) continue;
     const fields = recordFields(Object.fromEntries(names.map((name, i) => [name, cells[i] ?? ""])));
     if (cells.length !== names.length)
-      yield flaw(line, null, `expected ${names.length} fields, as in the first line, not ${cells.length}`);
+      yield historyError(line, null, `expected ${names.length} fields, as in the first line, not ${cells.length}`);
     else yield* eventsOfRecord(fields!, { line, call: calls++, clock, ednOf });
   }
 }

@@ -1,21 +1,21 @@
-import { type Edn, EdnReader, EdnSyntaxError, print } from "./edn.ts";
+import { type Edn, EdnReader, EdnSyntaxError, printEdn } from "./edn.ts";
 import {
-  CUT_SHORT,
   type EventStream,
-  flaw,
+  eventTypeHint,
+  formatValue,
+  type HistoryError,
   type HistoryEvent,
-  type HistoryFlaw,
-  Indexes,
+  historyError,
+  IndexOrderCheck,
   isEventType,
   isTransaction,
-  processOf,
-  shortened,
-  shown,
-  typeExpected,
-  type Warn,
+  processNameOf,
+  TRUNCATED_LINE,
+  truncateTo,
+  type WarningSink,
 } from "./events.ts";
-import { otherFormat } from "./lines.ts";
-import { cutLineOf } from "./text.ts";
+import { mixedFormatError } from "./lines.ts";
+import { unterminatedLine } from "./text.ts";
 
 type EdnMap = Edn & { readonly kind: "map" };
 
@@ -29,10 +29,10 @@ const EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}";
  * Usually each map has a line of its own, but any layout will do, even one vector or list around all maps. A map may
  * have the tag `jepsen.history.Op`.
  */
-export function* readEdnHistory(text: string, warn: Warn): EventStream {
-  const indexes = new Indexes();
+export function* readEdnHistory(text: string, warn: WarningSink): EventStream {
+  const indexes = new IndexOrderCheck();
   const reader = new EdnReader(text, { flat: true });
-  const cutLine = cutLineOf(text);
+  const cutLine = unterminatedLine(text);
   let lines: readonly string[] | null = null;
   const lineText = (line: number) => {
     lines ??= text.split("\n");
@@ -45,10 +45,10 @@ export function* readEdnHistory(text: string, warn: Warn): EventStream {
     } catch (error) {
       if (!(error instanceof EdnSyntaxError)) throw error;
       const { line, message } = error;
-      if (line === cutLine && reader.rest() === "") warn(line, CUT_SHORT);
+      if (line === cutLine && reader.rest() === "") warn(line, TRUNCATED_LINE);
       // Old versions of Clojure print objects in ways that nobody can read.
       else if (!/:process\s+:nemesis\b/.test(lineText(line)))
-        yield { line, field: null, message: otherFormat(lineText(line), "edn") ?? message };
+        yield { line, field: null, message: mixedFormatError(lineText(line), "edn") ?? message };
       reader.skipToNextMap();
       continue;
     }
@@ -56,8 +56,8 @@ export function* readEdnHistory(text: string, warn: Warn): EventStream {
     const map = form.kind === "tagged" && form.tag === "jepsen.history.Op" ? form.value : form;
     if (map.kind === "map" && map.entries.some(([key]) => key.kind === "keyword")) yield* readMap(map, indexes);
     else {
-      const other = otherFormat(lineText(form.line), "edn");
-      const message = other ?? `expected a map such as ${EXAMPLE}, not ${shortened(print(form), 40)}`;
+      const other = mixedFormatError(lineText(form.line), "edn");
+      const message = other ?? `expected a map such as ${EXAMPLE}, not ${truncateTo(printEdn(form), 40)}`;
       yield { line: form.line, field: null, message };
       // Report one flaw for a line that is no map, not one for each form on it.
       if (form.kind !== "map" && form.kind !== "tagged") reader.skipToNextMap();
@@ -65,23 +65,31 @@ export function* readEdnHistory(text: string, warn: Warn): EventStream {
   }
 }
 
-function readMap(map: EdnMap, indexes: Indexes): readonly (HistoryEvent | HistoryFlaw)[] {
+function readMap(map: EdnMap, indexes: IndexOrderCheck): readonly (HistoryEvent | HistoryError)[] {
   const { line } = map;
-  const flaws: HistoryFlaw[] = [];
+  const flaws: HistoryError[] = [];
   const process = fieldOf(map, "process", flaws);
   if (process?.kind === "keyword" && process.name === "nemesis") return [];
   const disorder = indexes.breach(fieldOf(map, "index", flaws), line);
-  if (disorder !== null) flaws.push(flaw(line, "index", disorder));
+  if (disorder !== null) flaws.push(historyError(line, "index", disorder));
   const type = fieldOf(map, "type", flaws);
   const typeName = type?.kind === "keyword" ? type.name : "";
-  if (!isEventType(typeName)) flaws.push(flaw(line, "type", `${typeExpected("edn")}, not ${shown(type, "edn")}`));
-  const caller = processOf(process);
+  if (!isEventType(typeName))
+    flaws.push(historyError(line, "type", `${eventTypeHint("edn")}, not ${formatValue(type, "edn")}`));
+  const caller = processNameOf(process);
   if (caller === null)
-    flaws.push(flaw(line, "process", `expected a whole number, a string or :nemesis, not ${shown(process, "edn")}`));
+    flaws.push(
+      historyError(
+        line,
+        "process",
+        `expected a whole number, a string or :nemesis, not ${formatValue(process, "edn")}`,
+      ),
+    );
   const value = fieldOf(map, "value", flaws);
   const f = fieldOf(map, "f", flaws);
   const name = f?.kind === "keyword" ? f.name : f === null && isTransaction(value) ? "txn" : null;
-  if (name === null) flaws.push(flaw(line, "f", `expected an operation such as :read, not ${shown(f, "edn")}`));
+  if (name === null)
+    flaws.push(historyError(line, "f", `expected an operation such as :read, not ${formatValue(f, "edn")}`));
   const key = fieldOf(map, "key", flaws);
   const error = fieldOf(map, "error", flaws);
   if (flaws.length > 0 || caller === null || name === null || !isEventType(typeName)) return flaws;
@@ -91,11 +99,15 @@ function readMap(map: EdnMap, indexes: Indexes): readonly (HistoryEvent | Histor
 }
 
 /** A field of a map; null: it is left out. */
-function fieldOf({ line, entries }: EdnMap, name: NonNullable<HistoryFlaw["field"]>, flaws: HistoryFlaw[]): Edn | null {
+function fieldOf(
+  { line, entries }: EdnMap,
+  name: NonNullable<HistoryError["field"]>,
+  flaws: HistoryError[],
+): Edn | null {
   let found: Edn | null = null;
   for (const [key, value] of entries) {
     if (key.kind !== "keyword" || key.name !== name) continue;
-    if (found !== null) flaws.push(flaw(line, name, "expected it once in this map, not again"));
+    if (found !== null) flaws.push(historyError(line, name, "expected it once in this map, not again"));
     found = value;
   }
   return found;

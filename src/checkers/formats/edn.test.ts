@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Edn, EdnReader, EdnSyntaxError, print } from "./edn.ts";
+import { type Edn, EdnReader, EdnSyntaxError, printEdn } from "./edn.ts";
 
 function readAll(text: string): Edn[] {
   const reader = new EdnReader(text);
@@ -8,7 +8,7 @@ function readAll(text: string): Edn[] {
   return forms;
 }
 
-const printed = (text: string) => readAll(text).map((form) => print(form));
+const printed = (text: string) => readAll(text).map((form) => printEdn(form));
 
 describe("EDN is read and printed", () => {
   test.each([
@@ -47,7 +47,7 @@ describe("EDN is read and printed", () => {
   });
 
   test("JSON prints the same values in its own way", () => {
-    expect(print(readAll("[nil 1 true]")[0]!, "json")).toBe("[null,1,true]");
+    expect(printEdn(readAll("[nil 1 true]")[0]!, "json")).toBe("[null,1,true]");
   });
 });
 

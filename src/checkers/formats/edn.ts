@@ -352,7 +352,7 @@ export type Notation = "edn" | "json";
  * A value as text: the same text for equal values, and a different one for all others. As in Clojure, the order of a
  * map or a set does not matter, and a list equals a vector with the same items.
  */
-export function print(value: Edn, notation: Notation = "edn"): string {
+export function printEdn(value: Edn, notation: Notation = "edn"): string {
   switch (value.kind) {
     case "nil":
       return notation === "edn" ? "nil" : "null";
@@ -379,10 +379,10 @@ export function print(value: Edn, notation: Notation = "edn"): string {
       return `{${entries.sort().join(notation === "edn" ? ", " : ",")}}`;
     }
     case "tagged":
-      return `#${value.tag} ${print(value.value, notation)}`;
+      return `#${value.tag} ${printEdn(value.value, notation)}`;
   }
 }
 
 function printAll(values: readonly Edn[], notation: Notation): string[] {
-  return values.map((value) => print(value, notation));
+  return values.map((value) => printEdn(value, notation));
 }

@@ -5,7 +5,7 @@ import type { StoreModelRequest, StoreModelState } from "../models/store.ts";
 import type { RecordedCall } from "./calls.ts";
 import type { Edn } from "./edn.ts";
 import { narrowOpenCalls, SeenValues } from "./etcd-open-calls.ts";
-import { flaw, type HistoryFlaw } from "./events.ts";
+import { type HistoryError, historyError } from "./events.ts";
 
 /** An object of a report. Go writes null for an empty list, and may leave empty fields out. */
 type Fields = Readonly<Record<string, unknown>>;
@@ -18,7 +18,7 @@ const TTL_US = 1_000_000;
  * hashes there, in requests as in answers.
  */
 export class EtcdReader {
-  readonly flaws: HistoryFlaw[] = [];
+  readonly flaws: HistoryError[] = [];
   readonly #seen = new SeenValues();
   #pastReads = 0;
 
@@ -38,7 +38,7 @@ export class EtcdReader {
     const input = plain(invocation.value);
     const request = typeof input === "object" && input !== null ? requestOf(input as Fields) : undefined;
     if (request === undefined) {
-      this.flaws.push(flaw(invocation.line, "value", "expected a request of etcd's robustness tests in Input"));
+      this.flaws.push(historyError(invocation.line, "value", "expected a request of etcd's robustness tests in Input"));
       return null;
     }
     const output = plain(completion.value) as Fields | null;

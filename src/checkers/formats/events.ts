@@ -1,4 +1,4 @@
-import { type Edn, type Notation, print } from "./edn.ts";
+import { type Edn, type Notation, printEdn } from "./edn.ts";
 
 /** What an event says: a call begins (`invoke`), or has this outcome. */
 export type EventType = "invoke" | "ok" | "fail" | "info";
@@ -25,7 +25,7 @@ export interface HistoryEvent {
 }
 
 /** An error in a history file, and where it is. */
-export interface HistoryFlaw {
+export interface HistoryError {
   /** From 1; null for the file as a whole. */
   readonly line: number | null;
   readonly field: "process" | "type" | "f" | "key" | "value" | "error" | "index" | "time" | null;
@@ -34,24 +34,24 @@ export interface HistoryFlaw {
 }
 
 /** The events and the flaws of a text, in the order of the lines. */
-export type EventStream = Iterable<HistoryEvent | HistoryFlaw>;
+export type EventStream = Iterable<HistoryEvent | HistoryError>;
 
 /** Takes a remark on a file that can be checked all the same. */
-export type Warn = (line: number, message: string) => void;
+export type WarningSink = (line: number, message: string) => void;
 
 /** The remark on a last line that was not written to its end. */
-export const CUT_SHORT = "the last line is cut short, and is left out";
+export const TRUNCATED_LINE = "the last line is cut short, and is left out";
 
-export function isFlaw(item: HistoryEvent | HistoryFlaw): item is HistoryFlaw {
+export function isHistoryError(item: HistoryEvent | HistoryError): item is HistoryError {
   return "message" in item;
 }
 
-export function flaw(line: number, field: HistoryFlaw["field"], message: string): HistoryFlaw {
+export function historyError(line: number, field: HistoryError["field"], message: string): HistoryError {
   return { line, field, message };
 }
 
 /** The name of a process, which is a whole number or a string; null: the value is neither. */
-export function processOf(value: Edn | null): string | null {
+export function processNameOf(value: Edn | null): string | null {
   if (value?.kind === "whole") return value.text;
   return value?.kind === "string" ? value.value : null;
 }
@@ -60,7 +60,7 @@ export function processOf(value: Edn | null): string | null {
  * Checks that the indexes of a history increase. If two files were joined, or the lines sorted in another way, the
  * verdict would be about something that never happened. Jepsen writes -1 for events that it has not numbered yet.
  */
-export class Indexes {
+export class IndexOrderCheck {
   #last: { readonly index: bigint; readonly line: number } | null = null;
 
   /** What is wrong if the index is not greater than the one before; else null. */
@@ -77,17 +77,17 @@ export class Indexes {
 }
 
 /** A value in a message: shortened, or `nothing` if it is left out. */
-export function shown(value: Edn | null, notation: Notation): string {
-  return value === null ? "nothing" : shortened(print(value, notation));
+export function formatValue(value: Edn | null, notation: Notation): string {
+  return value === null ? "nothing" : truncateTo(printEdn(value, notation));
 }
 
 /** The text, cut off if it is longer than this. */
-export function shortened(text: string, length = 60): string {
+export function truncateTo(text: string, length = 60): string {
   return text.length <= length ? text : `${text.slice(0, length - 3)}...`;
 }
 
 /** The name of a type or an operation in the notation of the file. */
-export function named(name: string, notation: Notation): string {
+export function formatName(name: string, notation: Notation): string {
   return notation === "edn" ? `:${name}` : JSON.stringify(name);
 }
 
@@ -101,6 +101,6 @@ export function isTransaction(value: Edn | null): boolean {
 }
 
 /** Says which types there are. */
-export function typeExpected(notation: Notation): string {
-  return `expected one of ${EVENT_TYPES.map((name) => named(name, notation)).join(", ")}`;
+export function eventTypeHint(notation: Notation): string {
+  return `expected one of ${EVENT_TYPES.map((name) => formatName(name, notation)).join(", ")}`;
 }

@@ -1,4 +1,4 @@
-import { type EventStream, type HistoryEvent, type HistoryFlaw, isFlaw } from "./events.ts";
+import { type EventStream, type HistoryError, type HistoryEvent, isHistoryError } from "./events.ts";
 
 /**
  * Whether the values of a history are `[key value]`, as `jepsen.independent` writes them. A read shows it: it is invoked
@@ -7,7 +7,7 @@ import { type EventStream, type HistoryEvent, type HistoryFlaw, isFlaw } from ".
 export function hasIndependentKeys(events: EventStream): boolean {
   let isCasOfPairs = false;
   for (const event of events) {
-    if (isFlaw(event) || event.type !== "invoke") continue;
+    if (isHistoryError(event) || event.type !== "invoke") continue;
     if (event.call !== null || event.key !== null || event.value?.kind !== "vector") return false;
     const [key, value, more] = event.value.items;
     if (key === undefined || value === undefined || more !== undefined) return false;
@@ -20,10 +20,10 @@ export function hasIndependentKeys(events: EventStream): boolean {
 
 /** Moves the keys of `[key value]` to where other histories have them. */
 export function* withKeys(events: EventStream): EventStream {
-  for (const event of events) yield isFlaw(event) ? event : withKey(event);
+  for (const event of events) yield isHistoryError(event) ? event : withKey(event);
 }
 
-function withKey(event: HistoryEvent): HistoryEvent | HistoryFlaw {
+function withKey(event: HistoryEvent): HistoryEvent | HistoryError {
   const { value } = event;
   const [key, held, more] = value?.kind === "vector" ? value.items : [];
   if (key !== undefined && held !== undefined && more === undefined) return { ...event, key, value: held };

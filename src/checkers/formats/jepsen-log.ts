@@ -1,31 +1,31 @@
 import { type Edn, EdnReader, EdnSyntaxError } from "./edn.ts";
 import {
-  CUT_SHORT,
   type EventStream,
-  flaw,
+  eventTypeHint,
+  type HistoryError,
   type HistoryEvent,
-  type HistoryFlaw,
+  historyError,
   isEventType,
-  isFlaw,
-  shortened,
-  typeExpected,
-  type Warn,
+  isHistoryError,
+  TRUNCATED_LINE,
+  truncateTo,
+  type WarningSink,
 } from "./events.ts";
-import { LOGGER, otherFormat } from "./lines.ts";
-import { cutLineOf, linesOf } from "./text.ts";
+import { JEPSEN_LOGGER, mixedFormatError } from "./lines.ts";
+import { forEachLine, unterminatedLine } from "./text.ts";
 
 const EXAMPLE = '"0 :invoke :write 3"';
 /** Process, type, operation, and the rest of the line: from its beginning, or after the prefix of a logger. */
 const BARE = /^\s*(\d+|:\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$/;
-const LOGGED = new RegExp(String.raw`^.*?${LOGGER.source}(\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$`);
+const LOGGED = new RegExp(String.raw`^.*?${JEPSEN_LOGGER.source}(\S+)\s+(:\S*)(?:\s+(\S+))?(?:\s+(.*))?$`);
 
 /** The beginning of an operation after its logger, which also logs other things. */
-const LOGGED_OPERATION = new RegExp(String.raw`${LOGGER.source}(?:\d+\b|\S+\s+:)`);
+const LOGGED_OPERATION = new RegExp(String.raw`${JEPSEN_LOGGER.source}(?:\d+\b|\S+\s+:)`);
 /** The beginning of an operation without a logger, even of one with a wrong process or type. */
 const BARE_OPERATION = /^(?:(?:\d+|:nemesis)\s+:|[^\s:{[(]\S*\s+:(?:invoke|ok|fail|info)\s+:)/;
 /** The first operation, and whether a logger wrote it. */
 const OPERATION = new RegExp(
-  String.raw`(${LOGGER.source})|^[ \t]*(?:\d+|:nemesis)[ \t]+:(?:invoke|ok|fail|info)\b`,
+  String.raw`(${JEPSEN_LOGGER.source})|^[ \t]*(?:\d+|:nemesis)[ \t]+:(?:invoke|ok|fail|info)\b`,
   "m",
 );
 
@@ -36,30 +36,30 @@ const OPERATION = new RegExp(
  * Lines of the nemesis are ignored. A whole `jepsen.log` has other lines, too, which are passed over; every operation
  * must be valid. An error may go on for several lines, up to the next operation.
  */
-export function* readJepsenLog(text: string, warn: Warn): EventStream {
+export function* readJepsenLog(text: string, warn: WarningSink): EventStream {
   const isWholeLog = OPERATION.exec(text)?.[1] !== undefined;
-  const cutLine = cutLineOf(text);
+  const cutLine = unterminatedLine(text);
   let isInError = false;
-  for (const { line, content } of linesOf(text)) {
+  for (const { line, content } of forEachLine(text)) {
     if (isWholeLog ? !LOGGED_OPERATION.test(content) : isInError && !BARE_OPERATION.test(content)) continue;
     const event = readLine(content, line);
     isInError =
-      event === null || (!isFlaw(event) && event.hasReason && (event.type === "fail" || event.type === "info"));
+      event === null || (!isHistoryError(event) && event.hasReason && (event.type === "fail" || event.type === "info"));
     if (event === null) continue;
     if (line !== cutLine) yield event;
-    else if (isFlaw(event) || event.type === "invoke") warn(line, CUT_SHORT);
+    else if (isHistoryError(event) || event.type === "invoke") warn(line, TRUNCATED_LINE);
     else yield completed(event, text, warn);
   }
 }
 
 /** The event on a last line without a line feed. Its value may be the beginning of that which its call has. */
-function completed(event: HistoryEvent, text: string, warn: Warn): HistoryEvent {
+function completed(event: HistoryEvent, text: string, warn: WarningSink): HistoryEvent {
   const { line, process, type, value } = event;
   if (type !== "ok" || value?.kind !== "whole") return event;
   const earlier = text.slice(0, text.lastIndexOf("\n")).split("\n").reverse();
   for (const content of earlier) {
     const call = new RegExp(`(^|\\s)${process}\\s+:invoke\\s`).test(content) ? readLine(content.trim(), line) : null;
-    if (call === null || isFlaw(call)) continue;
+    if (call === null || isHistoryError(call)) continue;
     if (call.value?.kind === "whole" && call.value.text.startsWith(value.text)) return { ...event, value: call.value };
     break;
   }
@@ -68,35 +68,36 @@ function completed(event: HistoryEvent, text: string, warn: Warn): HistoryEvent 
 }
 
 /** The event on a line, or what is wrong with it; null: it is the nemesis's. */
-function readLine(content: string, line: number): HistoryEvent | HistoryFlaw | null {
+function readLine(content: string, line: number): HistoryEvent | HistoryError | null {
   const match = BARE.exec(content) ?? LOGGED.exec(content);
   if (match === null)
-    return flaw(
+    return historyError(
       line,
       null,
-      otherFormat(content, "jepsen-log") ??
-        `expected an operation such as ${EXAMPLE}, not ${JSON.stringify(shortened(content))}`,
+      mixedFormatError(content, "jepsen-log") ??
+        `expected an operation such as ${EXAMPLE}, not ${JSON.stringify(truncateTo(content))}`,
     );
   const [, process = "", type = "", f = "", rest = ""] = match;
   if (process === ":nemesis") return null;
   const typeName = type.slice(1);
-  if (!isEventType(typeName)) return flaw(line, "type", `${typeExpected("edn")}, not ${shortened(type)}`);
+  if (!isEventType(typeName)) return historyError(line, "type", `${eventTypeHint("edn")}, not ${truncateTo(type)}`);
   if (!/^\d+$/.test(process))
-    return flaw(line, "process", `expected a whole number, or :nemesis, not ${shortened(process)}`);
+    return historyError(line, "process", `expected a whole number, or :nemesis, not ${truncateTo(process)}`);
   if (!/^:[^:]/.test(f))
-    return flaw(line, "f", `expected an operation such as :read, not ${f === "" ? "nothing" : shortened(f)}`);
+    return historyError(line, "f", `expected an operation such as :read, not ${f === "" ? "nothing" : truncateTo(f)}`);
   const reader = new EdnReader(rest, { line });
   let value: Edn | null;
   try {
     value = reader.next();
   } catch (error) {
-    if (error instanceof EdnSyntaxError) return flaw(line, "value", error.message);
+    if (error instanceof EdnSyntaxError) return historyError(line, "value", error.message);
     throw error;
   }
-  if (value === null) return flaw(line, "value", `expected a value, such as in ${EXAMPLE}, not the end of the line`);
+  if (value === null)
+    return historyError(line, "value", `expected a value, such as in ${EXAMPLE}, not the end of the line`);
   const reason = reader.rest().trim();
   if (reason !== "" && (typeName === "invoke" || typeName === "ok"))
-    return flaw(line, "value", `expected one value and then the end of the line, not ${shortened(reason)}`);
+    return historyError(line, "value", `expected one value and then the end of the line, not ${truncateTo(reason)}`);
   return {
     line,
     process: String(BigInt(process)),

@@ -1,24 +1,24 @@
 import { eventsOfRecord, recordFields } from "./call-records.ts";
-import { Clock } from "./clock.ts";
+import { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import {
-  CUT_SHORT,
   type EventStream,
-  flaw,
+  eventTypeHint,
+  formatValue,
+  type HistoryError,
   type HistoryEvent,
-  type HistoryFlaw,
-  Indexes,
+  historyError,
+  IndexOrderCheck,
   isEventType,
   isTransaction,
-  processOf,
-  shortened,
-  shown,
-  typeExpected,
-  type Warn,
+  processNameOf,
+  TRUNCATED_LINE,
+  truncateTo,
+  type WarningSink,
 } from "./events.ts";
 import { type JsonObject, jsonObjects, LONG_NUMBER } from "./json-objects.ts";
-import { otherFormat } from "./lines.ts";
-import { cutLineOf } from "./text.ts";
+import { mixedFormatError } from "./lines.ts";
+import { unterminatedLine } from "./text.ts";
 
 const EXAMPLE = '{"process":"c1","type":"invoke","f":"read"}';
 const TIMES = ["time", "timestamp", "ts"];
@@ -40,20 +40,20 @@ const TIMES = ["time", "timestamp", "ts"];
  *
  * Other fields are ignored. An object may also be a whole call, see {@link eventsOfRecord}.
  */
-export function* readJsonLines(text: string, warn: Warn): EventStream {
-  const indexes = new Indexes();
-  const clock = new Clock();
-  const cutLine = cutLineOf(text);
+export function* readJsonLines(text: string, warn: WarningSink): EventStream {
+  const indexes = new IndexOrderCheck();
+  const clock = new TimestampReader();
+  const cutLine = unterminatedLine(text);
   let records = 0;
   for (const object of jsonObjects(text)) {
     const { line, fields } = object;
     if (fields === null) {
-      if (line === cutLine && object.problem === null) warn(line, CUT_SHORT);
-      else yield flaw(line, null, notAnObject(object));
+      if (line === cutLine && object.problem === null) warn(line, TRUNCATED_LINE);
+      else yield historyError(line, null, notAnObject(object));
       continue;
     }
     if (object.repeated !== null) {
-      yield flaw(line, null, `expected each field once, not ${JSON.stringify(object.repeated)} again`);
+      yield historyError(line, null, `expected each field once, not ${JSON.stringify(object.repeated)} again`);
       continue;
     }
     if (fields["process"] === "nemesis") continue;
@@ -67,38 +67,42 @@ export function* readJsonLines(text: string, warn: Warn): EventStream {
 function notAnObject({ text, problem }: JsonObject): string {
   const because = problem === "" ? "" : ` (${(problem ?? "it has no end").replaceAll(LONG_NUMBER, "")})`;
   return (
-    otherFormat(text, "json-lines") ??
-    `expected a JSON object such as ${EXAMPLE}, not ${JSON.stringify(shortened(text.trim()))}${because}`
+    mixedFormatError(text, "json-lines") ??
+    `expected a JSON object such as ${EXAMPLE}, not ${JSON.stringify(truncateTo(text.trim()))}${because}`
   );
 }
 
 function readObject(
   object: Readonly<Record<string, unknown>>,
   line: number,
-  indexes: Indexes,
-  clock: Clock,
-): readonly (HistoryEvent | HistoryFlaw)[] {
-  const flaws: HistoryFlaw[] = [];
+  indexes: IndexOrderCheck,
+  clock: TimestampReader,
+): readonly (HistoryEvent | HistoryError)[] {
+  const flaws: HistoryError[] = [];
   const index = fieldOf(object, "index", line);
   const disorder = indexes.breach(index, line);
-  if (disorder !== null) flaws.push(flaw(line, "index", disorder));
+  if (disorder !== null) flaws.push(historyError(line, "index", disorder));
   const process = fieldOf(object, "process", line);
-  const name = processOf(process);
+  const name = processNameOf(process);
   if (name === null)
-    flaws.push(flaw(line, "process", `expected a string or a whole number, not ${shown(process, "json")}`));
+    flaws.push(
+      historyError(line, "process", `expected a string or a whole number, not ${formatValue(process, "json")}`),
+    );
   const { type } = object;
   const value = fieldOf(object, "value", line);
   const f = object["f"] ?? (isTransaction(value) ? "txn" : null);
   if (!isEventType(type))
-    flaws.push(flaw(line, "type", `${typeExpected("json")}, not ${shown(fieldOf(object, "type", line), "json")}`));
+    flaws.push(
+      historyError(line, "type", `${eventTypeHint("json")}, not ${formatValue(fieldOf(object, "type", line), "json")}`),
+    );
   if (typeof f !== "string") {
-    const found = shown(fieldOf(object, "f", line), "json");
-    flaws.push(flaw(line, "f", `expected the name of an operation, such as "read", not ${found}`));
+    const found = formatValue(fieldOf(object, "f", line), "json");
+    flaws.push(historyError(line, "f", `expected the name of an operation, such as "read", not ${found}`));
   }
   const { error } = object;
   const hasReason = error !== undefined && error !== null;
   if (hasReason && (type === "invoke" || type === "ok"))
-    flaws.push(flaw(line, "error", "expected only where type is fail or info"));
+    flaws.push(historyError(line, "error", "expected only where type is fail or info"));
   if (flaws.length > 0 || name === null || typeof f !== "string" || !isEventType(type)) return flaws;
   const key = fieldOf(object, "key", line);
   const time = index === null ? clock.at(object[TIMES.find((known) => known in object) ?? "time"]) : null;

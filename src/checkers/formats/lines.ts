@@ -14,20 +14,20 @@ const NAMES: Readonly<Record<HistoryFormat, string>> = {
  * The logger of Jepsen's operations, up to its message: `jepsen.util`, and `jepsen.print` in newer versions. Settings and
  * stack traces have these names too, as parts of longer ones.
  */
-export const LOGGER = /\bjepsen\.(?:util|print)(?:[ \t]+-|:)?[ \t]+/;
+export const JEPSEN_LOGGER = /\bjepsen\.(?:util|print)(?:[ \t]+-|:)?[ \t]+/;
 
 /** The format that a text seems to have by its beginning, or null. */
-export function formatOf(text: string): HistoryFormat | null {
+export function detectFormat(text: string): HistoryFormat | null {
   if (/^[\s[(]*\{/.test(text)) return /^[\s[]*\{\s*["}]/.test(text) ? "json-lines" : "edn";
   const line = /.*/.exec(text)![0];
-  if (LOGGER.test(line) || /^\s*(\d+|:nemesis)\s+:/.test(line)) return "jepsen-log";
+  if (JEPSEN_LOGGER.test(line) || /^\s*(\d+|:nemesis)\s+:/.test(line)) return "jepsen-log";
   if (/^\s*([[(;,]|#[_{A-Za-z])/.test(line)) return "edn";
   return isCsvHeader(line) ? "csv" : null;
 }
 
 /** What is wrong with a line that seems to have another format than its file; else null. */
-export function otherFormat(line: string, format: HistoryFormat): string | null {
-  const looks = formatOf(line);
+export function mixedFormatError(line: string, format: HistoryFormat): string | null {
+  const looks = detectFormat(line);
   return looks === null || looks === format
     ? null
     : `expected ${NAMES[format]}, as in the lines before, not ${NAMES[looks]}: a file has one format`;

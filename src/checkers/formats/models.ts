@@ -1,12 +1,12 @@
-import { MODELS } from "./cell-operations.ts";
+import { REGISTER_MODELS } from "./cell-operations.ts";
 import { COLLECTIONS } from "./collections.ts";
 
 /** The operations of each model, by the names that users give. */
 const OPERATIONS = {
-  register: Object.keys(MODELS.register.deeds),
-  "cas-register": Object.keys(MODELS["cas-register"].deeds),
-  kv: Object.keys(MODELS.kv.deeds),
-  mutex: Object.keys(MODELS.mutex.deeds),
+  register: Object.keys(REGISTER_MODELS.register.deeds),
+  "cas-register": Object.keys(REGISTER_MODELS["cas-register"].deeds),
+  kv: Object.keys(REGISTER_MODELS.kv.deeds),
+  mutex: Object.keys(REGISTER_MODELS.mutex.deeds),
   ...COLLECTIONS,
   txn: ["txn"],
   etcd: ["txn", "range", "leasegrant", "leaserevoke", "compact", "defragment"],
@@ -17,7 +17,7 @@ export type ModelName = keyof typeof OPERATIONS;
 export const MODEL_NAMES = Object.keys(OPERATIONS) as readonly ModelName[];
 
 /** The models that have all of these operations. */
-export function modelsWith(fs: Iterable<string>): readonly ModelName[] {
+export function modelsSupporting(fs: Iterable<string>): readonly ModelName[] {
   const names = [...fs];
   return MODEL_NAMES.filter((name) => names.every((f) => (OPERATIONS[name] as readonly string[]).includes(f)));
 }

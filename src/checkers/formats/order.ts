@@ -1,10 +1,10 @@
-import { type EventStream, flaw, type HistoryEvent, type HistoryFlaw, isFlaw } from "./events.ts";
+import { type EventStream, type HistoryError, type HistoryEvent, historyError, isHistoryError } from "./events.ts";
 
 /**
  * How events with the same time are ordered: `sequential` keeps the calls of a process apart; `overlapping` lets all
  * calls overlap that may have. The truth is somewhere between.
  */
-export type Ties = "sequential" | "overlapping";
+export type TieBreak = "sequential" | "overlapping";
 
 /** How many events are read between two calls of `onProgress`. */
 const EVENTS_UNASKED = 1 << 13;
@@ -19,7 +19,7 @@ export function* untilTimeGoesBack(
   let count = 0;
   for (const event of events) {
     if (++count % EVENTS_UNASKED === 0) onProgress();
-    if (!isFlaw(event) && event.time !== null) {
+    if (!isHistoryError(event) && event.time !== null) {
       if (event.time < last) {
         found.timeGoesBack = true;
         return;
@@ -31,18 +31,21 @@ export function* untilTimeGoesBack(
 }
 
 /** Puts events in the order of their times. */
-export function byTime(
+export function sortByTime(
   stream: EventStream,
-  ties: Ties,
+  ties: TieBreak,
   onProgress: () => void,
-): { readonly events: readonly (HistoryEvent | HistoryFlaw)[]; readonly tied: boolean } {
+): { readonly events: readonly (HistoryEvent | HistoryError)[]; readonly tied: boolean } {
   const events: HistoryEvent[] = [];
-  const flaws: HistoryFlaw[] = [];
+  const flaws: HistoryError[] = [];
   for (const event of stream) {
     if ((events.length + 1) % EVENTS_UNASKED === 0) onProgress();
-    if (isFlaw(event)) flaws.push(event);
+    if (isHistoryError(event)) flaws.push(event);
     else if (event.time !== null) events.push(event);
-    else flaws.push(flaw(event.line, "time", "expected a time, as on other lines: they are not in the order of time"));
+    else
+      flaws.push(
+        historyError(event.line, "time", "expected a time, as on other lines: they are not in the order of time"),
+      );
   }
   events.sort((a, b) => a.time! - b.time!);
   const ordered: HistoryEvent[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { modelsWith } from "./models.ts";
+import { modelsSupporting } from "./models.ts";
 import { type ReadOptions, readHistory, type SearchModelName } from "./read.ts";
 import { operationNames } from "./source.ts";
 
@@ -306,9 +306,9 @@ INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
 
   test("the models that fit", () => {
     expect(operationNames(new TextEncoder().encode(LOG))).toEqual(["read", "write", "cas"]);
-    expect(modelsWith(["read"])).toEqual(["register", "cas-register", "set"]);
-    expect(modelsWith(["read", "cas"])).toEqual(["cas-register"]);
-    expect(modelsWith(["get", "read"])).toEqual([]);
+    expect(modelsSupporting(["read"])).toEqual(["register", "cas-register", "set"]);
+    expect(modelsSupporting(["read", "cas"])).toEqual(["cas-register"]);
+    expect(modelsSupporting(["get", "read"])).toEqual([]);
   });
 });
 

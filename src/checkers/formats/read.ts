@@ -1,11 +1,11 @@
 import type { Call, SequentialModel } from "../history.ts";
 import type { RecordedCall } from "./calls.ts";
-import { CellReader, MODELS, type RegisterModelName } from "./cell-operations.ts";
+import { REGISTER_MODELS, type RegisterModelName, RegisterReader } from "./cell-operations.ts";
 import { type Edn, EdnReader, type Notation } from "./edn.ts";
 import { EtcdReader } from "./etcd-operations.ts";
-import type { HistoryFlaw } from "./events.ts";
+import type { HistoryError } from "./events.ts";
 import { ednOf } from "./json-lines.ts";
-import { type FlawedHistory, READING_OPTIONS, type ReadCalls, type ReadingOptions, readCalls } from "./source.ts";
+import { type InvalidHistory, type ParsedCalls, READING_OPTIONS, type ReadingOptions, readCalls } from "./source.ts";
 import { TransactionReader } from "./transactions.ts";
 
 /** The models whose histories are searched for an order that explains the answers. */
@@ -26,7 +26,7 @@ const READ_OPTIONS: ReadOptions = { ...READING_OPTIONS, initial: null, strictCas
 
 /** Turns calls into operations of a model. */
 export interface OperationReader<State, Op> {
-  readonly flaws: readonly HistoryFlaw[];
+  readonly flaws: readonly HistoryError[];
   /**
    * The operation; null: the call says nothing about the model's object, because it had no effect, or was a read without
    * an answer. Null may also mean that `flaws` has grown.
@@ -41,7 +41,8 @@ export interface OperationReader<State, Op> {
 }
 
 /** A history without flaws. */
-export interface ReadHistory<State = unknown, Op = unknown> extends Omit<ReadCalls<unknown>, "visitor" | "notation"> {
+export interface ParsedHistory<State = unknown, Op = unknown>
+  extends Omit<ParsedCalls<unknown>, "visitor" | "notation"> {
   readonly model: SequentialModel<State, Op>;
   /** The calls to be checked, in the order of their invocations. */
   readonly calls: readonly Call<Op>[];
@@ -54,16 +55,16 @@ export function readHistory(
   bytes: Uint8Array,
   model: SearchModelName,
   given: Partial<ReadOptions> = {},
-): ReadHistory | FlawedHistory {
+): ParsedHistory | InvalidHistory {
   const options = { ...READ_OPTIONS, ...given };
   const read = readCalls(bytes, options, (notation) => {
-    const initial = options.initial === null ? null : givenValue(options.initial, notation);
+    const initial = options.initial === null ? null : parseGivenValue(options.initial, notation);
     const reader =
       model === "etcd"
         ? new EtcdReader()
         : model === "txn"
           ? new TransactionReader(notation, initial)
-          : new CellReader(MODELS[model], notation, options.strictCas, initial);
+          : new RegisterReader(REGISTER_MODELS[model], notation, options.strictCas, initial);
     return new Calls(reader as OperationReader<unknown, unknown>);
   });
   if (read.kind === "flawed") return read;
@@ -81,7 +82,7 @@ class Calls<State, Op> {
     this.reader = reader;
   }
 
-  get flaws(): readonly HistoryFlaw[] {
+  get flaws(): readonly HistoryError[] {
     return this.reader.flaws;
   }
 
@@ -98,7 +99,7 @@ class Calls<State, Op> {
 }
 
 /** A value as the user writes it on the command line: in the notation of the file, or any other text for itself. */
-export function givenValue(text: string, notation: Notation): Edn {
+export function parseGivenValue(text: string, notation: Notation): Edn {
   try {
     if (notation === "json" && !/^-?\d+$/.test(text)) return ednOf(JSON.parse(text), 1);
     const reader = new EdnReader(text);

@@ -2,13 +2,13 @@ import { type CallCounts, joinCalls, type RecordedCall } from "./calls.ts";
 import { readCsv } from "./csv.ts";
 import type { Notation } from "./edn.ts";
 import { readEdnHistory } from "./edn-history.ts";
-import { type EventStream, type HistoryFlaw, isFlaw, shortened, type Warn } from "./events.ts";
+import { type EventStream, type HistoryError, isHistoryError, truncateTo, type WarningSink } from "./events.ts";
 import { hasIndependentKeys, withKeys } from "./independent.ts";
 import { readJepsenLog } from "./jepsen-log.ts";
 import { readJsonLines } from "./json-lines.ts";
-import { formatOf, type HistoryFormat, LOGGER } from "./lines.ts";
-import { byTime, type Ties, untilTimeGoesBack } from "./order.ts";
-import { decode, decodeLeniently } from "./text.ts";
+import { detectFormat, type HistoryFormat, JEPSEN_LOGGER } from "./lines.ts";
+import { sortByTime, type TieBreak, untilTimeGoesBack } from "./order.ts";
+import { decodeLeniently, decodeText } from "./text.ts";
 
 /** How much of a file shows its format. */
 const BEGINNING = 2_000;
@@ -21,7 +21,7 @@ export interface HistoryWarning {
 
 /** How to read the events of a file. */
 export interface ReadingOptions {
-  readonly ties: Ties;
+  readonly ties: TieBreak;
   /** Called now and then. What it throws ends the reading. */
   readonly onProgress: () => void;
 }
@@ -30,27 +30,27 @@ export const READING_OPTIONS: ReadingOptions = { ties: "sequential", onProgress:
 
 /** What is made of the calls of a history. */
 export interface CallVisitor {
-  readonly flaws: readonly HistoryFlaw[];
+  readonly flaws: readonly HistoryError[];
   /** Takes the calls in the order of their answers; those without one come last. */
   visit(call: RecordedCall): void;
 }
 
 /** A history without flaws. */
-export interface ReadCalls<Visitor> extends Omit<CallCounts, "flaws" | "open"> {
+export interface ParsedCalls<Visitor> extends Omit<CallCounts, "flaws" | "open"> {
   readonly kind: "read";
   readonly format: HistoryFormat;
   readonly notation: Notation;
   /** Has taken all calls. */
   readonly visitor: Visitor;
-  /** Whether the order depends on events that have the same time: see {@link Ties}. */
+  /** Whether the order depends on events that have the same time: see {@link TieBreak}. */
   readonly tied: boolean;
   readonly warnings: readonly HistoryWarning[];
 }
 
 /** The flaws of a history, in the order of its lines. Such a history gets no verdict. */
-export interface FlawedHistory {
+export interface InvalidHistory {
   readonly kind: "flawed";
-  readonly flaws: readonly HistoryFlaw[];
+  readonly flaws: readonly HistoryError[];
 }
 
 const READERS = {
@@ -58,7 +58,7 @@ const READERS = {
   edn: readEdnHistory,
   "json-lines": readJsonLines,
   csv: readCsv,
-} satisfies Record<HistoryFormat, (text: string, warn: Warn) => EventStream>;
+} satisfies Record<HistoryFormat, (text: string, warn: WarningSink) => EventStream>;
 
 /**
  * Reads the calls in a file. Its beginning shows the format, and every line must be valid. Events are in the order of
@@ -68,12 +68,12 @@ export function readCalls<Visitor extends CallVisitor>(
   bytes: Uint8Array,
   { ties, onProgress }: ReadingOptions,
   begin: (notation: Notation) => Visitor,
-): ReadCalls<Visitor> | FlawedHistory {
+): ParsedCalls<Visitor> | InvalidHistory {
   const source = sourceOf(bytes);
   if ("message" in source) return flawed([source]);
   const { format, notation, events } = source;
   let warnings: HistoryWarning[] = [];
-  const warn: Warn = (line, message) => warnings.push({ line, message });
+  const warn: WarningSink = (line, message) => warnings.push({ line, message });
   const found = { timeGoesBack: false };
   let tied = false;
   let visitor = begin(notation);
@@ -81,7 +81,7 @@ export function readCalls<Visitor extends CallVisitor>(
   if (found.timeGoesBack) {
     warnings = [];
     visitor = begin(notation);
-    const ordered = byTime(events(warn), ties, onProgress);
+    const ordered = sortByTime(events(warn), ties, onProgress);
     tied = ordered.tied;
     counts = joinCalls(ordered.events, notation, (call) => visitor.visit(call));
   }
@@ -100,12 +100,12 @@ export function readCalls<Visitor extends CallVisitor>(
 interface Source {
   readonly format: HistoryFormat;
   readonly notation: Notation;
-  readonly events: (warn: Warn) => EventStream;
+  readonly events: (warn: WarningSink) => EventStream;
 }
 
 /** The events of a file, which can be read again and again, or why there are none. */
-function sourceOf(bytes: Uint8Array): Source | HistoryFlaw {
-  const text = decode(bytes);
+function sourceOf(bytes: Uint8Array): Source | HistoryError {
+  const text = decodeText(bytes);
   if (typeof text === "string") return sourceOfText(text);
   const { line } = text;
   const lenient = decodeLeniently(bytes);
@@ -120,19 +120,19 @@ function sourceOf(bytes: Uint8Array): Source | HistoryFlaw {
   };
 }
 
-function sourceOfText(text: string): Source | HistoryFlaw {
+function sourceOfText(text: string): Source | HistoryError {
   const first = /\S/.exec(text);
   if (first === null)
     return { line: null, field: null, message: "expected the operations of a history, not an empty file" };
   const beginning = text.slice(first.index, first.index + BEGINNING);
-  const format = formatOf(beginning) ?? (LOGGER.test(text) ? "jepsen-log" : null);
+  const format = detectFormat(beginning) ?? (JEPSEN_LOGGER.test(text) ? "jepsen-log" : null);
   if (format === null)
     return {
       line: text.slice(0, first.index).split("\n").length,
       field: null,
-      message: `expected the first line of a history: of a Jepsen log ("0 :invoke :read nil"), in EDN ({:process 0, :type :invoke, …}) or in JSON ({"process":"c1","type":"invoke",…}), or a table with the columns client, op, key, value, start and end, not ${JSON.stringify(shortened(/.*/.exec(beginning)![0]))}`,
+      message: `expected the first line of a history: of a Jepsen log ("0 :invoke :read nil"), in EDN ({:process 0, :type :invoke, …}) or in JSON ({"process":"c1","type":"invoke",…}), or a table with the columns client, op, key, value, start and end, not ${JSON.stringify(truncateTo(/.*/.exec(beginning)![0]))}`,
     };
-  const read = (warn: Warn) => READERS[format](text, warn);
+  const read = (warn: WarningSink) => READERS[format](text, warn);
   const isKeyed = hasIndependentKeys(read(() => undefined));
   const notation = format === "json-lines" || format === "csv" ? "json" : "edn";
   return { format, notation, events: isKeyed ? (warn) => withKeys(read(warn)) : read };
@@ -143,10 +143,10 @@ export function operationNames(bytes: Uint8Array): readonly string[] {
   const source = sourceOf(bytes);
   if ("message" in source) return [];
   const names = new Set<string>();
-  for (const event of source.events(() => undefined)) if (!isFlaw(event)) names.add(event.f);
+  for (const event of source.events(() => undefined)) if (!isHistoryError(event)) names.add(event.f);
   return [...names];
 }
 
-function flawed(flaws: readonly HistoryFlaw[]): FlawedHistory {
+function flawed(flaws: readonly HistoryError[]): InvalidHistory {
   return { kind: "flawed", flaws: [...flaws].sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
 }

@@ -1,7 +1,7 @@
-import type { HistoryFlaw } from "./events.ts";
+import type { HistoryError } from "./events.ts";
 
 /** The text of a file, or why it is none. It is UTF-8, or UTF-16 with a byte-order mark, as Windows PowerShell writes. */
-export function decode(bytes: Uint8Array): string | HistoryFlaw {
+export function decodeText(bytes: Uint8Array): string | HistoryError {
   const [first, second] = bytes;
   const isUtf16 = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
   const decoder = new TextDecoder(isUtf16 ? (first === 0xff ? "utf-16le" : "utf-16be") : "utf-8", { fatal: true });
@@ -65,12 +65,12 @@ function withLineFeeds(text: string): string {
   return text.includes("\n") ? text : text.replaceAll("\r", "\n");
 }
 
-function notText(line: number | null): HistoryFlaw {
+function notText(line: number | null): HistoryError {
   return { line, field: null, message: "expected text in UTF-8 or UTF-16, not other bytes" };
 }
 
 /** Visits the lines of a text, without the white space around them. Empty ones are left out. */
-export function* linesOf(text: string): Generator<{ readonly line: number; readonly content: string }> {
+export function* forEachLine(text: string): Generator<{ readonly line: number; readonly content: string }> {
   for (let [line, from] = [1, 0]; from < text.length; line++) {
     const feed = text.indexOf("\n", from);
     const end = feed < 0 ? text.length : feed;
@@ -81,7 +81,7 @@ export function* linesOf(text: string): Generator<{ readonly line: number; reado
 }
 
 /** The number of the last line if it has no line feed, so that it may be cut short; otherwise 0. */
-export function cutLineOf(text: string): number {
+export function unterminatedLine(text: string): number {
   if (text.endsWith("\n")) return 0;
   let line = 1;
   for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) line++;

@@ -1,11 +1,11 @@
 import type { SequentialModel } from "../history.ts";
 import { type TransactionOp, transactionModel } from "../models/transactions.ts";
-import { type Outcome, TransactionLog } from "../transactions/log.ts";
+import { TransactionLog, type TransactionOutcome } from "../transactions/log.ts";
 import type { RecordedCall } from "./calls.ts";
-import { type Edn, type Notation, print } from "./edn.ts";
-import { flaw, type HistoryFlaw, shown } from "./events.ts";
+import { type Edn, type Notation, printEdn } from "./edn.ts";
+import { formatValue, type HistoryError, historyError } from "./events.ts";
 
-const OUTCOMES: Readonly<Record<string, Outcome>> = { ok: "committed", fail: "aborted", info: "unknown" };
+const OUTCOMES: Readonly<Record<string, TransactionOutcome>> = { ok: "committed", fail: "aborted", info: "unknown" };
 const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
   r: "read",
   read: "read",
@@ -19,7 +19,7 @@ const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
  * What was read stands in the answer.
  */
 export class TransactionCalls {
-  readonly flaws: HistoryFlaw[] = [];
+  readonly flaws: HistoryError[] = [];
   readonly log = new TransactionLog();
   readonly #notation: Notation;
   readonly #initial: string | number | null;
@@ -50,7 +50,7 @@ export class TransactionCalls {
       this.#hasRegisters ||= kind === "write";
     }
     if (this.#hasRegisters && this.log.hasLists)
-      this.flaws.push(flaw(completion.line, "value", "expected registers or lists in a history, not both"));
+      this.flaws.push(historyError(completion.line, "value", "expected registers or lists in a history, not both"));
   }
 
   #isInitial(value: Edn): boolean {
@@ -59,19 +59,19 @@ export class TransactionCalls {
 
   /** Small numbers stand for themselves, because they need less memory than text. */
   #valueOf(value: Edn): string | number {
-    return value.kind === "whole" && value.text.length < 10 ? Number(value.text) : print(value, this.#notation);
+    return value.kind === "whole" && value.text.length < 10 ? Number(value.text) : printEdn(value, this.#notation);
   }
 }
 
 /** Reads transactions as operations on one object, the whole store. */
 export class TransactionReader {
-  readonly flaws: HistoryFlaw[] = [];
+  readonly flaws: HistoryError[] = [];
   readonly #notation: Notation;
   readonly #initial: string | null;
 
   constructor(notation: Notation, initial: Edn | null) {
     this.#notation = notation;
-    this.#initial = initial === null ? null : print(initial, notation);
+    this.#initial = initial === null ? null : printEdn(initial, notation);
   }
 
   model(): SequentialModel<ReadonlyMap<string, string>, TransactionOp> {
@@ -84,7 +84,7 @@ export class TransactionReader {
     const isAnswered = call.completion.type === "ok";
     return operations.map(({ kind, key, value }) => {
       const isNothing = value.kind === "nil" || (value.kind === "vector" && value.items.length === 0);
-      const text = kind !== "append" && isNothing ? null : print(value, this.#notation);
+      const text = kind !== "append" && isNothing ? null : printEdn(value, this.#notation);
       return { kind, key, value: kind === "read" && !isAnswered ? undefined : text };
     });
   }
@@ -100,11 +100,11 @@ interface RecordedOperation {
 function operationsOf(
   { invocation, completion }: RecordedCall,
   notation: Notation,
-  flaws: HistoryFlaw[],
+  flaws: HistoryError[],
 ): readonly RecordedOperation[] {
   const { value, line } = completion.type === "ok" && completion.value !== null ? completion : invocation;
   const wrong = (expected: string, found: Edn | null) => {
-    flaws.push(flaw(line, "value", `expected ${expected}, not ${shown(found, notation)}`));
+    flaws.push(historyError(line, "value", `expected ${expected}, not ${formatValue(found, notation)}`));
     return [];
   };
   if (value?.kind !== "vector" && value?.kind !== "list")
@@ -115,6 +115,6 @@ function operationsOf(
     const kind = Object.hasOwn(KINDS, name) ? KINDS[name]! : null;
     if (kind === null || key === undefined || more !== undefined || (kind !== "read" && found === undefined))
       return wrong("an operation such as [:r :x nil], [:w :x 1] or [:append :x 1]", operation);
-    return [{ kind, key: print(key, notation), value: found ?? { line, kind: "nil" } }];
+    return [{ kind, key: printEdn(key, notation), value: found ?? { line, kind: "nil" } }];
   });
 }

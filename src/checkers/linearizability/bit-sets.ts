@@ -1,10 +1,10 @@
 /** A set of numbers below this fits into the bits of one number. */
-export const NARROW = 32;
+export const INLINE_BITS = 32;
 
 /**
  * Represents each set of small numbers by one number. The empty set is 0, and equal sets have equal numbers.
  *
- * If all elements are below {@link NARROW}, the number has the elements as bits. Otherwise it is the index of a row of
+ * If all elements are below {@link INLINE_BITS}, the number has the elements as bits. Otherwise it is the index of a row of
  * bits that is stored here, once for each distinct set.
  */
 export class BitSets {
@@ -17,7 +17,7 @@ export class BitSets {
 
   /**
    * @param size All elements are below this.
-   * @param narrow Up to this size, a number has the elements as bits. At most {@link NARROW}; tests use less.
+   * @param narrow Up to this size, a number has the elements as bits. At most {@link INLINE_BITS}; tests use less.
    */
   constructor(size: number, narrow: number) {
     this.narrow = size <= narrow;

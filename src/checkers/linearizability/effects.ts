@@ -1,4 +1,4 @@
-import type { Effect } from "../history.ts";
+import type { OperationEffect } from "../history.ts";
 
 /** Effects as numbers. From {@link TOTAL} on an operation is possible in every state. */
 export const OTHER = 0;
@@ -6,7 +6,7 @@ export const READS = 1;
 export const TOTAL = 2;
 export const OVERWRITES = 3;
 
-export const EFFECTS: Readonly<Record<Effect, number>> = {
+export const EFFECTS: Readonly<Record<OperationEffect, number>> = {
   other: OTHER,
   reads: READS,
   total: TOTAL,

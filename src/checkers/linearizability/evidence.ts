@@ -1,6 +1,6 @@
 import type { Call, LinearizabilityEvidence, SequentialModel } from "../history.ts";
 import { OVERWRITES, READS, TOTAL } from "./effects.ts";
-import type { Problem } from "./problem.ts";
+import type { IndexedPartition } from "./problem.ts";
 import { SEEN, UNSEEN } from "./search.ts";
 
 /**
@@ -9,10 +9,10 @@ import { SEEN, UNSEEN } from "./search.ts";
  * @param choices The calls that took effect, without reads, which take effect as soon as they can: see `search.ts`.
  * @param refuted A call that fits into no linearization, and the state that it needs. It may be further ahead.
  */
-export function evidenceOf<State, Op>(
+export function buildEvidence<State, Op>(
   model: SequentialModel<State, Op>,
   calls: readonly Call<Op>[],
-  problem: Problem,
+  problem: IndexedPartition,
   choices: readonly number[],
   refuted: { readonly rank: number; readonly state: unknown } | null,
 ): LinearizabilityEvidence<Op> {
@@ -51,7 +51,7 @@ function noRoom<State, Op>(model: SequentialModel<State, Op>, state: unknown): s
 function orderOf<State, Op>(
   model: SequentialModel<State, Op>,
   calls: readonly Call<Op>[],
-  problem: Problem,
+  problem: IndexedPartition,
   choices: readonly number[],
 ): { done: Uint8Array; order: number[] } {
   const { ranks, callOf, opOf, opEffects, reads, readStart, strayCallOf, strayOpOf, updates, updateStart } = problem;

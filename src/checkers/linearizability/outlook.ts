@@ -1,8 +1,8 @@
 import type { SequentialModel } from "../history.ts";
 import type { BitSets } from "./bit-sets.ts";
 import { OVERWRITES, READS } from "./effects.ts";
-import type { Problem } from "./problem.ts";
-import type { Transitions } from "./transitions.ts";
+import type { IndexedPartition } from "./problem.ts";
+import type { TransitionCache } from "./transitions.ts";
 
 /** How many of the next calls that need a certain state are checked. */
 const AHEAD = 24;
@@ -14,10 +14,10 @@ const NONE = 0x7fffffff;
  * Finds configurations that lead nowhere: a later call needs another state than the present one, and no remaining call
  * can make it. The model says what operations need and make.
  */
-export class Outlook {
+export class Lookahead {
   private readonly model: SequentialModel<unknown, unknown>;
-  private readonly problem: Problem;
-  private readonly transitions: Transitions;
+  private readonly problem: IndexedPartition;
+  private readonly transitions: TransitionCache;
   private readonly windows: BitSets;
   private readonly strays: BitSets;
   /** By operation: the number of the state that it needs, or -1. */
@@ -35,8 +35,8 @@ export class Outlook {
 
   constructor(
     model: SequentialModel<unknown, unknown>,
-    problem: Problem,
-    transitions: Transitions,
+    problem: IndexedPartition,
+    transitions: TransitionCache,
     windows: BitSets,
     strays: BitSets,
   ) {

@@ -1,5 +1,5 @@
 import type { Call, SequentialModel } from "../history.ts";
-import { NARROW } from "./bit-sets.ts";
+import { INLINE_BITS } from "./bit-sets.ts";
 import { EFFECTS, OVERWRITES, READS, TOTAL } from "./effects.ts";
 import type { PartitionEvents } from "./timeline.ts";
 
@@ -12,7 +12,7 @@ import type { PartitionEvents } from "./timeline.ts";
  *   are *open*, and each of these has its own *slot*.
  * - Calls without an answer are *strays*. They are numbered in the order of their invocations.
  */
-export interface Problem {
+export interface IndexedPartition {
   readonly key: string | null;
   /** How many calls were answered. */
   readonly ranks: number;
@@ -52,11 +52,11 @@ export interface Problem {
 }
 
 /** Numbers the calls of a partition. */
-export function problemOf<State, Op>(
+export function indexPartition<State, Op>(
   model: SequentialModel<State, Op>,
   calls: readonly Call<Op>[],
   { key, events, ranks: rankOfEvent, answers: ranks }: PartitionEvents,
-): Problem {
+): IndexedPartition {
   const { ops, opOfEvent, opEffects } = numberOps(model, calls, events);
   const sizes = sizesOf(events, rankOfEvent, opOfEvent, opEffects);
   const strays = events.length - 2 * ranks;
@@ -121,7 +121,7 @@ export function problemOf<State, Op>(
     let modifiers = modifyingStrays;
     for (const open of openUpdates) {
       const op = opOf[open]!;
-      if (opEffects[op]! >= TOTAL && slotOf[open]! < NARROW) total |= 1 << slotOf[open]!;
+      if (opEffects[op]! >= TOTAL && slotOf[open]! < INLINE_BITS) total |= 1 << slotOf[open]!;
       if (opEffects[op]! < OVERWRITES) modifiers++;
       twins[updatesEnd] = twinRank[op] === rank ? twinPlace[op]! : -1;
       twinRank[op] = rank;

@@ -1,11 +1,11 @@
 import type { SequentialModel } from "../history.ts";
-import { BitSets, NARROW } from "./bit-sets.ts";
+import { BitSets, INLINE_BITS } from "./bit-sets.ts";
 import { OVERWRITES, READS, TOTAL } from "./effects.ts";
 import type { MemoryBudget } from "./memory.ts";
-import { Outlook } from "./outlook.ts";
-import type { Problem } from "./problem.ts";
-import { ILLEGAL, Transitions } from "./transitions.ts";
-import { DOMINATED, FULL, Visited } from "./visited.ts";
+import { Lookahead } from "./outlook.ts";
+import type { IndexedPartition } from "./problem.ts";
+import { ILLEGAL, TransitionCache } from "./transitions.ts";
+import { DOMINATED, FULL, VisitedSet } from "./visited.ts";
 
 /** The result of a search so far. */
 export type SearchProgress = "running" | "linearizable" | "notLinearizable" | "outOfMemory";
@@ -44,13 +44,13 @@ const NO_MEMORY = 3;
 
 /** Tuning of a search. Tests use other values. */
 export interface SearchOptions {
-  /** Sets of up to this size are stored as bits. At most {@link NARROW}; tests use less. */
+  /** Sets of up to this size are stored as bits. At most {@link INLINE_BITS}; tests use less. */
   readonly narrow: number;
   /** After so many dead ends, the search looks ahead. Before that, it would not be worth the cost. */
   readonly deadEndsEasy: number;
 }
 
-export const SEARCH_OPTIONS: SearchOptions = { narrow: NARROW, deadEndsEasy: 512 };
+export const SEARCH_OPTIONS: SearchOptions = { narrow: INLINE_BITS, deadEndsEasy: 512 };
 
 /** A cursor after all successors. */
 const END = 0x7fffffff;
@@ -82,7 +82,7 @@ const TURN_ALL = 4;
  * - **A stray need not take effect.** The search skips strays that neither change the state nor make a call free. It
  *   also skips a call after a stray if that call leads to the same state without the stray.
  * - **Fewer used calls are better.** Configurations that differ only in strays and used calls are searched once
- *   ({@link Visited}).
+ *   ({@link VisitedSet}).
  * - **Among calls with equal operations, the one that was answered first takes effect first**; among strays, the one
  *   that was invoked first. In any linearization, the two could change places.
  *
@@ -90,16 +90,16 @@ const TURN_ALL = 4;
  * linearization, the search finds one, by induction on the number of calls left.
  */
 export class LinearizabilitySearch {
-  readonly problem: Problem;
+  readonly problem: IndexedPartition;
   private readonly model: SequentialModel<unknown, unknown>;
-  private readonly transitions: Transitions;
+  private readonly transitions: TransitionCache;
   private readonly memory: MemoryBudget;
-  private readonly visited: Visited;
+  private readonly visited: VisitedSet;
   /** Sets of slots, and of strays. */
   private readonly windows: BitSets;
   private readonly strays: BitSets;
   /** Set after many dead ends, if the model supports looking ahead. */
-  private outlook: Outlook | null = null;
+  private outlook: Lookahead | null = null;
   /** A call that fits into no linearization, and the state that it needs; null: none was found. */
   refuted: { readonly rank: number; readonly state: unknown } | null = null;
   private readonly deadEndsEasy: number;
@@ -123,7 +123,7 @@ export class LinearizabilitySearch {
 
   constructor(
     model: SequentialModel<unknown, unknown>,
-    problem: Problem,
+    problem: IndexedPartition,
     memory: MemoryBudget,
     { narrow, deadEndsEasy } = SEARCH_OPTIONS,
   ) {
@@ -131,10 +131,10 @@ export class LinearizabilitySearch {
     this.problem = problem;
     this.memory = memory;
     this.deadEndsEasy = deadEndsEasy;
-    this.transitions = new Transitions(model, problem.ops, problem.opEffects, memory);
+    this.transitions = new TransitionCache(model, problem.ops, problem.opEffects, memory);
     this.windows = new BitSets(problem.slots, narrow);
     this.strays = new BitSets(problem.strayCallOf.length, narrow);
-    this.visited = new Visited(memory, this.windows, this.strays, problem.ranks * 2);
+    this.visited = new VisitedSet(memory, this.windows, this.strays, problem.ranks * 2);
     this.stack = new Int32Array(FRAME * 64);
   }
 
@@ -304,7 +304,7 @@ export class LinearizabilitySearch {
   private lookAhead(): boolean {
     const { model, problem, transitions, windows, strays } = this;
     if (model.needs === undefined || model.mayMake === undefined) return false;
-    this.outlook = new Outlook(model, problem, transitions, windows, strays);
+    this.outlook = new Lookahead(model, problem, transitions, windows, strays);
     this.refuted = this.outlook.refuted();
     return this.refuted !== null;
   }

@@ -10,7 +10,7 @@ const STATE_BYTES = 160;
 const CACHE_LENGTH_MAX = 1 << 18;
 
 /** Numbers the states of a model, and remembers what operations lead to. Most pairs are computed once. */
-export class Transitions {
+export class TransitionCache {
   private readonly model: SequentialModel<unknown, unknown>;
   private readonly ops: readonly unknown[];
   private readonly opEffects: Uint8Array;

@@ -12,7 +12,7 @@ const MORE = 5;
 const PAIR = 3;
 const LENGTH_MAX = 1 << 26;
 
-/** The result of {@link Visited.add}. FULL: there is not enough memory. */
+/** The result of {@link VisitedSet.add}. FULL: there is not enough memory. */
 export const ADDED = 0;
 export const DOMINATED = 1;
 export const FULL = 2;
@@ -24,7 +24,7 @@ export const FULL = 2;
  * follow the first can also follow the second. So for each frontier, settled and state, only the smallest pairs of used
  * and strays are kept.
  */
-export class Visited {
+export class VisitedSet {
   private readonly memory: MemoryBudget;
   private readonly windows: BitSets;
   private readonly strays: BitSets;

@@ -6,7 +6,7 @@ import { describeValue, identityOfAnswer } from "./register.ts";
  * An operation on one of many registers. Values are notations of any data, such as `3` or `"x"`; null is nothing, which
  * deletes when it is written.
  */
-export type CellOp = (CasRegisterOp | { readonly kind: "append"; readonly value: string }) & {
+export type MultiRegisterOp = (CasRegisterOp | { readonly kind: "append"; readonly value: string }) & {
   /** What the history calls the operation, such as `put`. */
   readonly name: string;
   /** Null: the history has no keys. */
@@ -14,13 +14,13 @@ export type CellOp = (CasRegisterOp | { readonly kind: "append"; readonly value:
 };
 
 /** The value of a lock that somebody holds. */
-export const HELD = "held";
+export const LOCK_HELD = "held";
 
 /**
  * Registers that do not affect each other, one for each key. Each is checked alone, so a state is the value of one
  * register.
  */
-export const cellsModel: SequentialModel<string | null, CellOp> = {
+export const multiRegisterModel: SequentialModel<string | null, MultiRegisterOp> = {
   name: "cells",
   initial: null,
   step: (state, op) => (op.kind === "append" ? appended(state, op.value) : casRegisterModel.step(state, op)),
@@ -44,7 +44,7 @@ export const cellsModel: SequentialModel<string | null, CellOp> = {
       case "read":
         return `${call()} = ${op.value === undefined ? "?" : describeValue(op.value)}`;
       case "cas":
-        if (op.from === HELD || op.to === HELD) return op.ok === undefined ? `${call()} = ?` : call();
+        if (op.from === LOCK_HELD || op.to === LOCK_HELD) return op.ok === undefined ? `${call()} = ?` : call();
         return `${call(op.from, op.to)} = ${op.ok === undefined ? "?" : op.ok ? "ok" : "failed"}`;
       default:
         return name.startsWith("del") ? call() : call(op.value);

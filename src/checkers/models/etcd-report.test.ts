@@ -1,6 +1,6 @@
 import { fc, test as property } from "@fast-check/vitest";
 import { describe, expect, test } from "vitest";
-import { type ReadHistory, readHistory } from "../formats/read.ts";
+import { type ParsedHistory, readHistory } from "../formats/read.ts";
 import { checkLinearizability } from "../linearizability.ts";
 import type { EtcdOp } from "./etcd-report.ts";
 
@@ -125,7 +125,7 @@ describe("calls without an answer", () => {
           fate === "answered" ? done(states.length, [kind === "put" ? {} : { Deleted }]) : TIMEOUT,
         );
       });
-      const history = readHistory(Buffer.from(report.join("\n")), "etcd") as ReadHistory<unknown, EtcdOp>;
+      const history = readHistory(Buffer.from(report.join("\n")), "etcd") as ParsedHistory<unknown, EtcdOp>;
       const plain = history.calls.map(({ op: { request, answer }, ...call }) => ({
         ...call,
         op: { request, answer },

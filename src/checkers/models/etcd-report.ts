@@ -1,6 +1,6 @@
 import type { StoreResponse, TxnOpResponse } from "../../../models/store/types.ts";
 import type { SequentialModel } from "../history.ts";
-import { carryOut, isReadRequest, type StoreModelRequest, type StoreModelState, storeModel } from "./store.ts";
+import { applyRequest, isReadRequest, type StoreModelRequest, type StoreModelState, storeModel } from "./store.ts";
 
 /** What etcd's robustness tests note of the answer to one operation. */
 export interface EtcdResult {
@@ -31,13 +31,13 @@ export const etcdModel: SequentialModel<StoreModelState, EtcdOp> = {
   initial: storeModel.initial,
   step(state, { request, answer, createdRevision, takenRevisions }) {
     if (createdRevision !== undefined) {
-      const after = createdRevision === state.revision + 1 ? carryOut(state, request).state : state;
+      const after = createdRevision === state.revision + 1 ? applyRequest(state, request).state : state;
       return after.revision > state.revision ? after : undefined;
     }
     // Most calls are not possible at most revisions.
     const revision = answer?.revision ?? null;
     if (revision !== null && revision !== state.revision && revision !== state.revision + 1) return undefined;
-    const { state: after, response } = carryOut(state, request);
+    const { state: after, response } = applyRequest(state, request);
     if (after.revision > state.revision && takenRevisions?.has(after.revision) === true) return undefined;
     return answer === null || isAnswered(response, after, answer) ? after : undefined;
   },

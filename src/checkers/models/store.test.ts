@@ -2,7 +2,14 @@ import { describe, expect, test } from "vitest";
 import type { PutRequest, RangeRequest, StoreResponse, TxnRequest } from "../../../models/store/types.ts";
 import type { Call } from "../history.ts";
 import { checkLinearizability } from "../linearizability.ts";
-import { carryOut, type StoreModelRequest, type StoreModelState, type StoreOp, stateAt, storeModel } from "./store.ts";
+import {
+  applyRequest,
+  type StoreModelRequest,
+  type StoreModelState,
+  type StoreOp,
+  stateAtRevision,
+  storeModel,
+} from "./store.ts";
 
 const put = (key: string, value: string, more: Partial<PutRequest> = {}): PutRequest => ({
   kind: "put",
@@ -29,7 +36,7 @@ const error = (code: string) => ({ kind: "error", code, leaderHint: null });
 /** The state after these, and the last answer. */
 function carriedOut(...requests: readonly StoreModelRequest[]): { state: StoreModelState; response: StoreResponse } {
   let done = { state: storeModel.initial, response: null as unknown as StoreResponse };
-  for (const request of requests) done = carryOut(done.state, request);
+  for (const request of requests) done = applyRequest(done.state, request);
   return done;
 }
 
@@ -112,7 +119,7 @@ describe("the answers of etcd", () => {
     const attached = [grant, put("a", "1", { lease: 7 }), put("b", "1", { lease: 7 }), put("b", "2")];
     const { state, response } = carriedOut(...attached, { kind: "leaseRevoke", id: 7 });
     expect(response).toEqual({ kind: "leaseRevoke", revision: 5 });
-    expect(valuesOf(carryOut(state, range("a", { rangeEnd: "\0" })).response)).toEqual(["2"]);
+    expect(valuesOf(applyRequest(state, range("a", { rangeEnd: "\0" })).response)).toEqual(["2"]);
     expect(carriedOut(grant, grant).response).toEqual(error("leaseExists"));
     expect(carriedOut({ kind: "leaseRevoke", id: 7 }).response).toEqual(error("leaseNotFound"));
     expect(carriedOut(put("a", "1", { lease: 7 })).response).toEqual(error("leaseNotFound"));
@@ -120,8 +127,11 @@ describe("the answers of etcd", () => {
 
   test("the state at an earlier revision can be requested", () => {
     const { state } = carriedOut(put("a", "1"), put("a", "2"));
-    expect(carryOut(stateAt(state, 2)!, range("a")).response).toMatchObject({ revision: 2, kvs: [{ value: "1" }] });
-    expect(stateAt(state, 4)).toBeUndefined();
+    expect(applyRequest(stateAtRevision(state, 2)!, range("a")).response).toMatchObject({
+      revision: 2,
+      kvs: [{ value: "1" }],
+    });
+    expect(stateAtRevision(state, 4)).toBeUndefined();
   });
 });
 

@@ -104,13 +104,13 @@ export const storeModel: SequentialModel<StoreModelState, StoreOp> = {
   name: "store",
   initial: INITIAL,
   step(state, { request, response }) {
-    if (response === null) return isReadRequest(request) ? state : carryOut(state, request).state;
+    if (response === null) return isReadRequest(request) ? state : applyRequest(state, request).state;
     if (response.kind !== "error") {
       const { revision } = response;
       if (revision !== state.revision && (revision !== state.revision + 1 || isReadRequest(request))) return undefined;
     }
-    const done = carryOut(state, request);
-    return answers(done.response, response) ? done.state : undefined;
+    const done = applyRequest(state, request);
+    return matchesResponse(done.response, response) ? done.state : undefined;
   },
   identity: ({ revision, compactRevision, changesSum, changesSumOther, leasesSum }) =>
     `${revision} ${compactRevision} ${changesSum} ${changesSumOther} ${leasesSum}`,
@@ -138,7 +138,7 @@ export const storeModel: SequentialModel<StoreModelState, StoreOp> = {
 };
 
 /** The effect of a request, and its answer. Also tells properties which answer was expected. */
-export function carryOut(
+export function applyRequest(
   state: StoreModelState,
   request: StoreModelRequest,
 ): { readonly state: StoreModelState; readonly response: StoreResponse } {
@@ -188,7 +188,7 @@ function refuse(state: StoreModelState, code: ErrorCode): { state: StoreModelSta
 }
 
 /** Whether a client was told what the model expects. A granted lease may be longer than requested. */
-export function answers(expected: StoreResponse, told: StoreResponse): boolean {
+export function matchesResponse(expected: StoreResponse, told: StoreResponse): boolean {
   if (expected.kind === "error") return told.kind === "error" && told.code === expected.code;
   if (expected.kind === "leaseGrant")
     return (
@@ -330,7 +330,7 @@ function readRange(
 }
 
 /** The store at an earlier revision, as if nothing had been compacted since; undefined: there was no such revision. */
-export function stateAt(state: StoreModelState, revision: Revision): StoreModelState | undefined {
+export function stateAtRevision(state: StoreModelState, revision: Revision): StoreModelState | undefined {
   const kvs = at(state.history, revision - 1);
   return kvs === undefined ? undefined : copyWith(state, { revision, kvs, compactRevision: 0 });
 }

@@ -5,7 +5,7 @@ import { READING_OPTIONS, readCalls } from "../formats/source.ts";
 import { TransactionCalls } from "../formats/transactions.ts";
 import { checkLinearizability } from "../linearizability.ts";
 import { checkIsolation } from "./check.ts";
-import { explain } from "./words.ts";
+import { explainAnomaly } from "./words.ts";
 
 /** `0+ [[:w :x 1]]` calls, and `0 ok [[:w :x 1]]` answers. */
 function historyOf(lines: readonly string[]): Buffer {
@@ -21,7 +21,11 @@ function check(...lines: string[]) {
   if (history.kind === "flawed") throw new Error(JSON.stringify(history.flaws));
   const { log } = history.visitor;
   const { level, anomalies } = checkIsolation(log);
-  return { level, kinds: anomalies.map(({ kind }) => kind), words: anomalies.map((anomaly) => explain(log, anomaly)) };
+  return {
+    level,
+    kinds: anomalies.map(({ kind }) => kind),
+    words: anomalies.map((anomaly) => explainAnomaly(log, anomaly)),
+  };
 }
 
 /** Transactions that all overlap: only what they read and wrote orders them. */

@@ -1,9 +1,26 @@
 import type { SearchBounds } from "../history.ts";
-import { findCycle, fromEarliest, type Step } from "./cycles.ts";
+import { type CycleEdge, findCycle, rotateToEarliest } from "./cycles.ts";
 import { dependenciesOf } from "./dependencies.ts";
-import { type Graph, RW, RW_IN_TIME, TIME, TIMED, UNTIMED, WR, WW, WW_AFTER_READ, WW_IN_TIME } from "./graph.ts";
-import { type AnomalyKind, type IsolationLevel, isAsStrong, LEVELS, strongestWith } from "./levels.ts";
-import { NOBODY, NOTHING, SEVERAL, type TransactionLog } from "./log.ts";
+import {
+  ALL_EDGES,
+  type Graph,
+  RW,
+  RW_IN_TIME,
+  TIME,
+  UNTIMED_EDGES,
+  WR,
+  WW,
+  WW_AFTER_READ,
+  WW_IN_TIME,
+} from "./graph.ts";
+import {
+  type AnomalyKind,
+  ISOLATION_LEVELS,
+  type IsolationLevel,
+  isAsStrong,
+  strongestLevelAllowing,
+} from "./levels.ts";
+import { NO_WRITER, NOTHING, SEVERAL_WRITERS, type TransactionLog } from "./log.ts";
 import { type ProofLine, proofOf } from "./proof.ts";
 import type { SearchedLevel } from "./schedule.ts";
 import { searchWriteOrder } from "./write-order.ts";
@@ -17,7 +34,7 @@ export interface Anomaly {
   readonly key: number | null;
   readonly version: number | null;
   /** Each transaction comes before the next one, and the last before the first. */
-  readonly cycle: readonly Step[];
+  readonly cycle: readonly CycleEdge[];
   /** For a result of the search: why each order of the writes fails. */
   readonly proof?: readonly ProofLine[];
 }
@@ -38,9 +55,9 @@ export interface IsolationVerdict {
 const RULES = [
   { kinds: WW, isAdjacentAllowed: true },
   { kinds: WW | WR, isAdjacentAllowed: true },
-  { kinds: UNTIMED, isAdjacentAllowed: false },
-  { kinds: UNTIMED, isAdjacentAllowed: true },
-  { kinds: TIMED, isAdjacentAllowed: true },
+  { kinds: UNTIMED_EDGES, isAdjacentAllowed: false },
+  { kinds: UNTIMED_EDGES, isAdjacentAllowed: true },
+  { kinds: ALL_EDGES, isAdjacentAllowed: true },
 ] as const;
 
 /** The levels that depend on the order of writes, the strongest first. Weaker ones allow any order that follows the reads. */
@@ -69,7 +86,7 @@ export function checkIsolation(
   const graph = dependenciesOf(log);
   const certain = findAnomalies(log, graph);
   let anomalies = certain;
-  let levelMax = strongestWith(certain.map(({ kind }) => kind));
+  let levelMax = strongestLevelAllowing(certain.map(({ kind }) => kind));
   if (levelMax === null) return { level: null, levelMax, reason: null, anomalies };
   if (log.hasRepeatedWrites) return { level: null, levelMax, reason: REPEATED, anomalies };
   const sideSteps = Math.min(bounds.stepsMax, SIDE_STEPS + SIDE_STEPS_EACH * log.transactions.length);
@@ -85,7 +102,7 @@ export function checkIsolation(
     }
     // This proof also refutes the stronger levels, so it replaces theirs.
     anomalies = [...certain, { kind, ...proofOf(result.conflict, log.versions), key: null, version: null, cycle: [] }];
-    levelMax = LEVELS[LEVELS.indexOf(level) - 1]!;
+    levelMax = ISOLATION_LEVELS[ISOLATION_LEVELS.indexOf(level) - 1]!;
     reason = null;
   }
   return { level: isAsStrong(levelMax, "read-committed") ? "read-committed" : levelMax, levelMax, reason, anomalies };
@@ -97,7 +114,7 @@ function findAnomalies(log: TransactionLog, graph: Graph): readonly Anomaly[] {
   const add = (anomaly: Anomaly) => {
     if (!found.has(anomaly.kind)) found.set(anomaly.kind, anomaly);
   };
-  const repeating = new Set(log.versions.filter(({ writer }) => writer === SEVERAL).map(({ key }) => key));
+  const repeating = new Set(log.versions.filter(({ writer }) => writer === SEVERAL_WRITERS).map(({ key }) => key));
   for (const { kind, transaction, key } of log.faults)
     if (kind !== "repeatedElement" || !repeating.has(key))
       add({ kind: FAULTS[kind], transactions: [transaction], key, version: null, cycle: [] });
@@ -123,14 +140,14 @@ const FAULTS = {
 } as const;
 
 /** A cycle for each rule that forbids one. The last rule forbids all cycles, and usually finds none. */
-function cyclesOf(graph: Graph): readonly (readonly Step[])[] {
+function cyclesOf(graph: Graph): readonly (readonly CycleEdge[])[] {
   const last = findCycle(graph, RULES[RULES.length - 1]!);
   if (last === null) return [];
   const weaker = RULES.slice(0, -1).map((rule) => findCycle(graph, rule));
-  return [...weaker, last].filter((cycle) => cycle !== null).map(fromEarliest);
+  return [...weaker, last].filter((cycle) => cycle !== null).map(rotateToEarliest);
 }
 
-function kindOf(cycle: readonly Step[], { hasLists, versions }: TransactionLog): AnomalyKind {
+function kindOf(cycle: readonly CycleEdge[], { hasLists, versions }: TransactionLog): AnomalyKind {
   const count = (kinds: number) => cycle.filter(({ kind }) => (kind & kinds) !== 0).length;
   const antiDependencies = count(RW | RW_IN_TIME);
   const isAdjacent = cycle.some(
@@ -159,7 +176,7 @@ function* wrongReads(log: TransactionLog): Generator<Anomaly> {
   /** By version: what is wrong with it, whoever reads it. */
   const wrongWith = (version: number): AnomalyKind | null => {
     const { writer } = versions[version]!;
-    if (writer === NOBODY) return "garbage-read";
+    if (writer === NO_WRITER) return "garbage-read";
     return transactions[writer]?.outcome === "aborted" ? "G1a" : null;
   };
   const wrongIn = hasLists

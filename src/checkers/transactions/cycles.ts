@@ -7,7 +7,7 @@ export interface CycleRule {
 }
 
 /** One transaction comes before another. */
-export interface Step {
+export interface CycleEdge {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
@@ -24,11 +24,11 @@ const EDGES_MAX = 20_000_000;
  * A place in the search is a node, and whether the last reason was RW: twice the node's number, plus one if so. So the
  * search for cycles without adjacent RWs is the same as for all others.
  */
-export function findCycle(graph: Graph, rule: CycleRule): readonly Step[] | null {
+export function findCycle(graph: Graph, rule: CycleRule): readonly CycleEdge[] | null {
   const component = smallestComponent(graph, rule);
   if (component === null) return null;
   const within = new Set(component);
-  let best: readonly Step[] | null = null;
+  let best: readonly CycleEdge[] | null = null;
   let edgesLeft = EDGES_MAX;
   for (const start of component) {
     if (start >>> 1 >= graph.transactions) continue;
@@ -92,7 +92,7 @@ function smallestComponent(graph: Graph, rule: CycleRule): readonly number[] | n
 }
 
 /** The same cycle, from the transaction that was answered first. */
-export function fromEarliest<S extends Step>(cycle: readonly S[]): readonly S[] {
+export function rotateToEarliest<S extends CycleEdge>(cycle: readonly S[]): readonly S[] {
   const start = cycle.reduce((first, { from }, i) => (from < cycle[first]!.from ? i : first), 0);
   return [...cycle.slice(start), ...cycle.slice(0, start)];
 }
@@ -104,7 +104,7 @@ function shortestFrom(
   start: number,
   within: ReadonlySet<number>,
   lengthMax: number,
-): { readonly steps: readonly Step[] | null; readonly edges: number } {
+): { readonly steps: readonly CycleEdge[] | null; readonly edges: number } {
   /** By place: the place before it, and the edge between them. */
   const reached = new Map<number, readonly [place: number, edge: number]>();
   let edges = 0;
@@ -131,8 +131,8 @@ function stepsOf(
   { transactions, kind, version }: Graph,
   reached: ReadonlyMap<number, readonly [place: number, edge: number]>,
   start: number,
-): readonly Step[] {
-  const steps: Step[] = [];
+): readonly CycleEdge[] {
+  const steps: CycleEdge[] = [];
   let to = start >>> 1;
   let about = -1;
   let place = start;

@@ -1,17 +1,17 @@
 import {
   type Graph,
   GraphBuilder,
+  KeyWriters,
   ON,
   RW,
   RW_IN_TIME,
   TIME,
   WR,
-  Writers,
   WW,
   WW_AFTER_READ,
   WW_IN_TIME,
 } from "./graph.ts";
-import { type ExternalRead, NOBODY, NOTHING, type TransactionLog } from "./log.ts";
+import { type ExternalRead, NO_WRITER, NOTHING, type TransactionLog } from "./log.ts";
 
 interface Write {
   readonly writer: number;
@@ -86,11 +86,11 @@ function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Wr
   // Whatever was appended and never read comes after everything that was.
   const unread = unorderedVersions(log).map((appends, key) => {
     const { longest } = keys[key]!;
-    const writers = new Writers(
+    const writers = new KeyWriters(
       graph,
       appends.map((version) => writeOf(log, version)),
     );
-    const end = longest.length === 0 ? NOBODY : versions[longest.at(-1)!]!.writer;
+    const end = longest.length === 0 ? NO_WRITER : versions[longest.at(-1)!]!.writer;
     if (end >= 0) writers.follow(end, WW);
     return writers;
   });
@@ -103,7 +103,7 @@ function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Wr
   for (const { transaction, key, found } of reads) {
     const { longest } = keys[key]!;
     const length = Math.max(found, 0);
-    const writer = length === 0 ? NOBODY : versions[longest[length - 1]!]!.writer;
+    const writer = length === 0 ? NO_WRITER : versions[longest[length - 1]!]!.writer;
     if (writer >= 0) graph.edge(writer, transaction, WR, longest[length - 1]);
     let next = length;
     while (next < longest.length && versions[longest[next]!]!.writer === transaction) next++;
@@ -115,7 +115,7 @@ function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Wr
 
 function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
   const { keys, reads, versions } = log;
-  const all = keys.map((_, key) => new Writers(graph, writes[key]!));
+  const all = keys.map((_, key) => new KeyWriters(graph, writes[key]!));
   const byWriter = keys.map((_, key) => new Map(writes[key]!.map((write) => [write.writer, write])));
   /** By version: the writes of those who had read it. */
   const later = new Map<number, Write[]>();
@@ -126,10 +126,10 @@ function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonl
     if (known === undefined) later.set(found, [write]);
     else known.push(write);
   }
-  const followers = new Map<number, Writers>();
+  const followers = new Map<number, KeyWriters>();
   for (const [version, list] of later) {
     if (versions[version]!.writer < 0) continue;
-    const writers = new Writers(graph, list);
+    const writers = new KeyWriters(graph, list);
     followers.set(version, writers);
     writers.follow(versions[version]!.writer, WW);
   }

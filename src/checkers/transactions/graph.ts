@@ -13,8 +13,8 @@
 export const [WW, WR, RW, TIME, WW_IN_TIME, RW_IN_TIME, ON, WW_AFTER_READ] = [1, 2, 4, 8, 16, 32, 64, 128] as const;
 
 /** The reasons that do not depend on time, and all reasons. */
-export const UNTIMED = WW | WR | RW | WW_AFTER_READ;
-export const TIMED = UNTIMED | TIME | WW_IN_TIME | RW_IN_TIME;
+export const UNTIMED_EDGES = WW | WR | RW | WW_AFTER_READ;
+export const ALL_EDGES = UNTIMED_EDGES | TIME | WW_IN_TIME | RW_IN_TIME;
 
 /** A growing list of numbers. */
 class Numbers {
@@ -97,7 +97,7 @@ export class GraphBuilder {
 }
 
 /** Transactions that wrote to one key. Others can be put before all of them with one or two edges. */
-export class Writers {
+export class KeyWriters {
   readonly #graph: GraphBuilder;
   readonly #writes: readonly { readonly writer: number; readonly version: number }[];
   /** By writer: its place. Null while no nodes are needed. */

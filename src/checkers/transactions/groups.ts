@@ -1,5 +1,5 @@
 /** The numbers from 0 on, sorted into groups, in two flat arrays. */
-export class Groups {
+export class IndexGroups {
   /** By group: where its members begin in `members`. There is one more entry than groups. */
   readonly first: Int32Array;
   readonly members: Int32Array;

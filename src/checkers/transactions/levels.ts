@@ -1,5 +1,5 @@
 /** Levels of isolation, the weakest first. Each demands what those before it demand, and more. */
-export const LEVELS = [
+export const ISOLATION_LEVELS = [
   "read-uncommitted",
   "read-committed",
   "snapshot-isolation",
@@ -7,7 +7,7 @@ export const LEVELS = [
   "strict-serializable",
 ] as const;
 
-export type IsolationLevel = (typeof LEVELS)[number];
+export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 
 /**
  * What can go wrong, with the weakest level that forbids it.
@@ -46,11 +46,14 @@ export type AnomalyKind = keyof typeof ANOMALIES;
 
 /** Whether one level is at least as strong as another. */
 export function isAsStrong(level: IsolationLevel, as: IsolationLevel): boolean {
-  return LEVELS.indexOf(level) >= LEVELS.indexOf(as);
+  return ISOLATION_LEVELS.indexOf(level) >= ISOLATION_LEVELS.indexOf(as);
 }
 
 /** The strongest level that allows all of these; null: there is none. */
-export function strongestWith(anomalies: readonly AnomalyKind[]): IsolationLevel | null {
-  const weakest = Math.min(LEVELS.length, ...anomalies.map((kind) => LEVELS.indexOf(ANOMALIES[kind].forbiddenBy)));
-  return LEVELS[weakest - 1] ?? null;
+export function strongestLevelAllowing(anomalies: readonly AnomalyKind[]): IsolationLevel | null {
+  const weakest = Math.min(
+    ISOLATION_LEVELS.length,
+    ...anomalies.map((kind) => ISOLATION_LEVELS.indexOf(ANOMALIES[kind].forbiddenBy)),
+  );
+  return ISOLATION_LEVELS[weakest - 1] ?? null;
 }

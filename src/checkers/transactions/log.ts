@@ -1,10 +1,10 @@
 /** What became of a transaction. `unknown`: it may have taken effect, or not, or later. */
-export type Outcome = "committed" | "aborted" | "unknown";
+export type TransactionOutcome = "committed" | "aborted" | "unknown";
 
 /** A transaction: who called it, and when. */
 export interface Transaction {
   readonly process: string;
-  readonly outcome: Outcome;
+  readonly outcome: TransactionOutcome;
   /** Positions in one order of all events. */
   readonly invokedAt: number;
   /** Infinity: it was never answered. */
@@ -12,7 +12,7 @@ export interface Transaction {
 }
 
 /** Something that is wrong with one or two transactions, whatever the others do. */
-export interface LocalFault {
+export interface LocalAnomaly {
   readonly kind: "internal" | "incompatibleOrder" | "repeatedElement";
   readonly transaction: number;
   readonly key: number;
@@ -35,19 +35,19 @@ export const NOTHING = -1;
 export interface Version {
   readonly key: number;
   readonly value: string | number;
-  /** The transaction that wrote it, or {@link NOBODY}, or {@link SEVERAL}. */
+  /** The transaction that wrote it, or {@link NO_WRITER}, or {@link SEVERAL_WRITERS}. */
   writer: number;
   /** Whether the writer wrote to the key again. */
   isIntermediate: boolean;
   /** Lists: the version that the writer appended just before, or {@link NOTHING}. */
   previous: number;
-  /** The last transaction so far that read it, or {@link NOBODY}. */
+  /** The last transaction so far that read it, or {@link NO_WRITER}. */
   reader: number;
 }
 
-export const NOBODY = -1;
+export const NO_WRITER = -1;
 /** Then nobody can tell whose write a read has found. */
-export const SEVERAL = -2;
+export const SEVERAL_WRITERS = -2;
 
 /** What the transaction that is being added knows of a key. */
 interface Touched {
@@ -72,7 +72,7 @@ export class TransactionLog {
   readonly inconsistentReads: ExternalRead[] = [];
   /** Versions that a transaction read first and wrote afterwards. */
   readonly futureReads: { readonly transaction: number; readonly version: number }[] = [];
-  readonly faults: LocalFault[] = [];
+  readonly faults: LocalAnomaly[] = [];
   /** By key: its name, and the longest list that was read. */
   readonly keys: { readonly name: string; longest: readonly number[] }[] = [];
   /** Whether the keys are lists, or registers. */
@@ -113,7 +113,7 @@ export class TransactionLog {
   /** Whether a read may have found any of several writes. */
   isAmbiguous({ key, found }: ExternalRead): boolean {
     if (found === NOTHING) return this.#resetKeys.has(key);
-    return !this.hasLists && this.versions[found]!.writer === SEVERAL;
+    return !this.hasLists && this.versions[found]!.writer === SEVERAL_WRITERS;
   }
 
   append(keyName: string, value: string | number): void {
@@ -198,14 +198,14 @@ export class TransactionLog {
     const key = this.#keyOf(keyName);
     const number = this.#versionOf(key, value);
     const version = this.versions[number]!;
-    const isFirst = version.writer === NOBODY;
-    version.writer = isFirst ? this.transactions.length - 1 : SEVERAL;
+    const isFirst = version.writer === NO_WRITER;
+    version.writer = isFirst ? this.transactions.length - 1 : SEVERAL_WRITERS;
     if (!isFirst) this.hasRepeatedWrites = true;
     else if (version.reader === version.writer) this.futureReads.push({ transaction: version.writer, version: number });
     return { version: number, touched: this.#touch(key) };
   }
 
-  #fault(kind: LocalFault["kind"], key: number): void {
+  #fault(kind: LocalAnomaly["kind"], key: number): void {
     this.faults.push({ kind, transaction: this.transactions.length - 1, key });
   }
 
@@ -235,7 +235,14 @@ export class TransactionLog {
     if (number === undefined) {
       number = this.versions.length;
       numbers.set(value, number);
-      this.versions.push({ key, value, writer: NOBODY, isIntermediate: false, previous: NOTHING, reader: NOBODY });
+      this.versions.push({
+        key,
+        value,
+        writer: NO_WRITER,
+        isIntermediate: false,
+        previous: NOTHING,
+        reader: NO_WRITER,
+      });
     }
     return number;
   }

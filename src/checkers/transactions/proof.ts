@@ -1,8 +1,8 @@
-import { fromEarliest, type Step } from "./cycles.ts";
+import { type CycleEdge, rotateToEarliest } from "./cycles.ts";
 import type { Version } from "./log.ts";
 
 /** The order of two versions of one key: a guess of the search, or what follows from a conflict. */
-export interface Choice {
+export interface VersionOrderChoice {
   readonly earlier: number;
   readonly later: number;
   /** The conflict that the opposite order led to; null: this is a guess. */
@@ -11,14 +11,14 @@ export interface Choice {
 
 /** A cycle, and the choices that its steps rest on. */
 export interface Conflict {
-  readonly cycle: readonly Step[];
-  readonly choices: readonly Choice[];
+  readonly cycle: readonly CycleEdge[];
+  readonly choices: readonly VersionOrderChoice[];
 }
 
 /** A line of a proof by cases. Lines between `suppose` and the `conclude` of the same depth are one level deeper. */
 export type ProofLine = { readonly depth: number } & (
   | { readonly kind: "suppose" | "conclude"; readonly earlier: number; readonly later: number }
-  | { readonly kind: "cycle"; readonly cycle: readonly Step[] }
+  | { readonly kind: "cycle"; readonly cycle: readonly CycleEdge[] }
   | { readonly kind: "omitted" }
 );
 
@@ -32,7 +32,7 @@ export function proofOf(
 ): { readonly proof: readonly ProofLine[]; readonly transactions: number[] } {
   const proof: ProofLine[] = [];
   const transactions = new Set<number>();
-  const write = (conflict: Conflict, depth: number, outer: ReadonlySet<Choice>): void => {
+  const write = (conflict: Conflict, depth: number, outer: ReadonlySet<VersionOrderChoice>): void => {
     const known = new Set(outer);
     for (const choice of conflict.choices) {
       if (choice.reason === null || known.has(choice)) continue;
@@ -44,7 +44,7 @@ export function proofOf(
       known.add(choice);
       transactions.add(versions[earlier]!.writer).add(versions[later]!.writer);
     }
-    proof.push({ kind: "cycle", depth, cycle: fromEarliest(conflict.cycle) });
+    proof.push({ kind: "cycle", depth, cycle: rotateToEarliest(conflict.cycle) });
     for (const { from } of conflict.cycle) transactions.add(from);
   };
   write(root, 0, new Set());

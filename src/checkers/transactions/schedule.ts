@@ -1,16 +1,16 @@
-import type { Step } from "./cycles.ts";
+import type { CycleEdge } from "./cycles.ts";
 import { unorderedVersions } from "./dependencies.ts";
-import { type Graph, GraphBuilder, ON, RW, TIMED, UNTIMED, WW } from "./graph.ts";
-import { Groups } from "./groups.ts";
+import { ALL_EDGES, type Graph, GraphBuilder, ON, RW, UNTIMED_EDGES, WW } from "./graph.ts";
+import { IndexGroups } from "./groups.ts";
 import type { TransactionLog } from "./log.ts";
-import type { Choice, Conflict } from "./proof.ts";
+import type { Conflict, VersionOrderChoice } from "./proof.ts";
 import { type Edge, TopologicalOrder } from "./topological-order.ts";
 
 /** The levels that depend on the order of writes. */
 export type SearchedLevel = "snapshot-isolation" | "serializable" | "strict-serializable";
 
 /** Two versions of one key. */
-export type VersionPair = Pick<Choice, "earlier" | "later">;
+export type VersionPair = Pick<VersionOrderChoice, "earlier" | "later">;
 
 /**
  * An order of the starts and commits of all transactions. It follows the known dependencies, and the orders of versions
@@ -19,19 +19,19 @@ export type VersionPair = Pick<Choice, "earlier" | "later">;
  * With snapshot isolation, a transaction reads at its start and writes at its commit, and two writers of a key do not
  * overlap (Berenson and others 1995). With the other levels, start and commit are the same node.
  */
-export class Schedule {
+export class CommitSchedule {
   readonly #log: TransactionLog;
   /** By version: its writer. */
   readonly #writers: Int32Array;
   /** Nodes for each transaction: 1 or 2. */
   readonly #width: number;
-  readonly #order: TopologicalOrder<Choice>;
+  readonly #order: TopologicalOrder<VersionOrderChoice>;
   /** By key: the versions whose order is open, by the position of their commits at the last look. */
   readonly #versions: readonly number[][];
   /** By version: its reads. By transaction: its reads, and its versions. */
-  readonly #readsOfVersion: Groups;
-  readonly #readsOfTransaction: Groups;
-  readonly #versionsOfTransaction: Groups;
+  readonly #readsOfVersion: IndexGroups;
+  readonly #readsOfTransaction: IndexGroups;
+  readonly #versionsOfTransaction: IndexGroups;
   /** Keys whose readers or writers have moved since the last look. */
   readonly #changed = new Set<number>();
   #steps = 0;
@@ -46,14 +46,14 @@ export class Schedule {
     this.#order = new TopologicalOrder(
       this.#width === 2 ? splitTransactions(graph) : graph,
       // The known order of a register's writes follows from reads, whose own edges make the clearer proof.
-      (level === "strict-serializable" ? TIMED : UNTIMED) & (hasLists ? TIMED : ~WW),
+      (level === "strict-serializable" ? ALL_EDGES : UNTIMED_EDGES) & (hasLists ? ALL_EDGES : ~WW),
       transactions.map((_, transaction) => this.#commit(transaction)),
     );
     this.#versions = unorderedVersions(log);
     const registerReads = hasLists ? 0 : reads.length;
-    this.#readsOfVersion = new Groups(versions.length, registerReads, (read) => reads[read]!.found);
-    this.#readsOfTransaction = new Groups(transactions.length, registerReads, (read) => reads[read]!.transaction);
-    this.#versionsOfTransaction = new Groups(transactions.length, versions.length, (i) => this.#writer(i));
+    this.#readsOfVersion = new IndexGroups(versions.length, registerReads, (read) => reads[read]!.found);
+    this.#readsOfTransaction = new IndexGroups(transactions.length, registerReads, (read) => reads[read]!.transaction);
+    this.#versionsOfTransaction = new IndexGroups(transactions.length, versions.length, (i) => this.#writer(i));
     for (const key of this.#versions.keys()) this.#changed.add(key);
   }
 
@@ -114,7 +114,7 @@ export class Schedule {
   }
 
   /** The conflict that a choice would cause; null: it can be added. */
-  conflictWith(choice: Choice): Conflict | null {
+  conflictWith(choice: VersionOrderChoice): Conflict | null {
     // A cycle with edges of both groups has a shortcut from the start to the commit, so each group is tried alone.
     for (const edges of this.#edgesOf(choice)) {
       const cycle = this.#order.cycleWith(edges);
@@ -126,7 +126,7 @@ export class Schedule {
   }
 
   /** Adds a choice that causes no conflict, and moves transactions so that the schedule fits it. */
-  add(choice: Choice): void {
+  add(choice: VersionOrderChoice): void {
     const { transactions, reads, versions } = this.#log;
     for (const edges of this.#edgesOf(choice))
       for (const node of this.#order.add(edges)) {
@@ -138,17 +138,17 @@ export class Schedule {
   }
 
   /** Takes a choice back, if it was added. No transaction moves. */
-  remove(choice: Choice): void {
+  remove(choice: VersionOrderChoice): void {
     const writer = this.#writer(choice.later);
     this.#order.remove(this.#start(writer), choice);
     this.#order.remove(this.#commit(writer), choice);
   }
 
   /** The earlier writer commits before the later one starts. Readers of the earlier version start before it commits. */
-  #edgesOf(choice: Choice): readonly (readonly Edge<Choice>[])[] {
+  #edgesOf(choice: VersionOrderChoice): readonly (readonly Edge<VersionOrderChoice>[])[] {
     const writer = this.#writer(choice.later);
     const edge = (from: number, to: number, kind: number) => ({ from, to, kind, version: choice.later, cause: choice });
-    const ofReaders: Edge<Choice>[] = [];
+    const ofReaders: Edge<VersionOrderChoice>[] = [];
     for (const read of this.#readsOfVersion.of(choice.earlier)) {
       const reader = this.#log.reads[read]!.transaction;
       if (reader !== writer) ofReaders.push(edge(this.#start(reader), this.#commit(writer), RW));
@@ -171,8 +171,8 @@ export class Schedule {
   }
 
   /** A cycle of nodes as one of transactions. Its first edge leaves a transaction. */
-  #stepsOf(cycle: readonly Edge<Choice>[]): readonly Step[] {
-    const steps: Step[] = [];
+  #stepsOf(cycle: readonly Edge<VersionOrderChoice>[]): readonly CycleEdge[] {
+    const steps: CycleEdge[] = [];
     for (const { from, to, kind, version } of cycle) {
       const end = this.#transactionOf(to);
       if (kind !== ON) steps.push({ from: this.#transactionOf(from), to: end, kind, version });
@@ -211,7 +211,7 @@ function splitTransactions({ transactions, nodes, first, to, kind, version }: Gr
       const [why, target] = [kind[edge]!, 2 * to[edge]!];
       if (why === ON) for (const half of [0, 1]) split.edge(2 * node + half, target + half, ON, version[edge]);
       else if (why === RW) split.edge(2 * node, target + 1, why, version[edge]);
-      else if ((why & UNTIMED) !== 0) split.edge(2 * node + 1, target, why, version[edge]);
+      else if ((why & UNTIMED_EDGES) !== 0) split.edge(2 * node + 1, target, why, version[edge]);
     }
   }
   return split.build();

@@ -1,9 +1,9 @@
-import type { Step } from "./cycles.ts";
+import type { CycleEdge } from "./cycles.ts";
 import { type Graph, ON } from "./graph.ts";
-import { Groups } from "./groups.ts";
+import { IndexGroups } from "./groups.ts";
 
 /** An edge between two nodes. Its cause is null if it belongs to the given graph. */
-export interface Edge<Cause> extends Step {
+export interface Edge<Cause> extends CycleEdge {
   readonly cause: Cause | null;
 }
 
@@ -23,7 +23,7 @@ export class TopologicalOrder<Cause> {
   /** By edge of the graph: where it begins. */
   readonly #from: Int32Array;
   /** By node: the edges that lead to it, those of the graph and the added ones. */
-  readonly #incoming: Groups;
+  readonly #incoming: IndexGroups;
   readonly #added = new Map<number, Edge<Cause>[]>();
   /** By node: the number of the last search that reached it. */
   readonly #reachedBy: Int32Array;
@@ -38,7 +38,7 @@ export class TopologicalOrder<Cause> {
     this.#graph = graph;
     this.#from = new Int32Array(to.length);
     for (let node = 0; node < nodes; node++) this.#from.fill(node, first[node], first[node + 1]);
-    this.#incoming = new Groups(nodes, to.length, (edge) => ((kind[edge]! & (kinds | ON)) === 0 ? -1 : to[edge]!));
+    this.#incoming = new IndexGroups(nodes, to.length, (edge) => ((kind[edge]! & (kinds | ON)) === 0 ? -1 : to[edge]!));
     this.position = new Int32Array(nodes);
     this.#nodeAt = new Int32Array(nodes);
     this.#reachedBy = new Int32Array(nodes);

@@ -1,5 +1,5 @@
 import type { Anomaly } from "./check.ts";
-import type { Step } from "./cycles.ts";
+import type { CycleEdge } from "./cycles.ts";
 import { RW, RW_IN_TIME, TIME, WR, WW_AFTER_READ, WW_IN_TIME } from "./graph.ts";
 import { ANOMALIES } from "./levels.ts";
 import type { TransactionLog } from "./log.ts";
@@ -12,7 +12,7 @@ import type { ProofLine } from "./proof.ts";
  *
  * A proof by cases has several lines.
  */
-export function explain(log: TransactionLog, anomaly: Anomaly): string {
+export function explainAnomaly(log: TransactionLog, anomaly: Anomaly): string {
   const { kind, transactions, key, version, cycle } = anomaly;
   const name = (transaction: number) => `T${transactions.indexOf(transaction) + 1}`;
   if (anomaly.proof !== undefined) return anomaly.proof.map((line) => lineInWords(log, line, name)).join("\n");
@@ -55,7 +55,7 @@ function lineInWords(log: TransactionLog, line: ProofLine, name: (transaction: n
   return line.kind === "suppose" ? `${indent}Suppose that ${order}.` : `${indent}That is impossible, so ${order}.`;
 }
 
-function cycleInWords(log: TransactionLog, cycle: readonly Step[], name: (transaction: number) => string): string {
+function cycleInWords(log: TransactionLog, cycle: readonly CycleEdge[], name: (transaction: number) => string): string {
   return cycle
     .map((step, i) => {
       const isLast = i === cycle.length - 1;
@@ -64,7 +64,11 @@ function cycleInWords(log: TransactionLog, cycle: readonly Step[], name: (transa
     .join(" ");
 }
 
-function reason(log: TransactionLog, { from, to, kind, version }: Step, name: (transaction: number) => string): string {
+function reason(
+  log: TransactionLog,
+  { from, to, kind, version }: CycleEdge,
+  name: (transaction: number) => string,
+): string {
   const { versions, hasLists } = log;
   const [one, other] = [name(from), name(to)];
   if (kind === TIME) return `it ended before ${other} began`;

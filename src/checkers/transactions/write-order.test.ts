@@ -8,8 +8,8 @@ import {
   type Workload,
 } from "../../../test/transactions.ts";
 import { checkIsolation } from "./check.ts";
-import { isAsStrong, LEVELS } from "./levels.ts";
-import { explain } from "./words.ts";
+import { ISOLATION_LEVELS, isAsStrong } from "./levels.ts";
+import { explainAnomaly } from "./words.ts";
 
 test.each([
   ["registers", false, ["no-snapshot-order", "no-serial-order"]],
@@ -21,12 +21,12 @@ test.each([
     const text = printHistory(history);
     const log = readLog(text);
     const { level, levelMax, anomalies } = checkIsolation(log);
-    const expected = LEVELS.findLast((one) => satisfiesByBruteForce(history, one)) ?? null;
+    const expected = ISOLATION_LEVELS.findLast((one) => satisfiesByBruteForce(history, one)) ?? null;
     expect([level, levelMax], `seed ${seed}:\n${text}`).toEqual([expected, expected]);
-    for (const anomaly of anomalies) expect(explain(log, anomaly)).not.toMatch(/T0|undefined/);
+    for (const anomaly of anomalies) expect(explainAnomaly(log, anomaly)).not.toMatch(/T0|undefined/);
     for (const found of [level, ...anomalies.map(({ kind }) => kind)]) seen.add(found);
   }
-  expect([...seen]).toEqual(expect.arrayContaining([null, ...LEVELS, ...searched]));
+  expect([...seen]).toEqual(expect.arrayContaining([null, ...ISOLATION_LEVELS, ...searched]));
 });
 
 test("strict serializability holds exactly where brute force finds an order: slow writers and quick readers", () => {

@@ -1,8 +1,8 @@
 import type { SearchBounds } from "../history.ts";
 import type { Graph } from "./graph.ts";
 import type { TransactionLog } from "./log.ts";
-import type { Choice, Conflict } from "./proof.ts";
-import { Schedule, type SearchedLevel, type VersionPair } from "./schedule.ts";
+import type { Conflict, VersionOrderChoice } from "./proof.ts";
+import { CommitSchedule, type SearchedLevel, type VersionPair } from "./schedule.ts";
 
 /** Whether some order of the writes satisfies a level. `refuted`: the conflict rests on no guess. */
 export type WriteOrderResult =
@@ -35,11 +35,11 @@ export function searchWriteOrder(
 ): WriteOrderResult {
   // Appends that nobody read fit into any serial order. Only snapshot isolation restricts them.
   if (log.hasLists && level !== "snapshot-isolation") return { kind: "found" };
-  return new Search(new Schedule(log, graph, level), bounds, CONFLICTS_MAX + log.versions.length).run();
+  return new Search(new CommitSchedule(log, graph, level), bounds, CONFLICTS_MAX + log.versions.length).run();
 }
 
 /** A choice while the search holds it. */
-class Assignment implements Choice {
+class Assignment implements VersionOrderChoice {
   readonly earlier: number;
   readonly later: number;
   readonly reason: Conflict | null;
@@ -65,7 +65,7 @@ class Assignment implements Choice {
 }
 
 class Search {
-  readonly #schedule: Schedule;
+  readonly #schedule: CommitSchedule;
   readonly #bounds: Bounds;
   readonly #conflictsMax: number;
   #assignments = 0;
@@ -73,7 +73,7 @@ class Search {
   #steps = 0;
   #stepsAsked = 0;
 
-  constructor(schedule: Schedule, bounds: Bounds, conflictsMax: number) {
+  constructor(schedule: CommitSchedule, bounds: Bounds, conflictsMax: number) {
     this.#schedule = schedule;
     this.#bounds = bounds;
     this.#conflictsMax = conflictsMax;

@@ -3,30 +3,30 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import { shownPath } from "../../cluster/manifests/files.ts";
-import { type CampaignPlan, scenarioOf, type Tally } from "../../harness/campaign.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import { type BatchCollector, type CampaignPlan, scenarioOf } from "../../harness/campaign.ts";
 import type { BugResult, BugsResult } from "../../harness/result.ts";
 import type { ShrinkBudget } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { NODE_VERSION, VERSION } from "../../loader/project.ts";
-import { flawsOf } from "../../loader/scenarios.ts";
+import { validateScenario } from "../../loader/scenarios.ts";
 import { loadSuites } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { mustBeWritable } from "../../loader/writing.ts";
-import { counted, duration, table } from "../../reporters/format.ts";
+import { assertWritable } from "../../loader/writing.ts";
+import { formatSeconds, formatTable, pluralize } from "../../reporters/format.ts";
 import { unlessAborted } from "../../runner/abort.ts";
 import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../../runner/bugs/catalogue.ts";
 import { loadFindings, propertiesBroken } from "../../runner/bugs/known-findings.ts";
-import { PoolCrew } from "../../runner/campaign/batch-runner.ts";
+import { LocalBatchRunner } from "../../runner/campaign/batch-runner.ts";
 import { type CampaignOutcome, RUNS_UNBOUNDED, runCampaign } from "../../runner/campaign/batches.ts";
 import { Progress } from "../../runner/campaign/progress.ts";
 import { type RecordedRuns, readRecordedRuns, renderRecordedRuns } from "../../runner/campaign/recorded-runs.ts";
-import { failureOf, Output, replayCommand } from "../../runner/failure-files.ts";
+import { failureOf, fileReplayCommand, OutputFiles } from "../../runner/failure-files.ts";
 import type { PatchedBug } from "../../runner/tasks/judge.ts";
-import { Pool } from "../../runner/workers/pool.ts";
+import { WorkerPool } from "../../runner/workers/pool.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
-import { paintFor } from "../paint.ts";
+import { colorsFor } from "../paint.ts";
 import { profileOf } from "./run.ts";
 
 /** The options of `bugs`, as commander gives them. */
@@ -55,7 +55,7 @@ interface Hunt {
 /** Everything that all hunts share. */
 interface HuntSetting {
   readonly options: BugsCommandOptions;
-  readonly output: Output;
+  readonly output: OutputFiles;
   readonly progress: Progress;
   readonly signal: AbortSignal;
   /** The runs to try before a search. */
@@ -72,9 +72,9 @@ interface HuntResult {
 }
 
 /** Looks for seeded bugs, and prints a table of those found. */
-export async function bugs(ids: readonly string[], options: BugsCommandOptions): Promise<ExitStatus> {
+export async function bugsCommand(ids: readonly string[], options: BugsCommandOptions): Promise<ExitStatus> {
   const { record } = options;
-  mustBeWritable({ "--json": options.json, "--record": record });
+  assertWritable({ "--json": options.json, "--record": record });
   const recorded: RecordedRuns =
     options.recorded === undefined ? new Map() : readRecordedRuns(options.recorded, options);
   const toRecord = new Map(record !== undefined && existsSync(record) ? readRecordedRuns(record, options) : []);
@@ -84,7 +84,7 @@ export async function bugs(ids: readonly string[], options: BugsCommandOptions):
   const suites = await loadSuites(options.suites ?? [], [...new Set(picked.map(({ bug }) => bug.suite))]);
   // An edit that does not apply is an error, which the user should see before the first hunt begins.
   const hunts = picked.map((entry) => huntFor(entry, suites, options));
-  const output = new Output();
+  const output = new OutputFiles();
   output.prepare(join(options.reports, "bugs"));
   const progress = new Progress(options.seconds);
   const interrupts = catchInterrupts(() => progress.say(INTERRUPTED));
@@ -133,7 +133,7 @@ function huntFor(entry: CataloguedBug, suites: readonly AnySuite[], options: Bug
     shard: { index: 0, of: 1 },
     ...(bug.focus === undefined ? {} : { focus: bug.focus }),
   };
-  const checked = flawsOf(suite, scenarioOf(suite, plan, 0));
+  const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
   if (checked.kind === "flawed" && bug.focus !== undefined) document.reject(checked.flaws, ["focus"]);
   for (const [i, id] of (bug.properties ?? []).entries())
     if (!suite.properties.some((property) => property.id === id))
@@ -157,7 +157,7 @@ async function huntAll(hunts: readonly Hunt[], setting: HuntSetting): Promise<re
   const work = async (lane: number) => {
     const share = Math.floor(workers / lanes) + (lane < workers % lanes ? 1 : 0);
     while (waiting.length > 0 && !signal.aborted) {
-      const pool = new Pool({ workers: share, suites: options.suites ?? [] });
+      const pool = new WorkerPool({ workers: share, suites: options.suites ?? [] });
       try {
         for (let tried = 0; tried < BUGS_PER_POOL && waiting.length > 0 && !signal.aborted; tried++) {
           const target = waiting.shift()!;
@@ -176,7 +176,7 @@ async function huntAll(hunts: readonly Hunt[], setting: HuntSetting): Promise<re
   return hunts.flatMap((target) => results.get(target) ?? []);
 }
 
-async function hunt(target: Hunt, pool: Pool, setting: HuntSetting): Promise<HuntResult> {
+async function hunt(target: Hunt, pool: WorkerPool, setting: HuntSetting): Promise<HuntResult> {
   const { options, progress, signal } = setting;
   const { plan, entry, bug } = target;
   progress.begin(`${entry.bug.id}: starting`);
@@ -185,7 +185,7 @@ async function hunt(target: Hunt, pool: Pool, setting: HuntSetting): Promise<Hun
   const started = performance.now();
   const making = { bail: true, selfCheck: false, bug, runSecondsMax: Math.max(60, options.seconds) };
   const search = (runs: CampaignPlan) =>
-    runCampaign(new PoolCrew(pool, runs, making), runs, {
+    runCampaign(new LocalBatchRunner(pool, runs, making), runs, {
       ...making,
       secondsMax: options.seconds,
       signal,
@@ -207,7 +207,7 @@ function withOneRun(plan: CampaignPlan, run: number): CampaignPlan {
 async function rowOf(
   { entry: { bug }, plan, bug: patched }: Hunt,
   { options, output, progress, signal }: HuntSetting,
-  pool: Pool,
+  pool: WorkerPool,
   { tally }: CampaignOutcome,
   seconds: number,
 ): Promise<BugResult> {
@@ -217,7 +217,7 @@ async function rowOf(
   const [fault] = tally.faults;
   if (fault !== undefined)
     progress.say(
-      `! ${bug.id}: ${counted(tally.faults.length, "run")} ended with an internal error, first run ${fault.run}: ${fault.message}`,
+      `! ${bug.id}: ${pluralize(tally.faults.length, "run")} ended with an internal error, first run ${fault.run}: ${fault.message}`,
     );
   if (found === undefined)
     return {
@@ -245,7 +245,7 @@ async function rowOf(
   const failure = failureOf(
     { suite: bug.suite, bug: bug.id, origin, ...found },
     finished,
-    replayCommand(file, options.suites ?? []),
+    fileReplayCommand(file, options.suites ?? []),
   );
   const saved = output.writeFailure(file, failure);
   // Without shrinking, `finish` has already repeated the run that was found.
@@ -259,7 +259,7 @@ async function rowOf(
     faults: scenario.faults.length,
     operations: scenario.workload.length,
     shrinkExecutions: finished?.shrinking?.executions ?? null,
-    failureFile: saved ? shownPath(file) : null,
+    failureFile: saved ? displayPath(file) : null,
     replays: again === null ? null : again.hash === hash,
   };
 }
@@ -272,7 +272,7 @@ function unbroken(hunts: readonly Hunt[], rows: readonly BugResult[]): readonly 
   return properties.filter(({ id, kind }) => kind !== "sometimes" && !broken.has(id)).map(({ id }) => id);
 }
 
-function stateOf({ sums, violations, faults }: Tally, total: number | null) {
+function stateOf({ sums, violations, faults }: BatchCollector, total: number | null) {
   return {
     done: sums.runs + faults.length,
     total,
@@ -285,8 +285,8 @@ function stateOf({ sums, violations, faults }: Tally, total: number | null) {
 
 function lineOf({ row: { id, found, property, runs, seconds }, run, byRecordedRun }: HuntResult): string {
   return found
-    ? `${id}: found by ${property} in ${byRecordedRun ? "its recorded run" : "run"} ${run}, after ${duration(seconds)}`
-    : `${id}: NOT FOUND in ${counted(runs, "run")}, ${duration(seconds)}`;
+    ? `${id}: found by ${property} in ${byRecordedRun ? "its recorded run" : "run"} ${run}, after ${formatSeconds(seconds)}`
+    : `${id}: NOT FOUND in ${pluralize(runs, "run")}, ${formatSeconds(seconds)}`;
 }
 
 /** Says which rows of the table do not measure a search, and which bugs needed one. */
@@ -302,7 +302,7 @@ function renderRecorded(results: readonly HuntResult[], isRecording: boolean): s
 
 function render({ bugs: rows, seed, unbroken }: BugsResult): string {
   const head = ["bug", "found", "by property", "runs", "seconds", "faults", "operations", "replays", "title"];
-  const paint = paintFor(process.stdout);
+  const paint = colorsFor(process.stdout);
   const cells = rows.map((row) => [
     row.id,
     row.found ? "yes" : "NO",
@@ -320,7 +320,7 @@ function render({ bugs: rows, seed, unbroken }: BugsResult): string {
   const closing = `${found} of ${rows.length} bugs found, seed ${seed}.${counts}`;
   const missing = rows.filter((row) => !row.found).map(({ id }) => id);
   return [
-    table([head, ...cells]),
+    formatTable([head, ...cells]),
     "",
     found === rows.length ? paint.good(closing) : paint.bad(closing),
     ...(missing.length > 0

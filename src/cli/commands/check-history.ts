@@ -1,25 +1,25 @@
 import { readFileSync, statSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import type { HistoryFlaw } from "../../checkers/formats/events.ts";
-import { MODEL_NAMES, type ModelName, modelsWith } from "../../checkers/formats/models.ts";
+import type { HistoryError } from "../../checkers/formats/events.ts";
+import { MODEL_NAMES, type ModelName, modelsSupporting } from "../../checkers/formats/models.ts";
 import { operationNames } from "../../checkers/formats/source.ts";
 import type { IsolationLevel } from "../../checkers/transactions/levels.ts";
-import { reasonOf } from "../../cluster/manifests/files.ts";
+import { describeFsError } from "../../cluster/manifests/files.ts";
 import type { HistoriesResult, HistoryResult } from "../../harness/histories.ts";
 import { NODE_VERSION, VERSION } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { mustBeWritable } from "../../loader/writing.ts";
+import { assertWritable } from "../../loader/writing.ts";
 import { printable } from "../../narration/text.ts";
-import { counted } from "../../reporters/format.ts";
+import { pluralize } from "../../reporters/format.ts";
 import { printableResult, renderHistory } from "../../reporters/histories.ts";
 import { Progress } from "../../runner/campaign/progress.ts";
-import { Output } from "../../runner/failure-files.ts";
-import { pageOfHistories } from "../../runner/pages/html.ts";
-import { judge } from "../../tools/histories/check.ts";
-import { HeapWatch } from "../../tools/histories/heap.ts";
+import { OutputFiles } from "../../runner/failure-files.ts";
+import { renderHistoriesPage } from "../../runner/pages/html.ts";
+import { checkHistory } from "../../tools/histories/check.ts";
+import { HeapMonitor } from "../../tools/histories/heap.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
-import { paintFor } from "../paint.ts";
+import { colorsFor } from "../paint.ts";
 
 /** The options of `check-history`, as commander gives them. */
 export interface CheckHistoryCommandOptions {
@@ -41,11 +41,14 @@ const FLAWS_SHOWN = 10;
 const FILE_MIB_MAX = 500;
 
 /** Checks recorded histories, and prints the verdict on each. */
-export async function checkHistory(files: readonly string[], options: CheckHistoryCommandOptions): Promise<ExitStatus> {
+export async function checkHistoryCommand(
+  files: readonly string[],
+  options: CheckHistoryCommandOptions,
+): Promise<ExitStatus> {
   const { model } = options;
   if (model === undefined) throw new UsageError(...modelMissing(files));
-  mustBeWritable({ "--json": options.json, "--html": options.html });
-  const paint = paintFor(process.stdout);
+  assertWritable({ "--json": options.json, "--html": options.html });
+  const paint = colorsFor(process.stdout);
   const progress = new Progress();
   const results: HistoryResult[] = [];
   for (const file of files) {
@@ -56,13 +59,13 @@ export async function checkHistory(files: readonly string[], options: CheckHisto
     process.stdout.write(renderHistory(result, paint));
     results.push(result);
   }
-  const output = new Output();
+  const output = new OutputFiles();
   const written: HistoriesResult = { format: 1, seatrial: VERSION, node: NODE_VERSION, model, files: results };
   // JSON.stringify leaves some control characters as they are. Their escapes stand for the same data.
   if (options.json !== undefined)
     output.write(options.json, `${JSON.stringify(written, null, 2).replace(/[^\n]+/g, printable)}\n`);
   if (options.html !== undefined)
-    output.write(options.html, await pageOfHistories({ ...written, files: results.map(printableResult) }));
+    output.write(options.html, await renderHistoriesPage({ ...written, files: results.map(printableResult) }));
   return output.complete ? statusOf(results) : EXIT.fault;
 }
 
@@ -80,7 +83,7 @@ function checkFile(
   { timeLimit, memoryLimit, initial, strictCas = false, isolation }: CheckHistoryCommandOptions,
 ): HistoryResult {
   const started = performance.now();
-  const heap = new HeapWatch(memoryLimit);
+  const heap = new HeapMonitor(memoryLimit);
   const expired = () => performance.now() - started > timeLimit * 1000;
   const onProgress = () => {
     if (expired()) throw new GaveUp("not read within the time");
@@ -98,7 +101,7 @@ function checkFile(
     if ("message" in bytes) return { kind: "flawed" as const, flaws: [bytes] };
     if (bytes.length > heap.bytesMax) throw new GaveUp(tooLarge(heap));
     const options = { initial: initial ?? null, strictCas, ties: "sequential" as const, onProgress };
-    return judge(bytes, model, options, bounds, isolation);
+    return checkHistory(bytes, model, options, bounds, isolation);
   });
   const milliseconds = Math.round((performance.now() - started) * 1000) / 1000;
   if (judged instanceof GaveUp)
@@ -121,7 +124,7 @@ function givingUp<T>(work: () => T): T | GaveUp {
   }
 }
 
-function tooLarge({ bytesMax }: HeapWatch): string {
+function tooLarge({ bytesMax }: HeapMonitor): string {
   const size = Math.floor(bytesMax / 2 ** 20);
   return `reading it takes more than ${size} MiB of memory: allow more with --memory-limit, and with NODE_OPTIONS=--max-old-space-size=4096`;
 }
@@ -143,15 +146,15 @@ const UNREAD = {
 } as const;
 
 /** The bytes of a file, or why there are none. */
-function contentOf(file: string): Uint8Array | HistoryFlaw {
-  const flaw = (message: string): HistoryFlaw => ({ line: null, field: null, message });
+function contentOf(file: string): Uint8Array | HistoryError {
+  const flaw = (message: string): HistoryError => ({ line: null, field: null, message });
   try {
     const { size } = statSync(file);
     if (size > FILE_MIB_MAX * 2 ** 20)
       return flaw(`expected at most ${FILE_MIB_MAX} MiB, not ${Math.ceil(size / 2 ** 20)}`);
     return readFileSync(file);
   } catch (error) {
-    return flaw(`cannot be read: ${reasonOf(error)}`);
+    return flaw(`cannot be read: ${describeFsError(error)}`);
   }
 }
 
@@ -164,7 +167,7 @@ function remarks({ file, warnings, flaws, flawsFound, hint }: HistoryResult): re
   return [
     ...warnings.map(({ line, message }) => `${file}:${line}: warning: ${message}`),
     ...lines,
-    ...(more > 0 ? [`${file}: and ${counted(more, "more mistake")}`] : []),
+    ...(more > 0 ? [`${file}: and ${pluralize(more, "more mistake")}`] : []),
     ...(flawsFound > 0 && hint !== null ? [`${file}: ${hint}`] : []),
   ];
 }
@@ -184,7 +187,7 @@ function modelHint(files: readonly string[], given?: ModelName): string | null {
     }),
   );
   if (operations.size === 0) return null;
-  const fitting = modelsWith(operations);
+  const fitting = modelsSupporting(operations);
   if (given !== undefined && fitting.includes(given)) return null;
   const found = [...operations].sort().slice(0, FLAWS_SHOWN).map(printable).join(", ");
   return fitting.length === 0

@@ -1,34 +1,34 @@
 import process from "node:process";
-import { shownPath } from "../../cluster/manifests/files.ts";
-import { describeFlaws, type Manifests, readManifests } from "../../cluster/manifests/index.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import { formatDiagnostics, type Manifests, readManifests } from "../../cluster/manifests/index.ts";
 import { readDocument } from "../../loader/document.ts";
-import { filesBelow, manifestFile } from "../../loader/manifests.ts";
-import { nodesIn, warnOf } from "../../loader/nodes.ts";
+import { filesBelow, loadManifestFile } from "../../loader/manifests.ts";
+import { loadNodes, printManifestWarnings } from "../../loader/nodes.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { mustBeWritable, writeWhole } from "../../loader/writing.ts";
+import { assertWritable, writeAtomically } from "../../loader/writing.ts";
 import { printableLines } from "../../narration/text.ts";
-import { tryAll } from "../../runner/outages/experiments.ts";
-import { fixFor } from "../../runner/outages/fixing.ts";
-import { pageOfCheck } from "../../runner/pages/html.ts";
-import { expectationsFor } from "../../tools/outages/expectations-file.ts";
+import { runExperiments } from "../../runner/outages/experiments.ts";
+import { findAndWriteFix } from "../../runner/outages/fixing.ts";
+import { renderCheckPage } from "../../runner/pages/html.ts";
+import { loadExpectations } from "../../tools/outages/expectations-file.ts";
 import { renderFix } from "../../tools/outages/fix/index.ts";
-import { incidentsNamed } from "../../tools/outages/incident-names.ts";
+import { parseIncidentNames } from "../../tools/outages/incident-names.ts";
 import {
+  applyManifests,
   type CheckResult,
+  checkAsJunit,
+  checkAsMarkdown,
   type Expectation,
   hasWorkloads,
   INCIDENTS,
-  junit,
-  loadCalmly,
-  markdown,
   PODS_MAX,
-  podsAskedFor,
   problemsIn,
-  renderCalm,
   renderIncidents,
+  renderSteadyState,
+  totalDesiredPods,
 } from "../../tools/outages/index.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
-import { paintFor } from "../paint.ts";
+import { colorsFor } from "../paint.ts";
 
 /** The options of `check`, as commander gives them. */
 export interface CheckCommandOptions {
@@ -52,35 +52,35 @@ export interface CheckCommandOptions {
 }
 
 /** Says what becomes of manifests in a cluster, before anybody applies them. */
-export async function check(paths: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
+export async function checkCommand(paths: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
   const { html, json } = options;
-  mustBeWritable({ "--html": html, "--json": json, "--junit": options.junit, "--markdown": options.markdown });
+  assertWritable({ "--html": html, "--json": json, "--junit": options.junit, "--markdown": options.markdown });
   const baseline = baselineIn(options.baseline);
   const files = paths.flatMap(filesBelow);
   const manifests = inNamespace(manifestsAt(paths, files), options.namespace);
-  const nodes = nodesIn(options.nodes ?? []);
-  const incidents = incidentsNamed(options.incidents);
+  const nodes = loadNodes(options.nodes ?? []);
+  const incidents = parseIncidentNames(options.incidents);
   const objects = manifests.objects.map(({ object }) => object);
-  const pods = podsAskedFor(objects);
+  const pods = totalDesiredPods(objects);
   if (pods > PODS_MAX) throw new UsageError(`the manifests ask for ${pods} pods: expected at most ${PODS_MAX}`);
   const expectations = [
     ...(options.maxOutage === undefined ? [] : [maxOutage(options.maxOutage)]),
-    ...expectationsFor(paths, files, options.expect, {
+    ...loadExpectations(paths, files, options.expect, {
       services: servicesIn(manifests),
       incidents: INCIDENTS.map(({ name }) => name),
     }),
   ];
-  const calm = loadCalmly(manifests, nodes);
+  const calm = applyManifests(manifests, nodes);
   const { loaded, findings } = calm;
-  const paint = paintFor(process.stdout);
-  process.stdout.write(renderCalm(calm, paint));
+  const paint = colorsFor(process.stdout);
+  process.stdout.write(renderSteadyState(calm, paint));
   const given = { manifests, nodes, incidents, isFilmed: html !== undefined };
-  const results = await tryAll(calm, given, options.workers, showProgress);
+  const results = await runExperiments(calm, given, options.workers, showProgress);
   const problems = problemsIn({ loaded, incidents: results }, expectations, baseline);
   const verdict = problems.length > 0 ? "violated" : hasWorkloads(calm, objects) ? "holds" : "unknown";
   const looksForFix = options.fix === true || options.patches !== undefined;
   const fix = looksForFix
-    ? await fixFor({ manifests, calm, nodes, incidents, results, expectations, tell: showProgress }, options)
+    ? await findAndWriteFix({ manifests, calm, nodes, incidents, results, expectations, tell: showProgress }, options)
     : undefined;
   if (process.stderr.isTTY) process.stderr.write(CLEARED);
   const result: CheckResult = {
@@ -91,18 +91,18 @@ export async function check(paths: readonly string[], options: CheckCommandOptio
     problems,
     ...(fix === undefined ? {} : { fix }),
   };
-  if (options.junit !== undefined) writeWhole(options.junit, junit(result, problems));
-  if (options.markdown !== undefined) writeWhole(options.markdown, markdown(result, problems));
-  if (json !== undefined) writeWhole(json, `${printableLines(JSON.stringify(result, withoutFilms, 2))}\n`);
+  if (options.junit !== undefined) writeAtomically(options.junit, checkAsJunit(result, problems));
+  if (options.markdown !== undefined) writeAtomically(options.markdown, checkAsMarkdown(result, problems));
+  if (json !== undefined) writeAtomically(json, `${printableLines(JSON.stringify(result, withoutFilms, 2))}\n`);
   if (html !== undefined) {
     const summaries = Object.fromEntries(incidents.map(({ name, summary }) => [name, summary]));
-    writeWhole(html, await pageOfCheck({ paths, result, problems, summaries }));
+    writeAtomically(html, await renderCheckPage({ paths, result, problems, summaries }));
   }
   process.stdout.write(renderIncidents(result, paint));
   if (fix !== undefined) process.stdout.write(renderFix(fix, results, options.patches, paint));
   if (verdict === "unknown")
     process.stdout.write("Nothing that could be simulated has pods, so there is no verdict.\n");
-  if (html !== undefined) process.stdout.write(`Open it in a browser: ${shownPath(html)}\n`);
+  if (html !== undefined) process.stdout.write(`Open it in a browser: ${displayPath(html)}\n`);
   return { holds: EXIT.holds, violated: EXIT.violated, unknown: EXIT.undecided }[verdict];
 }
 
@@ -155,10 +155,10 @@ function baselineIn(file: string | undefined): CheckResult | null {
 
 /** Objects that the API would refuse are a part of the answer; files that cannot be read are not. */
 function manifestsAt(paths: readonly string[], files: readonly string[]): Manifests {
-  const manifests = readManifests(files.map(manifestFile));
-  warnOf(manifests);
+  const manifests = readManifests(files.map(loadManifestFile));
+  printManifestWarnings(manifests);
   const unreadable = manifests.flaws.filter(({ object }) => object === undefined);
-  if (unreadable.length > 0) throw new UsageError(...describeFlaws(unreadable));
+  if (unreadable.length > 0) throw new UsageError(...formatDiagnostics(unreadable));
   if (manifests.objects.length === 0 && manifests.flaws.length === 0)
     throw new UsageError(`${paths.join(", ")}: expected manifests, found no objects`);
   return manifests;

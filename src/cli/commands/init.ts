@@ -1,15 +1,21 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import process from "node:process";
-import { shownPath } from "../../cluster/manifests/files.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { type Manifest, type Route, type Service, serviceOf, servicesIn } from "../../tools/init/service.ts";
+import {
+  type DetectedService,
+  detectServices,
+  inspectProgram,
+  type PackageJson,
+  type Route,
+} from "../../tools/init/service.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a first simulation for the project in the current directory. */
-export async function init(given: string | undefined): Promise<ExitStatus> {
+export async function initCommand(given: string | undefined): Promise<ExitStatus> {
   const manifest = manifestHere();
-  const [service, ...others] = given === undefined ? await servicesIn(".", manifest) : [await serviceAt(given)];
+  const [service, ...others] = given === undefined ? await detectServices(".", manifest) : [await serviceAt(given)];
   if (service === undefined)
     throw new UsageError(
       "No file of this project seems to start a server.",
@@ -42,27 +48,27 @@ export async function init(given: string | undefined): Promise<ExitStatus> {
 }
 
 /** The name of the package without its scope, or that of the file. */
-function nameOf({ name = "" }: Manifest, { file }: Service): string {
+function nameOf({ name = "" }: PackageJson, { file }: DetectedService): string {
   const plain = /^(?:@[^/]*\/)?([\w.-]*[a-z0-9][\w.-]*)$/i.exec(name)?.[1];
   return plain ?? basename(file).replace(/(?<=.)\..*$/, "");
 }
 
-function manifestHere(): Manifest {
+function manifestHere(): PackageJson {
   if (!existsSync("package.json"))
     throw new UsageError(
       `${process.cwd()} has no package.json: go to the folder of your project, or make one with npm init`,
     );
   try {
-    return JSON.parse(readFileSync("package.json", "utf8")) as Manifest;
+    return JSON.parse(readFileSync("package.json", "utf8")) as PackageJson;
   } catch (error) {
     throw new UsageError(`package.json: ${(error as Error).message}`);
   }
 }
 
-async function serviceAt(given: string): Promise<Service> {
+async function serviceAt(given: string): Promise<DetectedService> {
   if (statSync(given, { throwIfNoEntry: false })?.isFile() !== true)
     throw new UsageError(`${given}: there is no such file`);
-  return serviceOf(".", shownPath(given)).catch(({ message }: Error) => {
+  return inspectProgram(".", displayPath(given)).catch(({ message }: Error) => {
     throw new UsageError(`${given}: cannot be read as a program: ${message}`);
   });
 }
@@ -70,7 +76,7 @@ async function serviceAt(given: string): Promise<Service> {
 // ---- The simulation
 
 function textOf(
-  { file: program, listens, routes, variables }: Service,
+  { file: program, listens, routes, variables }: DetectedService,
   name: string,
   file: string,
   isTest: boolean,

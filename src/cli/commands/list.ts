@@ -1,8 +1,8 @@
 import process from "node:process";
 import type { AnySuite } from "../../harness/suite.ts";
-import { namedScenarios, nameOf } from "../../loader/corpus.ts";
+import { entryName, namedScenarios } from "../../loader/corpus.ts";
 import { loadSuites, pickSuites } from "../../loader/suites.ts";
-import { counted, table, wrapped } from "../../reporters/format.ts";
+import { formatTable, pluralize, wrapText } from "../../reporters/format.ts";
 import { loadCatalogue } from "../../runner/bugs/catalogue.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
@@ -16,7 +16,7 @@ export interface ListCommandOptions {
 }
 
 /** Prints suites, known findings, seeded bugs and kinds of fault. */
-export async function list(names: readonly string[], options: ListCommandOptions): Promise<ExitStatus> {
+export async function listCommand(names: readonly string[], options: ListCommandOptions): Promise<ExitStatus> {
   const suites = await loadSuites(options.suites ?? []);
   const picked = pickSuites(suites, names);
   const findings = loadFindings(suites, options.findings).filter((finding) =>
@@ -40,7 +40,7 @@ function inventoryOf(suites: readonly AnySuite[], suite: AnySuite) {
     profiles: Object.values(suite.profiles),
     properties: suite.properties.map(({ id, kind, source }) => ({ id, kind, source })),
     scenarios: namedScenarios(suites, suite).map((entry) => ({
-      name: nameOf(entry),
+      name: entryName(entry),
       file: entry.file,
       title: entry.scenario.title ?? "",
       expect: entry.scenario.expect?.verdict ?? "holds",
@@ -77,15 +77,15 @@ function render({ suites, findings, bugs, faults }: Inventory): string {
     lines.push(`${suite.name}: ${suite.summary}`, "");
     lines.push(
       "  Profiles:",
-      indented(table([["", "runs", "chaos s", "operations", "faults"], ...suite.profiles.map(profileRow)])),
+      indented(formatTable([["", "runs", "chaos s", "operations", "faults"], ...suite.profiles.map(profileRow)])),
     );
     for (const kind of ["always", "eventually", "sometimes"] as const) {
       const properties = suite.properties.filter((property) => property.kind === kind);
       if (properties.length === 0) continue;
       lines.push("", `  ${kind}: ${KINDS[kind]}`);
-      for (const { id, source } of properties) lines.push(`    ${id}`, wrapped(source, 100, "        "));
+      for (const { id, source } of properties) lines.push(`    ${id}`, wrapText(source, 100, "        "));
     }
-    if (suite.scenarios.length > 0) lines.push("", `  ${counted(suite.scenarios.length, "named scenario")}:`);
+    if (suite.scenarios.length > 0) lines.push("", `  ${pluralize(suite.scenarios.length, "named scenario")}:`);
     for (const { file, title, expect } of suite.scenarios)
       lines.push(
         `    ${file}${expect === "holds" ? "" : `  (expected to be ${expect})`}`,
@@ -98,17 +98,17 @@ function render({ suites, findings, bugs, faults }: Inventory): string {
       "Known findings (bugs of the real software that the models have, too):",
       ...findings.flatMap(({ id, title, reference, affects }) => [
         `    ${id}`,
-        wrapped(`${title} (${reference}; ${affects})`, 100, "        "),
+        wrapText(`${title} (${reference}; ${affects})`, 100, "        "),
       ]),
       "",
     );
   if (bugs.length > 0)
     lines.push(
       "Seeded bugs (look for one with seatrial bugs ID):",
-      indented(table(bugs.map(({ id, title, source }) => [id, `${title} (${source})`]))),
+      indented(formatTable(bugs.map(({ id, title, source }) => [id, `${title} (${source})`]))),
       "",
     );
-  lines.push("Kinds of fault:", wrapped(`${faults.join(", ")}.`, 100, "  "), "");
+  lines.push("Kinds of fault:", wrapText(`${faults.join(", ")}.`, 100, "  "), "");
   return `${lines.join("\n")}`;
 }
 

@@ -1,18 +1,18 @@
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { shownPath } from "../../cluster/manifests/files.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
 import { readManifests } from "../../cluster/manifests/index.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { inOrderOfKinds } from "../../cluster/scenario/user-manifests.ts";
-import { manifestsBelow } from "../../loader/manifests.ts";
-import { nodesIn } from "../../loader/nodes.ts";
+import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
+import { loadManifests } from "../../loader/manifests.ts";
+import { loadNodes } from "../../loader/nodes.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { mustBeWritable, writeWhole } from "../../loader/writing.ts";
-import { pageOfPlay } from "../../runner/pages/html.ts";
+import { assertWritable, writeAtomically } from "../../loader/writing.ts";
+import { renderPlayPage } from "../../runner/pages/html.ts";
 import { networkSuite } from "../../suites/network/suite.ts";
-import { clusterToUse, PODS_MAX, podsAskedFor } from "../../tools/outages/cluster.ts";
+import { interactiveClusterSpec, PODS_MAX, totalDesiredPods } from "../../tools/outages/cluster.ts";
 import { EXAMPLES } from "../../web/play/examples.ts";
-import type { Opening } from "../../web/play/journal.ts";
+import type { InitialScenario } from "../../web/play/journal.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** The options of `play`, as commander gives them. */
@@ -25,14 +25,14 @@ export interface PlayCommandOptions {
 }
 
 /** Writes a page with a cluster that people use and break. */
-export async function play(paths: readonly string[], options: PlayCommandOptions): Promise<ExitStatus> {
-  mustBeWritable({ "--html": options.html });
+export async function playCommand(paths: readonly string[], options: PlayCommandOptions): Promise<ExitStatus> {
+  assertWritable({ "--html": options.html });
   const objects = paths.length === 0 ? example() : paths.flatMap(objectsAt);
-  const pods = podsAskedFor(objects);
+  const pods = totalDesiredPods(objects);
   if (pods > PODS_MAX) throw new UsageError(`the manifests ask for ${pods} pods: expected at most ${PODS_MAX}`);
-  const title = paths.length === 0 ? "A cluster to play with" : paths.map(shownPath).join(", ");
-  writeWhole(options.html, await pageOfPlay(openingOf(title, objects, options)));
-  process.stdout.write(`Open it in a browser: ${shownPath(options.html)}\n`);
+  const title = paths.length === 0 ? "A cluster to play with" : paths.map(displayPath).join(", ");
+  writeAtomically(options.html, await renderPlayPage(openingOf(title, objects, options)));
+  process.stdout.write(`Open it in a browser: ${displayPath(options.html)}\n`);
   if (options.open === true) await (await import("open")).default(options.html);
   return EXIT.holds;
 }
@@ -43,17 +43,17 @@ function example(): readonly KubeObject[] {
 }
 
 function objectsAt(path: string): readonly KubeObject[] {
-  return manifestsBelow(networkSuite, path, (line) => void process.stderr.write(`${line}\n`)) as readonly KubeObject[];
+  return loadManifests(networkSuite, path, (line) => void process.stderr.write(`${line}\n`)) as readonly KubeObject[];
 }
 
-function openingOf(title: string, objects: readonly KubeObject[], options: PlayCommandOptions): Opening {
+function openingOf(title: string, objects: readonly KubeObject[], options: PlayCommandOptions): InitialScenario {
   return {
     title,
     seed: options.seed,
     system: {
-      ...clusterToUse(objects, nodesIn(options.nodes ?? [])),
+      ...interactiveClusterSpec(objects, loadNodes(options.nodes ?? [])),
       masters: options.masters,
-      objects: inOrderOfKinds(objects as unknown as readonly ManifestSpec[]),
+      objects: inInstallOrder(objects as unknown as readonly ManifestSpec[]),
     },
   };
 }

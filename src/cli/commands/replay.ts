@@ -1,38 +1,44 @@
 import { EventEmitter, once } from "node:events";
 import process from "node:process";
 import { MessageChannel } from "node:worker_threads";
-import { shownPath } from "../../cluster/manifests/files.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
 import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
 import { isConditionError } from "../../harness/condition-error.ts";
 import { mismatchOf } from "../../loader/corpus.ts";
 import { modulesNamedIn } from "../../loader/project-modules.ts";
 import { loadSuites, suitesIn } from "../../loader/suites.ts";
-import { mustBeWritable } from "../../loader/writing.ts";
+import { assertWritable } from "../../loader/writing.ts";
 import { printable } from "../../narration/text.ts";
 import type { LineFormat } from "../../narration/trace-lines.ts";
-import { count, counted } from "../../reporters/format.ts";
+import { formatCount, pluralize } from "../../reporters/format.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../runner/bugs/catalogue.ts";
-import { forWorkers, type KnownFinding, loadFindings } from "../../runner/bugs/known-findings.ts";
-import { knownOf } from "../../runner/campaign/pages.ts";
+import { findingsForWorkers, type KnownFinding, loadFindings } from "../../runner/bugs/known-findings.ts";
+import { recordedRunOf } from "../../runner/campaign/pages.ts";
 import { Progress } from "../../runner/campaign/progress.ts";
-import { actionsOf } from "../../runner/campaign/violations.ts";
-import { Output } from "../../runner/failure-files.ts";
-import { pageOf } from "../../runner/pages/html.ts";
+import { countActions } from "../../runner/campaign/violations.ts";
+import { OutputFiles } from "../../runner/failure-files.ts";
+import { renderRunPage } from "../../runner/pages/html.ts";
 import { isInCorpus, regressionFile, renderRegression, scenarioDirectory } from "../../runner/replay/regression.ts";
-import { factsOf, leftOutOf, type Replayed, type Subject, verdictOf } from "../../runner/replay/report.ts";
-import { isSeed, type SubjectOptions, subjectOf, suiteNameOf } from "../../runner/replay/subject.ts";
-import type { RetellTask, Retold, StreamTask } from "../../runner/tasks/replay.ts";
+import {
+  omittedLinesHint,
+  type ReplayedRun,
+  type ReplaySource,
+  runSummaryLines,
+  verdictLines,
+} from "../../runner/replay/report.ts";
+import { isSeed, type ReplaySourceOptions, resolveReplaySource, suiteNameOf } from "../../runner/replay/subject.ts";
+import type { ReplayResult, ReplayTask, StreamTask } from "../../runner/tasks/replay.ts";
 import type { ScenarioTask } from "../../runner/tasks/tasks.ts";
-import { Pool, WorkerDeath } from "../../runner/workers/pool.ts";
-import { isRecording, SERVED } from "../../tools/serve/server/recording.ts";
+import { WorkerDeath, WorkerPool } from "../../runner/workers/pool.ts";
+import { isRecording, SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
-import { paintFor } from "../paint.ts";
+import { colorsFor } from "../paint.ts";
 
 /** The length of a line where the output is not a terminal. */
 const WIDTH = 120;
 
 /** The options of `replay`, as commander gives them. */
-export interface ReplayCommandOptions extends SubjectOptions {
+export interface ReplayCommandOptions extends ReplaySourceOptions {
   readonly suites?: readonly string[];
   readonly trace?: boolean;
   readonly tail?: number;
@@ -51,31 +57,31 @@ export interface ReplayCommandOptions extends SubjectOptions {
 
 /** What all steps of a replay share. */
 interface Replayer {
-  readonly pool: Pool;
+  readonly pool: WorkerPool;
   readonly modules: readonly string[];
   readonly findings: readonly KnownFinding[];
   readonly options: ReplayCommandOptions;
-  readonly output: Output;
+  readonly output: OutputFiles;
   /** A signal that ends one run when it takes too long. */
   runTimeout(): AbortSignal | undefined;
 }
 
 /** Runs a scenario again, and prints the verdict and what led to it. */
-export async function replay(what: string | undefined, options: ReplayCommandOptions): Promise<ExitStatus> {
+export async function replayCommand(what: string | undefined, options: ReplayCommandOptions): Promise<ExitStatus> {
   const saveFile = typeof options.save === "string" ? options.save : undefined;
-  mustBeWritable({ "--save": saveFile, "--trace-file": options.traceFile, "--html": options.html });
+  assertWritable({ "--save": saveFile, "--trace-file": options.traceFile, "--html": options.html });
   const isServed = what !== undefined && isRecording(what);
   const named = what === undefined || isSeed(what) || isServed ? [] : modulesNamedIn(what);
-  const modules = [...(options.suites ?? named), ...(isServed ? [SERVED] : [])];
+  const modules = [...(options.suites ?? named), ...(isServed ? [SERVED_SUITE_MODULE] : [])];
   // Findings that the user names may be about any suite.
   const name = options.findings !== undefined ? undefined : isServed ? "served" : suiteNameOf(what, options);
   const suites = await loadSuites(modules, name === undefined ? [] : [name]);
-  const given = subjectOf(what, suites, options);
+  const given = resolveReplaySource(what, suites, options);
   const findings = loadFindings(suites, options.findings);
-  const pool = new Pool({ workers: 1, suites: modules, findings: forWorkers(findings) });
+  const pool = new WorkerPool({ workers: 1, suites: modules, findings: findingsForWorkers(findings) });
   const { runTimeout: seconds } = options;
   const runTimeout = () => (seconds === undefined ? undefined : timeoutSignal(seconds));
-  const replayer = { pool, modules, findings, options, output: new Output(), runTimeout };
+  const replayer = { pool, modules, findings, options, output: new OutputFiles(), runTimeout };
   try {
     const isJson = saveFile !== undefined && !/\.ya?ml$/.test(saveFile);
     const isRegression = options.save !== undefined && !isJson;
@@ -98,23 +104,23 @@ function timeoutSignal(seconds: number): AbortSignal {
 }
 
 /** The task that runs a scenario, with the seeded bug of its failure file. */
-function taskOf({ suite, scenario, failure }: Subject): ScenarioTask {
+function taskOf({ suite, scenario, failure }: ReplaySource): ScenarioTask {
   const bug = failure?.bug ?? null;
   return { suite: suite.name, scenario, ...(bug !== null && { bug: patchedBug(bugNamed(loadCatalogue(), bug)) }) };
 }
 
 function pageFor(
-  subject: Subject,
-  { outcome, story }: Retold,
+  subject: ReplaySource,
+  { outcome, story }: ReplayResult,
   modules: readonly string[],
-  pool: Pool,
+  pool: WorkerPool,
 ): Promise<string> {
   const { name, suite, scenario, failure } = subject;
   const { bug = null } = taskOf(subject);
   const verdict = outcome.kind === "ended" ? outcome.result.verdict : null;
   const found = verdict?.kind === "violated" ? { violation: verdict.violation } : {};
-  const known = failure?.scenario === scenario ? knownOf(failure) : found;
-  return pageOf(
+  const known = failure?.scenario === scenario ? recordedRunOf(failure) : found;
+  return renderRunPage(
     { title: name, suite, scenario, modules, bug, ...known },
     { record: () => pool.run("record", taskOf(subject)), story: async () => story },
   );
@@ -147,27 +153,27 @@ async function tell(
   // With --json, standard output has events only, so that a program can read it.
   const report = json && printsLines ? process.stderr : process.stdout;
   const write = (texts: readonly string[]) => void report.write(texts.map((line) => `${line}\n`).join(""));
-  const replayed = { ...subject, retold, known, width: format.width, paint: paintFor(report) };
-  write(verdictOf(replayed));
+  const replayed = { ...subject, retold, known, width: format.width, paint: colorsFor(report) };
+  write(verdictLines(replayed));
   if (printsLines) {
     write([""]);
     if (isWhole) await printTrace(pool, task, hasDied ? replayer.runTimeout() : undefined);
     else for (const line of retold.tail) process.stdout.write(`${line}\n`);
-    write([...leftOutOf(retold), ""]);
+    write([...omittedLinesHint(retold), ""]);
   }
-  write([...factsOf(replayed), ...lines]);
+  write([...runSummaryLines(replayed), ...lines]);
   if (result !== null) write(comparedWithReport(options, originalHash ?? result.hash));
   if (isRegression) write(await saveRegression(replayed, replayer));
   else if (violation !== null && ids === null && options.save === undefined && subject.scenario.expect === undefined)
     write([replayed.paint.faint("  Add --save to shrink it and keep it as a regression test.")]);
-  if (hasPage) write([`  Open it in a browser: ${shownPath(options.html!)}`]);
+  if (hasPage) write([`  Open it in a browser: ${displayPath(options.html!)}`]);
   if (retold.fileFault !== null)
-    process.stderr.write(`seatrial: ${shownPath(traceFile!)}: cannot be written: ${retold.fileFault}\n`);
+    process.stderr.write(`seatrial: ${displayPath(traceFile!)}: cannot be written: ${retold.fileFault}\n`);
   return statusOf(replayed, ids, output);
 }
 
 /** @param ids the known findings that explain the violation; null if none does */
-function statusOf({ retold, loaded }: Replayed, ids: readonly string[] | null, output: Output): ExitStatus {
+function statusOf({ retold, loaded }: ReplayedRun, ids: readonly string[] | null, output: OutputFiles): ExitStatus {
   const { outcome } = retold;
   if (outcome.kind === "fault") return isConditionError(outcome.message) ? EXIT.usage : EXIT.fault;
   const { verdict } = outcome.result;
@@ -191,14 +197,14 @@ function comparedWithReport({ check }: ReplayCommandOptions, hash: string): stri
 
 /** A scenario after shrinking. */
 interface Shrunk {
-  readonly subject: Subject;
+  readonly subject: ReplaySource;
   /** The trace hash before shrinking; null if the scenario is the given one. */
   readonly originalHash: string | null;
   readonly lines: readonly string[];
 }
 
 /** Shrinks a scenario that has a new violation. Any other one stays as it is. */
-async function shrunk(subject: Subject, { pool, runTimeout }: Replayer): Promise<Shrunk> {
+async function shrunk(subject: ReplaySource, { pool, runTimeout }: Replayer): Promise<Shrunk> {
   const unchanged = { subject, originalHash: null, lines: [] };
   const task = taskOf(subject);
   // If the run ends with an error, the replay that follows reports it.
@@ -210,24 +216,24 @@ async function shrunk(subject: Subject, { pool, runTimeout }: Replayer): Promise
   progress.begin("shrinking");
   const finished = await pool.run("finish", { ...task, shrink: true }).finally(() => progress.clear());
   const { expect: _expect, title: _title, ...scenario } = finished.scenario;
-  const actions = counted(actionsOf(scenario), "fault or operation", "faults and operations");
-  const events = `${count(result.events)} to ${counted(finished.events, "event")}`;
+  const actions = pluralize(countActions(scenario), "fault or operation", "faults and operations");
+  const events = `${formatCount(result.events)} to ${pluralize(finished.events, "event")}`;
   const { failure } = subject;
   const recorded = { traceHash: finished.hash, eventHashes: finished.eventHashes };
   return {
     subject: { ...subject, scenario, loaded: null, failure: failure === null ? null : { ...failure, ...recorded } },
     originalHash: result.hash,
-    lines: [`  Shrunk from ${actionsOf(subject.scenario)} to ${actions}, ${events}.`],
+    lines: [`  Shrunk from ${countActions(subject.scenario)} to ${actions}, ${events}.`],
   };
 }
 
 /** Writes the scenario as a regression test, and returns the lines that say so. */
-async function saveRegression(replayed: Replayed, { modules, options, output }: Replayer): Promise<string[]> {
+async function saveRegression(replayed: ReplayedRun, { modules, options, output }: Replayer): Promise<string[]> {
   const { suite, scenario, retold, known, failure } = replayed;
   const verdict = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
   let module: string | undefined;
   for (const candidate of modules)
-    if (candidate !== SERVED && (await suitesIn(candidate)).includes(suite)) module = candidate;
+    if (candidate !== SERVED_SUITE_MODULE && (await suitesIn(candidate)).includes(suite)) module = candidate;
   const regression = { suite, scenario, verdict, finding: known[0]?.id, module, formerly: failure?.property };
   const file = typeof options.save === "string" ? options.save : regressionFile(regression);
   if (!output.write(file, renderRegression(regression), modeOf(replayed))) return [];
@@ -235,11 +241,11 @@ async function saveRegression(replayed: Replayed, { modules, options, output }: 
     ? "Commit it: every later run tries it first."
     : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
   const warning = holdsSecretValues(scenario) ? ["  It has values of Secrets. Replace them before you share it."] : [];
-  return [`  Saved: ${printable(shownPath(file))}`, ...warning, `  ${use}`];
+  return [`  Saved: ${printable(displayPath(file))}`, ...warning, `  ${use}`];
 }
 
 /** Only its owner may read a file with values of Secrets. */
-function modeOf({ scenario }: Subject): { readonly mode?: number } {
+function modeOf({ scenario }: ReplaySource): { readonly mode?: number } {
   return holdsSecretValues(scenario) ? { mode: 0o600 } : {};
 }
 
@@ -248,7 +254,7 @@ function modeOf({ scenario }: Subject): { readonly mode?: number } {
 const WORKER_DIED = "the worker died: ";
 
 /** Runs it in a worker, so that the command can report it if the run kills the process. */
-async function retell({ pool, runTimeout }: Replayer, task: RetellTask): Promise<Retold> {
+async function retell({ pool, runTimeout }: Replayer, task: ReplayTask): Promise<ReplayResult> {
   try {
     return await pool.run("retell", task, runTimeout());
   } catch (error) {
@@ -259,7 +265,11 @@ async function retell({ pool, runTimeout }: Replayer, task: RetellTask): Promise
 }
 
 /** Prints a whole trace while the run goes on. A slow reader slows the run down, so that no lines pile up in memory. */
-async function printTrace(pool: Pool, task: Omit<StreamTask, "port" | "taken">, signal?: AbortSignal): Promise<void> {
+async function printTrace(
+  pool: WorkerPool,
+  task: Omit<StreamTask, "port" | "taken">,
+  signal?: AbortSignal,
+): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   const taken = new SharedArrayBuffer(4);
   const counter = new Int32Array(taken);

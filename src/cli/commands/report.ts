@@ -3,16 +3,16 @@ import { join } from "node:path";
 import process from "node:process";
 import { SourceMismatchError } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
-import { addedUp } from "../../harness/shards.ts";
+import { mergeShards } from "../../harness/shards.ts";
 import { unknownSuite } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { renderCoverage } from "../../reporters/coverage.ts";
 import type { FileFormat } from "../../reporters/index.ts";
-import { PLAIN } from "../../reporters/text.ts";
-import { CampaignReports, hasCode, type ReportingOptions, readResult } from "../../runner/campaign/reports.ts";
-import { Output } from "../../runner/failure-files.ts";
-import { EXIT, type ExitStatus, statusOf } from "../exit.ts";
-import { paintFor } from "../paint.ts";
+import { NO_COLORS } from "../../reporters/text.ts";
+import { CampaignReports, hasCodeCoverage, type ReportingOptions, readResult } from "../../runner/campaign/reports.ts";
+import { OutputFiles } from "../../runner/failure-files.ts";
+import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
+import { colorsFor } from "../paint.ts";
 
 /** The options of `report`, as commander gives them. */
 export interface ReportCommandOptions extends ReportingOptions {
@@ -24,7 +24,7 @@ export interface ReportCommandOptions extends ReportingOptions {
 }
 
 /** Prints a result that `run` has written, or writes it to a file. Several files are parts of one campaign. */
-export async function report(files: readonly string[], options: ReportCommandOptions): Promise<ExitStatus> {
+export async function reportCommand(files: readonly string[], options: ReportCommandOptions): Promise<ExitStatus> {
   const last = join(options.reports, "last-run.json");
   if (files.length === 0 && !existsSync(last))
     throw new UsageError(`${last}: there is no last run yet; start one with seatrial run`);
@@ -36,13 +36,13 @@ export async function report(files: readonly string[], options: ReportCommandOpt
   // A pattern such as part-*.json matches one file if all other machines have failed.
   const isSum = files.length > 1 || (files.length === 1 && parts[0]!.result.shard.of > 1 && options.part !== true);
   const result = reports.judge(isSum ? whole(parts) : parts[0]!.result);
-  const output = new Output();
+  const output = new OutputFiles();
   // Scripts that only convert a result may run where nothing can be written, so this does not count for the status.
-  const page = isSum ? reports.writeArtifacts(result, new Output()) : undefined;
+  const page = isSum ? reports.writeArtifacts(result, new OutputFiles()) : undefined;
   const rendered = render(result, reports, options, page);
   if (options.out === undefined) process.stdout.write(rendered);
   else output.write(options.out, rendered);
-  const status = options.exitCode === true ? statusOf(result) : EXIT.holds;
+  const status = options.exitCode === true ? exitStatusOf(result) : EXIT.holds;
   return status === EXIT.holds && !output.complete ? EXIT.fault : status;
 }
 
@@ -71,7 +71,7 @@ function whole(parts: readonly Part[]): CampaignResult {
     seen.set(index, file);
   }
   try {
-    const sum = addedUp(parts.map(({ result }) => result));
+    const sum = mergeShards(parts.map(({ result }) => result));
     const missing = sum.missingParts?.map(({ index, of }) => `part ${index + 1} of ${of}`);
     if (missing !== undefined) process.stderr.write(`Missing: ${missing.join(", ")}\n`);
     return sum;
@@ -94,7 +94,7 @@ function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
     "the suites": (plannedSuites ?? suites.map(({ suite }) => suite)).join(", "),
     schedule,
     manifests,
-    ...(suites.length > 0 && { "--coverage": hasCode(result) ? "on" : "off" }),
+    ...(suites.length > 0 && { "--coverage": hasCodeCoverage(result) ? "on" : "off" }),
     ...Object.fromEntries(runs),
   };
 }
@@ -110,7 +110,7 @@ function render(
   if (format !== "text") return reports.file(format, result);
   const shown = withSuites(result, options.suite);
   const details = options.verbose === true ? `${renderCoverage(shown)}\n` : "";
-  return details + reports.text(result, shown, out === undefined ? paintFor(process.stdout) : PLAIN, page);
+  return details + reports.text(result, shown, out === undefined ? colorsFor(process.stdout) : NO_COLORS, page);
 }
 
 function withSuites(result: CampaignResult, names: readonly string[] | undefined): CampaignResult {

@@ -8,29 +8,29 @@ import type { CampaignPlan } from "../../harness/campaign.ts";
 import { mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { type CorpusEntry, earlierFailures, filesAt, givenFiles, namedScenarios } from "../../loader/corpus.ts";
+import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures } from "../../loader/corpus.ts";
 import { VERSION } from "../../loader/project.ts";
 import { modulesNamedIn } from "../../loader/project-modules.ts";
 import { loadNamedSuites, pickSuites, suitesIn } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { isReplaceable, mustBeWritable, writeWhole } from "../../loader/writing.ts";
+import { assertWritable, isReplaceable, writeAtomically } from "../../loader/writing.ts";
 import { printable } from "../../narration/text.ts";
-import { counted } from "../../reporters/format.ts";
+import { pluralize } from "../../reporters/format.ts";
 import { type FileFormat, REPORTERS } from "../../reporters/index.ts";
-import { forWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
-import { RUNS_UNBOUNDED, type StopReason, workOf } from "../../runner/campaign/batches.ts";
+import { findingsForWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
+import { localBackend, RUNS_UNBOUNDED, type StopReason } from "../../runner/campaign/batches.ts";
 import { Progress } from "../../runner/campaign/progress.ts";
-import { CampaignReports, hasCode, type ReportingOptions } from "../../runner/campaign/reports.ts";
+import { CampaignReports, hasCodeCoverage, type ReportingOptions } from "../../runner/campaign/reports.ts";
 import { campaignResultOf } from "../../runner/campaign/result.ts";
 import { type CoverageMeter, runSuite, type SuiteOutcome } from "../../runner/campaign/suite-run.ts";
-import { Output, projectPath } from "../../runner/failure-files.ts";
+import { OutputFiles, projectPath } from "../../runner/failure-files.ts";
 import { type PlanOptions, scenarioSettings } from "../../runner/plan.ts";
-import type { Foreman } from "../../runner/queue/coordinator.ts";
-import { Pool } from "../../runner/workers/pool.ts";
-import { EXIT, type ExitStatus, statusOf } from "../exit.ts";
+import type { Coordinator } from "../../runner/queue/coordinator.ts";
+import { WorkerPool } from "../../runner/workers/pool.ts";
+import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { catchInterrupts, INTERRUPTED } from "../interrupt.ts";
 import type { Shard } from "../options.ts";
-import { paintFor } from "../paint.ts";
+import { colorsFor } from "../paint.ts";
 
 export { profileOf, SCHEDULES } from "../../runner/plan.ts";
 
@@ -67,8 +67,8 @@ interface Part {
 }
 
 /** Runs suites, and reports the result. */
-export async function run(given: readonly string[], options: RunCommandOptions): Promise<ExitStatus> {
-  mustBeWritable(Object.fromEntries(REPORTERS.map(({ name }) => [`--${name}`, options[name]])));
+export async function runCommand(given: readonly string[], options: RunCommandOptions): Promise<ExitStatus> {
+  assertWritable(Object.fromEntries(REPORTERS.map(({ name }) => [`--${name}`, options[name]])));
   const reports = reportsFor(options);
   const files = given.filter((name) => statSync(name, { throwIfNoEntry: false })?.isFile());
   const own = [...(options.suites ?? []), ...files];
@@ -80,21 +80,21 @@ export async function run(given: readonly string[], options: RunCommandOptions):
   const { seed, how } = seedFor(options);
   const parts = partsOf(suites, pickedBy(suites, names, options), seed, options);
   await warnOfManifests(parts);
-  const output = new Output();
+  const output = new OutputFiles();
   output.prepare(join(options.reports, "failures"));
   const progress = new Progress(options.time);
   const workers = Math.min(options.workers ?? availableParallelism(), Math.max(...parts.map(workersFor)));
   progress.say(opening(parts, seed, how, options.queue === undefined ? workers : null));
   const interrupts = catchInterrupts(() => progress.say(INTERRUPTED));
   const coverage = options.coverage === true;
-  const pool = new Pool({ workers, suites: modules, findings: forWorkers(findings), coverage });
-  let foreman: Foreman | null = null;
+  const pool = new WorkerPool({ workers, suites: modules, findings: findingsForWorkers(findings), coverage });
+  let foreman: Coordinator | null = null;
   let isDone = false;
   try {
     if (options.queue !== undefined) {
       const results = [options.reports, ...REPORTERS.flatMap(({ name }) => options[name] ?? [])];
-      const own = { modules, findings: forWorkers(findings), results };
-      const { openForeman } = await import("../../runner/queue/coordinator.ts");
+      const own = { modules, findings: findingsForWorkers(findings), results };
+      const { openCoordinator: openForeman } = await import("../../runner/queue/coordinator.ts");
       foreman = await openForeman(options.queue, pool, parts, own, (line) => progress.say(line));
     }
     writeUnfinished(resultOf(parts, [], workers, true, options), reports, output, options);
@@ -103,7 +103,7 @@ export async function run(given: readonly string[], options: RunCommandOptions):
       if (interrupts.signal.aborted) break;
       const setting = {
         pool,
-        work: foreman ?? workOf(pool),
+        work: foreman ?? localBackend(pool),
         output,
         progress,
         signal: interrupts.signal,
@@ -130,7 +130,7 @@ export async function run(given: readonly string[], options: RunCommandOptions):
     report(result, reports, output, options);
     isDone = !result.interrupted;
     if (foreman !== null && !isDone) progress.say(`The queue keeps these runs for a week: go on with --seed ${seed}`);
-    const status = statusOf(result);
+    const status = exitStatusOf(result);
     return !output.complete && (status === EXIT.holds || status === EXIT.undecided) ? EXIT.fault : status;
   } finally {
     progress.clear();
@@ -154,7 +154,11 @@ function reportsFor(options: RunCommandOptions): CampaignReports {
 }
 
 /** With a queue, this machine runs the corpus, and others make the generated runs. */
-async function meterOf(pool: Pool, foreman: Foreman | null, modules: readonly string[]): Promise<CoverageMeter> {
+async function meterOf(
+  pool: WorkerPool,
+  foreman: Coordinator | null,
+  modules: readonly string[],
+): Promise<CoverageMeter> {
   // Its parser takes a while to load.
   const { collectCoverage, discardCoverage } = await import("../../runner/campaign/coverage.ts");
   return {
@@ -169,7 +173,7 @@ async function withUnusedCode(
   parts: readonly Part[],
   modules: readonly string[],
 ): Promise<CampaignResult> {
-  if (!hasCode(result)) return result;
+  if (!hasCodeCoverage(result)) return result;
   const { unusedCode } = await import("../../runner/campaign/coverage.ts");
   const measured = result.suites.flatMap(({ code = [] }) => code);
   const suites = parts.map(({ suite }) => suite);
@@ -214,7 +218,7 @@ function partsOf(
   options: RunCommandOptions,
 ): readonly Part[] {
   const shard = options.shard ?? { index: 0, of: 1 };
-  const given = options.scenario === undefined ? null : givenFiles(suites, options.scenario);
+  const given = options.scenario === undefined ? null : corpusAtPaths(suites, options.scenario);
   const parts = picked.map((suite): Part => {
     const settings = scenarioSettings(suite, options);
     // With --time and without --runs, the time alone limits the runs.
@@ -228,7 +232,7 @@ function partsOf(
     for (const { plan } of parts)
       if (plan.runs > 0 && plan.runs <= shard.index)
         throw new UsageError(
-          `--shard ${shard.index + 1}/${shard.of}: ${plan.suite} has only ${counted(plan.runs, "run")}, none of them in this part`,
+          `--shard ${shard.index + 1}/${shard.of}: ${plan.suite} has only ${pluralize(plan.runs, "run")}, none of them in this part`,
         );
     return parts;
   }
@@ -247,7 +251,7 @@ function partsOf(
 async function warnOfManifests(parts: readonly Part[]): Promise<void> {
   const given = parts.find(({ suite }) => suite.name === "control-plane")?.plan.given;
   if (given === undefined) return;
-  const { wrongWithoutFaults } = await import("../../tools/outages/index.ts");
+  const { steadyStateProblems: wrongWithoutFaults } = await import("../../tools/outages/index.ts");
   for (const text of wrongWithoutFaults(given as readonly KubeObject[]))
     process.stderr.write(`without any fault: ${printable(text)}\n`);
 }
@@ -262,7 +266,7 @@ function corpusOf(
   // The scenarios of the corpus have objects of their own, and would say nothing about the user's manifests.
   if (!options.corpus || options.manifests !== undefined || (options.shard?.index ?? 0) > 0)
     return { corpus: [], unreadable: [] };
-  const { entries, unreadable } = earlierFailures(suites, suite, options.reports);
+  const { entries, unreadable } = savedFailures(suites, suite, options.reports);
   return { corpus: [...entries, ...namedScenarios(suites, suite, profile.regressionsOnly)], unreadable };
 }
 
@@ -275,16 +279,16 @@ function workersFor({ plan, corpus }: Part): number {
 function opening(parts: readonly Part[], seed: number, how: string, workers: number | null): string {
   const what = parts.map(({ suite, plan, corpus }) => {
     const number =
-      plan.runs === RUNS_UNBOUNDED ? "as many runs as fit into the time" : counted(plan.runs, "generated run");
+      plan.runs === RUNS_UNBOUNDED ? "as many runs as fit into the time" : pluralize(plan.runs, "generated run");
     const runs = plan.runs === 0 ? [] : [number, `profile ${plan.profile.name}`];
     const part = plan.shard.of > 1 ? [`part ${plan.shard.index + 1} of ${plan.shard.of}`] : [];
-    const files = corpus.length === 0 ? [] : [counted(corpus.length, "corpus file")];
+    const files = corpus.length === 0 ? [] : [pluralize(corpus.length, "corpus file")];
     return `${suite.name} (${[...files, ...runs, ...part].join(", ")})`;
   });
   const shown = parts.some(({ plan }) => plan.runs > 0) ? `, seed ${seed} (${how})` : "";
   const subject =
-    parts.length > 2 ? `${counted(parts.length, "suite")}, profile ${parts[0]!.plan.profile.name}` : what.join("; ");
-  return `seatrial ${VERSION}: ${subject}${shown}, ${workers === null ? "on other machines" : counted(workers, "worker")}`;
+    parts.length > 2 ? `${pluralize(parts.length, "suite")}, profile ${parts[0]!.plan.profile.name}` : what.join("; ");
+  return `seatrial ${VERSION}: ${subject}${shown}, ${workers === null ? "on other machines" : pluralize(workers, "worker")}`;
 }
 
 // ---- The result
@@ -318,18 +322,23 @@ function resultOf(
 function writeUnfinished(
   result: CampaignResult,
   reports: CampaignReports,
-  output: Output,
+  output: OutputFiles,
   options: RunCommandOptions,
 ): void {
   for (const [format, file] of resultFiles(options))
-    output.attempt(file, () => isReplaceable(file) && writeWhole(file, reports.file(format, result)));
+    output.attempt(file, () => isReplaceable(file) && writeAtomically(file, reports.file(format, result)));
 }
 
-function report(result: CampaignResult, reports: CampaignReports, output: Output, options: RunCommandOptions): void {
+function report(
+  result: CampaignResult,
+  reports: CampaignReports,
+  output: OutputFiles,
+  options: RunCommandOptions,
+): void {
   for (const [format, file] of resultFiles(options)) output.write(file, reports.file(format, result));
   const page = reports.writeArtifacts(result, output);
-  const shown = hasCode(result) || reports.hasGate ? result : null;
-  process.stdout.write(reports.text(result, shown, paintFor(process.stdout), page));
+  const shown = hasCodeCoverage(result) || reports.hasGate ? result : null;
+  process.stdout.write(reports.text(result, shown, colorsFor(process.stdout), page));
 }
 
 function resultFiles(options: RunCommandOptions): readonly (readonly [FileFormat, string])[] {

@@ -3,18 +3,18 @@ import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { Profile } from "../../../models/scheduler/framework/profile.ts";
 import { readConfiguration } from "../../../models/scheduler/plugins/config.ts";
 import { defaultProfile } from "../../../models/scheduler/plugins/index.ts";
-import { describeFlaws, pathOf, readStoredObjects } from "../../cluster/manifests/index.ts";
+import { formatDiagnostics, parseFieldPath, readStoredObjects } from "../../cluster/manifests/index.ts";
 import { readDocument } from "../../loader/document.ts";
-import { manifestFile } from "../../loader/manifests.ts";
+import { loadManifestFile } from "../../loader/manifests.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { mustBeWritable } from "../../loader/writing.ts";
+import { assertWritable } from "../../loader/writing.ts";
 import { placePods } from "../../tools/schedule/place.ts";
 import { renderExplanation, renderPods } from "../../tools/schedule/render.ts";
 import { type PodResult, podResult } from "../../tools/schedule/result.ts";
 import { withPodsOfWorkloads } from "../../tools/schedule/workloads.ts";
 import { ResultWriter } from "../../tools/schedule/writer.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
-import { paintFor } from "../paint.ts";
+import { colorsFor } from "../paint.ts";
 
 /** The options of `schedule`, as commander gives them. */
 export interface ScheduleCommandOptions {
@@ -27,7 +27,7 @@ export interface ScheduleCommandOptions {
 }
 
 /** Prints which node the Kubernetes scheduler would give each pod, and why. */
-export async function schedule(options: ScheduleCommandOptions): Promise<ExitStatus> {
+export async function scheduleCommand(options: ScheduleCommandOptions): Promise<ExitStatus> {
   const { nodes, pods, explain, json, config, allPlugins } = options;
   const profiles = config === undefined ? [defaultProfile()] : profilesIn(config);
   const objects = withPodsOfWorkloads(objectsIn([...new Set([...nodes, ...pods])]));
@@ -35,9 +35,9 @@ export async function schedule(options: ScheduleCommandOptions): Promise<ExitSta
   if (!has("Node")) throw new UsageError(`${nodes.join(", ")}: expected at least one Node`);
   if (!has("Pod")) throw new UsageError(`${pods.join(", ")}: expected at least one Pod, or a workload that has pods`);
   const { placements, foreign } = placePods(objects, profiles, allPlugins === true);
-  mustBeWritable({ "--json": json });
+  assertWritable({ "--json": json });
   const isExplained = explain === true || (allPlugins === true && json === undefined);
-  const paint = paintFor(process.stdout);
+  const paint = colorsFor(process.stdout);
   for (const { metadata, spec } of foreign)
     warn(
       `${metadata.namespace}/${metadata.name} is skipped: it asks for another scheduler, ${spec.schedulerName ?? "default-scheduler"}`,
@@ -69,9 +69,9 @@ function warn(line: string): void {
 
 /** The objects of the files, as the cluster stores them. */
 function objectsIn(files: readonly string[]): readonly KubeObject[] {
-  const { objects, warnings, flaws } = readStoredObjects(files.map(manifestFile));
-  for (const line of describeFlaws(warnings)) warn(line);
-  if (flaws.length > 0) throw new UsageError(...describeFlaws(flaws));
+  const { objects, warnings, flaws } = readStoredObjects(files.map(loadManifestFile));
+  for (const line of formatDiagnostics(warnings)) warn(line);
+  if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
   // If an object is given twice, the last one takes the place of the first.
   const byKey = new Map<string, KubeObject>();
   for (const { object } of objects) {
@@ -88,6 +88,6 @@ function profilesIn(file: string): readonly Profile[] {
     case "configuration":
       return read.configuration.profiles;
     case "flaws":
-      return document.reject(read.flaws.map(({ field, message }) => ({ path: [...pathOf(field)], message })));
+      return document.reject(read.flaws.map(({ field, message }) => ({ path: [...parseFieldPath(field)], message })));
   }
 }

@@ -19,7 +19,7 @@ const SCHEMAS = {
 } as const;
 
 /** Prints the JSON Schema of a file format. */
-export async function schema(
+export async function schemaCommand(
   what: string,
   options: { readonly suite: string; readonly suites?: readonly string[] },
 ): Promise<ExitStatus> {

@@ -3,28 +3,28 @@ import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf, wallOf } from "../../../models/machinery/time.ts";
-import { shownPath } from "../../cluster/manifests/files.ts";
-import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
-import { filesBelow, manifestFile } from "../../loader/manifests.ts";
-import { nodesIn } from "../../loader/nodes.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
+import { filesBelow, loadManifestFile } from "../../loader/manifests.ts";
+import { loadNodes } from "../../loader/nodes.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { mustBeWritable } from "../../loader/writing.ts";
+import { assertWritable } from "../../loader/writing.ts";
 import { pageListener } from "../../runner/pages/served.ts";
-import { clusterToUse } from "../../tools/outages/cluster.ts";
+import { interactiveClusterSpec } from "../../tools/outages/cluster.ts";
 import {
   bareFaults,
-  Pace,
+  ClockPacer,
   type ServedCluster,
   type Speed,
   servedScenario,
-  startServed,
-  withEssentials,
+  startServedCluster,
+  withNamespaceDefaults,
 } from "../../tools/serve/index.ts";
-import { newIdentity } from "../../tools/serve/server/certificates.ts";
-import { mustBeOurs, writeKubeconfig } from "../../tools/serve/server/kubeconfig.ts";
-import { Recording } from "../../tools/serve/server/recording.ts";
+import { createTlsIdentity } from "../../tools/serve/server/certificates.ts";
+import { assertOwnKubeconfig, writeKubeconfig } from "../../tools/serve/server/kubeconfig.ts";
+import { RecordingWriter } from "../../tools/serve/server/recording.ts";
 import { apiListener, type Listener, LocalServer } from "../../tools/serve/server/server.ts";
-import { Heart } from "../../tools/serve/server/ticker.ts";
+import { Ticker } from "../../tools/serve/server/ticker.ts";
 import { callWebhook } from "../../tools/serve/server/webhooks.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { catchInterrupts } from "../interrupt.ts";
@@ -43,28 +43,28 @@ export interface ServeCommandOptions {
 }
 
 /** Serves the API of a simulated cluster until it is interrupted. */
-export async function serve(options: ServeCommandOptions): Promise<ExitStatus> {
-  mustBeWritable({ "--kubeconfig": options.kubeconfig, "--record": options.record });
-  mustBeOurs(options.kubeconfig);
+export async function serveCommand(options: ServeCommandOptions): Promise<ExitStatus> {
+  assertWritable({ "--kubeconfig": options.kubeconfig, "--record": options.record });
+  assertOwnKubeconfig(options.kubeconfig);
   const objects = objectsIn(options.manifests ?? []);
-  const identity = await newIdentity();
+  const identity = await createTlsIdentity();
   const isBare = options.bare === true;
-  const whole = clusterToUse(objects, nodesIn(options.nodes ?? []));
-  const scenario = servedScenario(withEssentials(isBare ? { ...whole, nodes: 0 } : whole, identity.ca));
+  const whole = interactiveClusterSpec(objects, loadNodes(options.nodes ?? []));
+  const scenario = servedScenario(withNamespaceDefaults(isBare ? { ...whole, nodes: 0 } : whole, identity.ca));
   const first = isBare ? [...objects, ...bareFaults()] : objects;
   let answer: Listener = () => {};
   const server = new LocalServer(identity, (request, response) => answer(request, response));
   // A taken port shows before the cluster starts.
   const port = await server.listen(options.port);
-  const recording = new Recording(options.record, scenario);
+  const recording = new RecordingWriter(options.record, scenario);
   const clockUs = () => Math.round(performance.now() * 1000);
-  const cluster = startServed(scenario, (event) => recording.add(event), clockUs, beginning(), first);
+  const cluster = startServedCluster(scenario, (event) => recording.add(event), clockUs, beginning(), first);
   cluster.reviewer = callWebhook;
   cluster.clientsWallUs = () => wallOf(new Date().toISOString());
   for (const line of cluster.refusals) process.stderr.write(`warning: ${line}\n`);
   const token = randomBytes(16).toString("hex");
-  const pace = new Pace(cluster, options.speed, clockUs());
-  const heart = new Heart(() => pace.step(clockUs()));
+  const pace = new ClockPacer(cluster, options.speed, clockUs());
+  const heart = new Ticker(() => pace.step(clockUs()));
   const api = apiListener(cluster, token, pageListener(cluster, pace.control));
   answer = (request, response) => {
     api(request, response);
@@ -83,7 +83,7 @@ export async function serve(options: ServeCommandOptions): Promise<ExitStatus> {
     cluster.checkpoint();
     await recording.end();
   }
-  process.stdout.write(`Recorded: seatrial replay ${shownPath(options.record)}\n`);
+  process.stdout.write(`Recorded: seatrial replay ${displayPath(options.record)}\n`);
   return EXIT.holds;
 }
 
@@ -97,13 +97,13 @@ function beginning(): string {
 
 function greeting(cluster: ServedCluster, { kubeconfig }: ServeCommandOptions): string {
   const nodes = cluster.objects("nodes").length;
-  return `Ready: ${nodes} nodes. Try: KUBECONFIG=${shownPath(kubeconfig)} kubectl get pods -A`;
+  return `Ready: ${nodes} nodes. Try: KUBECONFIG=${displayPath(kubeconfig)} kubectl get pods -A`;
 }
 
 function objectsIn(paths: readonly string[]): readonly KubeObject[] {
   if (paths.length === 0) return [];
-  const { objects, warnings, flaws } = readManifests(paths.flatMap(filesBelow).map(manifestFile));
-  for (const line of describeFlaws(warnings)) process.stderr.write(`warning: ${line}\n`);
-  if (flaws.length > 0) throw new UsageError(...describeFlaws(flaws));
+  const { objects, warnings, flaws } = readManifests(paths.flatMap(filesBelow).map(loadManifestFile));
+  for (const line of formatDiagnostics(warnings)) process.stderr.write(`warning: ${line}\n`);
+  if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
   return objects.map(({ object }) => object);
 }

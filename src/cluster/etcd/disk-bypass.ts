@@ -16,6 +16,6 @@ const SERVED: ReadonlySet<string> = new Set([
  * leases, from the state that it has applied. Raft stops: it neither ticks nor sends nor commits, because one loop does all of
  * this and saves, too (etcd, raftNode.start).
  */
-export function passesDisk({ kind }: { readonly kind: string }): boolean {
+export function bypassesDisk({ kind }: { readonly kind: string }): boolean {
   return SERVED.has(kind);
 }

@@ -1,13 +1,13 @@
 import type { Fault, FaultPointSpec } from "../../simulator/faults.ts";
 
 /** A mistake in a scenario that its schema cannot find, with the path of the field. */
-export interface Contradiction {
+export interface ScenarioError {
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
 /** Finds names in a scenario that belong to no process and no role. */
-export class Names {
+export class NameValidator {
   readonly #known: ReadonlySet<string>;
 
   /** @param known ids of processes, and roles */
@@ -16,7 +16,7 @@ export class Names {
   }
 
   /** @param self whether `self` is valid, too: it names the process at whose effect the action happens */
-  unknown(path: readonly (string | number)[], name: string | undefined, self = false): Contradiction | null {
+  unknown(path: readonly (string | number)[], name: string | undefined, self = false): ScenarioError | null {
     if (name === undefined || this.#known.has(name) || (self && name === "self")) return null;
     return { path, message: `Expected one of ${[...this.#known, ...(self ? ["self"] : [])].join(", ")}, not ${name}` };
   }
@@ -26,7 +26,7 @@ export class Names {
     operation: { readonly on?: FaultPointSpec | undefined },
     index: number,
     named: readonly (readonly [field: string, name: string | undefined])[],
-  ): Contradiction | null {
+  ): ScenarioError | null {
     for (const [field, name] of named) {
       const found = this.unknown(["workload", index, field], name, operation.on !== undefined);
       if (found !== null) return found;
@@ -35,7 +35,7 @@ export class Names {
   }
 
   /** The first unknown name in the faults. */
-  unknownInFaults(faults: readonly Fault[]): Contradiction | null {
+  unknownInFaults(faults: readonly Fault[]): ScenarioError | null {
     for (const [i, fault] of faults.entries()) {
       const named: [(string | number)[], string][] = [];
       if ("target" in fault) named.push([["target"], fault.target]);
@@ -55,7 +55,7 @@ export class Names {
   }
 
   /** The first unknown name in a list, such as `phases.stayDown`. */
-  unknownInList(path: readonly (string | number)[], list: readonly string[]): Contradiction | null {
+  unknownInList(path: readonly (string | number)[], list: readonly string[]): ScenarioError | null {
     for (const [i, name] of list.entries()) {
       const found = this.unknown([...path, i], name);
       if (found !== null) return found;

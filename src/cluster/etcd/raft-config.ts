@@ -1,34 +1,34 @@
 import * as Schema from "effect/Schema";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Configuration, MemberId, RaftConfig } from "../../../models/raft/types.ts";
-import { defaulting, whole, within } from "../../harness/schema.ts";
-import type { Contradiction } from "./name-checks.ts";
+import { integer, numberIn, withDefault } from "../../harness/schema.ts";
+import type { ScenarioError } from "./name-checks.ts";
 
 /** The configuration of members in a scenario: the fields of RaftConfig, with durations in milliseconds. */
 export const raftConfigFields = {
-  heartbeatIntervalMs: defaulting(within(1, 60_000), 100),
-  electionTimeoutMs: defaulting(within(2, 600_000), 1000),
-  electionTimeoutMaxMs: defaulting(within(2, 600_000), 2000),
-  preVote: defaulting(Schema.Boolean, true),
-  checkQuorum: defaulting(Schema.Boolean, true),
-  readMode: defaulting(Schema.Literals(["readIndex", "lease"]), "readIndex"),
-  clockDriftBound: defaulting(within(1, 2), 1.1),
-  pipelining: defaulting(Schema.Boolean, true),
-  inflightAppendsMax: defaulting(whole(1, 1024), 8),
-  entriesPerAppendMax: defaulting(whole(1, 10_000), 16),
-  fastBackup: defaulting(Schema.Boolean, true),
-  snapshotEntries: defaulting(whole(0, 1_000_000), 0),
-  snapshotCatchUpEntries: defaulting(whole(0, 1_000_000), 5),
-  pendingProposalsMax: defaulting(whole(1, 1_000_000), 256),
-  promotionLagMax: defaulting(whole(0, 1_000_000), 10),
-  forwardReads: defaulting(Schema.Boolean, true),
-  autoLeave: defaulting(Schema.Boolean, true),
+  heartbeatIntervalMs: withDefault(numberIn(1, 60_000), 100),
+  electionTimeoutMs: withDefault(numberIn(2, 600_000), 1000),
+  electionTimeoutMaxMs: withDefault(numberIn(2, 600_000), 2000),
+  preVote: withDefault(Schema.Boolean, true),
+  checkQuorum: withDefault(Schema.Boolean, true),
+  readMode: withDefault(Schema.Literals(["readIndex", "lease"]), "readIndex"),
+  clockDriftBound: withDefault(numberIn(1, 2), 1.1),
+  pipelining: withDefault(Schema.Boolean, true),
+  inflightAppendsMax: withDefault(integer(1, 1024), 8),
+  entriesPerAppendMax: withDefault(integer(1, 10_000), 16),
+  fastBackup: withDefault(Schema.Boolean, true),
+  snapshotEntries: withDefault(integer(0, 1_000_000), 0),
+  snapshotCatchUpEntries: withDefault(integer(0, 1_000_000), 5),
+  pendingProposalsMax: withDefault(integer(1, 1_000_000), 256),
+  promotionLagMax: withDefault(integer(0, 1_000_000), 10),
+  forwardReads: withDefault(Schema.Boolean, true),
+  autoLeave: withDefault(Schema.Boolean, true),
 } as const;
 
 export type RaftConfigSpec = Schema.Struct.Type<typeof raftConfigFields>;
 
 /** Converts milliseconds, the unit of scenarios, into microseconds, the unit of machines. */
-export function us(ms: number): Micros {
+export function msToUs(ms: number): Micros {
   return Math.round(ms * 1000);
 }
 
@@ -52,14 +52,14 @@ export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfigur
     autoLeave: spec.autoLeave,
     id,
     initialConfiguration,
-    heartbeatIntervalUs: us(heartbeatIntervalMs),
-    electionTimeoutUs: us(electionTimeoutMs),
-    electionTimeoutMaxUs: us(electionTimeoutMaxMs),
+    heartbeatIntervalUs: msToUs(heartbeatIntervalMs),
+    electionTimeoutUs: msToUs(electionTimeoutMs),
+    electionTimeoutMaxUs: msToUs(electionTimeoutMaxMs),
   };
 }
 
 /** The first contradiction between Raft's fields in `system.config`. */
-export function raftConfigContradiction(config: RaftConfigSpec): Contradiction | null {
+export function raftConfigError(config: RaftConfigSpec): ScenarioError | null {
   if (config.electionTimeoutMaxMs < config.electionTimeoutMs)
     return { path: ["system", "config", "electionTimeoutMaxMs"], message: "Expected at least electionTimeoutMs" };
   if (config.heartbeatIntervalMs >= config.electionTimeoutMs)

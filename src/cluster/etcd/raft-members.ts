@@ -50,7 +50,7 @@ export function quorumLost(
 }
 
 /** The reason why a cluster can make no progress, if too few members are left for a quorum; otherwise null. */
-export function quorumExcuse(members: readonly RaftMember[]): string | null {
+export function quorumExemption(members: readonly RaftMember[]): string | null {
   const isLost = ({ status, apart }: RaftMember) => status === "dead" || apart === true;
   const lost = new Set(members.filter(isLost).map(({ id }) => id));
   const left = members.filter((member) => !isLost(member));
@@ -84,28 +84,28 @@ export function digestRaftMessage<App>(message: RaftMessage<App>, digestOf: (app
   if (kind === "appendEntries")
     return (
       headOf(KIND_DIGESTS.appendEntries, message.term) ^
-      mix(message.prevLogIndex, message.prevLogTerm) ^
-      mix(message.leaderCommit, message.entries.length) ^
+      hashPair(message.prevLogIndex, message.prevLogTerm) ^
+      hashPair(message.leaderCommit, message.entries.length) ^
       message.round
     );
   if (kind === "appendEntriesReply")
     return (
       headOf(KIND_DIGESTS.appendEntriesReply, message.term) ^
-      mix(message.matchIndex, message.success ? 1 : 2) ^
-      mix(message.hintIndex, message.hintTerm)
+      hashPair(message.matchIndex, message.success ? 1 : 2) ^
+      hashPair(message.hintIndex, message.hintTerm)
     );
   const head = headOf(KIND_DIGESTS[kind], message.term);
   switch (kind) {
     case "requestPreVote":
     case "requestVote":
-      return head ^ mix(message.lastLogIndex, message.lastLogTerm);
+      return head ^ hashPair(message.lastLogIndex, message.lastLogTerm);
     case "requestPreVoteReply":
     case "requestVoteReply":
-      return head ^ mix(message.voteGranted ? 1 : 2, 0);
+      return head ^ hashPair(message.voteGranted ? 1 : 2, 0);
     case "installSnapshot":
-      return head ^ mix(message.snapshot.index, digestOf(message.snapshot.application));
+      return head ^ hashPair(message.snapshot.index, digestOf(message.snapshot.application));
     case "installSnapshotReply":
-      return head ^ mix(message.matchIndex, message.round);
+      return head ^ hashPair(message.matchIndex, message.round);
     case "timeoutNow":
       return head;
     case "readIndex":
@@ -135,9 +135,9 @@ function digestRole(role: RaftState<unknown>["role"]): number {
 /** @param digestOf 32 bits of the content of an application's state */
 export function digestRaftState<App>(state: RaftState<App>, digestOf: (application: App) => number): number {
   return (
-    mix(state.currentTerm, state.commitIndex) ^
-    mix(state.lastApplied, state.log.prevIndex + state.log.entries.length) ^
-    mix(digestRole(state.role), digestOf(state.application))
+    hashPair(state.currentTerm, state.commitIndex) ^
+    hashPair(state.lastApplied, state.log.prevIndex + state.log.entries.length) ^
+    hashPair(digestRole(state.role), digestOf(state.application))
   );
 }
 
@@ -157,7 +157,7 @@ export const RAFT_FIELDS = [
 const BIT = fieldBits(RAFT_FIELDS);
 
 /** The bits of those {@link RAFT_FIELDS} that differ. They are valid for systems whose own list begins with these fields. */
-export function raftChanged(before: RaftState<unknown>, after: RaftState<unknown>): number {
+export function changedRaftFields(before: RaftState<unknown>, after: RaftState<unknown>): number {
   if (before === after) return 0;
   return (
     (before.role === after.role ? 0 : BIT.role) |
@@ -173,7 +173,7 @@ export function raftChanged(before: RaftState<unknown>, after: RaftState<unknown
 }
 
 /** A 32-bit hash of two numbers. */
-export function mix(a: number, b: number): number {
+export function hashPair(a: number, b: number): number {
   const h = Math.imul(a ^ 0x7feb352d, 0x85ebca6b) ^ Math.imul(b + 0x68bc21eb, 0xc2b2ae35);
   return Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);
 }

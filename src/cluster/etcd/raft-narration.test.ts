@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyVector } from "../../../models/kernel/index.ts";
 import type { RaftDurable, RaftRecord, RaftState } from "../../../models/raft/types.ts";
-import { recordText, tellOfEnd } from "./raft-narration.ts";
+import { narrateMemberExit, recordText } from "./raft-narration.ts";
 
 const log = { prevIndex: 0, prevTerm: 0, entries: emptyVector() };
 const written = (currentTerm: number, votedFor: string | null) =>
@@ -20,8 +20,8 @@ test("a second vote in the same term stands out, and so does a write without a s
 
 test("a member that ends loses what its disk does not have", () => {
   const state = { currentTerm: 1, votedFor: "m2", log } as unknown as RaftState<unknown>;
-  expect(tellOfEnd("m5", state, written(0, null))).toMatchObject([
+  expect(narrateMemberExit("m5", state, written(0, null))).toMatchObject([
     { what: "loses what is not on its disk: term 1 and its vote for m2" },
   ]);
-  expect(tellOfEnd("m5", state, written(1, "m2"))).toEqual([]);
+  expect(narrateMemberExit("m5", state, written(1, "m2"))).toEqual([]);
 });

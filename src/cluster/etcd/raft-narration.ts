@@ -9,11 +9,11 @@ import type {
   RaftState,
   RaftTypes,
 } from "../../../models/raft/types.ts";
-import { type Told, WEIGHT, type Weight } from "../../narration/narrator.ts";
-import { listed, quoted } from "../../narration/text.ts";
+import { type NarratedLine, WEIGHT, type Weight } from "../../narration/narrator.ts";
+import { joinNames, quoteValue } from "../../narration/text.ts";
 
 /** A line about a message, without sender and receiver. */
-export interface Phrase {
+export interface MessageText {
   readonly what: string;
   readonly weight: Weight;
   readonly about: readonly string[];
@@ -33,11 +33,11 @@ function indexes(first: number, last: number): string[] {
 }
 
 /** Describes a command of the log. */
-export type CommandWords = (command: string) => string;
+export type CommandFormatter = (command: string) => string;
 
-const AS_IT_IS: CommandWords = (command) => quoted(command, 30);
+const AS_IT_IS: CommandFormatter = (command) => quoteValue(command, 30);
 
-function content(entry: Entry, commands: CommandWords): string {
+function content(entry: Entry, commands: CommandFormatter): string {
   switch (entry.kind) {
     case "command":
       return commands(entry.command);
@@ -49,11 +49,11 @@ function content(entry: Entry, commands: CommandWords): string {
 }
 
 function configurationText({ voters, votersOutgoing, learners }: Configuration): string {
-  const joint = votersOutgoing.length === 0 ? "" : `, jointly with ${listed(votersOutgoing)}`;
-  return `voters ${listed(voters)}${joint}${learners.length === 0 ? "" : `, learners ${listed(learners)}`}`;
+  const joint = votersOutgoing.length === 0 ? "" : `, jointly with ${joinNames(votersOutgoing)}`;
+  return `voters ${joinNames(voters)}${joint}${learners.length === 0 ? "" : `, learners ${joinNames(learners)}`}`;
 }
 
-export function phraseOf(message: RaftMessage<unknown>, commands = AS_IT_IS): Phrase {
+export function describeRaftMessage(message: RaftMessage<unknown>, commands = AS_IT_IS): MessageText {
   const { detail, change, plumbing } = WEIGHT;
   const term = "term" in message ? [`term ${message.term}`] : [];
   const say = (what: string, weight: Weight, about: readonly string[] = []) => ({
@@ -112,12 +112,16 @@ function changesOf(
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
-  commands: CommandWords,
-): Told[] {
+  commands: CommandFormatter,
+): NarratedLine[] {
   if (before === after) return [];
-  const told: Told[] = [];
-  const say = (weight: Weight, what: string, about: readonly string[] = [], more: Pick<Told, "alike" | "facts"> = {}) =>
-    told.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
+  const told: NarratedLine[] = [];
+  const say = (
+    weight: Weight,
+    what: string,
+    about: readonly string[] = [],
+    more: Pick<NarratedLine, "alike" | "facts"> = {},
+  ) => told.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
   const dropped = droppedFrom(before, after);
   if (dropped !== null)
     say(WEIGHT.change, `drops ${entries(dropped, lastIndex(before.log))}, which the leader's log does not have`, [
@@ -147,7 +151,7 @@ function roleChange(
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
-  say: (weight: Weight, what: string, about?: readonly string[], more?: Pick<Told, "facts">) => void,
+  say: (weight: Weight, what: string, about?: readonly string[], more?: Pick<NarratedLine, "facts">) => void,
 ): void {
   const term = after.currentTerm;
   if (after.role === "leader" && (before.role !== "leader" || term !== before.currentTerm)) {
@@ -155,7 +159,7 @@ function roleChange(
     if (input.kind === "receive" && !votes.includes(input.from)) votes.push(input.from);
     say(
       WEIGHT.turn,
-      `becomes leader of term ${term}${votes.length === 0 ? "" : ` with the votes of ${listed(votes)}`}`,
+      `becomes leader of term ${term}${votes.length === 0 ? "" : ` with the votes of ${joinNames(votes)}`}`,
       [],
       { facts: [`term ${term}`] },
     );
@@ -191,13 +195,13 @@ function droppedFrom({ log: before }: RaftState<unknown>, { log: after }: RaftSt
 export function recordText(
   { record, sync }: { readonly record: RaftRecord<unknown>; readonly sync: boolean },
   durable: RaftDurable<unknown>,
-): Phrase {
+): MessageText {
   const phrase = writtenText(record, durable);
   // Members sync what others rely on.
   return sync ? phrase : { ...phrase, what: `${phrase.what}, but does not sync it`, weight: WEIGHT.change };
 }
 
-function writtenText(record: RaftRecord<unknown>, { hardState: before }: RaftDurable<unknown>): Phrase {
+function writtenText(record: RaftRecord<unknown>, { hardState: before }: RaftDurable<unknown>): MessageText {
   switch (record.kind) {
     case "hardState": {
       const { currentTerm, votedFor } = record.hardState;
@@ -217,32 +221,36 @@ function writtenText(record: RaftRecord<unknown>, { hardState: before }: RaftDur
 }
 
 /** Lines about a step of a Raft member: the message that it received, and the changes. */
-export function tellOfStep(
+export function narrateRaftStep(
   id: string,
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
   commands = AS_IT_IS,
-): Told[] {
-  const told: Told[] = [];
+): NarratedLine[] {
+  const told: NarratedLine[] = [];
   if (input.kind === "receive" && input.from !== id)
-    told.push({ who: input.from, whom: id, ...phraseOf(input.message, commands) });
+    told.push({ who: input.from, whom: id, ...describeRaftMessage(input.message, commands) });
   else if (input.kind === "timer")
     told.push({ who: id, what: `timer ${input.name} fires`, weight: WEIGHT.plumbing, about: [] });
   return [...told, ...changesOf(id, input, before, after, commands)];
 }
 
 /** A line about an effect of a Raft member, if it needs one. */
-export function tellOfEffect(id: string, effect: Effect<RaftTypes<unknown>>, durable: RaftDurable<unknown>): Told[] {
+export function narrateRaftEffect(
+  id: string,
+  effect: Effect<RaftTypes<unknown>>,
+  durable: RaftDurable<unknown>,
+): NarratedLine[] {
   return effect.kind === "persist" ? [{ who: id, ...recordText(effect, durable) }] : [];
 }
 
 /** A line about what a member knew when it ended, and will not know when it starts again; none if its disk has everything. */
-export function tellOfEnd(
+export function narrateMemberExit(
   id: string,
   { currentTerm, votedFor, log }: RaftState<unknown>,
   { hardState, snapshot, log: written }: RaftDurable<unknown>,
-): Told[] {
+): NarratedLine[] {
   const lost: string[] = [];
   const isLater = currentTerm > hardState.currentTerm;
   if (isLater) lost.push(`term ${currentTerm}`);
@@ -251,5 +259,5 @@ export function tellOfEnd(
   if (last > kept) lost.push(entries(kept + 1, last));
   if (lost.length === 0) return [];
   const about = [`term ${currentTerm}`, ...(last > kept ? indexes(kept + 1, last) : [])];
-  return [{ who: id, what: `loses what is not on its disk: ${listed(lost)}`, weight: WEIGHT.change, about }];
+  return [{ who: id, what: `loses what is not on its disk: ${joinNames(lost)}`, weight: WEIGHT.change, about }];
 }

@@ -1,7 +1,7 @@
 import type { StoreWorldTypes } from "../../../models/client/types.ts";
 import type { StoreMessage, StoreRequest, StoreResponse, StoreState } from "../../../models/store/types.ts";
 import { hashText } from "../../simulator/hash.ts";
-import { digestRaftMessage, digestRaftState, mix } from "./raft-members.ts";
+import { digestRaftMessage, digestRaftState, hashPair } from "./raft-members.ts";
 
 /** A number for each kind of message that is not Raft's, which is faster to add to a digest than its name. */
 const KIND_DIGESTS = {
@@ -43,30 +43,32 @@ export function digestMessage(message: StoreMessage): number {
     case "appendEntriesReply":
       return digestRaftMessage(message, digestStore);
     case "forward":
-      return KIND_DIGESTS.forward ^ mix(message.term, hashText(message.id));
+      return KIND_DIGESTS.forward ^ hashPair(message.term, hashText(message.id));
     case "leaseCall":
-      return KIND_DIGESTS.leaseCall ^ mix(message.term, hashText(message.id)) ^ REQUEST_DIGESTS[message.request.kind];
+      return (
+        KIND_DIGESTS.leaseCall ^ hashPair(message.term, hashText(message.id)) ^ REQUEST_DIGESTS[message.request.kind]
+      );
     case "call":
-      return KIND_DIGESTS.call ^ mix(REQUEST_DIGESTS[message.request.kind], hashText(message.id));
+      return KIND_DIGESTS.call ^ hashPair(REQUEST_DIGESTS[message.request.kind], hashText(message.id));
     case "answer":
     case "leaseAnswer":
-      return KIND_DIGESTS[message.kind] ^ mix(digestResponse(message.response), hashText(message.id));
+      return KIND_DIGESTS[message.kind] ^ hashPair(digestResponse(message.response), hashText(message.id));
     case "connectionRefused":
       return KIND_DIGESTS.connectionRefused ^ hashText(message.id);
     case "connectionReset":
       return KIND_DIGESTS.connectionReset;
     case "watchCreate":
-      return KIND_DIGESTS.watchCreate ^ mix(message.create.startRevision, hashText(message.watchId));
+      return KIND_DIGESTS.watchCreate ^ hashPair(message.create.startRevision, hashText(message.watchId));
     case "watchCancel":
     case "watchProgress":
       return KIND_DIGESTS[message.kind] ^ hashText(message.watchId);
     case "watchAck":
-      return KIND_DIGESTS.watchAck ^ mix(message.sequence, hashText(message.watchId));
+      return KIND_DIGESTS.watchAck ^ hashPair(message.sequence, hashText(message.watchId));
     case "watchResponse":
       return (
         KIND_DIGESTS.watchResponse ^
-        mix(message.sequence, hashText(message.watchId)) ^
-        mix(message.revision, message.events.length)
+        hashPair(message.sequence, hashText(message.watchId)) ^
+        hashPair(message.revision, message.events.length)
       );
     default:
       return digestRaftMessage(message, digestStore);
@@ -76,24 +78,24 @@ export function digestMessage(message: StoreMessage): number {
 function digestResponse(response: StoreResponse): number {
   const head = REQUEST_DIGESTS[response.kind];
   if (response.kind === "error") return head ^ hashText(response.code);
-  return head ^ mix(response.revision, response.kind === "range" ? response.count : 0);
+  return head ^ hashPair(response.revision, response.kind === "range" ? response.count : 0);
 }
 
 /** A 32-bit hash of a state's content. */
 export function digestState(state: StoreWorldTypes["state"]): number {
-  if (state.kind === "client") return mix(state.ids, state.seenRevision) ^ mix(state.watches.length, 0);
+  if (state.kind === "client") return hashPair(state.ids, state.seenRevision) ^ hashPair(state.watches.length, 0);
   const { raft, server } = state;
   return (
     digestRaftState(raft, digestStore) ^
-    mix(server.ids, server.committedIndex) ^
-    mix(server.watchers.length, server.lessor.primaryTerm)
+    hashPair(server.ids, server.committedIndex) ^
+    hashPair(server.watchers.length, server.lessor.primaryTerm)
   );
 }
 
 function digestStore(store: StoreState): number {
   return (
-    mix(store.revision, store.consistentIndex) ^
-    mix(store.compactRevision, store.scrubbedRevision) ^
-    mix(store.keys.size, store.leases.size)
+    hashPair(store.revision, store.consistentIndex) ^
+    hashPair(store.compactRevision, store.scrubbedRevision) ^
+    hashPair(store.keys.size, store.leases.size)
   );
 }

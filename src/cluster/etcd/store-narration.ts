@@ -15,9 +15,9 @@ import type {
   TxnOpResponse,
   WatchCreate,
 } from "../../../models/store/types.ts";
-import { type Told, WEIGHT, type Weight } from "../../narration/narrator.ts";
-import { listed, quoted, span } from "../../narration/text.ts";
-import { type Phrase, phraseOf, tellOfStep } from "./raft-narration.ts";
+import { type NarratedLine, WEIGHT, type Weight } from "../../narration/narrator.ts";
+import { formatMicros, joinNames, quoteValue } from "../../narration/text.ts";
+import { describeRaftMessage, type MessageText, narrateRaftStep } from "./raft-narration.ts";
 
 /** `k`, `["a", "c")`, `all keys`. */
 export function rangeText({ key, rangeEnd }: KeyRange): string {
@@ -34,7 +34,7 @@ function keyText(key: string): string {
 function opText(op: TxnOp): string {
   switch (op.kind) {
     case "put":
-      return `put ${keyText(op.key)}=${quoted(op.value, 30)}${op.lease === 0 || op.key.includes(String(op.lease)) ? "" : ` on lease ${op.lease}`}`;
+      return `put ${keyText(op.key)}=${quoteValue(op.value, 30)}${op.lease === 0 || op.key.includes(String(op.lease)) ? "" : ` on lease ${op.lease}`}`;
     case "range":
       return `${op.serializable ? "serializable " : ""}get ${rangeText(op)}${op.revision === 0 ? "" : ` at revision ${op.revision}`}`;
     case "deleteRange":
@@ -44,7 +44,7 @@ function opText(op: TxnOp): string {
 
 function compareText({ key, target, result, operand }: Compare): string {
   const sign = { equal: "=", notEqual: "≠", greater: ">", less: "<" }[result];
-  return `${target}(${keyText(key)})${sign}${quoted(operand, 20)}`;
+  return `${target}(${keyText(key)})${sign}${quoteValue(operand, 20)}`;
 }
 
 /** A request in the words of `etcdctl`. */
@@ -67,7 +67,7 @@ export function requestText(request: StoreRequest): string {
     case "compact":
       return `compact up to revision ${request.revision}`;
     case "leaseGrant":
-      return `grant lease ${request.id} for ${span(request.ttlUs)}`;
+      return `grant lease ${request.id} for ${formatMicros(request.ttlUs)}`;
     case "leaseRevoke":
       return `revoke lease ${request.id}`;
     case "leaseKeepAlive":
@@ -88,10 +88,10 @@ function commandText(text: string): string {
 }
 
 /** The keys and leases that a request is about. */
-export function subjectsOf(request: StoreRequest): string[] {
+export function keysAndLeasesOf(request: StoreRequest): string[] {
   switch (request.kind) {
     case "txn":
-      return [...request.success, ...request.failure].flatMap((op) => subjectsOf(op));
+      return [...request.success, ...request.failure].flatMap((op) => keysAndLeasesOf(op));
     case "put":
       return request.lease === 0 ? [request.key] : [request.key, `lease ${request.lease}`];
     case "range":
@@ -108,7 +108,7 @@ export function subjectsOf(request: StoreRequest): string[] {
 }
 
 function kvText({ key, value }: KeyValue): string {
-  return `${keyText(key)}=${quoted(value, 30)}`;
+  return `${keyText(key)}=${quoteValue(value, 30)}`;
 }
 
 function opResponseText(response: TxnOpResponse): string {
@@ -136,9 +136,9 @@ export function responseText(response: StoreResponse): string {
         ? `done, revision ${response.revision}`
         : `condition not met, revision ${response.revision}`;
     case "leaseKeepAlive":
-      return `expires in ${span(response.ttlUs)}`;
+      return `expires in ${formatMicros(response.ttlUs)}`;
     case "leaseTimeToLive":
-      return `${span(response.ttlUs)} of ${span(response.grantedTtlUs)} left`;
+      return `${formatMicros(response.ttlUs)} of ${formatMicros(response.grantedTtlUs)} left`;
     case "error":
       return `ERROR ${errorText(response.code)}${response.leaderHint === null ? "" : ` (${response.leaderHint} leads)`}`;
     default:
@@ -180,13 +180,15 @@ export function isRaftMessage(message: { readonly kind: string }): message is Ra
 }
 
 /** In a store, Raft's lines matter less than in Raft's own suite. Only new leaders keep their weight. */
-export function quieter<P extends { readonly weight: Weight }>(told: P): P {
+export function weightedForStore<P extends { readonly weight: Weight }>(told: P): P {
   if (told.weight === WEIGHT.turn || told.weight === WEIGHT.plumbing) return told;
   return { ...told, weight: told.weight === WEIGHT.change ? WEIGHT.detail : WEIGHT.plumbing };
 }
 
 /** In a Kubernetes cluster, only new leaders of the store matter. */
-export function quietest<P extends { readonly weight: Weight; readonly about: readonly string[] }>(told: P): P {
+export function weightedForCluster<P extends { readonly weight: Weight; readonly about: readonly string[] }>(
+  told: P,
+): P {
   return told.weight === WEIGHT.turn ? told : { ...told, weight: WEIGHT.plumbing, about: [], facts: [] };
 }
 
@@ -200,7 +202,7 @@ interface Call {
 }
 
 /** Describes the calls of clients with their answers, the revisions that members commit, and their leaders. */
-export class StoreTeller {
+export class StoreCallNarrator {
   readonly #calls = new Map<string, Call>();
   readonly #watches = new Map<string, WatchCreate>();
   readonly #endedLeases = new Set<string>();
@@ -210,12 +212,12 @@ export class StoreTeller {
   #compacted = 0;
 
   /** The line about a message. Call it when a client's message arrives, and when a member's message is sent. */
-  phrase(message: StoreMessage, atUs: number): Phrase {
-    if (isRaftMessage(message)) return quieter(phraseOf(message, commandText));
-    const say = (weight: Weight, what: string, about: readonly string[] = []): Phrase => ({ what, weight, about });
+  phrase(message: StoreMessage, atUs: number): MessageText {
+    if (isRaftMessage(message)) return weightedForStore(describeRaftMessage(message, commandText));
+    const say = (weight: Weight, what: string, about: readonly string[] = []): MessageText => ({ what, weight, about });
     switch (message.kind) {
       case "call":
-        return say(WEIGHT.detail, requestText(message.request), [message.id, ...subjectsOf(message.request)]);
+        return say(WEIGHT.detail, requestText(message.request), [message.id, ...keysAndLeasesOf(message.request)]);
       case "answer":
         return this.#answer(message.id, message.response, atUs);
       case "watchCreate":
@@ -248,7 +250,7 @@ export class StoreTeller {
       case "leaseCall":
         return say(WEIGHT.plumbing, `asks the leader: ${requestText(message.request)}`, [
           message.id,
-          ...subjectsOf(message.request),
+          ...keysAndLeasesOf(message.request),
         ]);
       case "leaseAnswer":
         return say(WEIGHT.plumbing, `answers ${message.id}: ${responseText(message.response)}`, [message.id]);
@@ -262,22 +264,24 @@ export class StoreTeller {
   }
 
   /** Lines about the changes that a step made to a member: its role, committed revisions, ended leases. */
-  step(id: string, input: Input<RaftTypes<unknown>> | null, before: MemberState, after: MemberState): Told[] {
+  step(id: string, input: Input<RaftTypes<unknown>> | null, before: MemberState, after: MemberState): NarratedLine[] {
     const ofRaft =
-      input === null ? [] : tellOfStep(id, input, before.raft, after.raft, commandText).map((told) => quieter(told));
+      input === null
+        ? []
+        : narrateRaftStep(id, input, before.raft, after.raft, commandText).map((told) => weightedForStore(told));
     return [...ofRaft, ...this.#committed(id, before.raft.application, after.raft.application)];
   }
 
-  #committed(id: string, before: StoreState, after: StoreState): Told[] {
+  #committed(id: string, before: StoreState, after: StoreState): NarratedLine[] {
     if (before === after) return [];
-    const told: Told[] = [];
+    const told: NarratedLine[] = [];
     for (let revision = Math.max(this.#revision + 1, after.eventsFrom); revision <= after.revision; revision++) {
       const changes = at(after.events, revision - after.eventsFrom) ?? [];
       const what = changes.map((kv) => (kv.version === 0 ? `delete ${keyText(kv.key)}` : `put ${kvText(kv)}`));
       const about = [`revision ${revision}`, ...changes.map(({ key }) => key)];
       told.push({
         who: id,
-        what: `commits revision ${revision}: ${listed(what)}`,
+        what: `commits revision ${revision}: ${joinNames(what)}`,
         weight: WEIGHT.detail,
         about,
         facts: [`revision ${revision}`],
@@ -289,7 +293,7 @@ export class StoreTeller {
         if (was === undefined || is !== undefined || this.#endedLeases.has(lease)) return;
         this.#endedLeases.add(lease);
         const { keys } = was;
-        const keysToo = keys.length === 0 ? "" : `, which deletes ${listed(keys.map(keyText))}`;
+        const keysToo = keys.length === 0 ? "" : `, which deletes ${joinNames(keys.map(keyText))}`;
         told.push({
           who: id,
           what: `ends lease ${lease}${keysToo}`,
@@ -317,19 +321,19 @@ export class StoreTeller {
     return told;
   }
 
-  #answer(id: string, response: StoreResponse, atUs: number): Phrase {
+  #answer(id: string, response: StoreResponse, atUs: number): MessageText {
     const call = this.#calls.get(id);
     this.#calls.delete(id);
     if (call === undefined)
       return { what: `answers ${id}: ${responseText(response)}`, weight: WEIGHT.detail, about: [id] };
     const { request } = call;
     const waited = atUs - call.atUs;
-    const late = waited < 1e6 ? "" : `, after ${span(waited)}`;
+    const late = waited < 1e6 ? "" : `, after ${formatMicros(waited)}`;
     const isRenewal = request.kind === "leaseKeepAlive" && response.kind !== "error";
     return {
       what: `${requestText(request)}: ${responseText(response)}${late}`,
       weight: isRenewal ? WEIGHT.plumbing : WEIGHT.change,
-      about: [id, ...subjectsOf(request)],
+      about: [id, ...keysAndLeasesOf(request)],
       facts: [
         id,
         ...("revision" in response ? ANSWERED.map((word) => `${word} at revision ${response.revision}`) : []),
@@ -338,12 +342,12 @@ export class StoreTeller {
   }
 
   /** A command that a member forwards to the leader. Calls of clients already have a line; the member's own proposals do not. */
-  #forwarded(id: string, command: string): Phrase {
+  #forwarded(id: string, command: string): MessageText {
     const { op } = JSON.parse(command) as Command;
     if (op.kind === "leaseCheckpoint")
       return { what: "proposes a lease checkpoint", weight: WEIGHT.plumbing, about: [id] };
     const weight = this.#calls.has(id) ? WEIGHT.plumbing : WEIGHT.change;
-    return { what: `proposes to ${requestText(op)}`, weight, about: [id, ...subjectsOf(op)] };
+    return { what: `proposes to ${requestText(op)}`, weight, about: [id, ...keysAndLeasesOf(op)] };
   }
 
   #watchName(watchId: string): string {

@@ -1,30 +1,30 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { Form } from "./content-types.ts";
-import { toAsked } from "./conversions.ts";
+import type { ResponseFormat } from "./content-types.ts";
+import { toRequestedVersion } from "./conversions.ts";
 import type { ServedResource } from "./discovery/resources.ts";
-import { type HttpResponse, jsonResponse, statusAnswer, statusObject } from "./http.ts";
-import { usageAnswer } from "./metrics.ts";
-import { logAnswer } from "./pods.ts";
-import { tokenAnswer } from "./reviews.ts";
+import { type HttpResponse, jsonResponse, statusObject, toStatusResponse } from "./http.ts";
+import { metricsResponse } from "./metrics.ts";
+import { podLogResponse } from "./pods.ts";
+import { answerTokenRequest } from "./reviews.ts";
 import { tableOf } from "./tables/index.ts";
 
 /** A request of the API, and how its client wants the answer. */
-export interface AskedCall {
+export interface ApiCall {
   readonly kind: "call";
   readonly request: ApiRequest;
   readonly resource: ServedResource;
-  readonly form: Form;
+  readonly form: ResponseFormat;
   /** What the client should hear besides the answer. */
   readonly warnings: readonly string[];
 }
 
-export interface AskedWatch {
+export interface ApiWatch {
   readonly kind: "watch";
   readonly request: ApiWatchRequest;
   readonly resource: ServedResource;
-  readonly form: Form;
+  readonly form: ResponseFormat;
 }
 
 /**
@@ -32,34 +32,34 @@ export interface AskedWatch {
  *
  * @param wallUs the calendar time at the server, in microseconds since 2026 began
  */
-export function answerTo(asked: AskedCall, response: ApiResponse, wallUs: Micros): HttpResponse {
+export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Micros): HttpResponse {
   const { request, resource, form } = asked;
   const more = response.kind === "object" ? response.warnings : [];
   const warnings = [...asked.warnings, ...more].map((text) => `299 - ${JSON.stringify(text)}`);
   const headers = warnings.length === 0 ? {} : { warning: warnings.join(", ") };
   switch (response.kind) {
     case "status": {
-      const answer = statusAnswer(response.status, resource);
+      const answer = toStatusResponse(response.status, resource);
       return { ...answer, headers: { ...answer.headers, ...headers } };
     }
     case "object": {
-      if (form.kind === "log") return logAnswer(response.object, form);
-      if (form.kind === "token") return tokenAnswer(response.object, form, wallUs);
+      if (form.kind === "log") return podLogResponse(response.object, form);
+      if (form.kind === "token") return answerTokenRequest(response.object, form, wallUs);
       const status = request.verb === "create" || response.isNew === true ? 201 : 200;
-      const content = inForm(resource, form, [toAsked(resource, response.object)], wallUs, {}, false);
+      const content = inForm(resource, form, [toRequestedVersion(resource, response.object)], wallUs, {}, false);
       return jsonResponse(status, content, headers);
     }
     case "list":
-      if (form.kind === "usage") return usageAnswer(response, form, wallUs);
+      if (form.kind === "usage") return metricsResponse(response, form, wallUs);
       return jsonResponse(200, listOf(asked, response, wallUs));
   }
 }
 
 type List = Extract<ApiResponse, { readonly kind: "list" }>;
 
-function listOf({ resource, form }: AskedCall, list: List, wallUs: Micros): object {
+function listOf({ resource, form }: ApiCall, list: List, wallUs: Micros): object {
   const { resourceVersion, continue: token, remainingItemCount } = list;
-  const items = list.items.map((item) => toAsked(resource, item));
+  const items = list.items.map((item) => toRequestedVersion(resource, item));
   const metadata = {
     resourceVersion,
     ...(token === "" ? {} : { continue: token }),
@@ -93,7 +93,7 @@ function metadataOf({ metadata }: KubeObject): object {
 /** Objects as the client wants to see them: one as it is, or any number as a table. */
 function inForm(
   resource: ServedResource,
-  form: Form,
+  form: ResponseFormat,
   objects: readonly KubeObject[],
   wallUs: Micros,
   list: object,
@@ -117,14 +117,14 @@ export const WATCH_HEADERS = { "content-type": "application/json", "cache-contro
  * @param isFirst whether they are the first ones: a table has its columns only once
  */
 export function watchLines(
-  { resource, form }: AskedWatch,
+  { resource, form }: ApiWatch,
   events: readonly WatchEvent[],
   isFirst: boolean,
   wallUs: Micros,
 ): string {
   return events
     .map(({ type, object }, i) => {
-      const told = toAsked(resource, type === "BOOKMARK" ? bookmark(resource, object) : object);
+      const told = toRequestedVersion(resource, type === "BOOKMARK" ? bookmark(resource, object) : object);
       return `${JSON.stringify({ type, object: inForm(resource, form, [told], wallUs, {}, !isFirst || i > 0) })}\n`;
     })
     .join("");
@@ -137,7 +137,7 @@ function bookmark({ apiVersion, kind }: ServedResource, { metadata }: KubeObject
 }
 
 /** The last line of a watch that an error has ended. */
-export function errorLine(status: Status): string {
+export function watchErrorLine(status: Status): string {
   return `${JSON.stringify({ type: "ERROR", object: statusObject(status) })}\n`;
 }
 
@@ -145,6 +145,6 @@ export function errorLine(status: Status): string {
  * Whether a watch that the server refuses begins like any other, and says so in its first event: the client asked for a version that
  * is too old (apiserver storage/cacher, newErrWatcher).
  */
-export function isToldAsEvent({ reason }: Status): boolean {
+export function isWatchErrorEvent({ reason }: Status): boolean {
   return reason === "Expired" || reason === "Gone";
 }

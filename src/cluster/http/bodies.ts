@@ -5,7 +5,7 @@ import { fromProtobuf } from "./protobuf.ts";
 const WITH_FRACTIONS = ["renewTime", "acquireTime", "eventTime", "lastObservedTime"];
 
 /** The types of bodies that objects may have. */
-export const BODIES = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
+export const BODY_TYPES = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
 
 /**
  * The content of a body. Clients may send times with fractions of a second, which the API server drops
@@ -13,7 +13,7 @@ export const BODIES = ["application/json", "application/yaml", "application/vnd.
  *
  * @param body one character for each byte
  */
-export function parsedBody(body: string, type: string): unknown {
+export function parseBody(body: string, type: string): unknown {
   const bytes = Buffer.from(body, "latin1");
   if (type === "application/vnd.kubernetes.protobuf") return fromProtobuf(bytes);
   const text = bytes.toString("utf8");

@@ -8,7 +8,7 @@ import { listRequest } from "../../../models/machinery/client/requests.ts";
 import { raftRules } from "../../../models/raft/index.ts";
 import { storeMember } from "../../../models/store/index.ts";
 import { testConfig } from "../../../models/store/testing/cluster.ts";
-import { apiOverHttp, customResources } from "./index.ts";
+import { createApiListener, customResources } from "./index.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: answers are looked at as they come
 type Loose = any;
@@ -30,7 +30,7 @@ function tell() {
 }
 
 const server = createServer(
-  apiOverHttp({
+  createApiListener({
     call(_http, request, answer) {
       answer(world.call("a", request));
       tell();

@@ -3,7 +3,7 @@ import type { HttpRequest } from "./http.ts";
 import { headerOf } from "./http.ts";
 
 /** How a client wants to see objects. */
-export type Form =
+export type ResponseFormat =
   | { readonly kind: "objects" }
   /** Only their metadata. */
   | { readonly kind: "metadata" }
@@ -16,7 +16,7 @@ export type Form =
   /** A token of a service account, for this TokenRequest. */
   | { readonly kind: "token"; readonly request: Json };
 
-const OBJECTS: Form = { kind: "objects" };
+const OBJECTS: ResponseFormat = { kind: "objects" };
 
 const TYPES = ["", "*/*", "application/*", "application/json"];
 
@@ -24,7 +24,7 @@ const TYPES = ["", "*/*", "application/*", "application/json"];
  * The form that a client asks for in the header `Accept`: the first one that there is (apiserver endpoints/handlers/negotiation). Null:
  * there is none.
  */
-export function formOf(http: HttpRequest, query: URLSearchParams): Form | null {
+export function parseAccept(http: HttpRequest, query: URLSearchParams): ResponseFormat | null {
   for (const clause of headerOf(http, "accept").split(",")) {
     const [type = "", ...parameters] = clause.split(";").map((part) => part.trim());
     if (!TYPES.includes(type)) continue;

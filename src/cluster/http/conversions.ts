@@ -33,14 +33,14 @@ export function storedVersion(resource: Versioned): string {
 type Versioned = ResourceInfo & { readonly defined?: { readonly storedVersion: string } };
 
 /** An object, or a patch of one, in the version that the API server has. */
-export function toStored<T>(resource: Versioned, object: T): T {
+export function toStoredVersion<T>(resource: Versioned, object: T): T {
   const stored = storedVersion(resource);
   if (stored === resource.apiVersion) return object;
   return withVersion(converted(resource, object as Loose, "stored"), stored) as T;
 }
 
 /** An object in the version for which the client has asked. */
-export function toAsked(resource: Versioned, object: KubeObject): KubeObject {
+export function toRequestedVersion(resource: Versioned, object: KubeObject): KubeObject {
   if (object.apiVersion === resource.apiVersion || object.apiVersion !== storedVersion(resource)) return object;
   return withVersion(
     converted(resource, object as unknown as Loose, "asked"),

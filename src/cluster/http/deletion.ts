@@ -1,22 +1,22 @@
 import type { DeleteOptions } from "../../../models/machinery/kinds/index.ts";
 import { badRequest } from "../../../models/machinery/status.ts";
-import { isDryRun, isObject, notSupported, Refused, wholeNumber } from "./status-errors.ts";
+import { integerParameter, isDryRun, isObject, notSupported, StatusError } from "./status-errors.ts";
 
-export interface Deletion {
+export interface DeleteRequest {
   readonly options: DeleteOptions;
   readonly isDry: boolean;
 }
 
 /** Options are in the body or in the query; the body counts (apiserver endpoints/handlers/delete.go). */
-export function deletionOf(body: unknown, query: URLSearchParams): Deletion {
-  if (!isObject(body)) throw new Refused(badRequest("the body of a deletion has to be DeleteOptions"));
+export function parseDeleteOptions(body: unknown, query: URLSearchParams): DeleteRequest {
+  if (!isObject(body)) throw new StatusError(badRequest("the body of a deletion has to be DeleteOptions"));
   const { gracePeriodSeconds, propagationPolicy, preconditions, orphanDependents, dryRun } = body;
   const seconds = gracePeriodSeconds ?? query.get("gracePeriodSeconds");
   const orphans = orphanDependents ?? query.get("orphanDependents");
   const policy = propagationPolicy ?? query.get("propagationPolicy") ?? (orphans === null ? null : policyOf(orphans));
   return {
     options: {
-      ...(seconds === null ? {} : { gracePeriodSeconds: wholeNumber(String(seconds)) }),
+      ...(seconds === null ? {} : { gracePeriodSeconds: integerParameter(String(seconds)) }),
       ...(policy === null ? {} : { propagationPolicy: propagation(policy) }),
       ...(isObject(preconditions) ? { preconditions } : {}),
     },

@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
-import { apiOverHttp, type Executor } from "./index.ts";
+import { type ApiBackend, createApiListener } from "./index.ts";
 
 const TABLE = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
 
 /** What a client gets who asks for a table. */
-function tableFrom(executor: Partial<Executor>, url: string) {
+function tableFrom(executor: Partial<ApiBackend>, url: string) {
   let status = 0;
   let text = "";
   const add = (more = "") => {
     text += more;
   };
-  const handle = apiOverHttp({ wallUs: () => 0, ...executor } as Executor);
+  const handle = createApiListener({ wallUs: () => 0, ...executor } as ApiBackend);
   const end = (event: string, listener: () => void) => {
     if (event === "end") listener();
   };
@@ -30,7 +30,7 @@ function tableFrom(executor: Partial<Executor>, url: string) {
 
 test("a bookmark in a watch of tables has a row that says nothing but the version", () => {
   const object = { apiVersion: "v1", kind: "Pod", metadata: { name: "", resourceVersion: "7" } };
-  const watch: Executor["watch"] = (_http, _request, watcher) => {
+  const watch: ApiBackend["watch"] = (_http, _request, watcher) => {
     watcher.events([{ type: "BOOKMARK", object }]);
     return () => {};
   };
@@ -42,7 +42,8 @@ test("a bookmark in a watch of tables has a row that says nothing but the versio
 
 test("a request that meets a flaw of ours gets an answer, and the server goes on", () => {
   const broken = { apiVersion: "v1", kind: "Pod", metadata: { name: "p" } };
-  const call: Executor["call"] = (_http, _request, answer) => answer({ kind: "object", object: broken, warnings: [] });
+  const call: ApiBackend["call"] = (_http, _request, answer) =>
+    answer({ kind: "object", object: broken, warnings: [] });
   const { status, body } = tableFrom({ call }, "/api/v1/namespaces/default/pods/p");
   expect(status).toBe(500);
   expect(body).toMatchObject({ reason: "InternalError", message: expect.stringContaining("TypeError") });

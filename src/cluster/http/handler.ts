@@ -1,14 +1,14 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ApiWatchRequest, Status, WatchEvent } from "../../../models/machinery/api.ts";
 import { internalError } from "../../../models/machinery/status.ts";
-import { answerTo, errorLine, isToldAsEvent, WATCH_HEADERS, watchLines } from "./answers.ts";
+import { isWatchErrorEvent, toHttpResponse, WATCH_HEADERS, watchErrorLine, watchLines } from "./answers.ts";
 import type { ServedResource } from "./discovery/resources.ts";
-import { type HttpRequest, type HttpResponse, headerOf, statusAnswer } from "./http.ts";
-import { askedBy } from "./requests.ts";
-import { withTimesLater } from "./timestamps.ts";
+import { type HttpRequest, type HttpResponse, headerOf, toStatusResponse } from "./http.ts";
+import { parseApiRequest } from "./requests.ts";
+import { shiftTimestamps } from "./timestamps.ts";
 
 /** Whoever carries out the requests of the API: one API server, or a client that knows several. */
-export interface Executor {
+export interface ApiBackend {
   /** @param answer gets the response; null: the connection to the API server broke, and nobody knows what has happened */
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void;
   /** Opens a watch, and returns a function that ends it. */
@@ -57,7 +57,7 @@ interface Outgoing {
  *
  *     createServer(apiOverHttp(executor)).listen(8001);
  */
-export function apiOverHttp(executor: Executor): (request: Incoming, response: Outgoing) => void {
+export function createApiListener(executor: ApiBackend): (request: Incoming, response: Outgoing) => void {
   return (request, response) => {
     let body = "";
     request.setEncoding("latin1");
@@ -75,19 +75,19 @@ export function apiOverHttp(executor: Executor): (request: Incoming, response: O
 const SHOWS_AGES = /^kubectl (describe|events)$/;
 
 /** For people who look at ages, all times of an answer are by the clock of their machine. */
-function onClientsClock(http: HttpRequest, response: HttpResponse, executor: Executor): HttpResponse {
+function onClientsClock(http: HttpRequest, response: HttpResponse, executor: ApiBackend): HttpResponse {
   if (executor.clientsWallUs === undefined || !SHOWS_AGES.test(headerOf(http, "kubectl-command"))) return response;
-  return { ...response, body: withTimesLater(response.body, executor.clientsWallUs() - executor.wallUs()) };
+  return { ...response, body: shiftTimestamps(response.body, executor.clientsWallUs() - executor.wallUs()) };
 }
 
-function answer(executor: Executor, http: HttpRequest, response: Outgoing): void {
+function answer(executor: ApiBackend, http: HttpRequest, response: Outgoing): void {
   const send = ({ status, headers, body }: HttpResponse) => {
     response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body)) });
     response.end(http.method === "HEAD" ? undefined : body);
   };
-  const fail = (error: unknown) => statusAnswer(flawOf(error));
+  const fail = (error: unknown) => toStatusResponse(flawOf(error));
   const asked = attempt(
-    () => askedBy(http, executor.custom?.()),
+    () => parseApiRequest(http, executor.custom?.()),
     (error) => ({ kind: "answered", response: fail(error) }) as const,
   );
   switch (asked.kind) {
@@ -97,7 +97,7 @@ function answer(executor: Executor, http: HttpRequest, response: Outgoing): void
     case "call":
       executor.call(http, asked.request, (given) => {
         if (given === null) response.destroy();
-        else send(attempt(() => onClientsClock(http, answerTo(asked, given, executor.wallUs()), executor), fail));
+        else send(attempt(() => onClientsClock(http, toHttpResponse(asked, given, executor.wallUs()), executor), fail));
       });
       return;
     case "watch": {
@@ -115,13 +115,13 @@ function answer(executor: Executor, http: HttpRequest, response: Outgoing): void
           open();
           if (events.length === 0) return;
           const lines = () => watchLines(asked, events, isFirst, executor.wallUs());
-          response.write(attempt(lines, (error) => errorLine(flawOf(error))));
+          response.write(attempt(lines, (error) => watchErrorLine(flawOf(error))));
           isFirst = false;
         },
         ended(status) {
-          if (!isOpen && status !== null && !isToldAsEvent(status)) return send(statusAnswer(status));
+          if (!isOpen && status !== null && !isWatchErrorEvent(status)) return send(toStatusResponse(status));
           open();
-          response.end(status === null ? undefined : errorLine(status));
+          response.end(status === null ? undefined : watchErrorLine(status));
         },
         broken: () => void response.destroy(),
       });

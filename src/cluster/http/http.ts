@@ -38,7 +38,7 @@ const JSON_HEADERS = { "content-type": "application/json", "cache-control": "no-
  *
  * @param of the resource that the request was about
  */
-export function statusAnswer(status: Status, of?: ResourceInfo): HttpResponse {
+export function toStatusResponse(status: Status, of?: ResourceInfo): HttpResponse {
   const seconds = status.details?.retryAfterSeconds ?? 0;
   return jsonResponse(status.code, statusObject(status, of), seconds > 0 ? { "retry-after": String(seconds) } : {});
 }

@@ -1,14 +1,14 @@
 /** The API of Kubernetes over http, in front of whoever carries out its requests. */
 export {
-  type AskedCall,
-  type AskedWatch,
-  answerTo,
-  errorLine,
-  isToldAsEvent,
+  type ApiCall,
+  type ApiWatch,
+  isWatchErrorEvent,
+  toHttpResponse,
   WATCH_HEADERS,
+  watchErrorLine,
   watchLines,
 } from "./answers.ts";
-export { BUILT_IN, customResources, type ServedResource, undefinedResource } from "./discovery/resources.ts";
-export { apiOverHttp, type Executor, type Watcher } from "./handler.ts";
-export { type HttpRequest, type HttpResponse, statusAnswer } from "./http.ts";
-export { type Asked, askedBy } from "./requests.ts";
+export { BUILT_IN_RESOURCES, customResources, type ServedResource, undefinedResource } from "./discovery/resources.ts";
+export { type ApiBackend, createApiListener, type Watcher } from "./handler.ts";
+export { type HttpRequest, type HttpResponse, toStatusResponse } from "./http.ts";
+export { type ParsedApiRequest, parseApiRequest } from "./requests.ts";

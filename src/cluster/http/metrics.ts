@@ -4,19 +4,19 @@ import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { milliValue } from "../../../models/machinery/quantity.ts";
 import { notFound } from "../../../models/machinery/status.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
-import type { Form } from "./content-types.ts";
-import { type HttpResponse, jsonResponse, statusAnswer } from "./http.ts";
-import type { Place } from "./resource-paths.ts";
+import type { ResponseFormat } from "./content-types.ts";
+import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
+import type { ResourcePath } from "./resource-paths.ts";
 
 /**
  * metrics.k8s.io, by which `kubectl top` shows what pods and nodes use. A simulated container uses what it requests, as long as it runs.
  * A node without pods has no metrics.
  */
 
-type Usage = Extract<Form, { readonly kind: "usage" }>;
+type Usage = Extract<ResponseFormat, { readonly kind: "usage" }>;
 
 /** The request for the pods from which the metrics follow. */
-export function podsFor({ resource, namespace, name }: Place, labelSelector: string): ApiRequest {
+export function podRequestForMetrics({ resource, namespace, name }: ResourcePath, labelSelector: string): ApiRequest {
   const isPods = resource.plural === "pods";
   const at = name === "" ? "" : `${isPods ? "metadata.name" : "spec.nodeName"}=${name}`;
   return {
@@ -32,7 +32,7 @@ export function podsFor({ resource, namespace, name }: Place, labelSelector: str
   };
 }
 
-export function usageAnswer(
+export function metricsResponse(
   { items }: Extract<ApiResponse, { readonly kind: "list" }>,
   { of, name }: Usage,
   wallUs: Micros,
@@ -44,7 +44,7 @@ export function usageAnswer(
   const told = all.map((one) => ({ kind, apiVersion, timestamp: timeOf(wallUs), window: "15s", ...one }));
   if (name === "") return jsonResponse(200, { kind: `${kind}List`, apiVersion, metadata: {}, items: told });
   const [first] = told;
-  return first === undefined ? statusAnswer(notFound(`${of}.metrics.k8s.io`, name)) : jsonResponse(200, first);
+  return first === undefined ? toStatusResponse(notFound(`${of}.metrics.k8s.io`, name)) : jsonResponse(200, first);
 }
 
 function podMetrics({ metadata, spec }: Pod): object {

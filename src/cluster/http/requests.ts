@@ -1,23 +1,23 @@
 import type { ApiRequest, ApiWatchRequest, Subresource, UserName } from "../../../models/machinery/api.ts";
 import type { Json } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, notFound } from "../../../models/machinery/status.ts";
-import type { AskedCall, AskedWatch } from "./answers.ts";
-import { type Form, formOf } from "./content-types.ts";
+import type { ApiCall, ApiWatch } from "./answers.ts";
+import { parseAccept, type ResponseFormat } from "./content-types.ts";
 import { toStoredFields } from "./conversions.ts";
-import { deletionOf } from "./deletion.ts";
-import { documentAt } from "./discovery/documents.ts";
-import { BUILT_IN, type ServedResource } from "./discovery/resources.ts";
-import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, statusAnswer, textResponse } from "./http.ts";
-import { podsFor } from "./metrics.ts";
-import { type Place, placeOf } from "./resource-paths.ts";
-import { reviewed } from "./reviews.ts";
-import { isDryRun, isTrue, Refused, wholeNumber, wrongOption } from "./status-errors.ts";
-import { bodyOf, objectIn, patchIn, patchType } from "./write-requests.ts";
+import { parseDeleteOptions } from "./deletion.ts";
+import { discoveryDocumentAt } from "./discovery/documents.ts";
+import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.ts";
+import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse, toStatusResponse } from "./http.ts";
+import { podRequestForMetrics } from "./metrics.ts";
+import { parseResourcePath, type ResourcePath } from "./resource-paths.ts";
+import { answerAuthReview } from "./reviews.ts";
+import { integerParameter, invalidOption, isDryRun, isTrue, StatusError } from "./status-errors.ts";
+import { bodyOf, objectInBody, patchInBody, patchType } from "./write-requests.ts";
 
 /** What a request over http asks for. */
-export type Asked =
+export type ParsedApiRequest =
   /** Something that needs no API server: a document, a review, or a request that is wrong in itself. */
-  { readonly kind: "answered"; readonly response: HttpResponse } | AskedCall | AskedWatch;
+  { readonly kind: "answered"; readonly response: HttpResponse } | ApiCall | ApiWatch;
 
 const SUBRESOURCES: readonly string[] = [
   "",
@@ -37,55 +37,57 @@ const REFUSED = ["exec", "attach", "portforward", "proxy", "ephemeralcontainers"
  * @param custom the custom resources that are defined; see `customResources`
  * @param user who asks
  */
-export function askedBy(
+export function parseApiRequest(
   http: HttpRequest,
   custom: readonly ServedResource[] = [],
   user: UserName = "kubernetes-admin",
-): Asked {
+): ParsedApiRequest {
   try {
     return asked(http, custom, user);
   } catch (error) {
-    if (error instanceof Refused) return answered(statusAnswer(error.status));
+    if (error instanceof StatusError) return answered(toStatusResponse(error.status));
     throw error;
   }
 }
 
-function asked(http: HttpRequest, custom: readonly ServedResource[], user: UserName): Asked {
+function asked(http: HttpRequest, custom: readonly ServedResource[], user: UserName): ParsedApiRequest {
   const question = http.url.indexOf("?");
   const path = question < 0 ? http.url : http.url.slice(0, question);
   const query = new URLSearchParams(question < 0 ? "" : http.url.slice(question + 1));
   const parts = partsOf(path);
-  const document = documentAt(http, parts, custom);
+  const document = discoveryDocumentAt(http, parts, custom);
   if (document !== null) {
     if (http.method === "GET" || http.method === "HEAD") return answered(document);
     throw NOT_ALLOWED;
   }
   const isObject = (parts[0] === "api" && parts.length > 2) || (parts[0] === "apis" && parts.length > 3);
-  const place = isObject ? placeOf(parts, custom) : null;
+  const place = isObject ? parseResourcePath(parts, custom) : null;
   if (place === null) return answered(nothingAt(parts, custom));
   const { resource, subresource } = place;
   if (REFUSED.includes(subresource))
-    throw new Refused(failure("", 501, `${resource.name}/${subresource} cannot be simulated`));
-  const form = formOf(http, query);
+    throw new StatusError(failure("", 501, `${resource.name}/${subresource} cannot be simulated`));
+  const form = parseAccept(http, query);
   if (form === null)
-    throw new Refused(failure("NotAcceptable", 406, "only the following media types are accepted: application/json"));
+    throw new StatusError(
+      failure("NotAcceptable", 406, "only the following media types are accepted: application/json"),
+    );
   const review = resource.verbs.includes("create") && !resource.verbs.includes("get") && http.method === "POST";
-  const answer = review ? reviewed(resource.kind, objectIn(http, query, place).value, user) : null;
+  const answer = review ? answerAuthReview(resource.kind, objectInBody(http, query, place).value, user) : null;
   if (answer !== null) return answered(answer);
   if (resource.group === "metrics.k8s.io") {
     if (http.method !== "GET") throw NOT_ALLOWED;
-    const usage: Form = { kind: "usage", of: resource.plural, name: place.name };
-    const request = podsFor(place, query.get("labelSelector") ?? "");
+    const usage: ResponseFormat = { kind: "usage", of: resource.plural, name: place.name };
+    const request = podRequestForMetrics(place, query.get("labelSelector") ?? "");
     return { kind: "call", request, resource, form: usage, warnings: [] };
   }
   if (subresource === "log" || subresource === "token") return ofPart(http, place, query);
   const isKnown = subresource === "" || resource.subresources.some(({ name }) => name === subresource);
-  if (!isKnown && resource.defined !== undefined) throw new Refused(notFound(resource.name, place.name));
+  if (!isKnown && resource.defined !== undefined) throw new StatusError(notFound(resource.name, place.name));
   if (!isKnown || !SUBRESOURCES.includes(subresource)) return answered(jsonResponse(404, NOT_HERE));
   return requested(http, place, query, form);
 }
 
-const NOT_ALLOWED = new Refused(
+const NOT_ALLOWED = new StatusError(
   failure("MethodNotAllowed", 405, "the server does not allow this method on the requested resource", {}),
 );
 
@@ -103,7 +105,7 @@ const NOT_HERE = {
 /** A group that the server has answers in JSON, everything else is a path without a handler. */
 function nothingAt([first, group, version]: readonly string[], custom: readonly ServedResource[]): HttpResponse {
   const apiVersion = first === "api" ? group : `${group}/${version}`;
-  const isServed = [...BUILT_IN, ...custom].some((resource) => resource.apiVersion === apiVersion);
+  const isServed = [...BUILT_IN_RESOURCES, ...custom].some((resource) => resource.apiVersion === apiVersion);
   return isServed || first === "api" ? jsonResponse(404, NOT_HERE) : textResponse(404, "404 page not found\n");
 }
 
@@ -111,16 +113,16 @@ function partsOf(path: string): readonly string[] {
   try {
     return path.split("/").filter(Boolean).map(decodeURIComponent);
   } catch {
-    throw new Refused(badRequest(`the path ${path} is not valid`));
+    throw new StatusError(badRequest(`the path ${path} is not valid`));
   }
 }
 
-function answered(response: HttpResponse): Asked {
+function answered(response: HttpResponse): ParsedApiRequest {
   return { kind: "answered", response };
 }
 
 /** Parts of an object whose answer follows from the object itself: the log of a pod, a token of a service account. */
-function ofPart(http: HttpRequest, place: Place, query: URLSearchParams): Asked {
+function ofPart(http: HttpRequest, place: ResourcePath, query: URLSearchParams): ParsedApiRequest {
   const { resource, namespace, name, subresource } = place;
   const request: ApiRequest = {
     verb: "get",
@@ -130,16 +132,21 @@ function ofPart(http: HttpRequest, place: Place, query: URLSearchParams): Asked 
     subresource: "",
     resourceVersion: "",
   };
-  const call = (form: Form): Asked => ({ kind: "call", request, resource, form, warnings: [] });
+  const call = (form: ResponseFormat): ParsedApiRequest => ({ kind: "call", request, resource, form, warnings: [] });
   if (subresource === "log") return call({ kind: "log", container: query.get("container") ?? "" });
-  return call({ kind: "token", request: objectIn(http, query, place).value as unknown as Json });
+  return call({ kind: "token", request: objectInBody(http, query, place).value as unknown as Json });
 }
 
-function requested(http: HttpRequest, place: Place, query: URLSearchParams, form: Form): Asked {
+function requested(
+  http: HttpRequest,
+  place: ResourcePath,
+  query: URLSearchParams,
+  form: ResponseFormat,
+): ParsedApiRequest {
   const { resource, namespace, name } = place;
   const subresource = place.subresource as Subresource;
   const at = { resource: resource.name, namespace, name };
-  const call = (request: ApiRequest, warnings: readonly string[] = []): Asked => ({
+  const call = (request: ApiRequest, warnings: readonly string[] = []): ParsedApiRequest => ({
     kind: "call",
     request,
     resource,
@@ -158,7 +165,7 @@ function requested(http: HttpRequest, place: Place, query: URLSearchParams, form
       if (name !== "") return call({ verb: "get", ...at, subresource, resourceVersion });
       const match = text("resourceVersionMatch");
       if (match !== "" && match !== "Exact" && match !== "NotOlderThan")
-        throw new Refused(badRequest(`resourceVersionMatch: Unsupported value: ${JSON.stringify(match)}`));
+        throw new StatusError(badRequest(`resourceVersionMatch: Unsupported value: ${JSON.stringify(match)}`));
       return call({
         verb: "list",
         resource: resource.name,
@@ -166,19 +173,19 @@ function requested(http: HttpRequest, place: Place, query: URLSearchParams, form
         ...selection,
         resourceVersion,
         resourceVersionMatch: match,
-        limit: wholeNumber(text("limit")),
+        limit: integerParameter(text("limit")),
         continue: text("continue"),
       });
     }
     case "POST": {
       if ((name === "") !== (subresource === "")) break;
-      const { value, warnings } = objectIn(http, query, place);
+      const { value, warnings } = objectInBody(http, query, place);
       const fieldManager = managerOf(http, query);
       return call({ verb: "create", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
     }
     case "PUT": {
       if (name === "") break;
-      const { value, warnings } = objectIn(http, query, place);
+      const { value, warnings } = objectInBody(http, query, place);
       const fieldManager = managerOf(http, query);
       return call({ verb: "update", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
     }
@@ -186,27 +193,27 @@ function requested(http: HttpRequest, place: Place, query: URLSearchParams, form
       if (name === "") break;
       const type = patchType(http, place);
       if (type === "apply" && text("fieldManager") === "")
-        throw wrongOption(
+        throw invalidOption(
           "PatchOptions",
           "fieldManager",
           "FieldValueRequired",
           "Required value: is required for apply patch",
         );
       if (type !== "apply" && query.has("force"))
-        throw wrongOption(
+        throw invalidOption(
           "PatchOptions",
           "force",
           "FieldValueForbidden",
           "Forbidden: may not be specified for non-apply patch",
         );
-      const { value, warnings } = patchIn(http, query, place, type);
+      const { value, warnings } = patchInBody(http, query, place, type);
       const force = isTrue(text("force"));
       const fieldManager = managerOf(http, query);
       return call({ verb: "patch", ...at, subresource, type, patch: value, dryRun, fieldManager, force }, warnings);
     }
     case "DELETE": {
       if (subresource !== "") break;
-      const { options, isDry } = deletionOf(bodyOf(http) ?? {}, query);
+      const { options, isDry } = parseDeleteOptions(bodyOf(http) ?? {}, query);
       // Nothing is deleted, and the answer is what would be.
       if (dryRun || isDry)
         return name === ""
@@ -233,11 +240,15 @@ interface Selection {
   readonly fieldSelector: string;
 }
 
-function watchOf({ resource, namespace, name }: Place, query: URLSearchParams, selection: Selection): ApiWatchRequest {
+function watchOf(
+  { resource, namespace, name }: ResourcePath,
+  query: URLSearchParams,
+  selection: Selection,
+): ApiWatchRequest {
   const only = name === "" ? "" : `metadata.name=${name}`;
   const sendInitialEvents = isTrue(query.get("sendInitialEvents"));
   if (sendInitialEvents && query.get("resourceVersionMatch") !== "NotOlderThan")
-    throw wrongOption(
+    throw invalidOption(
       "ListOptions",
       "resourceVersionMatch",
       "FieldValueForbidden",
@@ -251,7 +262,7 @@ function watchOf({ resource, namespace, name }: Place, query: URLSearchParams, s
     fieldSelector: [only, selection.fieldSelector].filter(Boolean).join(","),
     resourceVersion: query.get("resourceVersion") ?? "",
     allowWatchBookmarks: isTrue(query.get("allowWatchBookmarks")),
-    timeoutSeconds: wholeNumber(query.get("timeoutSeconds") ?? ""),
+    timeoutSeconds: integerParameter(query.get("timeoutSeconds") ?? ""),
     ...(sendInitialEvents ? { sendInitialEvents } : {}),
   };
 }

@@ -1,7 +1,7 @@
-import { BUILT_IN, type ServedResource } from "./discovery/resources.ts";
+import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.ts";
 
 /** What the path of a request names: a resource, or one of its objects. */
-export interface Place {
+export interface ResourcePath {
   readonly resource: ServedResource;
   /** Empty: all namespaces, or an object without one. */
   readonly namespace: string;
@@ -20,7 +20,7 @@ const OF_NAMESPACES: readonly string[] = ["status", "finalize"];
  * @param parts the parts of the path, decoded
  * @param custom the custom resources that are defined
  */
-export function placeOf(parts: readonly string[], custom: readonly ServedResource[]): Place | null {
+export function parseResourcePath(parts: readonly string[], custom: readonly ServedResource[]): ResourcePath | null {
   const isCore = parts[0] === "api";
   const apiVersion = isCore ? parts[1]! : parts.slice(1, 3).join("/");
   let rest = parts.slice(isCore ? 2 : 3);
@@ -34,5 +34,5 @@ export function placeOf(parts: readonly string[], custom: readonly ServedResourc
 
 function resourceAt(apiVersion: string, plural: string, custom: readonly ServedResource[]): ServedResource | null {
   const isHere = (one: ServedResource) => one.apiVersion === apiVersion && one.plural === plural;
-  return BUILT_IN.find(isHere) ?? custom.find(isHere) ?? null;
+  return BUILT_IN_RESOURCES.find(isHere) ?? custom.find(isHere) ?? null;
 }

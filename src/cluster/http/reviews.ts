@@ -3,7 +3,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, UserName } from "../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf, UNIX_EPOCH_US } from "../../../models/machinery/time.ts";
-import type { Form } from "./content-types.ts";
+import type { ResponseFormat } from "./content-types.ts";
 import { type HttpResponse, jsonResponse } from "./http.ts";
 
 /** Questions about users and their rights. They are sent like objects, and answered at once; nothing is stored. */
@@ -20,7 +20,7 @@ interface Attributes {
 }
 
 /** The answer to a review, or null if the kind is not one. `user` is whoever asks. */
-export function reviewed(kind: string, object: KubeObject, user: UserName): HttpResponse | null {
+export function answerAuthReview(kind: string, object: KubeObject, user: UserName): HttpResponse | null {
   const { spec = {} } = object as KubeObject & { readonly spec?: Loose };
   const { name, ...metadata } = object.metadata;
   const own = name === "" ? metadata : object.metadata;
@@ -69,9 +69,9 @@ function infoOf(user: UserName): object {
 // ---- Tokens of service accounts
 
 /** The answer to a TokenRequest. The token says whose it is, and is not signed. */
-export function tokenAnswer(
+export function answerTokenRequest(
   { metadata }: KubeObject,
-  { request }: Extract<Form, { readonly kind: "token" }>,
+  { request }: Extract<ResponseFormat, { readonly kind: "token" }>,
   wallUs: Micros,
 ): HttpResponse {
   const object = request as unknown as KubeObject & { readonly spec?: { readonly expirationSeconds?: number } };

@@ -2,7 +2,7 @@ import type { Status } from "../../../models/machinery/api.ts";
 import { badRequest, invalid } from "../../../models/machinery/status.ts";
 
 /** Ends the reading of a request that is wrong in itself. */
-export class Refused extends Error {
+export class StatusError extends Error {
   readonly status: Status;
 
   constructor(status: Status) {
@@ -12,14 +12,19 @@ export class Refused extends Error {
 }
 
 /** An option of a request is wrong: `DeleteOptions`, `PatchOptions`, … */
-export function wrongOption(options: string, field: string, reason: string, message: string): Refused {
-  return new Refused(invalid("", `${options}.meta.k8s.io`, "", [{ field, reason, message }]));
+export function invalidOption(options: string, field: string, reason: string, message: string): StatusError {
+  return new StatusError(invalid("", `${options}.meta.k8s.io`, "", [{ field, reason, message }]));
 }
 
-export function notSupported(options: string, field: string, value: unknown, supported: readonly string[]): Refused {
+export function notSupported(
+  options: string,
+  field: string,
+  value: unknown,
+  supported: readonly string[],
+): StatusError {
   const values = supported.map((one) => JSON.stringify(one)).join(", ");
   const message = `Unsupported value: ${JSON.stringify(value)}: supported values: ${values}`;
-  return wrongOption(options, field, "FieldValueNotSupported", message);
+  return invalidOption(options, field, "FieldValueNotSupported", message);
 }
 
 export function isDryRun(values: readonly string[]): boolean {
@@ -32,9 +37,9 @@ export function isTrue(text: string | null): boolean {
   return text === "true" || text === "1";
 }
 
-export function wholeNumber(text: string): number {
+export function integerParameter(text: string): number {
   if (!/^-?\d{0,15}$/.test(text))
-    throw new Refused(badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: invalid syntax`));
+    throw new StatusError(badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: invalid syntax`));
   // Nobody can ask for less than nothing.
   return Math.max(0, Number(text));
 }

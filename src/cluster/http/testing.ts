@@ -4,8 +4,8 @@ import { listRequest } from "../../../models/machinery/client/requests.ts";
 import { raftRules } from "../../../models/raft/index.ts";
 import { storeMember } from "../../../models/store/index.ts";
 import { testConfig } from "../../../models/store/testing/cluster.ts";
-import { answerTo, askedBy, customResources } from "./index.ts";
-import { holds, strategyWithRules } from "./validation-rules.ts";
+import { customResources, parseApiRequest, toHttpResponse } from "./index.ts";
+import { matchesCelCondition, strategyWithRules } from "./validation-rules.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: answers are looked at as they come
 type Loose = any;
@@ -23,7 +23,7 @@ const PATCHES: Readonly<Record<string, string>> = {
   apply: "application/apply-patch+yaml",
 };
 
-const SERVER = apiServerOf({ ...API_RULES, strategyFor: strategyWithRules, holds });
+const SERVER = apiServerOf({ ...API_RULES, strategyFor: strategyWithRules, holds: matchesCelCondition });
 
 /** An API server of the models that is asked over http, without sockets. */
 export class TestApi {
@@ -49,10 +49,12 @@ export class TestApi {
           : Buffer.from(typeof body === "string" ? body : JSON.stringify(body)).toString("latin1"),
     };
     const definitions = this.world.call("a", listRequest("customresourcedefinitions.apiextensions.k8s.io"));
-    const asked = askedBy(request, definitions.kind === "list" ? customResources(definitions.items) : []);
+    const asked = parseApiRequest(request, definitions.kind === "list" ? customResources(definitions.items) : []);
     if (asked.kind === "watch") throw new Error("a watch has no answer");
     const response =
-      asked.kind === "answered" ? asked.response : answerTo(asked, this.world.call("a", asked.request), 3_600_000_000);
+      asked.kind === "answered"
+        ? asked.response
+        : toHttpResponse(asked, this.world.call("a", asked.request), 3_600_000_000);
     const isJson = response.headers["content-type"]?.startsWith("application/json");
     return {
       code: response.status,

@@ -6,7 +6,7 @@ import type { KindName } from "./discovery/resources.ts";
 
 type JsonObject = { readonly [key: string]: Json };
 
-export interface Known {
+export interface PrunedObject {
   /** The object without the fields that its kind does not have. */
   readonly value: Json;
   /** The paths of those fields. */
@@ -18,7 +18,11 @@ export interface Known {
  *
  * @param schema the schema of a custom resource
  */
-export function knownFields({ group, version, kind }: KindName, schema: Schema | undefined, value: Json): Known {
+export function pruneUnknownFields(
+  { group, version, kind }: KindName,
+  schema: Schema | undefined,
+  value: Json,
+): PrunedObject {
   const unknown: string[] = [];
   if (schema !== undefined) return { value: pruned(schema, value, true, unknown), unknown };
   const struct = structOfKind(group === "" ? version : `${group}/${version}`, kind);

@@ -55,7 +55,7 @@ function evaluated(expression: string, variables: Readonly<Record<string, unknow
 }
 
 /** The conditions of webhooks. Whole numbers are integers, as in objects of the API. */
-export const holds: NonNullable<ApiRules["holds"]> = (expression, variables) => {
+export const matchesCelCondition: NonNullable<ApiRules["holds"]> = (expression, variables) => {
   const value = evaluated(expression, withIntegers(variables) as Readonly<Record<string, unknown>>);
   return typeof value === "boolean" ? value : undefined;
 };

@@ -3,17 +3,17 @@ import type { PatchRequest } from "../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../../models/machinery/status.ts";
 import { structOfKind } from "../../../models/machinery/types/index.ts";
-import { BODIES, parsedBody } from "./bodies.ts";
-import { toStored } from "./conversions.ts";
+import { BODY_TYPES, parseBody } from "./bodies.ts";
+import { toStoredVersion } from "./conversions.ts";
 import type { KindName } from "./discovery/resources.ts";
 import { duplicateFields } from "./duplicates.ts";
 import { type HttpRequest, headerOf } from "./http.ts";
-import type { Place } from "./resource-paths.ts";
-import { isObject, notSupported, Refused } from "./status-errors.ts";
-import { knownFields } from "./unknown-fields.ts";
+import type { ResourcePath } from "./resource-paths.ts";
+import { isObject, notSupported, StatusError } from "./status-errors.ts";
+import { pruneUnknownFields } from "./unknown-fields.ts";
 
 /** What the body of a request has, and what the client should hear about it. */
-export interface Written<T> {
+export interface WriteBody<T> {
   readonly value: T;
   readonly warnings: readonly string[];
 }
@@ -29,13 +29,13 @@ function contentType(http: HttpRequest): string {
   return headerOf(http, "content-type").split(";")[0]!.trim().toLowerCase();
 }
 
-function unsupported(accepted: readonly string[]): Refused {
+function unsupported(accepted: readonly string[]): StatusError {
   const message = `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`;
-  return new Refused(failure("UnsupportedMediaType", 415, message));
+  return new StatusError(failure("UnsupportedMediaType", 415, message));
 }
 
 /** Strategic merge patches need Go structs, so custom resources have none. */
-export function patchType(http: HttpRequest, { resource }: Place): PatchRequest["type"] {
+export function patchType(http: HttpRequest, { resource }: ResourcePath): PatchRequest["type"] {
   const type = contentType(http);
   const accepted = Object.keys(PATCHES).filter((one) => resource.defined === undefined || !one.includes("strategic"));
   if (accepted.includes(type)) return PATCHES[type as keyof typeof PATCHES];
@@ -46,29 +46,29 @@ export function patchType(http: HttpRequest, { resource }: Place): PatchRequest[
 export function bodyOf(http: HttpRequest): unknown {
   if (http.body === "") return undefined;
   const type = contentType(http);
-  if (type !== "" && !BODIES.includes(type) && !Object.hasOwn(PATCHES, type)) throw unsupported(BODIES);
+  if (type !== "" && !BODY_TYPES.includes(type) && !Object.hasOwn(PATCHES, type)) throw unsupported(BODY_TYPES);
   try {
-    return parsedBody(http.body, type);
+    return parseBody(http.body, type);
   } catch (error) {
-    throw new Refused(badRequest(`the body of the request cannot be read: ${(error as Error).message}`));
+    throw new StatusError(badRequest(`the body of the request cannot be read: ${(error as Error).message}`));
   }
 }
 
 /** The kind that a body has to have. */
-function kindAt({ resource, subresource }: Place): KindName {
+function kindAt({ resource, subresource }: ResourcePath): KindName {
   const part = resource.subresources.find(({ name }) => name === subresource);
   return part?.kind ?? { group: resource.group, version: resource.version, kind: resource.kind };
 }
 
 /** The object in the body. Its kind and version may be left out, unless it is a custom resource. */
-export function objectIn(http: HttpRequest, query: URLSearchParams, place: Place): Written<KubeObject> {
+export function objectInBody(http: HttpRequest, query: URLSearchParams, place: ResourcePath): WriteBody<KubeObject> {
   const body = bodyOf(http);
-  if (!isObject(body)) throw new Refused(badRequest("the body of the request has to be an object"));
+  if (!isObject(body)) throw new StatusError(badRequest("the body of the request has to be an object"));
   const wanted = kindAt(place);
   const apiVersion = wanted.group === "" ? wanted.version : `${wanted.group}/${wanted.version}`;
   const given = { apiVersion: body["apiVersion"] || apiVersion, kind: body["kind"] || wanted.kind };
   if (given.apiVersion !== apiVersion && given.kind === wanted.kind)
-    throw new Refused(
+    throw new StatusError(
       badRequest(
         `the API version in the data (${given.apiVersion}) does not match the expected API version (${apiVersion})`,
       ),
@@ -78,13 +78,13 @@ export function objectIn(http: HttpRequest, query: URLSearchParams, place: Place
     const kind = String(given.kind);
     const group = wanted.group.split(".")[0] || "core";
     const text = `converting (${version}.${kind}) to (${group}.${wanted.kind}): unknown conversion`;
-    throw new Refused(unreadable({ version, kind }, wanted, text));
+    throw new StatusError(unreadable({ version, kind }, wanted, text));
   }
   const metadata = body["metadata"] ?? {};
-  if (!isObject(metadata)) throw new Refused(badRequest("metadata has to be an object"));
+  if (!isObject(metadata)) throw new StatusError(badRequest("metadata has to be an object"));
   // The name is in the path of a subresource, and missing if the server has to make one.
   const named = { ...metadata, name: metadata["name"] ?? (place.subresource === "" ? "" : place.name) };
-  const { value, unknown } = knownFields(wanted, schemaAt(place), {
+  const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), {
     ...body,
     ...given,
     metadata: named,
@@ -96,9 +96,12 @@ export function objectIn(http: HttpRequest, query: URLSearchParams, place: Place
     (text) => unreadable(wanted, wanted, text),
   );
   const mistyped = mistypedIn(apiVersion, value);
-  if (mistyped !== undefined) throw new Refused(unreadable(wanted, wanted, mistyped));
+  if (mistyped !== undefined) throw new StatusError(unreadable(wanted, wanted, mistyped));
   const object = value as unknown as KubeObject;
-  return { value: kindAt(place).kind === place.resource.kind ? toStored(place.resource, object) : object, warnings };
+  return {
+    value: kindAt(place).kind === place.resource.kind ? toStoredVersion(place.resource, object) : object,
+    warnings,
+  };
 }
 
 /** A body that is not what its place asks for (endpoints/handlers/rest.go, transformDecodeError). */
@@ -112,45 +115,45 @@ function mistypedIn(apiVersion: string, value: Json): string | undefined {
   return struct === undefined ? undefined : typeErrorsOf(struct, value)[0]?.message;
 }
 
-function schemaAt({ resource, subresource }: Place) {
+function schemaAt({ resource, subresource }: ResourcePath) {
   return subresource === "scale" ? undefined : resource.defined?.schema;
 }
 
 /** The patch in the body, in the version in which the API server has the object. */
-export function patchIn(
+export function patchInBody(
   http: HttpRequest,
   query: URLSearchParams,
-  place: Place,
+  place: ResourcePath,
   type: PatchRequest["type"],
-): Written<Json> {
+): WriteBody<Json> {
   const body = (bodyOf(http) ?? null) as Json;
   const directive = directiveIn(query, "PatchOptions");
   if (type === "json") return { value: body, warnings: [] };
-  if (!isObject(body)) throw new Refused(badRequest("the body of the request has to be an object"));
+  if (!isObject(body)) throw new StatusError(badRequest("the body of the request has to be an object"));
   const wanted = kindAt(place);
-  const { value, unknown } = knownFields(wanted, schemaAt(place), body as Json);
+  const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), body as Json);
   if (type === "apply") return { value: applyIn(place, value, unknown), warnings: [] };
   const warnings = warningsFor(duplicatesIn(http), unknown, directive, (text) => {
     const message = `Invalid value: ${JSON.stringify(JSON.stringify(body))}: ${text}`;
     return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
   });
-  return { value: toStored(place.resource, value), warnings };
+  return { value: toStoredVersion(place.resource, value), warnings };
 }
 
 /** An apply has to name its object, and cannot have unknown fields (managedfields internal/structuredmerge.go). */
-function applyIn({ resource, name }: Place, value: Json, unknown: readonly string[]): Json {
+function applyIn({ resource, name }: ResourcePath, value: Json, unknown: readonly string[]): Json {
   const config = value as unknown as KubeObject;
   if (config.apiVersion !== resource.apiVersion || config.kind !== resource.kind)
-    throw new Refused(badRequest(`invalid object type: ${typeName(config.apiVersion, config.kind)}`));
+    throw new StatusError(badRequest(`invalid object type: ${typeName(config.apiVersion, config.kind)}`));
   if (unknown.length > 0) {
     const flaws = unknown.map((field) => `.${field}: field not declared in schema`);
     const text = flaws.length === 1 ? flaws[0] : `errors:\n${flaws.map((flaw) => `  ${flaw}`).join("\n")}`;
     const own = config.metadata?.name ?? "";
     const place = `${config.metadata?.namespace ?? ""}/${own}; ${typeName(config.apiVersion, config.kind)}`;
-    throw new Refused(failure("", 500, `failed to create typed patch object (${place}): ${text}`));
+    throw new StatusError(failure("", 500, `failed to create typed patch object (${place}): ${text}`));
   }
   const metadata = { ...config.metadata, name: config.metadata?.name ?? name };
-  return toStored(resource, { ...config, metadata }) as unknown as Json;
+  return toStoredVersion(resource, { ...config, metadata }) as unknown as Json;
 }
 
 /** A kind with its version as Go prints it: `apps/v1, Kind=Deployment`, `/v1, Kind=Pod`. */
@@ -184,6 +187,6 @@ function warningsFor(
     ...unknown.map((field) => `unknown field "${field}"`),
   ];
   if (texts.length === 0 || directive === "Ignore") return [];
-  if (directive === "Strict") throw new Refused(refusal(`strict decoding error: ${texts.join(", ")}`));
+  if (directive === "Strict") throw new StatusError(refusal(`strict decoding error: ${texts.join(", ")}`));
   return texts;
 }

@@ -2,7 +2,10 @@
  * Aligns the cells of lines, which tabs end. A column is as wide as its widest cell in neighbouring lines that have it; what follows
  * the last tab of a line belongs to no column (Go's text/tabwriter).
  */
-export function aligned(lines: readonly string[], { cellMin, padding }: { cellMin: number; padding: number }): string {
+export function alignColumns(
+  lines: readonly string[],
+  { cellMin, padding }: { cellMin: number; padding: number },
+): string {
   const cells = lines.map((line) => line.split("\t"));
   const widths: number[][] = cells.map(() => []);
   const align = (from: number, to: number, column: number): void => {

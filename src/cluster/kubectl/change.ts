@@ -2,18 +2,40 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
 import type { KubectlCommand } from "../index.ts";
-import { FLAG } from "./flags.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
 import { objectsInFiles } from "./manifests.ts";
-import { kindName, nameOf, namespaceFor, notFound, objectsMeant, pickedIn, resourceMeant } from "./resources.ts";
-import { type Answer, CommandError, type Given, type Step } from "./types.ts";
+import {
+  kindName,
+  nameOf,
+  namespaceFor,
+  notFound,
+  parseResourceArgs,
+  resolveResource,
+  selectObjects,
+} from "./resources.ts";
+import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
 
 export const DELETE_FLAGS = [
-  ...[FLAG.all, FLAG.cascade, FLAG.filename, FLAG.force, FLAG.gracePeriod, FLAG.namespace, FLAG.selector, FLAG.wait],
+  ...[
+    KUBECTL_FLAGS.all,
+    KUBECTL_FLAGS.cascade,
+    KUBECTL_FLAGS.filename,
+    KUBECTL_FLAGS.force,
+    KUBECTL_FLAGS.gracePeriod,
+    KUBECTL_FLAGS.namespace,
+    KUBECTL_FLAGS.selector,
+    KUBECTL_FLAGS.wait,
+  ],
 ];
-export const SCALE_FLAGS = [FLAG.namespace, FLAG.replicas];
-export const SET_FLAGS = [FLAG.namespace];
-export const LABEL_FLAGS = [FLAG.all, FLAG.namespace, FLAG.overwrite, FLAG.selector];
-export const PATCH_FLAGS = [FLAG.namespace, FLAG.patch, FLAG.type];
+export const SCALE_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.replicas];
+export const SET_FLAGS = [KUBECTL_FLAGS.namespace];
+export const LABEL_FLAGS = [
+  KUBECTL_FLAGS.all,
+  KUBECTL_FLAGS.namespace,
+  KUBECTL_FLAGS.overwrite,
+  KUBECTL_FLAGS.selector,
+];
+export const PATCH_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.patch, KUBECTL_FLAGS.type];
 
 /** Names one object for a command of the cluster's kubectl, whether it exists or not. */
 interface Target {
@@ -22,14 +44,14 @@ interface Target {
   readonly namespace: string;
 }
 
-function targetsOf(given: Given, words: readonly string[]): readonly Target[] {
-  const picked = pickedIn(given.view, words);
+function targetsOf(given: ParsedCommand, words: readonly string[]): readonly Target[] {
+  const picked = parseResourceArgs(given.view, words);
   return picked.flatMap(({ resource, names }) => {
     if (names !== null)
       return names.map((name) => ({ resource, name, namespace: namespaceFor(resource, given.flags) }));
-    if (given.flags.text(FLAG.selector) === null && !given.flags.isOn(FLAG.all))
+    if (given.flags.text(KUBECTL_FLAGS.selector) === null && !given.flags.isOn(KUBECTL_FLAGS.all))
       throw new CommandError("error: resource(s) were provided, but no name was specified");
-    return objectsMeant(given, { resource, names }).objects.map((object) => ({
+    return selectObjects(given, { resource, names }).objects.map((object) => ({
       resource,
       ...nameIn(resource, object),
     }));
@@ -42,7 +64,7 @@ function nameIn(resource: ResourceInfo, object: KubeObject) {
 }
 
 /** A command for one object, which then says `deployment.apps/web scaled`. */
-function stepFor(target: Target, command: KubectlCommand, verb: string | Step["says"]): Step {
+function stepFor(target: Target, command: KubectlCommand, verb: string | CommandStep["says"]): CommandStep {
   const { resource, name, namespace } = target;
   const about = { resource: resource.name, namespace, name };
   const says = typeof verb === "string" ? () => `${kindName(resource)}/${name} ${verb}` : verb;
@@ -53,29 +75,29 @@ function fields({ resource, name, namespace }: Target) {
   return { resource: resource.name, name, namespace };
 }
 
-function steps(all: readonly Step[], text = ""): Answer {
+function steps(all: readonly CommandStep[], text = ""): CommandResult {
   return all.length === 0
     ? { kind: "printed", text: text || "No resources found" }
     : { kind: "steps", text, steps: all };
 }
 
-export function remove(given: Given): Answer {
+export function kubectlDelete(given: ParsedCommand): CommandResult {
   const { words, flags, view } = given;
   const inFiles =
-    flags.all(FLAG.filename).length === 0
+    flags.all(KUBECTL_FLAGS.filename).length === 0
       ? null
       : objectsInFiles(given).objects.map((object) => {
-          const resource = resourceMeant(view, kindName({ kind: object.kind, group: groupOf(object) }));
+          const resource = resolveResource(view, kindName({ kind: object.kind, group: groupOf(object) }));
           return { resource, ...nameIn(resource, object) };
         });
   const targets = inFiles ?? targetsOf(given, words);
-  const isForced = flags.isOn(FLAG.force);
-  const gracePeriodSeconds = flags.whole(FLAG.gracePeriod) ?? (isForced ? 0 : null);
+  const isForced = flags.isOn(KUBECTL_FLAGS.force);
+  const gracePeriodSeconds = flags.whole(KUBECTL_FLAGS.gracePeriod) ?? (isForced ? 0 : null);
   if (gracePeriodSeconds === 0 && !isForced)
     throw new CommandError(
       "error: --grace-period=0 needs --force: the object would be deleted without waiting for its programs to end",
     );
-  const propagation = cascade(flags.text(FLAG.cascade));
+  const propagation = cascade(flags.text(KUBECTL_FLAGS.cascade));
   return steps(
     targets.map((target) => {
       const { resource, name, namespace } = target;
@@ -84,7 +106,7 @@ export function remove(given: Given): Answer {
         ...fields(target),
         ...(propagation === null ? {} : { propagation }),
         ...(gracePeriodSeconds === null ? {} : { gracePeriodSeconds }),
-        wait: flags.isOn(FLAG.wait, !isForced),
+        wait: flags.isOn(KUBECTL_FLAGS.wait, !isForced),
       };
       const where = resource.namespaced ? ` from ${namespace} namespace` : "";
       // kubectl would report a missing object; that of the models takes it as deleted.
@@ -109,8 +131,8 @@ function cascade(text: string | null): "Orphan" | "Background" | "Foreground" | 
   return found;
 }
 
-export function scale(given: Given): Answer {
-  const replicas = given.flags.whole(FLAG.replicas);
+export function kubectlScale(given: ParsedCommand): CommandResult {
+  const replicas = given.flags.whole(KUBECTL_FLAGS.replicas);
   if (replicas === null || replicas < 0)
     throw new CommandError(
       "error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
@@ -123,7 +145,7 @@ export function scale(given: Given): Answer {
 }
 
 /** kubectl set image deployment/web main=app:v2 */
-export function set(given: Given): Answer {
+export function kubectlSet(given: ParsedCommand): CommandResult {
   const [what, ...words] = given.words;
   if (what !== "image") throw new CommandError("error: expected set image TYPE/NAME CONTAINER=IMAGE");
   const images = words.filter((word) => word.includes("="));
@@ -148,7 +170,7 @@ export function set(given: Given): Answer {
 }
 
 /** kubectl label and kubectl annotate: `key=value` sets, `key-` removes. */
-export function mark(kind: "label" | "annotate", given: Given): Answer {
+export function labelOrAnnotate(kind: "label" | "annotate", given: ParsedCommand): CommandResult {
   const isChange = (word: string) => /^[^=]+=/.test(word) || /^[^=]+-$/.test(word);
   const first = given.words.findIndex((word, i) => i > (given.words[0]?.includes("/") ? 0 : 1) - 1 && isChange(word));
   const changes = first < 0 ? [] : given.words.slice(first);
@@ -162,7 +184,7 @@ export function mark(kind: "label" | "annotate", given: Given): Answer {
   const field = kind === "label" ? "labels" : "annotations";
   const verb = kind === "label" ? "labeled" : "annotated";
   const targets = targetsOf(given, given.words.slice(0, first));
-  for (const { resource, name, namespace } of given.flags.isOn(FLAG.overwrite) ? [] : targets) {
+  for (const { resource, name, namespace } of given.flags.isOn(KUBECTL_FLAGS.overwrite) ? [] : targets) {
     const { metadata } =
       given.view
         .objects(resource.name)
@@ -181,12 +203,12 @@ export function mark(kind: "label" | "annotate", given: Given): Answer {
   );
 }
 
-export function patch(given: Given): Answer {
+export function kubectlPatch(given: ParsedCommand): CommandResult {
   const { flags } = given;
-  const type = flags.text(FLAG.type) ?? "strategic";
+  const type = flags.text(KUBECTL_FLAGS.type) ?? "strategic";
   if (type !== "merge" && type !== "strategic")
     throw new CommandError(`error: --type must be one of [merge strategic], not "${type}"`);
-  const content = jsonOf(flags.text(FLAG.patch));
+  const content = jsonOf(flags.text(KUBECTL_FLAGS.patch));
   return steps(
     targetsOf(given, given.words).map((target) =>
       stepFor(

@@ -2,14 +2,14 @@ import { split } from "shlex";
 import { CommandError } from "./types.ts";
 
 /** A line as its words, and what follows a pipe. */
-export interface Line {
+export interface CommandLine {
   readonly words: readonly string[];
   /** The words after `|`; null: there is no pipe. */
   readonly piped: readonly string[] | null;
 }
 
 /** Reads a line as a shell does. `kubectl` and `k` at its beginning may be left out. */
-export function lineOf(text: string): Line {
+export function parseCommandLine(text: string): CommandLine {
   let words: readonly string[];
   try {
     words = split(text);
@@ -25,7 +25,7 @@ export function lineOf(text: string): Line {
 }
 
 /** What a command after a pipe leaves of a text. */
-export function filterOf([name, ...given]: readonly string[]): (text: string) => string {
+export function pipeFilter([name, ...given]: readonly string[]): (text: string) => string {
   const options = given.filter((word) => word.startsWith("-")).join("");
   const pattern = given.find((word) => !word.startsWith("-"));
   if (name === "wc" && /^-+l$/.test(options)) return (text) => String(text === "" ? 0 : text.split("\n").length);

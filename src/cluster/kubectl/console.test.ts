@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { wallOf } from "../../../models/machinery/time.ts";
-import { type Answer, answerTo, type ClusterView, completionsOf } from "./index.ts";
+import { type CommandResult, completionsOf, type KubectlContext, runCommandLine } from "./index.ts";
 
 const meta = (name: string, more = {}) => ({
   ...{ name, namespace: "default", uid: name, resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z" },
@@ -36,17 +36,18 @@ const cluster: Record<string, object[]> = {
   })),
   deployments: [set],
 };
-const view: ClusterView = {
+const view: KubectlContext = {
   wallUs: wallOf("2026-01-01T00:05:00Z"),
   objects: (resource) => (cluster[resource] ?? []) as never,
   file: (path) => (path === "a.yaml" ? "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: c }\n" : null),
 };
-const run = (line: string) => answerTo(line, view);
+const run = (line: string) => runCommandLine(line, view);
 const textOf = (line: string) => {
   const answer = run(line);
   return "text" in answer ? answer.text : "";
 };
-const commandsOf = (answer: Answer) => (answer.kind === "steps" ? answer.steps.map(({ command }) => command) : answer);
+const commandsOf = (answer: CommandResult) =>
+  answer.kind === "steps" ? answer.steps.map(({ command }) => command) : answer;
 
 test("prints tables as kubectl does", () => {
   expect(textOf("kubectl get pods")).toBe(

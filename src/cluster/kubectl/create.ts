@@ -1,65 +1,81 @@
 import type { Container, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { FLAG } from "./flags.ts";
-import { objectsInFiles, written } from "./manifests.ts";
-import { objectMeant } from "./resources.ts";
-import { type Answer, CommandError, type Given } from "./types.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
+import { applyObjectStep, objectsInFiles } from "./manifests.ts";
+import { selectObject } from "./resources.ts";
+import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
 
-export const APPLY_FLAGS = [FLAG.filename, FLAG.namespace];
-export const CREATE_FLAGS = [FLAG.filename, FLAG.fromLiteral, FLAG.image, FLAG.namespace, FLAG.port, FLAG.replicas];
-export const RUN_FLAGS = [FLAG.image, FLAG.namespace, FLAG.port, FLAG.restart];
-export const EXPOSE_FLAGS = [FLAG.name, FLAG.namespace, FLAG.port, FLAG.targetPort, FLAG.type];
+export const APPLY_FLAGS = [KUBECTL_FLAGS.filename, KUBECTL_FLAGS.namespace];
+export const CREATE_FLAGS = [
+  KUBECTL_FLAGS.filename,
+  KUBECTL_FLAGS.fromLiteral,
+  KUBECTL_FLAGS.image,
+  KUBECTL_FLAGS.namespace,
+  KUBECTL_FLAGS.port,
+  KUBECTL_FLAGS.replicas,
+];
+export const RUN_FLAGS = [KUBECTL_FLAGS.image, KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.port, KUBECTL_FLAGS.restart];
+export const EXPOSE_FLAGS = [
+  KUBECTL_FLAGS.name,
+  KUBECTL_FLAGS.namespace,
+  KUBECTL_FLAGS.port,
+  KUBECTL_FLAGS.targetPort,
+  KUBECTL_FLAGS.type,
+];
 
-export function apply(given: Given): Answer {
+export function kubectlApply(given: ParsedCommand): CommandResult {
   const { objects, warnings } = objectsInFiles(given);
-  return { kind: "steps", text: warnings, steps: objects.map((object) => written("apply", object)) };
+  return { kind: "steps", text: warnings, steps: objects.map((object) => applyObjectStep("apply", object)) };
 }
 
 /** kubectl create, from files or for the kinds that people create by hand (kubectl pkg/cmd/create). */
-export function create(given: Given): Answer {
+export function kubectlCreate(given: ParsedCommand): CommandResult {
   const { words, flags } = given;
-  if (words.length === 0 && flags.all(FLAG.filename).length > 0) {
+  if (words.length === 0 && flags.all(KUBECTL_FLAGS.filename).length > 0) {
     const { objects, warnings } = objectsInFiles(given);
-    return { kind: "steps", text: warnings, steps: objects.map((object) => written("create", object)) };
+    return { kind: "steps", text: warnings, steps: objects.map((object) => applyObjectStep("create", object)) };
   }
   const [type = "", name] = words;
   const make = { deployment, deploy: deployment, namespace, ns: namespace, configmap, cm: configmap }[type];
   if (make === undefined)
     throw new CommandError("error: expected create deployment, namespace or configmap, or create -f FILE");
   if (name === undefined) throw new CommandError("error: exactly one NAME is required, got 0");
-  return { kind: "steps", text: "", steps: [written("create", make(given, name))] };
+  return { kind: "steps", text: "", steps: [applyObjectStep("create", make(given, name))] };
 }
 
-const placed = ({ flags }: Given, name: string) => ({ name, namespace: flags.text(FLAG.namespace) ?? "default" });
+const placed = ({ flags }: ParsedCommand, name: string) => ({
+  name,
+  namespace: flags.text(KUBECTL_FLAGS.namespace) ?? "default",
+});
 
-function containerOf({ flags }: Given, name: string) {
-  const image = flags.text(FLAG.image);
+function containerOf({ flags }: ParsedCommand, name: string) {
+  const image = flags.text(KUBECTL_FLAGS.image);
   if (image === null) throw new CommandError('error: required flag(s) "image" not set');
-  const containerPort = flags.whole(FLAG.port);
+  const containerPort = flags.whole(KUBECTL_FLAGS.port);
   return { name, image, ...(containerPort === null ? {} : { ports: [{ containerPort }] }) };
 }
 
-function deployment(given: Given, name: string): KubeObject {
+function deployment(given: ParsedCommand, name: string): KubeObject {
   const labels = { app: name };
-  const image = given.flags.text(FLAG.image) ?? "";
+  const image = given.flags.text(KUBECTL_FLAGS.image) ?? "";
   const container = containerOf(given, image.split("/").at(-1)!.split(/[:@]/)[0] || name);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata: { ...placed(given, name), labels },
     spec: {
-      replicas: given.flags.whole(FLAG.replicas) ?? 1,
+      replicas: given.flags.whole(KUBECTL_FLAGS.replicas) ?? 1,
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers: [container] } },
     },
   } as KubeObject;
 }
 
-function namespace(_: Given, name: string): KubeObject {
+function namespace(_: ParsedCommand, name: string): KubeObject {
   return { apiVersion: "v1", kind: "Namespace", metadata: { name } };
 }
 
-function configmap(given: Given, name: string): KubeObject {
-  const pairs = given.flags.all(FLAG.fromLiteral).map((text) => {
+function configmap(given: ParsedCommand, name: string): KubeObject {
+  const pairs = given.flags.all(KUBECTL_FLAGS.fromLiteral).map((text) => {
     const at = text.indexOf("=");
     if (at <= 0) throw new CommandError(`error: invalid literal source ${text}, expected key=value`);
     return [text.slice(0, at), text.slice(at + 1)];
@@ -73,16 +89,19 @@ function configmap(given: Given, name: string): KubeObject {
 }
 
 /** kubectl run (kubectl pkg/cmd/run). */
-export function run(given: Given): Answer {
+export function kubectlRun(given: ParsedCommand): CommandResult {
   const [name] = given.words;
   if (name === undefined) throw new CommandError("error: NAME is required for run");
   const pod = {
     apiVersion: "v1",
     kind: "Pod",
     metadata: { ...placed(given, name), labels: { run: name } },
-    spec: { containers: [containerOf(given, name)], restartPolicy: given.flags.text(FLAG.restart) ?? "Always" },
+    spec: {
+      containers: [containerOf(given, name)],
+      restartPolicy: given.flags.text(KUBECTL_FLAGS.restart) ?? "Always",
+    },
   };
-  return { kind: "steps", text: "", steps: [written("create", pod as KubeObject)] };
+  return { kind: "steps", text: "", steps: [applyObjectStep("create", pod as KubeObject)] };
 }
 
 /** What can stand behind a service: a workload, a pod, or another service. */
@@ -94,22 +113,26 @@ interface Exposable extends KubeObject {
 }
 
 /** kubectl expose (kubectl pkg/cmd/expose). */
-export function expose(given: Given): Answer {
-  const { object } = objectMeant<Exposable>(given, given.words);
+export function kubectlExpose(given: ParsedCommand): CommandResult {
+  const { object } = selectObject<Exposable>(given, given.words);
   const { flags } = given;
   const { name, namespace: place = "default", labels } = object.metadata;
   const template = object.spec.template?.spec.containers[0]?.ports?.[0]?.containerPort;
-  const port = flags.whole(FLAG.port) ?? template ?? null;
+  const port = flags.whole(KUBECTL_FLAGS.port) ?? template ?? null;
   if (port === null) throw new CommandError("error: couldn't find port via --port flag or introspection");
   const selector =
     object.spec.selector?.matchLabels ?? (object.kind === ("Pod" as string) ? labels : object.spec.selector);
-  const targetPort = flags.whole(FLAG.targetPort) ?? port;
+  const targetPort = flags.whole(KUBECTL_FLAGS.targetPort) ?? port;
   const service = {
     apiVersion: "v1",
     kind: "Service",
-    metadata: { name: flags.text(FLAG.name) ?? name, namespace: place },
-    spec: { type: flags.text(FLAG.type) ?? "ClusterIP", selector, ports: [{ port, targetPort, protocol: "TCP" }] },
+    metadata: { name: flags.text(KUBECTL_FLAGS.name) ?? name, namespace: place },
+    spec: {
+      type: flags.text(KUBECTL_FLAGS.type) ?? "ClusterIP",
+      selector,
+      ports: [{ port, targetPort, protocol: "TCP" }],
+    },
   };
-  const step = written("create", service as unknown as KubeObject);
+  const step = applyObjectStep("create", service as unknown as KubeObject);
   return { kind: "steps", text: "", steps: [{ ...step, says: () => `service/${service.metadata.name} exposed` }] };
 }

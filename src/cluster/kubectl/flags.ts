@@ -16,7 +16,7 @@ const text = (name: string, letter?: string): Flag => ({
 const turn = (name: string, letter?: string): Flag => ({ ...text(name, letter), kind: "switch" });
 
 /** All flags that some command has. */
-export const FLAG = {
+export const KUBECTL_FLAGS = {
   all: turn("all"),
   allNamespaces: turn("all-namespaces", "A"),
   cascade: text("cascade"),
@@ -93,7 +93,10 @@ export class Flags {
 }
 
 /** Reads flags as kubectl does: `-o wide`, `-owide`, `--output=wide`, `-Aw` (github.com/spf13/pflag, flag.go). */
-export function flagsIn(given: readonly string[], known: readonly Flag[]): { words: readonly string[]; flags: Flags } {
+export function parseFlags(
+  given: readonly string[],
+  known: readonly Flag[],
+): { words: readonly string[]; flags: Flags } {
   const words: string[] = [];
   const values = new Map<string, string[]>();
   const set = ({ name }: Flag, value: string) => void values.set(name, [...(values.get(name) ?? []), value]);

@@ -1,36 +1,36 @@
 import { stringify } from "yaml";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
-import { type Cell, type Table, tableOf, valuesAt } from "../http/tables/index.ts";
-import { aligned } from "./align.ts";
-import { FLAG } from "./flags.ts";
-import { DEFINITIONS, kindName, objectsMeant, type Picked, pickedIn } from "./resources.ts";
-import { type Answer, CommandError, type Following, type Given } from "./types.ts";
+import { type Cell, compileJsonPath, type Table, tableOf } from "../http/tables/index.ts";
+import { alignColumns } from "./align.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
+import { CRD_RESOURCE, kindName, parseResourceArgs, type ResourceSelection, selectObjects } from "./resources.ts";
+import { CommandError, type CommandResult, type OutputStream, type ParsedCommand } from "./types.ts";
 
 export const GET_FLAGS = [
-  FLAG.allNamespaces,
-  FLAG.labelColumns,
-  FLAG.namespace,
-  FLAG.noHeaders,
-  FLAG.output,
-  FLAG.selector,
-  FLAG.showLabels,
-  FLAG.sortBy,
-  FLAG.watch,
+  KUBECTL_FLAGS.allNamespaces,
+  KUBECTL_FLAGS.labelColumns,
+  KUBECTL_FLAGS.namespace,
+  KUBECTL_FLAGS.noHeaders,
+  KUBECTL_FLAGS.output,
+  KUBECTL_FLAGS.selector,
+  KUBECTL_FLAGS.showLabels,
+  KUBECTL_FLAGS.sortBy,
+  KUBECTL_FLAGS.watch,
 ];
 
 /** kubectl get (kubectl pkg/cmd/get/get.go). */
-export function get(given: Given): Answer {
+export function kubectlGet(given: ParsedCommand): CommandResult {
   const { words, flags, view } = given;
   if (words.length === 0)
     throw new CommandError(
       "You must specify the type of resource to get. `api-resources` lists all of them.\nerror: Required resource not specified.",
     );
-  const picked = pickedIn(view, words);
-  if (flags.isOn(FLAG.watch)) return { kind: "follows", following: watched(given, picked) };
-  const found = picked.map((one) => ({ resource: one.resource, ...objectsMeant(given, one) }));
+  const picked = parseResourceArgs(view, words);
+  if (flags.isOn(KUBECTL_FLAGS.watch)) return { kind: "follows", following: watched(given, picked) };
+  const found = picked.map((one) => ({ resource: one.resource, ...selectObjects(given, one) }));
   const missing = found.flatMap((one) => one.missing);
-  const format = flags.text(FLAG.output) ?? "";
+  const format = flags.text(KUBECTL_FLAGS.output) ?? "";
   if (format !== "" && format !== "wide") {
     const objects = found.flatMap((one) => one.objects.map((object) => ({ object, resource: one.resource })));
     const isOne = picked.length === 1 && picked[0]!.names?.length === 1;
@@ -42,21 +42,21 @@ export function get(given: Given): Answer {
     tableText(given, resource, sorted(given, objects), found.length > 1, true),
   );
   if (tables.length === 0 && missing.length === 0) {
-    const isScoped = picked.every(({ resource }) => resource.namespaced) && !flags.isOn(FLAG.allNamespaces);
-    const where = isScoped ? ` in ${flags.text(FLAG.namespace) ?? "default"} namespace` : "";
+    const isScoped = picked.every(({ resource }) => resource.namespaced) && !flags.isOn(KUBECTL_FLAGS.allNamespaces);
+    const where = isScoped ? ` in ${flags.text(KUBECTL_FLAGS.namespace) ?? "default"} namespace` : "";
     return printed([`No resources found${where}${isScoped ? "." : ""}`]);
   }
   return printed([tables.join("\n\n"), ...missing]);
 }
 
-function printed(parts: readonly string[]): Answer {
+function printed(parts: readonly string[]): CommandResult {
   return { kind: "printed", text: parts.filter(Boolean).join("\n") };
 }
 
-function sorted({ flags }: Given, objects: readonly KubeObject[]): readonly KubeObject[] {
-  const path = flags.text(FLAG.sortBy);
+function sorted({ flags }: ParsedCommand, objects: readonly KubeObject[]): readonly KubeObject[] {
+  const path = flags.text(KUBECTL_FLAGS.sortBy);
   if (path === null) return objects;
-  const at = valuesAt(path.replace(/^\{|\}$/g, ""));
+  const at = compileJsonPath(path.replace(/^\{|\}$/g, ""));
   const keyed = objects.map((object) => ({ object, key: at(object)[0] ?? "" }));
   const compare = (a: Cell, b: Cell) =>
     typeof a === "number" && typeof b === "number" ? a - b : String(a) < String(b) ? -1 : String(a) > String(b) ? 1 : 0;
@@ -66,32 +66,32 @@ function sorted({ flags }: Given, objects: readonly KubeObject[]): readonly Kube
 // ---- Tables
 
 function tableText(
-  given: Given,
+  given: ParsedCommand,
   resource: ResourceInfo,
   objects: readonly KubeObject[],
   hasKind: boolean,
   hasHead: boolean,
 ): string {
-  return aligned(linesOf(given, resource, objects, hasKind, hasHead), { cellMin: 6, padding: 3 });
+  return alignColumns(linesOf(given, resource, objects, hasKind, hasHead), { cellMin: 6, padding: 3 });
 }
 
 function linesOf(
-  { view, flags }: Given,
+  { view, flags }: ParsedCommand,
   resource: ResourceInfo,
   objects: readonly KubeObject[],
   hasKind: boolean,
   hasHead: boolean,
 ): readonly string[] {
   const { apiVersion, kind, name } = resource;
-  const definition = view.objects(DEFINITIONS).find(({ metadata }) => metadata.name === name);
+  const definition = view.objects(CRD_RESOURCE).find(({ metadata }) => metadata.name === name);
   const { wallUs } = view;
   const table = tableOf(objects, { apiVersion, kind, wallUs, ...(definition === undefined ? {} : { definition }) });
-  const isWide = flags.text(FLAG.output) === "wide";
+  const isWide = flags.text(KUBECTL_FLAGS.output) === "wide";
   const columns = (table.columnDefinitions ?? []).map((column, i) => ({ ...column, i }));
   const shown = columns.filter(({ priority }) => isWide || priority === 0);
-  const hasNamespace = flags.isOn(FLAG.allNamespaces) && resource.namespaced;
-  const labels = (flags.text(FLAG.labelColumns) ?? "").split(",").filter(Boolean);
-  const isLabelled = flags.isOn(FLAG.showLabels);
+  const hasNamespace = flags.isOn(KUBECTL_FLAGS.allNamespaces) && resource.namespaced;
+  const labels = (flags.text(KUBECTL_FLAGS.labelColumns) ?? "").split(",").filter(Boolean);
+  const isLabelled = flags.isOn(KUBECTL_FLAGS.showLabels);
   const head = [
     ...(hasNamespace ? ["NAMESPACE"] : []),
     ...shown.map((column) => column.name.toUpperCase()),
@@ -109,7 +109,7 @@ function linesOf(
       ...(isLabelled ? [labelsOf(metadata.labels)] : []),
     ].join("\t");
   });
-  return hasHead && !flags.isOn(FLAG.noHeaders) ? [head.join("\t"), ...rows] : rows;
+  return hasHead && !flags.isOn(KUBECTL_FLAGS.noHeaders) ? [head.join("\t"), ...rows] : rows;
 }
 
 function labelsOf(labels: Readonly<Record<string, string>> = {}): string {
@@ -126,15 +126,15 @@ function cellText(cell: Table["rows"][number]["cells"][number] | undefined): str
 }
 
 /** `get -w`: the table, and later a line for each object that has changed. */
-function watched(given: Given, picked: readonly Picked[]): Following {
+function watched(given: ParsedCommand, picked: readonly ResourceSelection[]): OutputStream {
   if (picked.length !== 1) throw new CommandError("error: you may only specify a single resource type");
-  const [one] = picked as readonly [Picked];
+  const [one] = picked as readonly [ResourceSelection];
   const seen = new Map<string, string>();
   let isFirst = true;
   return {
     look(view) {
       const now = { ...given, view };
-      const { objects, missing } = objectsMeant(now, one);
+      const { objects, missing } = selectObjects(now, one);
       if (isFirst && missing.length > 0) return { text: missing.join("\n"), hasEnded: true };
       const changed = objects.filter(
         ({ metadata: { uid = "", resourceVersion = "" } }) => seen.get(uid) !== resourceVersion,
@@ -173,7 +173,7 @@ function formatted(format: string, found: readonly Found[], isOne: boolean): str
   return template.replace(/\{([^}]*)\}/g, (_, path: string) =>
     path.startsWith('"')
       ? JSON.parse(path)
-      : valuesAt(path)(content as KubeObject)
+      : compileJsonPath(path)(content as KubeObject)
           .map(cellText)
           .join(" "),
   );

@@ -1,117 +1,132 @@
 /** The command line of kubectl, for people who look at a simulated cluster. It knows nothing about time: whoever runs it carries out its steps. */
 
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
-import { nearest } from "../../narration/nearest.ts";
-import { aligned } from "./align.ts";
+import { nearestName } from "../../narration/nearest.ts";
+import { alignColumns } from "./align.ts";
 import * as change from "./change.ts";
-import { filterOf, lineOf } from "./command-line.ts";
+import { parseCommandLine, pipeFilter } from "./command-line.ts";
 import * as make from "./create.ts";
-import { DESCRIBE_FLAGS, describe } from "./describe/index.ts";
-import { FLAG, type Flag, flagsIn } from "./flags.ts";
-import { GET_FLAGS, get } from "./get.ts";
+import { DESCRIBE_FLAGS, kubectlDescribe } from "./describe/index.ts";
+import { type Flag, KUBECTL_FLAGS, parseFlags } from "./flags.ts";
+import { GET_FLAGS, kubectlGet } from "./get.ts";
 import * as nodes from "./nodes.ts";
-import { objectMeant, pickedIn, resourcesOf } from "./resources.ts";
-import { ROLLOUT_FLAGS, rollout } from "./rollout.ts";
-import { type Answer, type ClusterView, CommandError, type Given } from "./types.ts";
-import { WAIT_FLAGS, wait } from "./wait.ts";
+import { parseResourceArgs, resourcesOf, selectObject } from "./resources.ts";
+import { kubectlRollout, ROLLOUT_FLAGS } from "./rollout.ts";
+import { CommandError, type CommandResult, type KubectlContext, type ParsedCommand } from "./types.ts";
+import { kubectlWait, WAIT_FLAGS } from "./wait.ts";
 
-export type { Answer, ClusterView, Following, Step } from "./types.ts";
+export type { CommandResult, CommandStep, KubectlContext, OutputStream } from "./types.ts";
 
 interface Command {
   readonly summary: string;
   readonly example: string;
   readonly flags: readonly Flag[];
-  readonly run: (given: Given) => Answer;
+  readonly run: (given: ParsedCommand) => CommandResult;
 }
 
 const COMMANDS: Readonly<Record<string, Command>> = {
-  get: { summary: "Display one or many resources", example: "get pods -A -o wide", flags: GET_FLAGS, run: get },
+  get: { summary: "Display one or many resources", example: "get pods -A -o wide", flags: GET_FLAGS, run: kubectlGet },
   describe: {
     summary: "Show details of a resource",
     example: "describe pod web",
     flags: DESCRIBE_FLAGS,
-    run: describe,
+    run: kubectlDescribe,
   },
-  apply: { summary: "Apply manifests", example: "apply -f editor.yaml", flags: make.APPLY_FLAGS, run: make.apply },
+  apply: {
+    summary: "Apply manifests",
+    example: "apply -f editor.yaml",
+    flags: make.APPLY_FLAGS,
+    run: make.kubectlApply,
+  },
   create: {
     summary: "Create a resource",
     example: "create deployment web --image=nginx --replicas=3",
     flags: make.CREATE_FLAGS,
-    run: make.create,
+    run: make.kubectlCreate,
   },
-  run: { summary: "Run an image in a pod", example: "run test --image=nginx", flags: make.RUN_FLAGS, run: make.run },
+  run: {
+    summary: "Run an image in a pod",
+    example: "run test --image=nginx",
+    flags: make.RUN_FLAGS,
+    run: make.kubectlRun,
+  },
   expose: {
     summary: "Create a service for a workload",
     example: "expose deployment web --port=80",
     flags: make.EXPOSE_FLAGS,
-    run: make.expose,
+    run: make.kubectlExpose,
   },
-  delete: { summary: "Delete resources", example: "delete pod web-1", flags: change.DELETE_FLAGS, run: change.remove },
+  delete: {
+    summary: "Delete resources",
+    example: "delete pod web-1",
+    flags: change.DELETE_FLAGS,
+    run: change.kubectlDelete,
+  },
   scale: {
     summary: "Set the number of replicas",
     example: "scale deployment web --replicas=5",
     flags: change.SCALE_FLAGS,
-    run: change.scale,
+    run: change.kubectlScale,
   },
   set: {
     summary: "Set the image of containers",
     example: "set image deployment/web nginx=nginx:2",
     flags: change.SET_FLAGS,
-    run: change.set,
+    run: change.kubectlSet,
   },
   rollout: {
     summary: "Manage a rollout: status, history, restart, undo, pause, resume",
     example: "rollout status deployment/web",
     flags: ROLLOUT_FLAGS,
-    run: rollout,
+    run: kubectlRollout,
   },
   drain: {
     summary: "Evict all pods of a node, for maintenance",
     example: "drain node-1 --ignore-daemonsets",
     flags: nodes.DRAIN_FLAGS,
-    run: nodes.drain,
+    run: nodes.kubectlDrain,
   },
   cordon: {
     summary: "Let no new pods on a node",
     example: "cordon node-1",
     flags: [],
-    run: (given) => nodes.cordon("cordon", given),
+    run: (given) => nodes.kubectlCordon("cordon", given),
   },
   uncordon: {
     summary: "Let pods on a node again",
     example: "uncordon node-1",
     flags: [],
-    run: (given) => nodes.cordon("uncordon", given),
+    run: (given) => nodes.kubectlCordon("uncordon", given),
   },
-  taint: { summary: "Taint a node", example: "taint nodes node-1 a=b:NoExecute", flags: [], run: nodes.taint },
+  taint: { summary: "Taint a node", example: "taint nodes node-1 a=b:NoExecute", flags: [], run: nodes.kubectlTaint },
   label: {
     summary: "Change labels",
     example: "label node node-1 disk=ssd",
     flags: change.LABEL_FLAGS,
-    run: (given) => change.mark("label", given),
+    run: (given) => change.labelOrAnnotate("label", given),
   },
   annotate: {
     summary: "Change annotations",
     example: "annotate deployment web kubernetes.io/change-cause=v2",
     flags: change.LABEL_FLAGS,
-    run: (given) => change.mark("annotate", given),
+    run: (given) => change.labelOrAnnotate("annotate", given),
   },
   patch: {
     summary: "Change fields of a resource",
     example: `patch deployment web -p '{"spec":{"replicas":2}}'`,
     flags: change.PATCH_FLAGS,
-    run: change.patch,
+    run: change.kubectlPatch,
   },
   wait: {
     summary: "Wait for a condition",
     example: "wait --for=condition=Available deployment/web --timeout=5m",
     flags: WAIT_FLAGS,
-    run: wait,
+    run: kubectlWait,
   },
   logs: {
     summary: "Print what a container has written",
     example: "logs web-1",
-    flags: [FLAG.follow, FLAG.namespace],
+    flags: [KUBECTL_FLAGS.follow, KUBECTL_FLAGS.namespace],
     run: logs,
   },
   top: { summary: "Show what nodes or pods use", example: "top nodes", flags: [], run: top },
@@ -120,18 +135,19 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 };
 
 /** Runs a line, or begins to. */
-export function answerTo(text: string, view: ClusterView): Answer {
+export function runCommandLine(text: string, view: KubectlContext): CommandResult {
   try {
-    const { words, piped } = lineOf(text);
+    const { words, piped } = parseCommandLine(text);
     const [name, ...rest] = words;
     if (name === undefined) return { kind: "printed", text: piped === null ? "" : HELP() };
     const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name]! : null;
     if (command === null) throw new CommandError(`error: unknown command "${name}" for "kubectl"${meant(name)}`);
-    const { words: own, flags } = flagsIn(rest, [...command.flags, FLAG.help]);
-    if (flags.isOn(FLAG.help)) return { kind: "printed", text: `${command.summary}\n\n${flagText(name, command)}` };
+    const { words: own, flags } = parseFlags(rest, [...command.flags, KUBECTL_FLAGS.help]);
+    if (flags.isOn(KUBECTL_FLAGS.help))
+      return { kind: "printed", text: `${command.summary}\n\n${flagText(name, command)}` };
     const answer = command.run({ words: own, flags, view });
     if (piped === null) return answer;
-    const filter = filterOf(piped);
+    const filter = pipeFilter(piped);
     if (answer.kind !== "printed")
       throw new CommandError("error: only the output of a command that ends at once can be filtered");
     return { kind: "printed", text: filter(answer.text) };
@@ -142,13 +158,13 @@ export function answerTo(text: string, view: ClusterView): Answer {
 }
 
 function meant(name: string): string {
-  const found = nearest(name, Object.keys(COMMANDS));
+  const found = nearestName(name, Object.keys(COMMANDS));
   return found === null ? "\n`help` lists all commands." : `\n\nDid you mean this?\n        ${found}`;
 }
 
 function HELP(): string {
   const rows = Object.values(COMMANDS).map(({ summary, example }) => `  ${example}\t${summary}`);
-  return aligned(["Commands, each with an example:", ...rows], { cellMin: 0, padding: 3 });
+  return alignColumns(["Commands, each with an example:", ...rows], { cellMin: 0, padding: 3 });
 }
 
 function flagText(name: string, { example, flags }: Command): string {
@@ -158,9 +174,9 @@ function flagText(name: string, { example, flags }: Command): string {
   );
 }
 
-function logs(given: Given): Answer {
+function logs(given: ParsedCommand): CommandResult {
   const words = given.words[0]?.includes("/") ? given.words : ["pod", ...given.words];
-  const { object } = objectMeant<Pod>(given, words);
+  const { object } = selectObject<Pod>(given, words);
   return {
     kind: "printed",
     text: `(${object.metadata.name} has written nothing: the programs in simulated images only start, answer and stop)`,
@@ -168,22 +184,22 @@ function logs(given: Given): Answer {
 }
 
 /** As in a cluster without a metrics server. */
-function top(): Answer {
+function top(): CommandResult {
   throw new CommandError("error: Metrics API not available");
 }
 
-function apiResources({ view }: Given): Answer {
+function apiResources({ view }: ParsedCommand): CommandResult {
   const rows = resourcesOf(view).map(({ plural, shortNames, apiVersion, namespaced, kind }) =>
     [plural, shortNames.join(","), apiVersion, namespaced, kind].join("\t"),
   );
   const head = "NAME\tSHORTNAMES\tAPIVERSION\tNAMESPACED\tKIND";
-  return { kind: "printed", text: aligned([head, ...rows], { cellMin: 6, padding: 3 }) };
+  return { kind: "printed", text: alignColumns([head, ...rows], { cellMin: 6, padding: 3 }) };
 }
 
 // ---- Completion
 
 /** The words that could stand at the end of a line, in place of its last word. */
-export function completionsOf(text: string, view: ClusterView): readonly string[] {
+export function completionsOf(text: string, view: KubectlContext): readonly string[] {
   const words = text
     .trimStart()
     .replace(/^(kubectl|k)\s+/, "")
@@ -194,7 +210,7 @@ export function completionsOf(text: string, view: ClusterView): readonly string[
     .toSorted();
 }
 
-function candidates(words: readonly string[], view: ClusterView): readonly string[] {
+function candidates(words: readonly string[], view: KubectlContext): readonly string[] {
   const [name = "", ...rest] = words;
   if (rest.length === 0) return Object.keys(COMMANDS);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name]! : null;
@@ -217,9 +233,9 @@ function candidates(words: readonly string[], view: ClusterView): readonly strin
   return type === undefined ? resourcesOf(view).map(({ plural }) => plural) : namesOf(type, view);
 }
 
-function namesOf(type: string, view: ClusterView): readonly string[] {
+function namesOf(type: string, view: KubectlContext): readonly string[] {
   try {
-    return pickedIn(view, [type]).flatMap(({ resource }) =>
+    return parseResourceArgs(view, [type]).flatMap(({ resource }) =>
       view.objects(resource.name).map(({ metadata }) => metadata.name),
     );
   } catch {

@@ -1,18 +1,18 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { describeFlaws, readManifests } from "../manifests/index.ts";
+import { formatDiagnostics, readManifests } from "../manifests/index.ts";
 import { withoutSecrets } from "../scenario/secrets.ts";
-import { inOrderOfKinds } from "../scenario/user-manifests.ts";
-import { FLAG } from "./flags.ts";
+import { inInstallOrder } from "../scenario/user-manifests.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, nameOf } from "./resources.ts";
-import { CommandError, type Given, type Step } from "./types.ts";
+import { CommandError, type CommandStep, type ParsedCommand } from "./types.ts";
 
 /** The objects in the files that `-f` names, and warnings about them. Secrets lose their values. */
-export function objectsInFiles({ flags, view }: Given): {
+export function objectsInFiles({ flags, view }: ParsedCommand): {
   readonly objects: readonly KubeObject[];
   readonly warnings: string;
 } {
-  const paths = flags.all(FLAG.filename);
+  const paths = flags.all(KUBECTL_FLAGS.filename);
   if (paths.length === 0) throw new CommandError("error: must specify -f");
   const files = paths.map((path) => {
     const text = view.file(path);
@@ -20,24 +20,24 @@ export function objectsInFiles({ flags, view }: Given): {
     return { path, text };
   });
   const { objects, warnings, flaws } = readManifests(files);
-  if (flaws.length > 0) throw new CommandError(describeFlaws(flaws).join("\n"));
+  if (flaws.length > 0) throw new CommandError(formatDiagnostics(flaws).join("\n"));
   if (objects.length === 0) throw new CommandError(`error: no objects passed to ${paths.join(", ")}`);
-  const namespace = flags.text(FLAG.namespace);
+  const namespace = flags.text(KUBECTL_FLAGS.namespace);
   const placed = objects.map(({ object }) =>
     namespace === null || !resourceOfKind(object.apiVersion, object.kind).namespaced
       ? object
       : { ...object, metadata: { ...object.metadata, namespace } },
   );
   return {
-    objects: inOrderOfKinds(placed.map(withoutSecrets) as never) as unknown as readonly KubeObject[],
-    warnings: describeFlaws(warnings)
+    objects: inInstallOrder(placed.map(withoutSecrets) as never) as unknown as readonly KubeObject[],
+    warnings: formatDiagnostics(warnings)
       .map((line) => `Warning: ${line}`)
       .join("\n"),
   };
 }
 
 /** Applies or creates an object, and says what became of it. */
-export function written(kind: "apply" | "create", object: KubeObject): Step {
+export function applyObjectStep(kind: "apply" | "create", object: KubeObject): CommandStep {
   const resource = resourceOfKind(object.apiVersion, object.kind);
   return {
     command: { kind, objects: [object as unknown as Readonly<Record<string, unknown>>] },

@@ -1,36 +1,42 @@
 import type { Node, Pod, Taint } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../models/machinery/pods.ts";
-import { FLAG } from "./flags.ts";
-import { notFound, resourceMeant } from "./resources.ts";
-import { type Answer, CommandError, type Given, type Step } from "./types.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
+import { notFound, resolveResource } from "./resources.ts";
+import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
 
-export const DRAIN_FLAGS = [FLAG.deleteEmptydirData, FLAG.force, FLAG.gracePeriod, FLAG.ignoreDaemonsets, FLAG.timeout];
+export const DRAIN_FLAGS = [
+  KUBECTL_FLAGS.deleteEmptydirData,
+  KUBECTL_FLAGS.force,
+  KUBECTL_FLAGS.gracePeriod,
+  KUBECTL_FLAGS.ignoreDaemonsets,
+  KUBECTL_FLAGS.timeout,
+];
 
-function nodeMeant({ words, view }: Given): Node {
+function nodeMeant({ words, view }: ParsedCommand): Node {
   const [word] = words;
   if (word === undefined) throw new CommandError("error: expected the name of a node");
   const name = word.replace(/^(nodes?|no)\//, "");
   const node = view.objects<Node>("nodes").find(({ metadata }) => metadata.name === name);
-  if (node === undefined) throw new CommandError(notFound(resourceMeant(view, "nodes"), name));
+  if (node === undefined) throw new CommandError(notFound(resolveResource(view, "nodes"), name));
   return node;
 }
 
 const aboutNode = (name: string) => ({ resource: "nodes", namespace: "", name });
 
-export function cordon(kind: "cordon" | "uncordon", given: Given): Answer {
+export function kubectlCordon(kind: "cordon" | "uncordon", given: ParsedCommand): CommandResult {
   const { metadata, spec } = nodeMeant(given);
   const isDone = (spec?.unschedulable ?? false) === (kind === "cordon");
   if (isDone) return { kind: "printed", text: `node/${metadata.name} already ${kind}ed` };
   return { kind: "steps", text: "", steps: [cordonStep(kind, metadata.name)] };
 }
 
-function cordonStep(kind: "cordon" | "uncordon", node: string): Step {
+function cordonStep(kind: "cordon" | "uncordon", node: string): CommandStep {
   return { command: { kind, node }, about: aboutNode(node), says: () => `node/${node} ${kind}ed` };
 }
 
 /** kubectl drain refuses pods that would be lost, unless a flag says that this is fine (kubectl pkg/drain/filters.go). */
-export function drain(given: Given): Answer {
+export function kubectlDrain(given: ParsedCommand): CommandResult {
   const { flags, view } = given;
   const { metadata } = nodeMeant(given);
   const node = metadata.name;
@@ -39,14 +45,14 @@ export function drain(given: Given): Answer {
   const others = pods.filter((pod) => !ofDaemons.includes(pod));
   const isTemporary = ({ spec }: Pod) => (spec.volumes ?? []).some((volume) => "emptyDir" in volume);
   const refusals = [
-    [FLAG.ignoreDaemonsets, ofDaemons, "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"],
+    [KUBECTL_FLAGS.ignoreDaemonsets, ofDaemons, "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"],
     [
-      FLAG.deleteEmptydirData,
+      KUBECTL_FLAGS.deleteEmptydirData,
       others.filter((pod) => isTemporary(pod) && !isPodTerminal(pod)),
       "Pods with local storage (use --delete-emptydir-data to override)",
     ],
     [
-      FLAG.force,
+      KUBECTL_FLAGS.force,
       others.filter((pod) => controllerOf(pod) === null && !isPodTerminal(pod)),
       "Pods that declare no controller (use --force to override)",
     ],
@@ -59,10 +65,10 @@ export function drain(given: Given): Answer {
     const text = `node/${node} cordoned\nerror: unable to drain node "${node}" due to error: ${reason}, continuing command...`;
     return { kind: "steps", text: "", steps: [{ ...cordonStep("cordon", node), says: () => text }] };
   }
-  const timeoutMs = 1000 * (flags.seconds(FLAG.timeout) ?? 0);
-  const gracePeriodSeconds = flags.whole(FLAG.gracePeriod) ?? -1;
+  const timeoutMs = 1000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 0);
+  const gracePeriodSeconds = flags.whole(KUBECTL_FLAGS.gracePeriod) ?? -1;
   const evicted = others.map((pod) => `evicting pod ${nameOfPod(pod)}`);
-  const step: Step = {
+  const step: CommandStep = {
     command: { kind: "drain", node, gracePeriodSeconds, timeoutMs },
     about: aboutNode(node),
     says: () => `node/${node} drained`,
@@ -77,7 +83,7 @@ function nameOfPod({ metadata }: Pod): string {
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
 /** kubectl taint nodes NAME key=value:Effect, or key:Effect- to remove it. */
-export function taint(given: Given): Answer {
+export function kubectlTaint(given: ParsedCommand): CommandResult {
   const [type = "", name, text = ""] = given.words;
   if (!/^no(des?)?$/.test(type)) throw new CommandError("error: expected taint nodes NAME KEY=VALUE:EFFECT");
   const { metadata } = nodeMeant({ ...given, words: name === undefined ? [] : [name] });
@@ -89,7 +95,7 @@ export function taint(given: Given): Answer {
     );
   const remove = minus === "-";
   const node = metadata.name;
-  const step: Step = {
+  const step: CommandStep = {
     command: { kind: "taint", node, key, value, effect: known, remove },
     about: aboutNode(node),
     says: () => `node/${node} ${remove ? "untainted" : "tainted"}`,

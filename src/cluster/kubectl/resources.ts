@@ -1,22 +1,22 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 import { matchesLabels, parseLabelSelector } from "../../../models/machinery/selectors.ts";
-import { nearest } from "../../narration/nearest.ts";
-import { BUILT_IN, customResources, type ServedResource } from "../http/discovery/resources.ts";
-import { FLAG, type Flags } from "./flags.ts";
-import { type ClusterView, CommandError, type Given, type ObjectName } from "./types.ts";
+import { nearestName } from "../../narration/nearest.ts";
+import { BUILT_IN_RESOURCES, customResources, type ServedResource } from "../http/discovery/resources.ts";
+import { type Flags, KUBECTL_FLAGS } from "./flags.ts";
+import { CommandError, type KubectlContext, type ObjectName, type ParsedCommand } from "./types.ts";
 
-export const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
+export const CRD_RESOURCE = "customresourcedefinitions.apiextensions.k8s.io";
 
 /** All resources that a cluster can list, in the order of its API. */
-export function resourcesOf(view: ClusterView): readonly ServedResource[] {
-  const all = [...BUILT_IN, ...customResources(view.objects(DEFINITIONS))];
+export function resourcesOf(view: KubectlContext): readonly ServedResource[] {
+  const all = [...BUILT_IN_RESOURCES, ...customResources(view.objects(CRD_RESOURCE))];
   const names = new Set<string>();
   return all.filter(({ name, verbs }) => verbs.includes("list") && names.size < names.add(name).size);
 }
 
 /** The resource that a word names: its plural, singular or short name, with or without its group. */
-export function resourceMeant(view: ClusterView, word: string): ServedResource {
+export function resolveResource(view: KubectlContext, word: string): ServedResource {
   const all = resourcesOf(view);
   const [name = "", ...group] = word.toLowerCase().split(".");
   const found = all.find(
@@ -25,7 +25,7 @@ export function resourceMeant(view: ClusterView, word: string): ServedResource {
       (group.length === 0 || `${one.version}.${one.group}`.endsWith(group.join("."))),
   );
   if (found !== undefined) return found;
-  const meant = nearest(
+  const meant = nearestName(
     name,
     all.flatMap(({ plural, shortNames }) => [plural, ...shortNames]),
   );
@@ -34,13 +34,13 @@ export function resourceMeant(view: ClusterView, word: string): ServedResource {
 }
 
 /** Objects that a command names: some of a resource, or all. */
-export interface Picked {
+export interface ResourceSelection {
   readonly resource: ServedResource;
   readonly names: readonly string[] | null;
 }
 
 /** Reads `pods`, `pods,svc`, `pod web db`, `pod/web svc/db`, `all`. */
-export function pickedIn(view: ClusterView, words: readonly string[]): readonly Picked[] {
+export function parseResourceArgs(view: KubectlContext, words: readonly string[]): readonly ResourceSelection[] {
   const [first = "", ...names] = words;
   if (first.includes("/"))
     return words.map((word) => {
@@ -49,10 +49,10 @@ export function pickedIn(view: ClusterView, words: readonly string[]): readonly 
         throw new CommandError(
           `error: arguments in resource/name form must have a single resource and name, not ${word}`,
         );
-      return { resource: resourceMeant(view, type), names: [name] };
+      return { resource: resolveResource(view, type), names: [name] };
     });
   const inAll = () => resourcesOf(view).filter(({ categories }) => categories.includes("all"));
-  const resources = first.split(",").flatMap((type) => (type === "all" ? inAll() : [resourceMeant(view, type)]));
+  const resources = first.split(",").flatMap((type) => (type === "all" ? inAll() : [resolveResource(view, type)]));
   if (names.some((name) => name.includes("/")))
     throw new CommandError(
       "error: there is no need to specify a resource type as a separate argument when passing arguments in resource/name form",
@@ -62,7 +62,7 @@ export function pickedIn(view: ClusterView, words: readonly string[]): readonly 
 
 /** The namespace of a command; empty for objects without one. */
 export function namespaceFor({ namespaced }: ResourceInfo, flags: Flags): string {
-  return namespaced ? (flags.text(FLAG.namespace) ?? "default") : "";
+  return namespaced ? (flags.text(KUBECTL_FLAGS.namespace) ?? "default") : "";
 }
 
 /** `deployment.apps`, as messages name a kind. */
@@ -76,11 +76,11 @@ export function notFound({ plural, group }: ServedResource, name: string): strin
 }
 
 /** The objects that a command means, and messages about those that do not exist. */
-export function objectsMeant(
-  { view, flags }: Given,
-  { resource, names }: Picked,
+export function selectObjects(
+  { view, flags }: ParsedCommand,
+  { resource, names }: ResourceSelection,
 ): { readonly objects: readonly KubeObject[]; readonly missing: readonly string[] } {
-  const everywhere = !resource.namespaced || flags.isOn(FLAG.allNamespaces);
+  const everywhere = !resource.namespaced || flags.isOn(KUBECTL_FLAGS.allNamespaces);
   const namespace = namespaceFor(resource, flags);
   const there = view.objects(resource.name).filter(({ metadata }) => everywhere || metadata.namespace === namespace);
   if (names !== null) {
@@ -92,7 +92,7 @@ export function objectsMeant(
       missing: found.flatMap((one) => (typeof one === "string" ? [notFound(resource, one)] : [])),
     };
   }
-  const text = flags.text(FLAG.selector);
+  const text = flags.text(KUBECTL_FLAGS.selector);
   if (text === null) return { objects: there, missing: [] };
   const selector = parseLabelSelector(text);
   if (selector === null) throw new CommandError(`error: unable to parse requirement: ${text}`);
@@ -100,13 +100,13 @@ export function objectsMeant(
 }
 
 /** One object that must exist. */
-export function objectMeant<O extends KubeObject>(
-  given: Given,
+export function selectObject<O extends KubeObject>(
+  given: ParsedCommand,
   words: readonly string[],
 ): { resource: ServedResource; object: O } {
-  const [picked] = pickedIn(given.view, words);
+  const [picked] = parseResourceArgs(given.view, words);
   if (picked === undefined || picked.names === null) throw new CommandError("error: resource name must be specified");
-  const { objects, missing } = objectsMeant(given, picked);
+  const { objects, missing } = selectObjects(given, picked);
   if (missing.length > 0) throw new CommandError(missing.join("\n"));
   return { resource: picked.resource, object: objects[0] as O };
 }

@@ -9,19 +9,25 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { isControlledBy } from "../../../models/machinery/meta.ts";
 import type { KubectlCommand } from "../index.ts";
-import { aligned } from "./align.ts";
+import { alignColumns } from "./align.ts";
 import { revisionOf } from "./describe/workloads.ts";
-import { FLAG } from "./flags.ts";
-import { kindName, nameOf, objectMeant } from "./resources.ts";
-import { type Answer, type ClusterView, CommandError, type Following, type Given } from "./types.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
+import { kindName, nameOf, selectObject } from "./resources.ts";
+import {
+  CommandError,
+  type CommandResult,
+  type KubectlContext,
+  type OutputStream,
+  type ParsedCommand,
+} from "./types.ts";
 
-export const ROLLOUT_FLAGS = [FLAG.namespace, FLAG.toRevision, FLAG.watch];
+export const ROLLOUT_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.toRevision, KUBECTL_FLAGS.watch];
 
 const KINDS = ["Deployment", "StatefulSet", "DaemonSet"];
 const CAUSE = "kubernetes.io/change-cause";
 
 /** kubectl rollout status, history, restart, undo, pause and resume. */
-export function rollout(given: Given): Answer {
+export function kubectlRollout(given: ParsedCommand): CommandResult {
   const [what = "", ...words] = given.words;
   const verbs = {
     status: "",
@@ -32,13 +38,13 @@ export function rollout(given: Given): Answer {
     resume: "resumed",
   };
   if (!Object.hasOwn(verbs, what)) throw new CommandError(`error: expected rollout ${Object.keys(verbs).join(", ")}`);
-  const { resource, object } = objectMeant(given, words);
+  const { resource, object } = selectObject(given, words);
   if (!KINDS.includes(object.kind))
     throw new CommandError(`error: no rollout has been implemented for "${kindName(resource)}"`);
   const about = nameOf(resource, object);
   if (what === "status") return { kind: "follows", following: statusOf(given.view, about) };
   if (what === "history") return { kind: "printed", text: historyOf(given, object) };
-  const toRevision = given.flags.whole(FLAG.toRevision) ?? 0;
+  const toRevision = given.flags.whole(KUBECTL_FLAGS.toRevision) ?? 0;
   const command: KubectlCommand =
     what === "restart"
       ? { kind: "rolloutRestart", ...about }
@@ -50,7 +56,7 @@ export function rollout(given: Given): Answer {
 }
 
 /** Tells how far a rollout is until it has ended (kubectl pkg/polymorphichelpers/rollout_status.go). */
-function statusOf(_: ClusterView, { resource, namespace, name }: ReturnType<typeof nameOf>): Following {
+function statusOf(_: KubectlContext, { resource, namespace, name }: ReturnType<typeof nameOf>): OutputStream {
   let last = "";
   return {
     look(view) {
@@ -122,7 +128,7 @@ function progressOfStatefulSet({ metadata: { generation = 0 }, spec, status }: S
   return ends(`statefulset rolling update complete ${currentReplicas} pods at revision ${currentRevision}...`);
 }
 
-function historyOf({ view }: Given, object: KubeObject): string {
+function historyOf({ view }: ParsedCommand, object: KubeObject): string {
   const revisions =
     object.kind === "Deployment"
       ? view
@@ -137,5 +143,5 @@ function historyOf({ view }: Given, object: KubeObject): string {
     .toSorted((a, b) => a.number - b.number)
     .map(({ number, metadata }) => `${number}\t${metadata.annotations?.[CAUSE] ?? "<none>"}`);
   const title = `${kindName({ kind: object.kind, group: "apps" })}/${object.metadata.name} `;
-  return `${title}\n${aligned(["REVISION\tCHANGE-CAUSE", ...rows], { cellMin: 0, padding: 2 })}`;
+  return `${title}\n${alignColumns(["REVISION\tCHANGE-CAUSE", ...rows], { cellMin: 0, padding: 2 })}`;
 }

@@ -5,7 +5,7 @@ import type { KubectlCommand } from "../index.ts";
 import type { Flags } from "./flags.ts";
 
 /** What a command line sees of a cluster. */
-export interface ClusterView {
+export interface KubectlContext {
   /** The calendar time, in microseconds since 2026 began. */
   readonly wallUs: Micros;
   /** All objects of a resource, in all namespaces. */
@@ -22,7 +22,7 @@ export interface ObjectName {
 }
 
 /** A command for the kubectl of the cluster, and what to print when it is done. */
-export interface Step {
+export interface CommandStep {
   readonly command: KubectlCommand;
   readonly about: ObjectName;
   /** @param before the object as it was before the command; null: there was none */
@@ -30,25 +30,25 @@ export interface Step {
 }
 
 /** Prints more and more, as the cluster changes. */
-export interface Following {
+export interface OutputStream {
   /** What is new since the last look. */
-  look(view: ClusterView): { readonly text: string; readonly hasEnded: boolean };
+  look(view: KubectlContext): { readonly text: string; readonly hasEnded: boolean };
 }
 
 /** What comes of a line. Texts are whole lines without the last line break. */
-export type Answer =
+export type CommandResult =
   | { readonly kind: "printed"; readonly text: string }
   | { readonly kind: "failed"; readonly text: string }
   /** The steps follow one another. `text` comes first. */
-  | { readonly kind: "steps"; readonly text: string; readonly steps: readonly Step[] }
-  | { readonly kind: "follows"; readonly following: Following };
+  | { readonly kind: "steps"; readonly text: string; readonly steps: readonly CommandStep[] }
+  | { readonly kind: "follows"; readonly following: OutputStream };
 
 /** A command that was read. */
-export interface Given {
+export interface ParsedCommand {
   /** The words that are neither the command nor flags. */
   readonly words: readonly string[];
   readonly flags: Flags;
-  readonly view: ClusterView;
+  readonly view: KubectlContext;
 }
 
 /** Ends a command with a message in the words of kubectl. */

@@ -1,31 +1,37 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { FLAG } from "./flags.ts";
-import { kindName, objectsMeant, pickedIn } from "./resources.ts";
-import { type Answer, CommandError, type Given } from "./types.ts";
+import { KUBECTL_FLAGS } from "./flags.ts";
+import { kindName, parseResourceArgs, selectObjects } from "./resources.ts";
+import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
 
-export const WAIT_FLAGS = [FLAG.all, FLAG.for, FLAG.namespace, FLAG.selector, FLAG.timeout];
+export const WAIT_FLAGS = [
+  KUBECTL_FLAGS.all,
+  KUBECTL_FLAGS.for,
+  KUBECTL_FLAGS.namespace,
+  KUBECTL_FLAGS.selector,
+  KUBECTL_FLAGS.timeout,
+];
 
 interface WithStatus extends KubeObject {
   readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
 /** kubectl wait --for=condition=NAME[=VALUE] or --for=delete (kubectl pkg/cmd/wait). */
-export function wait(given: Given): Answer {
+export function kubectlWait(given: ParsedCommand): CommandResult {
   const { words, flags, view } = given;
-  const wanted = flags.text(FLAG.for) ?? "";
+  const wanted = flags.text(KUBECTL_FLAGS.for) ?? "";
   const [, type, status = "true"] = /^condition=([^=]+)(?:=(.+))?$/i.exec(wanted) ?? [];
   if (type === undefined && wanted !== "delete")
     throw new CommandError("error: expected --for=condition=NAME, such as --for=condition=Ready, or --for=delete");
-  const picked = pickedIn(view, words);
-  const found = picked.map((one) => ({ resource: one.resource, ...objectsMeant(given, one) }));
+  const picked = parseResourceArgs(view, words);
+  const found = picked.map((one) => ({ resource: one.resource, ...selectObjects(given, one) }));
   const missing = found.flatMap((one) => one.missing);
   if (missing.length > 0 && type !== undefined) throw new CommandError(missing.join("\n"));
   const awaited = found.flatMap(({ resource, objects }) =>
     objects.map(({ metadata: { uid, name } }) => ({ resource, uid, name })),
   );
   if (awaited.length === 0) throw new CommandError("error: no matching resources found");
-  const endUs = view.wallUs + 1_000_000 * (flags.seconds(FLAG.timeout) ?? 30);
+  const endUs = view.wallUs + 1_000_000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 30);
   let left = awaited;
   return {
     kind: "follows",

@@ -1,24 +1,24 @@
-import type { Place } from "../../harness/source-positions.ts";
-import { DEPTH_MAX, parseYaml, partsOfYaml, TOO_DEEP, type YamlPart } from "./yaml.ts";
+import type { SourcePosition } from "../../harness/source-positions.ts";
+import { DEPTH_MAX, parseYaml, parseYamlNodes, TOO_DEEP_MESSAGE, type YamlNode } from "./yaml.ts";
 
 /** The path of a field: names, and indexes of lists. */
-export type Path = readonly (string | number)[];
+export type FieldPath = readonly (string | number)[];
 
 /** A document of a file: its value, and the line and column of each part. */
 export interface ManifestDocument {
   readonly value: unknown;
   /** The place of the value at a path; of its parent, if the key is missing. */
-  placeOf(path: Path): Place;
+  placeOf(path: FieldPath): SourcePosition;
 }
 
-export interface SyntaxFlaw extends Place {
+export interface ManifestSyntaxError extends SourcePosition {
   readonly message: string;
 }
 
 interface Documents {
   readonly documents: readonly ManifestDocument[];
-  readonly warnings: readonly SyntaxFlaw[];
-  readonly flaws: readonly SyntaxFlaw[];
+  readonly warnings: readonly ManifestSyntaxError[];
+  readonly flaws: readonly ManifestSyntaxError[];
 }
 
 /** YAML takes about ten times as long to read as JSON. */
@@ -31,7 +31,7 @@ const ALIASED_VALUES_MAX = 1_000_000;
  * Reads the documents of a file as kubectl does: YAML with one or more documents, or JSON objects one after another. Empty
  * documents are left out. A syntax error ends its own document only.
  */
-export function documentsOf(text: string): Documents {
+export function parseDocuments(text: string): Documents {
   const found = new Found(text);
   const json = /^\s*\{/.test(text) ? jsonValues(text) : null;
   const max = json === null ? YAML_CHARACTERS_MAX : JSON_CHARACTERS_MAX;
@@ -52,8 +52,8 @@ interface Chunk {
 /** What a file has, with places that are only computed for messages, because that takes long. */
 class Found implements Documents {
   readonly documents: ManifestDocument[] = [];
-  readonly warnings: SyntaxFlaw[] = [];
-  readonly flaws: SyntaxFlaw[] = [];
+  readonly warnings: ManifestSyntaxError[] = [];
+  readonly flaws: ManifestSyntaxError[] = [];
   readonly #text: string;
   #lines: readonly number[] | null = null;
 
@@ -75,15 +75,15 @@ class Found implements Documents {
       this.flaws.push({ ...this.#place(at), message: problem });
       return;
     }
-    let part: YamlPart | null | undefined;
-    const placeOf = (path: Path) => {
-      part ??= partsOfYaml(text === "" ? this.#text.slice(at) : text)[index] ?? null;
+    let part: YamlNode | null | undefined;
+    const placeOf = (path: FieldPath) => {
+      part ??= parseYamlNodes(text === "" ? this.#text.slice(at) : text)[index] ?? null;
       return this.#place(at + (part === null ? 0 : offsetOf(part, path)));
     };
     this.documents.push({ value, placeOf });
   }
 
-  #place(offset: number): Place {
+  #place(offset: number): SourcePosition {
     this.#lines ??= [0, ...Array.from(this.#text.matchAll(/\n/g), ({ index }) => index + 1)];
     let [low, high] = [0, this.#lines.length];
     while (high - low > 1) {
@@ -146,7 +146,7 @@ function chunksOf(text: string): readonly Chunk[] {
     .filter((chunk) => /^(?!---\s*$|\s*$|\s*[#%])/m.test(chunk.text));
 }
 
-function offsetOf(part: YamlPart, path: Path): number {
+function offsetOf(part: YamlNode, path: FieldPath): number {
   let at = part;
   let offset = part.start;
   for (const key of path) {
@@ -158,7 +158,7 @@ function offsetOf(part: YamlPart, path: Path): number {
   return offset;
 }
 
-function childOf({ value, parts }: YamlPart, key: string | number): { part: YamlPart; offset: number } | null {
+function childOf({ value, parts }: YamlNode, key: string | number): { part: YamlNode; offset: number } | null {
   if (Array.isArray(value)) {
     // Empty items have no parts.
     const part = parts[value.slice(0, Number(key)).filter((item) => item !== null).length];
@@ -179,7 +179,7 @@ function sizeProblem(value: unknown, hasAliases: boolean): string | null {
   let repeated = 0;
   const problemIn = (one: unknown, depth: number): string | null => {
     if (typeof one !== "object" || one === null) return null;
-    if (depth > DEPTH_MAX) return TOO_DEEP;
+    if (depth > DEPTH_MAX) return TOO_DEEP_MESSAGE;
     if (hasAliases) {
       // Without aliases, the size of the file is limit enough.
       if (seen.has(one) && ++repeated > ALIASED_VALUES_MAX)
@@ -196,7 +196,7 @@ function sizeProblem(value: unknown, hasAliases: boolean): string | null {
 }
 
 /** Parses a field as the API writes it: `spec.containers[0].image`, `spec.resources.limits[cpu]`. */
-export function pathOf(field: string): Path {
+export function parseFieldPath(field: string): FieldPath {
   return [...field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g)].map(([whole, index]) =>
     index === undefined ? whole : /^[0-9]+$/.test(index) ? Number(index) : index,
   );

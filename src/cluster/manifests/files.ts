@@ -9,14 +9,14 @@ const MANIFEST = /\.(ya?ml|json)$/;
 const OTHERS = /(?:^|[\\/])(?:\.[^\\/]+|node_modules)[\\/]/;
 
 /** A path for messages: relative if it is below the current directory, otherwise absolute. */
-export function shownPath(path: string): string {
+export function displayPath(path: string): string {
   const absolute = resolve(path);
   const near = relative(process.cwd(), absolute);
   return near === "" ? "." : near.startsWith("..") ? absolute : near;
 }
 
 /** The error of the file system, in words. */
-export function reasonOf(error: unknown): string {
+export function describeFsError(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   const known: Record<string, string> = {
     ENOENT: "there is no such file",
@@ -35,12 +35,12 @@ export function reasonOf(error: unknown): string {
  *
  * @throws Error for the folder of a chart, whose files are templates
  */
-export function manifestsBelowPath(path: string): readonly string[] {
+export function readManifestTree(path: string): readonly string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [path];
   const names = readdirSync(path, { recursive: true, encoding: "utf8" });
   const chart = names.find((name) => basename(name) === "Chart.yaml");
   if (chart !== undefined) {
-    const folder = shownPath(resolve(path, dirname(chart)));
+    const folder = displayPath(resolve(path, dirname(chart)));
     throw new Error(`${folder}: is a Helm chart: expected manifests, as "helm template ${folder}" writes them`);
   }
   return names
@@ -61,34 +61,34 @@ interface ReadFile {
  *
  * @throws Error when it cannot be read, or has more than `bytesMax`
  */
-export function manifestAt(path: string, bytesMax: number): ReadFile {
+export function readManifestFile(path: string, bytesMax: number): ReadFile {
   const isInput = path === "-";
-  const shown = isInput ? "standard input" : shownPath(resolve(path));
+  const shown = isInput ? "standard input" : displayPath(resolve(path));
   const read = <T>(what: () => T): T => {
     try {
       return what();
     } catch (error) {
-      throw new Error(`${shown}: cannot be read: ${reasonOf(error)}`);
+      throw new Error(`${shown}: cannot be read: ${describeFsError(error)}`);
     }
   };
   const { size } = isInput ? { size: 0 } : read(() => statSync(path));
   if (size > bytesMax) throw new Error(`${shown}: the file has more than ${bytesMax / 2e6} MB`);
-  return { path: shown, text: decoded(read(() => readFileSync(isInput ? 0 : path))) };
+  return { path: shown, text: decodeFileText(read(() => readFileSync(isInput ? 0 : path))) };
 }
 
 /** All manifests that a simulation names: files, or directories with manifests. */
-export function manifestsNamed(names: readonly (string | URL)[], bytesMax: number): readonly ReadFile[] {
+export function readManifestPaths(names: readonly (string | URL)[], bytesMax: number): readonly ReadFile[] {
   return names.flatMap((name) => {
     const path = typeof name === "string" ? name : fileURLToPath(name);
-    const files = manifestsBelowPath(path);
+    const files = readManifestTree(path);
     if (files.length === 0)
-      throw new Error(`${shownPath(path)}: expected a directory with .yaml, .yml or .json files in it`);
-    return files.map((file) => manifestAt(file, bytesMax));
+      throw new Error(`${displayPath(path)}: expected a directory with .yaml, .yml or .json files in it`);
+    return files.map((file) => readManifestFile(file, bytesMax));
   });
 }
 
 /** Windows PowerShell writes UTF-16, with a mark in front. */
-export function decoded(bytes: Buffer): string {
+export function decodeFileText(bytes: Buffer): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
   if (first === 0xfe && second === 0xff) return new TextDecoder("utf-16be").decode(bytes);

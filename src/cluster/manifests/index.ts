@@ -1,6 +1,6 @@
-export { JSON_CHARACTERS_MAX, pathOf } from "./documents.ts";
-export { placesNeeded, storageClass, surroundingsOf } from "./infrastructure.ts";
-export { ignoredIn } from "./not-simulated.ts";
-export { podSpecOf, podsWanted } from "./pod-specs.ts";
-export { describeFlaws, readManifests, readStoredObjects } from "./read.ts";
+export { JSON_CHARACTERS_MAX, parseFieldPath } from "./documents.ts";
+export { prerequisitesOf, storageClass, topologyNeeded } from "./infrastructure.ts";
+export { ignoredFieldsIn } from "./not-simulated.ts";
+export { desiredPodCount, podSpecOf } from "./pod-specs.ts";
+export { formatDiagnostics, readManifests, readStoredObjects } from "./read.ts";
 export type * from "./types.ts";

@@ -7,7 +7,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { annotationOf } from "../../../models/machinery/meta.ts";
 import { classOfClaim, hasClass } from "../../../models/machinery/storage-class.ts";
-import { podSpecOf, podsWanted } from "./pod-specs.ts";
+import { desiredPodCount, podSpecOf } from "./pod-specs.ts";
 
 const IS_DEFAULT = "storageclass.kubernetes.io/is-default-class";
 /** Every cluster has these. */
@@ -17,7 +17,7 @@ const NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
  * What a cluster has before somebody applies these objects to it: their namespaces, a default StorageClass, and the classes that
  * their claims name. Only what is needed and not given.
  */
-export function surroundingsOf(objects: readonly KubeObject[]): readonly KubeObject[] {
+export function prerequisitesOf(objects: readonly KubeObject[]): readonly KubeObject[] {
   const given = new Set(objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`));
   const namespaces = new Set(objects.map(({ metadata }) => metadata.namespace ?? "default"));
   const claims = objects.flatMap(claimsIn);
@@ -57,11 +57,11 @@ export function storageClass(name: string, isDefault: boolean): KubeObject {
 const HOSTNAME = "kubernetes.io/hostname";
 
 /** How many nodes and zones a cluster needs for pods that must not share one. */
-export function placesNeeded(objects: readonly KubeObject[]): { readonly nodes: number; readonly zones: number } {
+export function topologyNeeded(objects: readonly KubeObject[]): { readonly nodes: number; readonly zones: number } {
   let [nodes, zones] = [1, 1];
   for (const object of objects) {
     const spec = podSpecOf(object);
-    const wanted = podsWanted(object);
+    const wanted = desiredPodCount(object);
     for (const key of spec === null ? [] : keysKeptApart(spec))
       if (key === HOSTNAME) nodes = Math.max(nodes, wanted);
       else if (key.endsWith("/zone")) zones = Math.max(zones, wanted);

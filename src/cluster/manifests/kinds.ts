@@ -32,7 +32,7 @@ const GONE = ["extensions"];
 /**
  * kubectl's message for a kind that no API server has, or null. Groups that are not part of Kubernetes may have any kind.
  */
-export function kindFlaw(apiVersion: string, kind: string): string | null {
+export function unknownKindError(apiVersion: string, kind: string): string | null {
   if (KNOWN_RESOURCES.some((resource) => resource.apiVersion === apiVersion && resource.kind === kind)) return null;
   const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
   const known = OTHERS[apiVersion];

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { strategyFor } from "../../../models/apiserver/kinds/index.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { describeFlaws, readManifests } from "./index.ts";
+import { formatDiagnostics, readManifests } from "./index.ts";
 
 const folder = fileURLToPath(new URL("examples/", import.meta.url));
 const examples = readdirSync(folder)
@@ -12,7 +12,7 @@ const examples = readdirSync(folder)
   .map((path) => ({ path, text: readFileSync(`${folder}${path}`, "utf8") }));
 
 const read = (text: string, path = "a.yaml") => readManifests([{ path, text }]);
-const complaints = (text: string) => describeFlaws(read(text).flaws);
+const complaints = (text: string) => formatDiagnostics(read(text).flaws);
 
 const POD = `apiVersion: v1
 kind: Pod
@@ -27,8 +27,8 @@ spec:
 describe("the examples", () => {
   test.each(examples)("$path is valid", (file) => {
     const { objects, warnings, flaws } = readManifests([file]);
-    expect(describeFlaws(flaws)).toEqual([]);
-    expect(describeFlaws(warnings).filter((line) => !line.includes("not simulated"))).toEqual([]);
+    expect(formatDiagnostics(flaws)).toEqual([]);
+    expect(formatDiagnostics(warnings).filter((line) => !line.includes("not simulated"))).toEqual([]);
     expect(objects.length).toBeGreaterThan(0);
   });
 
@@ -95,7 +95,7 @@ describe("YAML as kubectl reads it", () => {
   test("a key that is given twice has its last value, and a warning", () => {
     const { objects, warnings } = read(POD.replace("  name: a\n", "  name: b\n  labels: {a: b}\n  name: a\n"));
     expect(objects[0]!.object.metadata).toMatchObject({ name: "a", labels: { a: "b" } });
-    expect(describeFlaws(warnings)).toEqual(['a.yaml:6:3: "name" is given twice: the last one counts']);
+    expect(formatDiagnostics(warnings)).toEqual(['a.yaml:6:3: "name" is given twice: the last one counts']);
   });
 
   test("quoted text and brackets may go on at any indentation", () => {
@@ -143,7 +143,7 @@ describe("YAML as kubectl reads it", () => {
   test("a syntax error ends its own document only", () => {
     const { objects, flaws } = read(`a: b: {{ .Values.c }}\n---\n${POD}`);
     expect(objects).toHaveLength(1);
-    expect(describeFlaws(flaws)).toEqual([
+    expect(formatDiagnostics(flaws)).toEqual([
       expect.stringMatching(/^a\.yaml:1:\d+: not well-formed: .*render it first, as with helm template/),
     ]);
   });
@@ -151,12 +151,12 @@ describe("YAML as kubectl reads it", () => {
   test("a kustomization is left out", () => {
     const { objects, warnings, flaws } = read("resources: [a.yaml]\n", "k8s/kustomization.yaml");
     expect([objects, flaws]).toEqual([[], []]);
-    expect(describeFlaws(warnings)[0]).toContain("kubectl kustomize");
+    expect(formatDiagnostics(warnings)[0]).toContain("kubectl kustomize");
   });
 
   test("empty documents and comments are ignored", () => {
     expect(read(`---\n# nothing\n---\n${POD}---\n`).objects).toHaveLength(1);
-    expect(describeFlaws(read("# nothing\n").warnings)).toEqual(["a.yaml:1:1: the file has no objects"]);
+    expect(formatDiagnostics(read("# nothing\n").warnings)).toEqual(["a.yaml:1:1: the file has no objects"]);
   });
 
   test("a cluster-scoped object has no namespace", () => {
@@ -379,7 +379,7 @@ describe("JSON", () => {
 describe("warnings", () => {
   test("about unknown fields, which are kept", () => {
     const { objects, warnings } = read(POD.replace("image: nginx:1", "image: nginx:1\n      imagePulPolicy: Always"));
-    expect(describeFlaws(warnings)).toEqual([
+    expect(formatDiagnostics(warnings)).toEqual([
       'a.yaml:9:23: Pod "a": unknown field "spec.containers[0].imagePulPolicy"',
     ]);
     expect(JSON.stringify(objects)).toContain("imagePulPolicy");
@@ -404,7 +404,7 @@ describe("warnings", () => {
   });
 
   test("about duplicates", () => {
-    expect(describeFlaws(read(`${POD}---\n${POD}`).warnings)).toEqual([
+    expect(formatDiagnostics(read(`${POD}---\n${POD}`).warnings)).toEqual([
       'a.yaml:10:1: Pod "a" is a duplicate of a.yaml:1, and is applied over it',
     ]);
   });

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
-import { POD_SPECS } from "./pod-specs.ts";
+import { POD_SPEC_PATHS } from "./pod-specs.ts";
 
 /**
  * Kinds and fields that the API accepts, but that no model uses. A run warns about them, because its verdict says nothing about
@@ -60,7 +60,7 @@ const PLACES: Readonly<Record<string, Readonly<Record<string, readonly Path[]>>>
 };
 
 /** A kind or field that is accepted but has no effect. */
-export interface Ignored {
+export interface IgnoredField {
   /** Identifies the warning: objects with the same text here share one warning. */
   readonly what: string;
   readonly why: string;
@@ -68,7 +68,7 @@ export interface Ignored {
   readonly field: string;
 }
 
-export function ignoredIn(object: KubeObject): readonly Ignored[] {
+export function ignoredFieldsIn(object: KubeObject): readonly IgnoredField[] {
   const { kind } = object;
   const why = whyKindIsIgnored(object);
   if (why !== null) return [{ what: kind, why, field: "" }];
@@ -82,8 +82,8 @@ const BEFORE_SCHEDULING: Readonly<Record<string, string>> = {
   LimitRange: "containers get no requests or limits from it",
 };
 
-/** As {@link ignoredIn}, but only kinds that matter to the question which node a pod gets. */
-export function ignoredByScheduling({ kind }: KubeObject): readonly Ignored[] {
+/** As {@link ignoredFieldsIn}, but only kinds that matter to the question which node a pod gets. */
+export function ignoredByScheduling({ kind }: KubeObject): readonly IgnoredField[] {
   const why = BEFORE_SCHEDULING[kind];
   return why === undefined ? [] : [{ what: kind, why, field: "" }];
 }
@@ -97,7 +97,7 @@ function whyKindIsIgnored({ apiVersion, kind }: KubeObject): string | null {
 
 /** Each struct of an object that may have ignored fields, with its path. */
 function* structsIn(object: KubeObject): Generator<readonly [struct: string, path: Path]> {
-  const pods = POD_SPECS[object.kind];
+  const pods = POD_SPEC_PATHS[object.kind];
   if (pods !== undefined) {
     yield ["PodSpec", pods];
     for (const list of ["containers", "initContainers"]) yield ["Lifecycle", [...pods, list, "*", "lifecycle"]];
@@ -106,7 +106,7 @@ function* structsIn(object: KubeObject): Generator<readonly [struct: string, pat
     for (const path of paths) yield [struct, path];
 }
 
-function ignoredFields(object: KubeObject, struct: string, path: Path): readonly Ignored[] {
+function ignoredFields(object: KubeObject, struct: string, path: Path): readonly IgnoredField[] {
   return Object.entries(IGNORED_FIELDS[struct]!).flatMap(([name, why]) => {
     const field = firstPlace(object, [...path, name], "");
     return field === null ? [] : [{ what: `${object.kind} ${name}`, why, field }];
@@ -131,7 +131,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const ENFORCED = "pod-security.kubernetes.io/enforce";
 
 /** In a real cluster, PodSecurity admission refuses some pods in a namespace with this label. */
-function podSecurityOf({ metadata }: KubeObject): readonly Ignored[] {
+function podSecurityOf({ metadata }: KubeObject): readonly IgnoredField[] {
   const level = metadata.labels?.[ENFORCED];
   if (level === undefined || level === "privileged") return [];
   return [{ what: ENFORCED, why: "it refuses no pod", field: `metadata.labels[${ENFORCED}]` }];

@@ -5,7 +5,7 @@ type Path = readonly string[];
 const TEMPLATE: Path = ["spec", "template", "spec"];
 
 /** The path of the pod spec in each kind. */
-export const POD_SPECS: Readonly<Record<string, Path>> = {
+export const POD_SPEC_PATHS: Readonly<Record<string, Path>> = {
   Pod: ["spec"],
   ReplicaSet: TEMPLATE,
   Deployment: TEMPLATE,
@@ -17,13 +17,14 @@ export const POD_SPECS: Readonly<Record<string, Path>> = {
 
 /** The spec of the pods that an object is, or that it asks for; null if it has none. */
 export function podSpecOf(object: KubeObject): PodSpec | null {
-  let at: unknown = POD_SPECS[object.kind] === undefined ? null : object;
-  for (const name of POD_SPECS[object.kind] ?? []) at = (at as Readonly<Record<string, unknown>> | undefined)?.[name];
+  let at: unknown = POD_SPEC_PATHS[object.kind] === undefined ? null : object;
+  for (const name of POD_SPEC_PATHS[object.kind] ?? [])
+    at = (at as Readonly<Record<string, unknown>> | undefined)?.[name];
   return (at as PodSpec | null | undefined) ?? null;
 }
 
 /** How many pods an object asks for; of a DaemonSet, one. */
-export function podsWanted(object: KubeObject): number {
+export function desiredPodCount(object: KubeObject): number {
   const { replicas, parallelism } =
     (object as unknown as { readonly spec?: Readonly<Record<string, number>> }).spec ?? {};
   return replicas ?? parallelism ?? 1;

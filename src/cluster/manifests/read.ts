@@ -3,32 +3,35 @@ import type { FieldError, Strategy } from "../../../models/apiserver/strategy.ts
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { type ResourceInfo, resourceOfKind } from "../../../models/machinery/resources.ts";
-import type { Place } from "../../harness/source-positions.ts";
+import type { SourcePosition } from "../../harness/source-positions.ts";
 import { printable } from "../../narration/text.ts";
 import { withoutServerFields } from "./cleaning.ts";
-import { documentsOf, type ManifestDocument, type Path, pathOf } from "./documents.ts";
-import { kindFlaw } from "./kinds.ts";
-import { type Ignored, ignoredByScheduling, ignoredIn } from "./not-simulated.ts";
+import { type FieldPath, type ManifestDocument, parseDocuments, parseFieldPath } from "./documents.ts";
+import { unknownKindError } from "./kinds.ts";
+import { type IgnoredField, ignoredByScheduling, ignoredFieldsIn } from "./not-simulated.ts";
 import { withoutNulls } from "./nulls.ts";
 import { statusErrors } from "./status.ts";
-import type { ManifestFile, ManifestFlaw, ManifestObject, Manifests } from "./types.ts";
+import type { ManifestDiagnostic, ManifestFile, ManifestObject, Manifests } from "./types.ts";
 
 /** A value that should be an object: a whole document, or an item of a list. */
 interface Candidate {
   readonly file: string;
   readonly document: ManifestDocument;
-  readonly path: Path;
+  readonly path: FieldPath;
   readonly value: unknown;
 }
 
 /** The results of reading so far. */
 interface Found {
-  readonly ignoredIn: (object: KubeObject) => readonly Ignored[];
+  readonly ignoredIn: (object: KubeObject) => readonly IgnoredField[];
   readonly objects: ManifestObject[];
-  readonly warnings: ManifestFlaw[];
-  readonly flaws: ManifestFlaw[];
+  readonly warnings: ManifestDiagnostic[];
+  readonly flaws: ManifestDiagnostic[];
   /** Ignored kinds and fields by `Ignored.what`, with the first place and the names of all objects. */
-  readonly ignored: Map<string, { readonly candidate: Candidate; readonly ignored: Ignored; readonly names: string[] }>;
+  readonly ignored: Map<
+    string,
+    { readonly candidate: Candidate; readonly ignored: IgnoredField; readonly names: string[] }
+  >;
 }
 
 function nothing(ignored: Found["ignoredIn"]): Found {
@@ -43,7 +46,7 @@ const DEFAULT_NAMESPACE = "default";
  * and give a warning, as with kubectl's `--validate=warn`.
  */
 export function readManifests(files: readonly ManifestFile[]): Manifests {
-  const found = nothing(ignoredIn);
+  const found = nothing(ignoredFieldsIn);
   const given = files.flatMap((file) => candidatesIn(file, found));
   const owners = new Set(given.map(({ value }) => identityOf(value)));
   for (const candidate of given) {
@@ -79,14 +82,14 @@ function withDefaults(object: KubeObject): KubeObject {
 }
 
 /** `file:line:column: message`, for each flaw. */
-export function describeFlaws(flaws: readonly ManifestFlaw[]): readonly string[] {
+export function formatDiagnostics(flaws: readonly ManifestDiagnostic[]): readonly string[] {
   return flaws.map(({ file, line, column, message }) => printable(`${file}:${line}:${column}: ${message}`));
 }
 
 // ---- The objects of a file
 
 function candidatesIn({ path: file, text }: ManifestFile, found: Found): readonly Candidate[] {
-  const { documents, warnings, flaws } = documentsOf(text);
+  const { documents, warnings, flaws } = parseDocuments(text);
   const isTemplate = flaws.length > 0 && text.includes("{{");
   const hint = isTemplate ? " (this is a template: render it first, as with helm template)" : "";
   for (const { line, col, message } of flaws)
@@ -184,7 +187,7 @@ function manifestObject(candidate: Candidate, object: KubeObject): ManifestObjec
 }
 
 /** Errors in `apiVersion`, `kind` and `metadata`, in kubectl's words. */
-function shapeFlaws(candidate: Candidate): readonly ManifestFlaw[] {
+function shapeFlaws(candidate: Candidate): readonly ManifestDiagnostic[] {
   const { value } = candidate;
   const flaw = (field: string, message: string) => flawAt(candidate, field, message);
   if (!isMapping(value)) {
@@ -197,7 +200,7 @@ function shapeFlaws(candidate: Candidate): readonly ManifestFlaw[] {
     ...(typeof kind === "string" && kind !== "" ? [] : [flaw("kind", "kind not set")]),
   ];
   if (missing.length > 0) return missing;
-  const unknown = kindFlaw(apiVersion as string, kind as string);
+  const unknown = unknownKindError(apiVersion as string, kind as string);
   if (unknown !== null) return [flaw("kind", unknown)];
   if (metadata !== undefined && metadata !== null && !isMapping(metadata))
     return [flaw("metadata", "metadata: expected a mapping")];
@@ -299,7 +302,12 @@ function nameOf(object: KubeObject, { group }: ResourceInfo): string {
 }
 
 /** An error in the format of the API server (apimachinery api/errors NewInvalid, NewBadRequest). */
-function apiFlaw(candidate: Candidate, object: KubeObject, resource: ResourceInfo, error: FieldError): ManifestFlaw {
+function apiFlaw(
+  candidate: Candidate,
+  object: KubeObject,
+  resource: ResourceInfo,
+  error: FieldError,
+): ManifestDiagnostic {
   const version = object.apiVersion.slice(object.apiVersion.indexOf("/") + 1);
   const message =
     error.reason === "FieldValueTypeInvalid"
@@ -308,13 +316,13 @@ function apiFlaw(candidate: Candidate, object: KubeObject, resource: ResourceInf
   return flawAt(candidate, error.field, message);
 }
 
-function flawAt(candidate: Candidate, field: string, message: string): ManifestFlaw {
+function flawAt(candidate: Candidate, field: string, message: string): ManifestDiagnostic {
   const { line, col } = placeOf(candidate, field);
   const object = objectNamed(candidate.value);
   return { file: candidate.file, line, column: col, field, message, ...(object === null ? {} : { object }) };
 }
 
-function objectNamed(value: unknown): Required<ManifestFlaw>["object"] | null {
+function objectNamed(value: unknown): Required<ManifestDiagnostic>["object"] | null {
   if (!isMapping(value) || !isMapping(value["metadata"])) return null;
   const { name, namespace = "" } = value["metadata"];
   return typeof value["kind"] === "string" && typeof name === "string"
@@ -322,12 +330,12 @@ function objectNamed(value: unknown): Required<ManifestFlaw>["object"] | null {
     : null;
 }
 
-function placeOf({ document, path, value }: Candidate, field: string): Place {
-  return document.placeOf([...path, ...existing(value, pathOf(field))]);
+function placeOf({ document, path, value }: Candidate, field: string): SourcePosition {
+  return document.placeOf([...path, ...existing(value, parseFieldPath(field))]);
 }
 
 /** The path in the manifest. The API reports a template's labels as `template.labels`, but they are in `template.metadata`. */
-function existing(value: unknown, path: Path): Path {
+function existing(value: unknown, path: FieldPath): FieldPath {
   const found: (string | number)[] = [];
   let at = value;
   for (const key of path) {

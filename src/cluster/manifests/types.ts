@@ -15,7 +15,7 @@ export interface ManifestObject {
 }
 
 /** An error or a warning about a manifest. */
-export interface ManifestFlaw {
+export interface ManifestDiagnostic {
   /** The object that is meant; left out: none can be named. */
   readonly object?: { readonly kind: string; readonly namespace: string; readonly name: string };
   readonly file: string;
@@ -30,8 +30,8 @@ export interface ManifestFlaw {
 export interface Manifests {
   /** The objects without errors, in the order of the files and of their lines. */
   readonly objects: readonly ManifestObject[];
-  readonly warnings: readonly ManifestFlaw[];
-  readonly flaws: readonly ManifestFlaw[];
+  readonly warnings: readonly ManifestDiagnostic[];
+  readonly flaws: readonly ManifestDiagnostic[];
   /** Whether no model acts on any of the objects. */
   readonly nothingRuns: boolean;
 }

@@ -11,7 +11,7 @@ import {
 
 /** How deep mappings and lists may be nested. The deepest manifests in use have fewer than 100 levels. */
 export const DEPTH_MAX = 500;
-export const TOO_DEEP = `nested more than ${DEPTH_MAX} levels deep`;
+export const TOO_DEEP_MESSAGE = `nested more than ${DEPTH_MAX} levels deep`;
 
 const identity = (data: unknown) => data;
 const INTEGER = /^[-+]?(?:0b[01_]+|0o?[0-7_]+|0x[0-9a-fA-F_]+|0|[1-9][0-9_]*)$/;
@@ -54,13 +54,13 @@ export interface YamlProblem {
 }
 
 /** A part of a document: where it begins, and its own parts. The parts of a mapping are its keys and values in turn. */
-export interface YamlPart {
+export interface YamlNode {
   readonly start: number;
   readonly value: unknown;
-  readonly parts: readonly YamlPart[];
+  readonly parts: readonly YamlNode[];
 }
 
-export interface Parsed {
+export interface ParsedYaml {
   readonly values: readonly unknown[];
   /** The syntax error, after which nothing more was read. */
   readonly problem: YamlProblem | null;
@@ -69,15 +69,15 @@ export interface Parsed {
 }
 
 /** Parses documents as kubectl does: the last value of a key counts, and quoted text may go on at any indentation. */
-export function parseYaml(text: string): Parsed {
+export function parseYaml(text: string): ParsedYaml {
   const strict = parsed(text, { json: false });
   if (strict.problem?.message !== "duplicated mapping key") return { ...strict, repeated: [] };
-  return { ...parsed(text, { json: true }), repeated: partsOfYaml(text).flatMap(repeatedKeys) };
+  return { ...parsed(text, { json: true }), repeated: parseYamlNodes(text).flatMap(repeatedKeys) };
 }
 
 /** The parts of the documents, to find out where something is. This takes longer than {@link parseYaml}. */
-export function partsOfYaml(text: string): readonly YamlPart[] {
-  const open: { start: number; parts: YamlPart[] }[] = [{ start: 0, parts: [] }];
+export function parseYamlNodes(text: string): readonly YamlNode[] {
+  const open: { start: number; parts: YamlNode[] }[] = [{ start: 0, parts: [] }];
   const listener = (event: EventType, { position, result }: State) => {
     if (event === "open") {
       open.push({ start: position, parts: [] });
@@ -94,7 +94,7 @@ export function partsOfYaml(text: string): readonly YamlPart[] {
   return open[0]!.parts;
 }
 
-function parsed(text: string, options: LoadOptions): Omit<Parsed, "repeated"> {
+function parsed(text: string, options: LoadOptions): Omit<ParsedYaml, "repeated"> {
   const values: unknown[] = [];
   try {
     loadAll(text, (value) => values.push(value), { ...OPTIONS, ...options });
@@ -102,7 +102,7 @@ function parsed(text: string, options: LoadOptions): Omit<Parsed, "repeated"> {
   } catch (error) {
     const { reason, mark } = error as YAMLException;
     if (reason === undefined) throw error;
-    const message = reason.includes("maxDepth") ? TOO_DEEP : reason;
+    const message = reason.includes("maxDepth") ? TOO_DEEP_MESSAGE : reason;
     return { values, problem: { at: mark?.position ?? 0, message } };
   }
 }
@@ -115,9 +115,9 @@ function beginning(text: string, at: number): number {
 }
 
 /** Keys that a mapping has more than once, each at the value that counts. */
-function repeatedKeys(part: YamlPart): readonly YamlProblem[] {
+function repeatedKeys(part: YamlNode): readonly YamlProblem[] {
   const found: YamlProblem[] = [];
-  const visit = ({ value, parts }: YamlPart): void => {
+  const visit = ({ value, parts }: YamlNode): void => {
     if (typeof value === "object" && value !== null && !Array.isArray(value)) {
       const seen = new Set<string>();
       for (let i = 0; i < parts.length; i += 2) {

@@ -5,14 +5,14 @@ import { controllerOf, keyFor, keyOf } from "../../../models/machinery/meta.ts";
 import { resourceNamed } from "../../../models/machinery/resources.ts";
 import type { RaftTypes } from "../../../models/raft/types.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
-import { type Narrator, type Told, WEIGHT } from "../../narration/narrator.ts";
-import { listed } from "../../narration/text.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../../narration/narrator.ts";
+import { joinNames } from "../../narration/text.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
-import { phraseOf, tellOfStep } from "../etcd/raft-narration.ts";
-import { isRaftMessage, quietest } from "../etcd/store-narration.ts";
-import { lateText, nameOf, namesFor, namesOf } from "./objects.ts";
-import { commandText, tellOfPart } from "./parts.ts";
-import { loggedText, Writes } from "./writes.ts";
+import { describeRaftMessage, narrateRaftStep } from "../etcd/raft-narration.ts";
+import { isRaftMessage, weightedForCluster } from "../etcd/store-narration.ts";
+import { aliasesOfKey, delayText, objectLabel, relatedNames } from "./objects.ts";
+import { commandText, narrateComponentStep } from "./parts.ts";
+import { logEntryText, WriteNarrator } from "./writes.ts";
 
 type State = ClusterTypes["state"];
 type Message = ClusterTypes["message"];
@@ -36,18 +36,21 @@ const ASKED_MAX = 5000;
  * instances are active.
  */
 export class ClusterNarrator implements Narrator<ClusterTypes> {
-  readonly #writes = new Writes();
+  readonly #writes = new WriteNarrator();
   readonly #asked = new Map<string, Asked>();
   #sent: Message | null = null;
 
-  tell({ what, process, atUs }: TraceEntry<ClusterTypes>): readonly Told[] {
+  tell({ what, process, atUs }: TraceEntry<ClusterTypes>): readonly NarratedLine[] {
     if (process === null) return [];
     const { id, state } = process;
     switch (what.kind) {
       case "lost":
         return this.#lost(id, what.to);
       case "step":
-        return [...this.#taken(id, what.input, what.before, state, atUs), ...tellOfPart(id, what.before, state)];
+        return [
+          ...this.#taken(id, what.input, what.before, state, atUs),
+          ...narrateComponentStep(id, what.before, state),
+        ];
       case "effect":
         return this.#done(id, state, what.effect, atUs);
       default:
@@ -55,11 +58,13 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     }
   }
 
-  #taken(id: string, input: Input<ClusterTypes>, before: State, after: State, atUs: number): Told[] {
+  #taken(id: string, input: Input<ClusterTypes>, before: State, after: State, atUs: number): NarratedLine[] {
     if (after.kind === "member" && before.kind === "member") {
       const raftInput = raftInputOf(input);
       const ofRaft =
-        raftInput === null ? [] : tellOfStep(id, raftInput, before.raft, after.raft, loggedText).map(quietest);
+        raftInput === null
+          ? []
+          : narrateRaftStep(id, raftInput, before.raft, after.raft, logEntryText).map(weightedForCluster);
       const { application } = after.raft;
       const changes = application === before.raft.application ? [] : this.#writes.committed(id, application, atUs);
       return [...ofRaft, ...changes];
@@ -86,15 +91,22 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
   }
 
   /** Watch events that a client receives. They matter if they are late, or if a scheduler should react to them. */
-  #heard(id: string, server: string, events: readonly WatchEvent[], before: State, after: State, atUs: number): Told[] {
+  #heard(
+    id: string,
+    server: string,
+    events: readonly WatchEvent[],
+    before: State,
+    after: State,
+    atUs: number,
+  ): NarratedLine[] {
     const waits = stillWaiting(before, after);
     const attempt = before.kind === "scheduler" ? before.attempt : null;
-    return events.flatMap(({ type, object }): Told[] => {
+    return events.flatMap(({ type, object }): NarratedLine[] => {
       if (type === "BOOKMARK" || object.kind === "Lease") return [];
-      const late = lateText(this.#writes.ageOf(object, atUs), "late");
+      const late = delayText(this.#writes.ageOf(object, atUs), "late");
       // A deleted object may make room for a pod. It is worth a line if the scheduler then tries no pod again.
       const isIgnored = type === "DELETED" && waits.length > 0;
-      const ignored = isIgnored ? `, but it does not try ${listed(waits)} again` : "";
+      const ignored = isIgnored ? `, but it does not try ${joinNames(waits)} again` : "";
       // The current attempt uses a snapshot without this change.
       const isOther = attempt !== null && SCHEDULED_BY.has(object.kind) && attempt.queued.key !== keyOf(object);
       const meanwhile = !isOther ? "" : `, while it looks for a node for ${attempt.queued.key}`;
@@ -102,15 +114,15 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
         {
           who: server,
           whom: id,
-          what: `watch: ${type} ${nameOf(object)}${late}${ignored}${meanwhile}`,
+          what: `watch: ${type} ${objectLabel(object)}${late}${ignored}${meanwhile}`,
           weight: late + ignored + meanwhile === "" ? WEIGHT.plumbing : WEIGHT.change,
-          about: [...(isIgnored ? waits : []), ...(isOther ? [attempt.queued.key] : []), ...namesOf(object)],
+          about: [...(isIgnored ? waits : []), ...(isOther ? [attempt.queued.key] : []), ...relatedNames(object)],
         },
       ];
     });
   }
 
-  #done(id: string, state: State, effect: Effect<ClusterTypes>, atUs: number): Told[] {
+  #done(id: string, state: State, effect: Effect<ClusterTypes>, atUs: number): NarratedLine[] {
     if (effect.kind === "reply") {
       const response = effect.response as { readonly kind: string; readonly status?: { readonly message: string } };
       if (response.kind === "done") return [];
@@ -136,11 +148,11 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     return asked === undefined ? [] : refusal(id, asked, message.response);
   }
 
-  #lost(id: string, to: string): Told[] {
+  #lost(id: string, to: string): NarratedLine[] {
     const message = this.#sent;
     if (message === null) return [];
     if (isRaftMessage(message)) {
-      const phrase = quietest(phraseOf(message, loggedText));
+      const phrase = weightedForCluster(describeRaftMessage(message, logEntryText));
       return [{ who: id, whom: to, ...phrase, what: `(lost) ${phrase.what}` }];
     }
     const told = { who: id, whom: to };
@@ -151,9 +163,9 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
       ];
     }
     if (message.kind === "apiWatchEvents") {
-      const names = message.events.map(({ type, object }) => `${type} ${nameOf(object)}`);
-      const about = message.events.flatMap(({ object }) => namesOf(object));
-      return [{ ...told, what: `(lost) ${listed(names)}`, weight: WEIGHT.change, about }];
+      const names = message.events.map(({ type, object }) => `${type} ${objectLabel(object)}`);
+      const about = message.events.flatMap(({ object }) => relatedNames(object));
+      return [{ ...told, what: `(lost) ${joinNames(names)}`, weight: WEIGHT.change, about }];
     }
     return [{ ...told, what: `(lost) ${message.kind}`, weight: WEIGHT.plumbing, about: [] }];
   }
@@ -169,7 +181,7 @@ function stillWaiting(before: State, after: State): readonly string[] {
 }
 
 /** A request that a server refuses. Successful ones have a line when they are committed. */
-function refusal(id: string, { client, request }: Asked, response: ApiResponse): Told[] {
+function refusal(id: string, { client, request }: Asked, response: ApiResponse): NarratedLine[] {
   if (response.kind !== "status" || response.status.status === "Success") return [];
   const { code, reason, message } = response.status;
   const { what, about } = requestText(request);
@@ -205,7 +217,7 @@ function requestText(request: ApiRequest): { readonly what: string; readonly abo
     };
   }
   const key = name === undefined || name === "" ? namespace : keyFor(namespace, name);
-  return { what: `${verb} ${subresource}${kind} ${key}`.trimEnd(), about: namesFor(key) };
+  return { what: `${verb} ${subresource}${kind} ${key}`.trimEnd(), about: aliasesOfKey(key) };
 }
 
 /** The input if it is for Raft, otherwise null. */

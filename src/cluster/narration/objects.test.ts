@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { changesOf, contentOf, nameOf } from "./objects.ts";
+import { describeNewObject, describeObjectChanges, objectLabel } from "./objects.ts";
 
 const pod = {
   apiVersion: "v1",
@@ -11,7 +11,7 @@ const pod = {
 };
 
 function changed(parts: object, before: object = pod): readonly string[] {
-  return changesOf(before as KubeObject, { ...before, ...parts } as unknown as KubeObject);
+  return describeObjectChanges(before as KubeObject, { ...before, ...parts } as unknown as KubeObject);
 }
 
 describe("a change of an object", () => {
@@ -65,6 +65,6 @@ test("a new object is shown with its owner and its replicas", () => {
     metadata: { name: "web-1", namespace: "shop", ownerReferences: [owner] },
     spec: { replicas: 3 },
   };
-  expect(nameOf(set)).toBe("ReplicaSet shop/web-1");
-  expect(contentOf(set)).toBe(": owned by Deployment web, replicas 3");
+  expect(objectLabel(set)).toBe("ReplicaSet shop/web-1");
+  expect(describeNewObject(set)).toBe(": owned by Deployment web, replicas 3");
 });

@@ -1,18 +1,18 @@
 import { LAST_APPLIED } from "../../../models/kubectl/index.ts";
 import type { KubeObject, Pod, Service, StringMap } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf, keyOf } from "../../../models/machinery/meta.ts";
-import { listed, quoted, shortened, span } from "../../narration/text.ts";
-import { withoutContent } from "../scenario/secrets.ts";
+import { formatMicros, joinNames, quoteValue, truncate } from "../../narration/text.ts";
+import { redactSecret } from "../scenario/secrets.ts";
 
 type Plain = Readonly<Record<string, unknown>>;
 
 /** `Pod default/web-1`, `Node node-1`. */
-export function nameOf(object: KubeObject): string {
+export function objectLabel(object: KubeObject): string {
   return `${object.kind} ${keyOf(object)}`;
 }
 
 /** The details of a new object: its owner, and the most important fields of its spec. */
-export function contentOf(object: KubeObject): string {
+export function describeNewObject(object: KubeObject): string {
   const owner = controllerOf(object);
   const parts: string[] = owner === null ? [] : [`owned by ${owner.kind} ${owner.name}`];
   const spec = (object as unknown as { readonly spec?: Plain }).spec ?? {};
@@ -25,7 +25,7 @@ export function contentOf(object: KubeObject): string {
     "minAvailable",
     "clusterIP",
   ])
-    if (spec[field] !== undefined) parts.push(`${field} ${quoted(spec[field])}`);
+    if (spec[field] !== undefined) parts.push(`${field} ${quoteValue(spec[field])}`);
   return parts.length === 0 ? "" : `: ${parts.join(", ")}`;
 }
 
@@ -40,7 +40,7 @@ const FOLLOWING = /^(ContainersReady|PodReadyToStartContainers|Initialized)$/;
 const FIRST = /^(marked|phase|node|replicas|finalizers|succeeded|failed|Ready|unschedulable|taints)/;
 
 /** The changes of an object: `replicas 3 → 0`, `phase Pending → Running`. Empty if nothing important has changed. */
-export function changesOf(before: KubeObject, after: KubeObject): readonly string[] {
+export function describeObjectChanges(before: KubeObject, after: KubeObject): readonly string[] {
   const changes: string[] = [];
   if (before.metadata.deletionTimestamp === undefined && after.metadata.deletionTimestamp !== undefined) {
     const grace = after.metadata.deletionGracePeriodSeconds ?? 0;
@@ -49,10 +49,10 @@ export function changesOf(before: KubeObject, after: KubeObject): readonly strin
   if (before.metadata.deletionTimestamp !== undefined && after.metadata.deletionTimestamp === undefined)
     changes.push("no longer marked for deletion");
   const notes = changedNames(before.metadata.annotations, after.metadata.annotations);
-  if (notes.length > 0) changes.push(`annotations ${listed(notes, 2)} changed`);
+  if (notes.length > 0) changes.push(`annotations ${joinNames(notes, 2)} changed`);
   const [was, is] = [before, after].map((object) => {
     const { metadata, ...rest } = (
-      object.kind === "Secret" ? withoutContent(object as unknown as Plain) : object
+      object.kind === "Secret" ? redactSecret(object as unknown as Plain) : object
     ) as Plain & KubeObject;
     const { labels, finalizers, ownerReferences } = metadata;
     return { ...rest, labels, finalizers, owners: ownerReferences?.map(({ kind, name }) => `${kind} ${name}`) };
@@ -159,21 +159,21 @@ function pathText(path: readonly string[]): string {
 function valueText(value: unknown): string {
   if (value === undefined) return "none";
   if (Array.isArray(value) && value.every((element) => typeof element === "string"))
-    return value.length === 0 ? "none" : shortened(value.join(", "), 60);
-  if (typeof value === "string") return value === "" ? '""' : quoted(value).replace(/^"([\w./:@-]+)"$/, "$1");
-  return quoted(value, 60);
+    return value.length === 0 ? "none" : truncate(value.join(", "), 60);
+  if (typeof value === "string") return value === "" ? '""' : quoteValue(value).replace(/^"([\w./:@-]+)"$/, "$1");
+  return quoteValue(value, 60);
 }
 
 /** The names that an explanation may use for an object: its key, and its name alone unless that could be an ordinary word. */
-export function namesFor(key: string): string[] {
+export function aliasesOfKey(key: string): string[] {
   const name = key.slice(key.indexOf("/") + 1);
   return name !== key && /[-\d]/.test(name) ? [key, name] : [key];
 }
 
 /** The names that an explanation may use for an object, its owners, its node and its address. */
-export function namesOf(object: KubeObject): string[] {
+export function relatedNames(object: KubeObject): string[] {
   const namespace = object.metadata.namespace === undefined ? "" : `${object.metadata.namespace}/`;
-  const names = namesFor(keyOf(object));
+  const names = aliasesOfKey(keyOf(object));
   if (object.metadata.uid !== undefined) names.push(object.metadata.uid);
   for (const owner of object.metadata.ownerReferences ?? []) names.push(`${namespace}${owner.name}`, owner.uid);
   const node = object.kind === "Pod" ? (object as Partial<Pod>).spec?.nodeName : undefined;
@@ -184,6 +184,6 @@ export function namesOf(object: KubeObject): string[] {
 }
 
 /** ` (2.5 s late)`, or nothing below one second. */
-export function lateText(us: number, words: string): string {
-  return us < 1e6 ? "" : ` (${span(us)} ${words})`;
+export function delayText(us: number, words: string): string {
+  return us < 1e6 ? "" : ` (${formatMicros(us)} ${words})`;
 }

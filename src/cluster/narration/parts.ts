@@ -8,16 +8,16 @@ import type { TrafficResult } from "../../../models/network/types.ts";
 import type { PortRule } from "../../../models/proxy/types.ts";
 import type { RuntimeContainer } from "../../../models/runtime/types.ts";
 import type { Decision } from "../../../models/scheduler/types.ts";
-import { type Told, WEIGHT, type Weight } from "../../narration/narrator.ts";
-import { listed, span } from "../../narration/text.ts";
+import { type NarratedLine, WEIGHT, type Weight } from "../../narration/narrator.ts";
+import { formatMicros, joinNames } from "../../narration/text.ts";
 
 type State = ClusterTypes["state"];
 type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
-type Say = (weight: Weight, what: string, about?: readonly string[], more?: Pick<Told, "alike">) => void;
+type Say = (weight: Weight, what: string, about?: readonly string[], more?: Pick<NarratedLine, "alike">) => void;
 
 /** Lines about the changes that a step made to the state of a component. Messages have lines of their own. */
-export function tellOfPart(id: string, before: State, after: State): Told[] {
-  const told: Told[] = [];
+export function narrateComponentStep(id: string, before: State, after: State): NarratedLine[] {
+  const told: NarratedLine[] = [];
   const say: Say = (weight, what, about = [], more = {}) => told.push({ who: id, what, weight, about, ...more });
   switch (after.kind) {
     case "controllerManager":
@@ -70,7 +70,7 @@ function decision(made: Decision, say: Say): void {
     return;
   }
   const victims = made.victims.map(podKey);
-  const room = made.nominated === "" ? "" : `; preempts ${listed(victims)} on ${made.nominated}`;
+  const room = made.nominated === "" ? "" : `; preempts ${joinNames(victims)} on ${made.nominated}`;
   // The rest of the line already says what is preempted.
   const why = made.message.replace(/\.? (no new claims to deallocate|preemption: ).*$/, "");
   say(WEIGHT.change, `finds no node for Pod ${pod}: ${why}${room}`, [...about, made.nominated, ...victims]);
@@ -153,7 +153,7 @@ function rules({ kernel: before }: Of<"proxy">, { kernel: after }: Of<"proxy">, 
 
 function endpointsOf(ports: readonly PortRule[] | undefined): string {
   const targets = (ports ?? []).flatMap(({ cluster }) => cluster.map(({ ip, port }) => `${ip}:${port}`));
-  return targets.length === 0 ? "no endpoint" : listed([...new Set(targets)]);
+  return targets.length === 0 ? "no endpoint" : joinNames([...new Set(targets)]);
 }
 
 function results({ results: before }: Of<"trafficClient">, { results: after }: Of<"trafficClient">, say: Say): void {
@@ -174,7 +174,7 @@ function resultText({ number, plan, tuple, outcome, sentAt, endedAt }: TrafficRe
     answered: "answered",
     refused: "REFUSED",
     reset: "RESET",
-    timedOut: `NO ANSWER after ${span(endedAt - sentAt)}`,
+    timedOut: `NO ANSWER after ${formatMicros(endedAt - sentAt)}`,
     noSuchName: "NO SUCH NAME",
   };
   const address = tuple.destination === "" ? "" : ` to ${tuple.destination}:${tuple.destinationPort}`;
@@ -191,7 +191,7 @@ export function commandText({ command }: KubectlTypes["request"]): { readonly wh
   if (command.kind === "apply" || command.kind === "create") {
     const keys = command.objects.map(keyIn);
     const names = command.objects.map(({ kind }, i) => `${kind} ${keys[i]}`);
-    return { what: `kubectl ${command.kind} ${listed(names)}`, about: keys };
+    return { what: `kubectl ${command.kind} ${joinNames(names)}`, about: keys };
   }
   if (command.kind === "replace") {
     const key = keyIn(command.object);

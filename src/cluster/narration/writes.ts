@@ -8,10 +8,10 @@ import type { KeyValue, StoreMessage, StoreState } from "../../../models/store/t
 import { placeOf } from "../../../properties/cluster/ledger.ts";
 import { storedObject } from "../../../properties/cluster/stored-objects.ts";
 import { COMMANDS } from "../../../properties/store/commands.ts";
-import { type Told, WEIGHT } from "../../narration/narrator.ts";
-import { listed } from "../../narration/text.ts";
+import { type NarratedLine, WEIGHT } from "../../narration/narrator.ts";
+import { joinNames } from "../../narration/text.ts";
 import { requestText } from "../etcd/store-narration.ts";
-import { changesOf, contentOf, lateText, nameOf, namesOf } from "./objects.ts";
+import { delayText, describeNewObject, describeObjectChanges, objectLabel, relatedNames } from "./objects.ts";
 
 /** A write that an API server has sent to the store. */
 interface Write {
@@ -30,7 +30,7 @@ interface Write {
 const WRITES_MAX = 5000;
 
 /** Describes each change of an object when it is committed, and names the client that asked for it. */
-export class Writes {
+export class WriteNarrator {
   readonly #writes = new Map<string, Write[]>();
   readonly #objects = new Map<string, KubeObject>();
   readonly #askedAt = new Map<string, number>();
@@ -60,8 +60,8 @@ export class Writes {
   }
 
   /** Lines about the revisions that a member is the first to apply. */
-  committed(member: string, { events, eventsFrom, revision: last }: StoreState, atUs: number): Told[] {
-    const told: Told[] = [];
+  committed(member: string, { events, eventsFrom, revision: last }: StoreState, atUs: number): NarratedLine[] {
+    const told: NarratedLine[] = [];
     for (let revision = Math.max(this.#revision + 1, eventsFrom); revision <= last; revision++) {
       this.#committedAt.set(revision, atUs);
       for (const kv of at(events, revision - eventsFrom) ?? []) told.push(...this.#change(member, kv, atUs));
@@ -76,7 +76,7 @@ export class Writes {
     const path = resourceOfKind(object.apiVersion, object.kind).storage;
     const stored = this.#objects.get(`/registry/${path}/${keyOf(object)}`);
     // An update without a subresource ignores the status.
-    const changes = stored === undefined ? [] : changesOf(withoutStatus(stored), withoutStatus(object));
+    const changes = stored === undefined ? [] : describeObjectChanges(withoutStatus(stored), withoutStatus(object));
     return changes.length === 0 ? "" : `: ${changes.slice(0, 3).join(", ")}`;
   }
 
@@ -86,7 +86,7 @@ export class Writes {
     return committedAt === undefined ? 0 : atUs - committedAt;
   }
 
-  #change(member: string, kv: KeyValue, atUs: number): Told[] {
+  #change(member: string, kv: KeyValue, atUs: number): NarratedLine[] {
     if (placeOf(kv.key) === null) return [];
     const before = this.#objects.get(kv.key) ?? null;
     const after = kv.version === 0 ? null : storedObject(kv.value);
@@ -100,20 +100,20 @@ export class Writes {
       flight === null || flight.client === ""
         ? { who: write?.server ?? member }
         : { who: flight.client, whom: write!.server };
-    const late = write === undefined ? "" : lateText(atUs - write.askedAtUs, "after the request");
+    const late = write === undefined ? "" : delayText(atUs - write.askedAtUs, "after the request");
     const isBlind = write?.isChecked === false && before !== null;
     const how = isBlind ? " without a check of its version" : "";
     const change = changeText(before, after, flight?.request ?? null, how, late);
     const facts = [`version ${kv.modRevision}`, `revision ${kv.modRevision}`];
-    const told = { ...actors, ...change, about: namesOf(object), facts };
+    const told = { ...actors, ...change, about: relatedNames(object), facts };
     // The slices of a service change with each of its pods.
     const isOneOfMany = object.kind === "EndpointSlice" && before !== null && after !== null;
-    return [isOneOfMany ? { ...told, alike: `update ${nameOf(object)}` } : told];
+    return [isOneOfMany ? { ...told, alike: `update ${objectLabel(object)}` } : told];
   }
 }
 
 /** A command in the log of the store. Values stay out: they may be secret. */
-export function loggedText(text: string): string {
+export function logEntryText(text: string): string {
   const { op } = COMMANDS.read(text);
   if (op.kind === "leaseCheckpoint") return "a lease checkpoint";
   if (op.kind !== "txn") return "key" in op ? `${op.kind} ${shortKey(op.key)}` : requestText(op);
@@ -125,7 +125,7 @@ export function loggedText(text: string): string {
       : check.operand === 0
         ? "if it does not exist"
         : `if it is still at revision ${check.operand}`;
-  return `${listed(writes)} ${condition}`;
+  return `${joinNames(writes)} ${condition}`;
 }
 
 /** `minions/node-1` */
@@ -144,16 +144,16 @@ function changeText(
   request: ApiRequest | null,
   how: string,
   late: string,
-): Pick<Told, "what" | "weight"> {
+): Pick<NarratedLine, "what" | "weight"> {
   const object = (after ?? before)!;
-  const name = nameOf(object);
+  const name = objectLabel(object);
   if (object.kind === "Event") return { what: eventText(object) + late, weight: WEIGHT.detail };
   if (object.kind === "Lease") return leaseText(before as Lease | null, after as Lease | null);
-  if (before === null) return { what: `create ${name}${contentOf(object)}${late}`, weight: WEIGHT.change };
+  if (before === null) return { what: `create ${name}${describeNewObject(object)}${late}`, weight: WEIGHT.change };
   if (after === null) return { what: `delete ${name}: removed${late}`, weight: WEIGHT.change };
   if (request !== null && "subresource" in request && request.subresource === "binding")
     return { what: `bind ${name} to ${(after as Pod).spec.nodeName}${how}${late}`, weight: WEIGHT.change };
-  const changes = changesOf(before, after);
+  const changes = describeObjectChanges(before, after);
   const more = changes.length > 5 ? `, and ${changes.length - 5} more changes` : "";
   const what = `${verbOf(request)} ${name}${how}${changes.length === 0 ? "" : `: ${changes.slice(0, 5).join(", ")}${more}`}${late}`;
   if (changes.length === 0) return { what, weight: WEIGHT.plumbing };
@@ -185,9 +185,9 @@ function eventText(event: KubeObject): string {
 }
 
 /** A lease only matters when its holder changes. */
-function leaseText(before: Lease | null, after: Lease | null): Pick<Told, "what" | "weight"> {
+function leaseText(before: Lease | null, after: Lease | null): Pick<NarratedLine, "what" | "weight"> {
   const [was, is] = [before?.spec?.holderIdentity ?? "", after?.spec?.holderIdentity ?? ""];
-  const name = nameOf((after ?? before)!);
+  const name = objectLabel((after ?? before)!);
   if (was === is) return { what: `renew ${name}`, weight: WEIGHT.plumbing };
   const holder = is === "" ? "nobody holds it" : `${is.replace(/_.*/, "")} holds it`;
   return { what: `${before === null ? "create" : "update"} ${name}: ${holder}`, weight: WEIGHT.detail };

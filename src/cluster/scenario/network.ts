@@ -1,18 +1,18 @@
 import * as Schema from "effect/Schema";
 import { scenarioFields } from "../../harness/scenario.ts";
-import { defaulting, described, Milliseconds, whole, within } from "../../harness/schema.ts";
+import { described, integer, Milliseconds, numberIn, withDefault } from "../../harness/schema.ts";
 import { OperationSchema } from "./operations.ts";
 import type { ClusterScenario } from "./scenario.ts";
 import { SystemSchema } from "./schema.ts";
 
-const duration = (value: number, description?: string) => defaulting(within(0.001, 86_400_000), value, description);
+const duration = (value: number, description?: string) => withDefault(numberIn(0.001, 86_400_000), value, description);
 
 const TargetSchema = described(
   Schema.Union([
     described(
       Schema.Struct({
         kind: Schema.Literal("service"),
-        namespace: defaulting(Schema.String, "default"),
+        namespace: withDefault(Schema.String, "default"),
         name: Schema.String,
       }),
       "A service, by its DNS name.",
@@ -30,21 +30,21 @@ const TargetSchema = described(
 const PlanSchema = Schema.Struct({
   name: described(Schema.String, "A name for these requests, which messages show."),
   target: TargetSchema,
-  protocol: defaulting(Schema.Literals(["TCP", "UDP"]), "TCP"),
-  port: whole(1, 65_535),
-  startsAfterMs: defaulting(Milliseconds, 5000, "When the first request is sent, in milliseconds."),
+  protocol: withDefault(Schema.Literals(["TCP", "UDP"]), "TCP"),
+  port: integer(1, 65_535),
+  startsAfterMs: withDefault(Milliseconds, 5000, "When the first request is sent, in milliseconds."),
   everyMs: duration(1000, "The time between two requests, in milliseconds."),
-  times: defaulting(whole(0, 1_000_000), 0, "The number of requests; 0: no limit."),
-  requestsPerFlow: defaulting(
-    whole(1, 1_000_000),
+  times: withDefault(integer(0, 1_000_000), 0, "The number of requests; 0: no limit."),
+  requestsPerFlow: withDefault(
+    integer(1, 1_000_000),
     1,
     "The number of requests on one connection (TCP) or from one port (UDP).",
   ),
 });
 
 const TrafficSchema = Schema.Struct({
-  onNodes: defaulting(Schema.Array(PlanSchema), [], "Requests of the client on each node."),
-  outside: defaulting(
+  onNodes: withDefault(Schema.Array(PlanSchema), [], "Requests of the client on each node."),
+  outside: withDefault(
     Schema.Array(PlanSchema),
     [],
     "Requests of the client outside the cluster, which uses one node after the other.",
@@ -69,27 +69,27 @@ const ProxySchema = Schema.Struct({
  */
 export const NetworkSystemSchema = Schema.Struct({
   ...SystemSchema.fields,
-  proxy: defaulting(ProxySchema, {}, "The configuration of the proxies."),
-  traffic: defaulting(TrafficSchema, {}, "The requests of clients to services."),
+  proxy: withDefault(ProxySchema, {}, "The configuration of the proxies."),
+  traffic: withDefault(TrafficSchema, {}, "The requests of clients to services."),
 });
 
 export const NetworkScenarioSchema = Schema.Struct({
   ...scenarioFields,
   suite: Schema.Literal("network"),
   system: NetworkSystemSchema,
-  workload: defaulting(Schema.Array(OperationSchema), []),
+  workload: withDefault(Schema.Array(OperationSchema), []),
 });
 
 export type NetworkSystem = typeof NetworkSystemSchema.Type;
 export type NetworkScenario = typeof NetworkScenarioSchema.Type;
-export type PlanSpec = typeof PlanSchema.Type;
+export type TrafficPlanSpec = typeof PlanSchema.Type;
 export type ProxySpec = typeof ProxySchema.Type;
 
 /** The addresses of pods. The range has a block for each of 1,024 nodes. */
 export const CLUSTER_CIDR = "10.244.0.0/14";
 
 /** The scenario without the network of its nodes. Controllers assign address blocks to nodes, and addresses to load balancers. */
-export function clusterOf(scenario: NetworkScenario): ClusterScenario {
+export function withoutNodeNetwork(scenario: NetworkScenario): ClusterScenario {
   const { config } = scenario.system;
   const controllers = {
     "node-ipam": { clusterCIDR: CLUSTER_CIDR },

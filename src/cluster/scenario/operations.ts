@@ -1,17 +1,17 @@
 import * as Schema from "effect/Schema";
 import { PointSchema } from "../../harness/scenario.ts";
-import { defaulting, described, Milliseconds, whole } from "../../harness/schema.ts";
+import { described, integer, Milliseconds, withDefault } from "../../harness/schema.ts";
 import { ManifestSchema, manifestFields } from "./schema.ts";
 
 const asked = {
-  atMs: defaulting(Milliseconds, 0, "When the command is given, in milliseconds."),
+  atMs: withDefault(Milliseconds, 0, "When the command is given, in milliseconds."),
   on: Schema.optionalKey(PointSchema),
-  session: defaulting(whole(0, 99), 0, "The terminal of the person. Commands of one session run one after another."),
+  session: withDefault(integer(0, 99), 0, "The terminal of the person. Commands of one session run one after another."),
 };
 const named = {
   ...asked,
   resource: described(Schema.String, "The plural name of the resource, such as deployments."),
-  namespace: defaulting(Schema.String, "default"),
+  namespace: withDefault(Schema.String, "default"),
   name: described(Schema.String, "The name of the object. `web-*` means the first one whose name begins with `web-`."),
 };
 const onNode = { ...asked, node: described(Schema.String, "The name of the node, such as node-1.") };
@@ -36,25 +36,25 @@ export const OperationSchema = Schema.Union([
   command("apply", { ...asked, ...manifestFields }, "kubectl apply"),
   command("create", { ...asked, ...manifestFields }, "kubectl create"),
   command("replace", { ...asked, object: ManifestSchema }, "kubectl replace"),
-  command("scale", { ...named, replicas: whole(0, 100_000) }, "kubectl scale"),
+  command("scale", { ...named, replicas: integer(0, 100_000) }, "kubectl scale"),
   command(
     "setImage",
     {
       ...named,
-      container: defaulting(Schema.String, "*", "The name of the container; `*` means all."),
+      container: withDefault(Schema.String, "*", "The name of the container; `*` means all."),
       image: Schema.String,
     },
     "kubectl set image",
   ),
   command(
     "rolloutUndo",
-    { ...named, toRevision: defaulting(whole(0, 1_000_000), 0, "The revision to return to; 0: the previous one.") },
+    { ...named, toRevision: withDefault(integer(0, 1_000_000), 0, "The revision to return to; 0: the previous one.") },
     "kubectl rollout undo",
   ),
   command("rolloutRestart", named, "kubectl rollout restart"),
   command(
     "rolloutPause",
-    { ...named, paused: defaulting(Schema.Boolean, true, "false: kubectl rollout resume.") },
+    { ...named, paused: withDefault(Schema.Boolean, true, "false: kubectl rollout resume.") },
     "kubectl rollout pause",
   ),
   command(
@@ -62,8 +62,8 @@ export const OperationSchema = Schema.Union([
     {
       ...named,
       propagation: Schema.optionalKey(Schema.Literals(["Orphan", "Background", "Foreground"])),
-      gracePeriodSeconds: Schema.optionalKey(whole(-1, 1_000_000)),
-      wait: defaulting(Schema.Boolean, true, "Whether the command waits until the object is gone."),
+      gracePeriodSeconds: Schema.optionalKey(integer(-1, 1_000_000)),
+      wait: withDefault(Schema.Boolean, true, "Whether the command waits until the object is gone."),
     },
     "kubectl delete",
   ),
@@ -73,12 +73,12 @@ export const OperationSchema = Schema.Union([
     "drain",
     {
       ...onNode,
-      gracePeriodSeconds: defaulting(
-        whole(-1, 1_000_000),
+      gracePeriodSeconds: withDefault(
+        integer(-1, 1_000_000),
         -1,
         "The grace period of all pods; -1: each pod has its own.",
       ),
-      timeoutMs: defaulting(Milliseconds, 0, "When to give up, in milliseconds; 0: never."),
+      timeoutMs: withDefault(Milliseconds, 0, "When to give up, in milliseconds; 0: never."),
     },
     "kubectl drain",
   ),
@@ -87,9 +87,9 @@ export const OperationSchema = Schema.Union([
     {
       ...onNode,
       key: Schema.String,
-      value: defaulting(Schema.String, ""),
-      effect: defaulting(TaintEffect, "NoSchedule"),
-      remove: defaulting(Schema.Boolean, false, "Whether to remove the taint."),
+      value: withDefault(Schema.String, ""),
+      effect: withDefault(TaintEffect, "NoSchedule"),
+      remove: withDefault(Schema.Boolean, false, "Whether to remove the taint."),
     },
     "kubectl taint nodes",
   ),
@@ -99,7 +99,7 @@ export const OperationSchema = Schema.Union([
     "patch",
     {
       ...named,
-      type: defaulting(Schema.Literals(["merge", "strategic"]), "strategic"),
+      type: withDefault(Schema.Literals(["merge", "strategic"]), "strategic"),
       patch: ManifestSchema,
     },
     "kubectl patch",
@@ -108,8 +108,8 @@ export const OperationSchema = Schema.Union([
     "rewrite",
     {
       ...named,
-      count: defaulting(whole(1, 1000), 1, "How often."),
-      everyMs: defaulting(Milliseconds, 100, "The time between two writes, in milliseconds."),
+      count: withDefault(integer(1, 1000), 1, "How often."),
+      everyMs: withDefault(Milliseconds, 100, "The time between two writes, in milliseconds."),
     },
     "Reads the object and writes it back, so that other writers get conflicts.",
   ),

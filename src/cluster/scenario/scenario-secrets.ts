@@ -1,7 +1,7 @@
 import { base64Flaw } from "../../../models/machinery/base64.ts";
 import { requestId } from "../../harness/run.ts";
 import { bytesOf, HIDDEN, Redactor, textOf } from "../../narration/redactor.ts";
-import { bytesOfValue, isPlaceholder, type Replace, replaceInPatch, replaceValues } from "./secrets.ts";
+import { bytesOfValue, isPlaceholder, replaceInPatch, replaceSecretValues, type SecretReplacer } from "./secrets.ts";
 
 /** Any scenario, or a part of one. */
 interface Holder {
@@ -51,9 +51,9 @@ export function withoutSecretValues<T extends object>(scenario: T): T {
 }
 
 /** The scenario as JSON, with its values replaced. */
-function replaced(scenario: Holder, replace: Replace): string {
+function replaced(scenario: Holder, replace: SecretReplacer): string {
   const workload = scenario.workload === undefined ? {} : { workload: replacedInReviews(scenario.workload, replace) };
-  return JSON.stringify({ ...scenario, ...workload }, (_, value: unknown) => replaceValues(value, replace));
+  return JSON.stringify({ ...scenario, ...workload }, (_, value: unknown) => replaceSecretValues(value, replace));
 }
 
 /** A request in the recording of a served cluster, or the answer of an admission webhook to one. */
@@ -66,7 +66,7 @@ interface Recorded {
 }
 
 /** A webhook changes a Secret with a JSON patch in base64. */
-function replacedInReviews(workload: readonly unknown[], replace: Replace): readonly unknown[] {
+function replacedInReviews(workload: readonly unknown[], replace: SecretReplacer): readonly unknown[] {
   const forSecrets = new Set<string | undefined>();
   return (workload as readonly (Recorded | null)[]).map((event, index) => {
     if (event?.body?.request?.resource === "secrets") forSecrets.add(requestId(index, 0));
@@ -77,7 +77,7 @@ function replacedInReviews(workload: readonly unknown[], replace: Replace): read
   });
 }
 
-function replacedInEncodedPatch(patch: string, replace: Replace): unknown {
+function replacedInEncodedPatch(patch: string, replace: SecretReplacer): unknown {
   let operations: unknown;
   try {
     operations = JSON.parse(textOf(atob(patch)));

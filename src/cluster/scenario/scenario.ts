@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import { phasesSchema, type Scenario, scenarioFields } from "../../harness/scenario.ts";
-import { defaulting, fitting } from "../../harness/schema.ts";
+import { decode, withDefault } from "../../harness/schema.ts";
 import { type ClusterOperation, OperationSchema } from "./operations.ts";
 import { type ClusterSpec, SystemSchema } from "./schema.ts";
 
@@ -13,7 +13,7 @@ export const clusterFields = {
   // With the durations of a real cluster, recovery takes minutes. A run ends as soon as everything has settled.
   phases: phasesSchema(600_000),
   system: SystemSchema,
-  workload: defaulting(Schema.Array(OperationSchema), []),
+  workload: withDefault(Schema.Array(OperationSchema), []),
 };
 
 const ClusterScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.String });
@@ -21,5 +21,5 @@ const ClusterScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.St
 /** Adds defaults to the `parts` of a scenario. Throws if a field does not fit the schema. */
 export function scenarioWith(parts: object): ClusterScenario {
   const defaults = { suite: "control-plane", system: {}, phases: { chaosMs: 0 } };
-  return fitting(ClusterScenarioSchema, { ...defaults, ...parts }, "a scenario of a cluster");
+  return decode(ClusterScenarioSchema, { ...defaults, ...parts }, "a scenario of a cluster");
 }

@@ -10,7 +10,7 @@ import { controlPlaneSuite } from "../../suites/control-plane/suite.ts";
 import { ClusterNarrator } from "../narration/narrator.ts";
 import { scenarioWith } from "./scenario.ts";
 import { withoutSecretValues } from "./scenario-secrets.ts";
-import { concealed, withoutSecrets } from "./secrets.ts";
+import { redactingReplacer, withoutSecrets } from "./secrets.ts";
 
 const secret = {
   apiVersion: "v1",
@@ -63,7 +63,7 @@ test("a Secret from the user's manifests enters a scenario without its values", 
 test("a reference to a Secret keeps its name, and the items of a list lose their values", () => {
   const reference = { kind: "Secret", name: "keys", namespace: "default" };
   const list = { kind: "SecretList", items: [{ metadata: { name: "keys" }, data: { a: "aHVudGVyMg==" } }] };
-  expect(JSON.parse(JSON.stringify([reference, list], concealed))).toEqual([
+  expect(JSON.parse(JSON.stringify([reference, list], redactingReplacer))).toEqual([
     reference,
     { kind: "SecretList", items: [{ metadata: { name: "keys" }, data: { a: "***" } }] },
   ]);

@@ -4,35 +4,36 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { bytesOf, HIDDEN } from "../../narration/redactor.ts";
 
 /** The beginning of the keys of Secrets in the store. */
-export const SECRETS = "/registry/secrets/";
+export const SECRET_KEY_PREFIX = "/registry/secrets/";
 
 type Plain = Readonly<Record<string, unknown>>;
 
 /** Gives what is to stand in place of one value of a Secret. In `data`, values are in base64. */
-export type Replace = (value: string | number, isBase64: boolean) => unknown;
+export type SecretReplacer = (value: string | number, isBase64: boolean) => unknown;
 
-const hide: Replace = () => HIDDEN;
+const hide: SecretReplacer = () => HIDDEN;
 
 /**
  * Keeps the values of Secrets out of traces: a replacer for JSON.stringify that hides them in manifests, lists, patches, the
  * annotation of an apply, and the store.
  */
-export function concealed(_: string, value: unknown): unknown {
+export function redactingReplacer(_: string, value: unknown): unknown {
   // The log of the store has its commands as text.
-  if (typeof value === "string") return value.includes("{") && value.includes(SECRETS) ? HIDDEN : value;
+  if (typeof value === "string") return value.includes("{") && value.includes(SECRET_KEY_PREFIX) ? HIDDEN : value;
   if (!isPlain(value)) return value;
   const key = value["key"];
-  if (typeof key === "string" && key.startsWith(SECRETS) && "value" in value) return { ...value, value: HIDDEN };
-  return replaceValues(value, hide);
+  if (typeof key === "string" && key.startsWith(SECRET_KEY_PREFIX) && "value" in value)
+    return { ...value, value: HIDDEN };
+  return replaceSecretValues(value, hide);
 }
 
 /** A Secret, or a patch of one, with its values hidden. */
-export function withoutContent(secret: Plain): Plain {
+export function redactSecret(secret: Plain): Plain {
   return replaceAt([], secret, hide) as Plain;
 }
 
 /** Replaces the values in a Secret, a list of Secrets, or a request or command for one. Anything else is returned as it is. */
-export function replaceValues(value: unknown, replace: Replace): unknown {
+export function replaceSecretValues(value: unknown, replace: SecretReplacer): unknown {
   if (!isPlain(value)) return value;
   const { kind, resource, items, object, patch, values } = value;
   // A reference to a Secret has this kind, too.
@@ -50,7 +51,7 @@ export function replaceValues(value: unknown, replace: Replace): unknown {
 }
 
 /** Replaces the values in any kind of patch of a Secret. A list is a JSON patch. */
-export function replaceInPatch(patch: unknown, replace: Replace): unknown {
+export function replaceInPatch(patch: unknown, replace: SecretReplacer): unknown {
   if (!Array.isArray(patch)) return replaceAt([], patch, replace);
   return patch.map((operation: unknown, i) => {
     if (!isPlain(operation) || !("value" in operation)) return operation;
@@ -74,7 +75,7 @@ function isContent([field]: readonly string[]): boolean {
 }
 
 /** Replaces the values in the part of a Secret that is at this path. */
-function replaceAt(path: readonly string[], part: unknown, replace: Replace): unknown {
+function replaceAt(path: readonly string[], part: unknown, replace: SecretReplacer): unknown {
   // Directives of a strategic merge patch, such as `$patch: replace`.
   if (/^\$(patch|retainKeys)$/.test(path.at(-1) ?? "")) return part;
   if (Array.isArray(part)) return part.map((element) => replaceAt(path, element, replace));
@@ -88,7 +89,7 @@ function replaceAt(path: readonly string[], part: unknown, replace: Replace): un
 }
 
 /** kubectl and other tools keep the manifest that they have applied in an annotation. */
-function replaceInAnnotation(name: string | undefined, text: string, replace: Replace): unknown {
+function replaceInAnnotation(name: string | undefined, text: string, replace: SecretReplacer): unknown {
   const manifest = objectIn(text);
   if (manifest === null) return name === LAST_APPLIED ? replace(text, false) : text;
   if (name !== LAST_APPLIED && !("data" in manifest || "stringData" in manifest)) return text;

@@ -7,7 +7,7 @@ import { ELECTION_DEFAULTS } from "../../../models/machinery/client/election.ts"
 import { cidrFlaws } from "../../../models/machinery/net/index.ts";
 import { RUNTIME_DEFAULTS } from "../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS } from "../../../models/scheduler/index.ts";
-import { defaulting, fitting, whole, within } from "../../harness/schema.ts";
+import { decode, integer, numberIn, withDefault } from "../../harness/schema.ts";
 import { raftConfigFields } from "../etcd/raft-config.ts";
 
 type DurationFields<Name extends string> = {
@@ -15,8 +15,8 @@ type DurationFields<Name extends string> = {
 };
 type CountFields<Name extends string> = { readonly [N in Name]: ReturnType<typeof count> };
 
-const duration = (ms: number, minimum: number) => defaulting(within(minimum, 86_400_000), ms);
-const count = (value: number, minimum: number) => defaulting(whole(minimum, 1_000_000), value);
+const duration = (ms: number, minimum: number) => withDefault(numberIn(minimum, 86_400_000), ms);
+const count = (value: number, minimum: number) => withDefault(integer(minimum, 1_000_000), value);
 
 /** Durations of a model as fields of a scenario, in milliseconds, with the model's own values as defaults. */
 function durations<Name extends `${string}Us`>(
@@ -40,10 +40,10 @@ function counts<Name extends string>(
 /** The members of the store: the same fields as in the store suite, with etcd's defaults. */
 const store = {
   ...raftConfigFields,
-  inflightAppendsMax: defaulting(whole(1, 1024), 512),
-  entriesPerAppendMax: defaulting(whole(1, 10_000), 256),
-  snapshotEntries: defaulting(whole(0, 1_000_000), 10_000),
-  snapshotCatchUpEntries: defaulting(whole(0, 1_000_000), 5000),
+  inflightAppendsMax: withDefault(integer(1, 1024), 512),
+  entriesPerAppendMax: withDefault(integer(1, 10_000), 256),
+  snapshotEntries: withDefault(integer(0, 1_000_000), 10_000),
+  snapshotCatchUpEntries: withDefault(integer(0, 1_000_000), 5000),
 } as const;
 
 const isCidr = Schema.makeFilter((text: string) => {
@@ -74,8 +74,8 @@ const apiServer = {
   // 0: the server never compacts.
   ...durations(API_SERVER_DEFAULTS, ["compactionIntervalUs"], 0),
   ...counts(API_SERVER_DEFAULTS, ["readsInFlightMax", "writesInFlightMax", "ringEventsMin", "ringEventsMax"]),
-  serviceClusterIPRange: defaulting(Schema.String.check(isCidr), API_SERVER_DEFAULTS.serviceClusterIPRange),
-  serviceNodePortRange: defaulting(Schema.String.check(isPortRange), API_SERVER_DEFAULTS.serviceNodePortRange),
+  serviceClusterIPRange: withDefault(Schema.String.check(isCidr), API_SERVER_DEFAULTS.serviceClusterIPRange),
+  serviceNodePortRange: withDefault(Schema.String.check(isPortRange), API_SERVER_DEFAULTS.serviceNodePortRange),
 } as const;
 
 /** All clients of the API: controllers, schedulers, kubelets, kubectl. */
@@ -129,7 +129,7 @@ const kubelet = {
 const runtime = durations(RUNTIME_DEFAULTS, ["sandboxUs", "createUs", "startUs"], 0);
 
 const kubectl = {
-  sessions: defaulting(whole(1, 100), 4),
+  sessions: withDefault(integer(1, 100), 4),
   retryMs: duration(1000, 0.001),
   attemptsMax: count(300, 1),
   evictionRetryMs: duration(5000, 0.001),
@@ -141,15 +141,15 @@ const Settings = Schema.Record(Schema.String, Schema.Record(Schema.String, Schem
 
 /** The configuration of all components. The defaults are those of a real cluster. */
 export const SettingsSchema = Schema.Struct({
-  store: defaulting(Schema.Struct(store), {}),
-  apiServer: defaulting(Schema.Struct(apiServer), {}),
-  client: defaulting(Schema.Struct(client), {}),
-  election: defaulting(Schema.Struct(election), {}),
-  controllers: defaulting(Settings, {}),
-  scheduler: defaulting(Schema.Struct(scheduler), {}),
-  kubelet: defaulting(Schema.Struct(kubelet), {}),
-  runtime: defaulting(Schema.Struct(runtime), {}),
-  kubectl: defaulting(Schema.Struct(kubectl), {}),
+  store: withDefault(Schema.Struct(store), {}),
+  apiServer: withDefault(Schema.Struct(apiServer), {}),
+  client: withDefault(Schema.Struct(client), {}),
+  election: withDefault(Schema.Struct(election), {}),
+  controllers: withDefault(Settings, {}),
+  scheduler: withDefault(Schema.Struct(scheduler), {}),
+  kubelet: withDefault(Schema.Struct(kubelet), {}),
+  runtime: withDefault(Schema.Struct(runtime), {}),
+  kubectl: withDefault(Schema.Struct(kubectl), {}),
 });
 
 export type ClusterSettings = typeof SettingsSchema.Type;
@@ -172,5 +172,5 @@ export type SettingChanges = { readonly [K in keyof ClusterSettings]?: Partial<C
 
 /** Adds the defaults of a real cluster to `changes`. Throws if a field does not fit the schema. */
 export function settingsWith(changes: SettingChanges): ClusterSettings {
-  return fitting(SettingsSchema, changes, "settings of a cluster");
+  return decode(SettingsSchema, changes, "settings of a cluster");
 }

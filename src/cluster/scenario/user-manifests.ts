@@ -1,20 +1,20 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { Given, GivenFile, Manifests } from "../../harness/suite.ts";
-import { describeFlaws, placesNeeded, readManifests, surroundingsOf } from "../manifests/index.ts";
+import type { InputFile, ManifestReader, ParsedInput } from "../../harness/suite.ts";
+import { formatDiagnostics, prerequisitesOf, readManifests, topologyNeeded } from "../manifests/index.ts";
 import type { ManifestSpec } from "./schema.ts";
 import { withoutSecrets } from "./secrets.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
 
 /** Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets. */
-export const manifests: Manifests = {
-  read(files: readonly GivenFile[]): Given {
+export const manifestReader: ManifestReader = {
+  read(files: readonly InputFile[]): ParsedInput {
     const { objects: read, warnings, flaws, nothingRuns } = readManifests(files);
     const objects = read.map(({ object }) => object);
-    const surroundings = surroundingsOf(objects);
+    const surroundings = prerequisitesOf(objects);
     return {
       objects: [...surroundings, ...objects].map(withoutSecrets),
-      warnings: [...describeFlaws(warnings), ...surroundings.map(taken)],
-      flaws: describeFlaws(flaws),
+      warnings: [...formatDiagnostics(warnings), ...surroundings.map(taken)],
+      flaws: formatDiagnostics(flaws),
       nothingRuns,
     };
   },
@@ -50,7 +50,7 @@ function isRecord(value: unknown): value is Fields {
 }
 
 /** The user's own objects, with the plans that generated scenarios need for them. */
-export interface GivenObjects {
+export interface UserObjects {
   readonly objects: readonly ManifestSpec[];
   readonly plans: readonly WorkloadPlan[];
   /** How many nodes and zones a cluster needs for them, also during a rollout and without a lost node. */
@@ -61,12 +61,12 @@ export interface GivenObjects {
 /** One place for the additional pod of a rollout, and one for a place that is lost. */
 const SPARE = 2;
 
-/** @param given the objects that {@link manifests} has read */
-export function givenObjects(given: readonly unknown[]): GivenObjects {
+/** @param given the objects that {@link manifestReader} has read */
+export function planUserObjects(given: readonly unknown[]): UserObjects {
   const objects = given as readonly KubeObject[];
-  const { nodes, zones } = placesNeeded(objects);
+  const { nodes, zones } = topologyNeeded(objects);
   return {
-    objects: inOrderOfKinds(objects as unknown as readonly ManifestSpec[]),
+    objects: inInstallOrder(objects as unknown as readonly ManifestSpec[]),
     plans: objects.flatMap(planOf),
     nodesMin: nodes === 1 ? 1 : nodes + SPARE,
     zonesMin: zones === 1 ? 1 : zones + SPARE,
@@ -102,7 +102,7 @@ function planOf(object: KubeObject): readonly WorkloadPlan[] {
 }
 
 /** Sorts objects so that those that others refer to come first, such as namespaces and classes. */
-export function inOrderOfKinds(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
+export function inInstallOrder(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
   const rank = ({ kind }: ManifestSpec) => {
     const at = FIRST.indexOf(String(kind));
     return at < 0 ? FIRST.length : at;

@@ -8,7 +8,7 @@ import type { CriMessage } from "../../../models/runtime/types.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
 import { hashText } from "../../simulator/hash.ts";
 import { NameTable } from "../../simulator/name-table.ts";
-import { mix } from "../etcd/raft-members.ts";
+import { hashPair } from "../etcd/raft-members.ts";
 import { digestMessage as digestStoreMessage, digestState as digestStoreState } from "../etcd/store-digest.ts";
 
 type Message = ClusterTypes["message"];
@@ -52,31 +52,31 @@ export function digestMessage(message: Message): number {
       return digestStoreMessage(message);
     case "apiCall": {
       const { verb, resource } = message.request;
-      return KINDS.apiCall ^ mix(hashText(message.id), verb.length * 31 + resource.length);
+      return KINDS.apiCall ^ hashPair(hashText(message.id), verb.length * 31 + resource.length);
     }
     case "apiWatch":
-      return KINDS.apiWatch ^ mix(hashText(message.watchId), Number(message.request.resourceVersion));
+      return KINDS.apiWatch ^ hashPair(hashText(message.watchId), Number(message.request.resourceVersion));
     case "apiWatchStop":
     case "apiPing":
       return KINDS[message.kind] ^ hashText(message.watchId);
     case "apiAnswer":
-      return KINDS.apiAnswer ^ mix(hashText(message.id), digestResponse(message.response));
+      return KINDS.apiAnswer ^ hashPair(hashText(message.id), digestResponse(message.response));
     case "apiWatchEvents": {
       const { watchId, sequence, events } = message;
       const last = events.at(-1);
       return (
-        KINDS.apiWatchEvents ^ mix(hashText(watchId), sequence) ^ (last === undefined ? 0 : versionOf(last.object))
+        KINDS.apiWatchEvents ^ hashPair(hashText(watchId), sequence) ^ (last === undefined ? 0 : versionOf(last.object))
       );
     }
     case "apiWatchEnd":
-      return KINDS.apiWatchEnd ^ mix(hashText(message.watchId), message.status?.code ?? 0);
+      return KINDS.apiWatchEnd ^ hashPair(hashText(message.watchId), message.status?.code ?? 0);
     case "apiReview":
     case "apiReviewed":
       return KINDS[message.kind] ^ hashText(message.id);
     case "apiPong":
-      return KINDS.apiPong ^ mix(hashText(message.watchId), message.sequence);
+      return KINDS.apiPong ^ hashPair(hashText(message.watchId), message.sequence);
     case "criCall":
-      return KINDS.criCall ^ mix(hashText(message.id), message.request.kind.length);
+      return KINDS.criCall ^ hashPair(hashText(message.id), message.request.kind.length);
     case "criCancel":
       return KINDS.criCancel ^ hashText(message.id);
     case "criConnect":
@@ -84,20 +84,20 @@ export function digestMessage(message: Message): number {
     case "criHello":
       return KINDS.criHello ^ message.incarnation;
     case "criAnswer":
-      return KINDS.criAnswer ^ mix(hashText(message.id), message.version);
+      return KINDS.criAnswer ^ hashPair(hashText(message.id), message.version);
     case "criEvent":
-      return KINDS.criEvent ^ mix(hashText(message.pod.podUid), message.version);
+      return KINDS.criEvent ^ hashPair(hashText(message.pod.podUid), message.version);
     case "netPacket":
     case "netDeliver":
-      return KINDS[message.kind] ^ mix(hashText(message.packet.id), message.packet.step.length);
+      return KINDS[message.kind] ^ hashPair(hashText(message.packet.id), message.packet.step.length);
     case "netDelivered":
-      return KINDS.netDelivered ^ mix(hashText(message.packet.id), hashText(message.peer));
+      return KINDS.netDelivered ^ hashPair(hashText(message.packet.id), hashText(message.peer));
     case "netReply":
-      return KINDS.netReply ^ mix(hashText(message.id), hashText(message.peer));
+      return KINDS.netReply ^ hashPair(hashText(message.id), hashText(message.peer));
     case "dnsQuery":
-      return KINDS.dnsQuery ^ mix(hashText(message.id), hashText(message.name));
+      return KINDS.dnsQuery ^ hashPair(hashText(message.id), hashText(message.name));
     case "dnsAnswer":
-      return KINDS.dnsAnswer ^ mix(hashText(message.id), message.result.records.length);
+      return KINDS.dnsAnswer ^ hashPair(hashText(message.id), message.result.records.length);
     default:
       return digestStoreMessage(message satisfies StoreMessage);
   }
@@ -108,7 +108,7 @@ function digestResponse(response: ApiResponse): number {
     case "object":
       return versionOf(response.object);
     case "list":
-      return mix(Number(response.resourceVersion), response.items.length);
+      return hashPair(Number(response.resourceVersion), response.items.length);
     case "status":
       return response.status.code;
     default:
@@ -127,26 +127,26 @@ export function digestState(state: State): number {
       return digestStoreState(state);
     case "apiServer":
       return (
-        mix(state.ids, state.uids) ^
-        mix(state.flights.size, state.watchers.size) ^
-        mix(state.calls.size, state.endpoint)
+        hashPair(state.ids, state.uids) ^
+        hashPair(state.flights.size, state.watchers.size) ^
+        hashPair(state.calls.size, state.endpoint)
       );
     case "controllerManager":
-      return mix(state.api.ids, state.wakeAt) ^ mix(state.api.calls.size, state.phase.length);
+      return hashPair(state.api.ids, state.wakeAt) ^ hashPair(state.api.calls.size, state.phase.length);
     case "scheduler":
-      return mix(state.api.ids, state.api.calls.size);
+      return hashPair(state.api.ids, state.api.calls.size);
     case "kubelet":
-      return mix(state.ids, state.api.ids) ^ mix(state.workers.size, state.calls.size);
+      return hashPair(state.ids, state.api.ids) ^ hashPair(state.workers.size, state.calls.size);
     case "runtime":
-      return mix(state.ids, state.version) ^ state.operations.length;
+      return hashPair(state.ids, state.version) ^ state.operations.length;
     case "kubectl":
-      return mix(state.api.ids, state.wakeAt);
+      return hashPair(state.api.ids, state.wakeAt);
     case "proxy":
-      return mix(state.api.ids, state.syncs) ^ mix(state.kernel.flows.size, state.syncAt);
+      return hashPair(state.api.ids, state.syncs) ^ hashPair(state.kernel.flows.size, state.syncAt);
     case "dns":
-      return mix(state.api.ids, state.api.wakeAt);
+      return hashPair(state.api.ids, state.api.wakeAt);
     case "trafficClient":
-      return mix(state.ids, state.ports) ^ mix(state.pending.size, state.wakeAt);
+      return hashPair(state.ids, state.ports) ^ hashPair(state.pending.size, state.wakeAt);
     default:
       return unreachable(state);
   }

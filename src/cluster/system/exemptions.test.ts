@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet, type OrderedMap } from "../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { excuseOf } from "./exemptions.ts";
+import { livenessExemption } from "./exemptions.ts";
 
 /** Clusters with these objects, as an API server has them. */
 function excuse(objects: Readonly<Record<string, readonly object[]>>): string | null {
@@ -13,7 +13,7 @@ function excuse(objects: Readonly<Record<string, readonly object[]>>): string | 
     ),
   }));
   const state = { kind: "apiServer", reflector: { phase: "ready", revision: 1 }, caches };
-  return excuseOf([{ status: "up", config: { kind: "apiServer" }, state }] as never);
+  return livenessExemption([{ status: "up", config: { kind: "apiServer" }, state }] as never);
 }
 
 const node = (name: string) => ({

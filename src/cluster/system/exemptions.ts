@@ -22,7 +22,7 @@ import { milliValue, value } from "../../../models/machinery/quantity.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import { quorumExcuse } from "../etcd/raft-members.ts";
+import { quorumExemption } from "../etcd/raft-members.ts";
 import { membersOf } from "./roles.ts";
 
 type View = ProcessView<ClusterTypes>;
@@ -32,9 +32,9 @@ type View = ProcessView<ClusterTypes>;
  * quota, or clocks are too far apart. Null if it must reach it. The names in question follow the last colon, so that results can count
  * the reasons without them.
  */
-export function excuseOf(processes: readonly View[]): string | null {
+export function livenessExemption(processes: readonly View[]): string | null {
   return (
-    lostProcessesExcuse(processes) ??
+    lostProcessExemption(processes) ??
     noRoom(processes) ??
     notAdmitted(processes) ??
     noVolume(processes) ??
@@ -42,9 +42,9 @@ export function excuseOf(processes: readonly View[]): string | null {
   );
 }
 
-/** As {@link excuseOf}, but only for processes that are permanently lost: a quorum of the store, or all of one kind. */
-export function lostProcessesExcuse(processes: readonly View[]): string | null {
-  return quorumExcuse(membersOf(processes)) ?? nobodyLeft(processes);
+/** As {@link livenessExemption}, but only for processes that are permanently lost: a quorum of the store, or all of one kind. */
+export function lostProcessExemption(processes: readonly View[]): string | null {
+  return quorumExemption(membersOf(processes)) ?? nobodyLeft(processes);
 }
 
 function nobodyLeft(processes: readonly View[]): string | null {
@@ -57,8 +57,8 @@ function nobodyLeft(processes: readonly View[]): string | null {
 
 /** A pending pod that every node refuses, because it is cordoned, tainted or full, or has a pod that must be kept apart. */
 function noRoom(processes: readonly View[]): string | null {
-  const pods = objectsOf<Pod>(processes, "pods");
-  const nodes = objectsOf<Node>(processes, "nodes");
+  const pods = cachedObjects<Pod>(processes, "pods");
+  const nodes = cachedObjects<Node>(processes, "nodes");
   for (const pod of pods) {
     if (pod.spec.nodeName !== undefined || isPodTerminal(pod)) continue;
     if (pod.metadata.deletionTimestamp !== undefined) continue;
@@ -70,15 +70,15 @@ function noRoom(processes: readonly View[]): string | null {
 
 /** A workload whose pods a ResourceQuota or a LimitRange refuses. */
 function notAdmitted(processes: readonly View[]): string | null {
-  const quotas = objectsOf<ResourceQuota>(processes, "resourcequotas");
-  if (quotas.length === 0 && objectsOf(processes, "limitranges").length === 0) return null;
-  for (const { metadata, status } of objectsOf<ReplicaSet>(processes, "replicasets")) {
+  const quotas = cachedObjects<ResourceQuota>(processes, "resourcequotas");
+  if (quotas.length === 0 && cachedObjects(processes, "limitranges").length === 0) return null;
+  for (const { metadata, status } of cachedObjects<ReplicaSet>(processes, "replicasets")) {
     const failure = status?.conditions?.find(({ type }) => type === "ReplicaFailure");
     if (failure?.message?.includes("is forbidden: "))
       return `admission refuses a pod: ${metadata.namespace}/${metadata.name}`;
   }
   for (const resource of ["statefulsets", "daemonsets", "jobs"])
-    for (const { metadata, spec } of objectsOf<ReplicaSet>(processes, resource)) {
+    for (const { metadata, spec } of cachedObjects<ReplicaSet>(processes, resource)) {
       const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: spec.template.spec } as Pod;
       const own = quotas.filter((quota) => quota.metadata.namespace === metadata.namespace);
       if (own.some((quota) => typeof chargeOf(quota, "pods", pod, null) === "string"))
@@ -94,7 +94,7 @@ function notAdmitted(processes: readonly View[]): string | null {
 /** How many pods the controllers of a namespace want to have at the same time. */
 function podsWantedIn(processes: readonly View[], namespace: string | undefined): number {
   const sum = <O extends KubeObject>(resource: string, wanted: (object: O) => number | undefined) =>
-    objectsOf<O>(processes, resource)
+    cachedObjects<O>(processes, resource)
       .filter(({ metadata }) => metadata.namespace === namespace)
       .reduce((total, object) => total + (wanted(object) ?? 0), 0);
   return (
@@ -107,9 +107,9 @@ function podsWantedIn(processes: readonly View[], namespace: string | undefined)
 
 /** A claim whose storage class has no provisioner and no free volume. A volume that was claimed once is never free again. */
 function noVolume(processes: readonly View[]): string | null {
-  const claims = objectsOf<PersistentVolumeClaim>(processes, "persistentvolumeclaims");
-  const classes = objectsOf<StorageClass>(processes, "storageclasses");
-  const free = objectsOf<PersistentVolume>(processes, "persistentvolumes").filter(
+  const claims = cachedObjects<PersistentVolumeClaim>(processes, "persistentvolumeclaims");
+  const classes = cachedObjects<StorageClass>(processes, "storageclasses");
+  const free = cachedObjects<PersistentVolume>(processes, "persistentvolumes").filter(
     ({ spec }) => spec.claimRef === undefined,
   );
   for (const { metadata, spec } of claims) {
@@ -129,17 +129,17 @@ const APART_US = 60_000_000;
  * If the manager's clock is an hour behind the kubelet's, the pod becomes available an hour late, and a rollout waits for it.
  */
 function clocksApart(processes: readonly View[]): string | null {
-  const lease = objectsOf<Lease>(processes, "leases").find(
+  const lease = cachedObjects<Lease>(processes, "leases").find(
     ({ metadata }) => metadata.name === "kube-controller-manager",
   );
   const wall = wallOf(lease?.spec?.renewTime ?? "");
   const waiting = new Set(
     ["replicasets", "statefulsets", "daemonsets"]
-      .flatMap((resource) => objectsOf<ReplicaSet>(processes, resource))
+      .flatMap((resource) => cachedObjects<ReplicaSet>(processes, resource))
       .filter(({ spec }) => (spec.minReadySeconds ?? 0) > 0)
       .map(({ metadata }) => metadata.uid),
   );
-  for (const pod of objectsOf<Pod>(processes, "pods")) {
+  for (const pod of cachedObjects<Pod>(processes, "pods")) {
     const ready = pod.status?.conditions?.find(({ type, status }) => type === "Ready" && status === "True");
     if (wallOf(ready?.lastTransitionTime ?? "") > wall + APART_US && waiting.has(controllerOf(pod)?.uid))
       return `the controllers' clock is behind, and a ready pod does not count as available yet: ${pod.metadata.namespace}/${pod.metadata.name}`;
@@ -187,7 +187,7 @@ function tolerates({ spec: { tolerations = [] } }: Pod, taint: Taint): boolean {
 }
 
 /** The objects of a resource in the most up-to-date cache of any running API server. */
-export function objectsOf<O extends KubeObject>(processes: readonly View[], resource: string): readonly O[] {
+export function cachedObjects<O extends KubeObject>(processes: readonly View[], resource: string): readonly O[] {
   let found: readonly O[] = [];
   let latest = -1;
   for (const { status, state } of processes) {

@@ -15,7 +15,7 @@ const UID_OF = "uidOf/";
  * `uidOf/services/default/web` becomes the UID of that object (`uidOf/namespaces//extra` for a cluster-scoped one). If there is no
  * such object, the text stays.
  */
-export function lookedUp(operation: ClusterOperation, processes: readonly View[]): ClusterOperation {
+export function resolveLookups(operation: ClusterOperation, processes: readonly View[]): ClusterOperation {
   const named =
     "name" in operation && operation.name.endsWith("*")
       ? { ...operation, name: firstName(operation, processes) ?? operation.name }

@@ -1,8 +1,8 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { TrafficPlan } from "../../../models/network/index.ts";
 import type { System } from "../../simulator/system.ts";
-import { us } from "../etcd/raft-config.ts";
-import { clusterOf, type NetworkScenario, type PlanSpec } from "../scenario/network.ts";
+import { msToUs } from "../etcd/raft-config.ts";
+import { type NetworkScenario, type TrafficPlanSpec, withoutNodeNetwork } from "../scenario/network.ts";
 import { inMicros } from "../scenario/settings.ts";
 import { clusterSystem } from "./system.ts";
 import { withNetwork } from "./with-network.ts";
@@ -11,16 +11,16 @@ import { withNetwork } from "./with-network.ts";
 export function networkSystem(scenario: NetworkScenario): System<ClusterTypes> {
   const { config, proxy, traffic } = scenario.system;
   return withNetwork(
-    clusterSystem(clusterOf(scenario).system),
+    clusterSystem(withoutNodeNetwork(scenario).system),
     {
       onNodes: traffic.onNodes.map(planOf),
       outside: traffic.outside.map(planOf),
-      timeoutUs: us(traffic.timeoutMs),
+      timeoutUs: msToUs(traffic.timeoutMs),
     },
     { client: inMicros(config.client), proxy: inMicros(proxy) },
   );
 }
 
-function planOf(plan: PlanSpec): TrafficPlan {
+function planOf(plan: TrafficPlanSpec): TrafficPlan {
   return inMicros(plan);
 }

@@ -12,21 +12,21 @@ import type { Configuration } from "../../../models/raft/index.ts";
 import { type Behaviour, RUNTIME_DEFAULTS, type RuntimeConfig } from "../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS, type SchedulerConfig } from "../../../models/scheduler/index.ts";
 import type { MemberConfig } from "../../../models/store/types.ts";
-import { raftConfigOf, us } from "../etcd/raft-config.ts";
+import { msToUs, raftConfigOf } from "../etcd/raft-config.ts";
 import type { ClusterSpec, ImageSpec } from "../scenario/schema.ts";
 import { inMicros } from "../scenario/settings.ts";
-import { settingsFor } from "./optional-controllers.ts";
-import type { Cast } from "./process-ids.ts";
-import { asObject } from "./requests.ts";
+import { controllerSettingsFor } from "./optional-controllers.ts";
+import type { Topology } from "./process-ids.ts";
+import { asKubeObject } from "./requests.ts";
 
 const MI = 1024 * 1024;
 
 /** Creates the configuration of each process of a cluster. */
 export class ProcessConfigs {
   readonly #system: ClusterSpec;
-  readonly #cast: Cast;
+  readonly #cast: Topology;
 
-  constructor(system: ClusterSpec, cast: Cast) {
+  constructor(system: ClusterSpec, cast: Topology) {
     this.#system = system;
     this.#cast = cast;
   }
@@ -40,20 +40,20 @@ export class ProcessConfigs {
       kind: "member",
       raft: raftConfigOf(store, id, initial),
       forwardProposals: true,
-      requestTimeoutUs: us(5000 + 2 * store.electionTimeoutMs),
-      readRetryIntervalUs: us(500),
-      backendBatchIntervalUs: us(100),
+      requestTimeoutUs: msToUs(5000 + 2 * store.electionTimeoutMs),
+      readRetryIntervalUs: msToUs(500),
+      backendBatchIntervalUs: msToUs(100),
       backendBatchLimit: 10_000,
-      scrubDelayUs: us(50),
-      leaseCheckIntervalUs: us(500),
-      leaseCheckpointIntervalUs: us(300_000),
-      leaseTtlMinUs: us(store.electionTimeoutMs * 1.5),
-      watchSyncIntervalUs: us(100),
-      watchProgressIntervalUs: us(600_000),
+      scrubDelayUs: msToUs(50),
+      leaseCheckIntervalUs: msToUs(500),
+      leaseCheckpointIntervalUs: msToUs(300_000),
+      leaseTtlMinUs: msToUs(store.electionTimeoutMs * 1.5),
+      watchSyncIntervalUs: msToUs(100),
+      watchProgressIntervalUs: msToUs(600_000),
       watchWindow: 1024,
       watchBatchRevisionsMax: 1000,
       watchFragmentEvents: 1000,
-      watchStreamTimeoutUs: us(30_000),
+      watchStreamTimeoutUs: msToUs(30_000),
       txnOpsMax: 128,
     };
   }
@@ -65,7 +65,7 @@ export class ProcessConfigs {
   controllerManager(id: ProcessId, index: number): ControllerManagerConfig {
     const { config, objects } = this.#system;
     const { informers: _, ...api } = this.#api(id, "system:kube-controller-manager", index);
-    const settings = settingsFor(objects, config.controllers as ControllerSettings);
+    const settings = controllerSettingsFor(objects, config.controllers as ControllerSettings);
     return {
       kind: "controllerManager",
       id,
@@ -74,7 +74,7 @@ export class ProcessConfigs {
       // A controller that is disabled by default is enabled if the scenario has settings or objects for it.
       controllers: ["*", ...Object.keys(settings)],
       settings,
-      restartUs: us(config.kubelet.backoffMs),
+      restartUs: msToUs(config.kubelet.backoffMs),
     };
   }
 
@@ -89,7 +89,7 @@ export class ProcessConfigs {
       election: this.#election("kube-scheduler"),
       csi: false,
       emitsEvents: false,
-      restartUs: us(config.kubelet.backoffMs),
+      restartUs: msToUs(config.kubelet.backoffMs),
     };
   }
 
@@ -165,7 +165,7 @@ export class ProcessConfigs {
       ...inMicros(config.kubectl),
       // One session more than operations may use: `forgetLostNodes` needs it at the end of a run.
       sessions: config.kubectl.sessions + 1,
-      objects: objects.map(asObject),
+      objects: objects.map(asKubeObject),
     };
   }
 

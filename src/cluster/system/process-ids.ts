@@ -2,7 +2,7 @@ import { numberedIds } from "../../../models/kernel/index.ts";
 import type { ClusterSpec } from "../scenario/schema.ts";
 
 /** The names of all processes and hosts of a cluster. */
-export interface Cast {
+export interface Topology {
   readonly members: readonly string[];
   readonly apiServers: readonly string[];
   readonly managers: readonly string[];
@@ -18,7 +18,7 @@ export interface Cast {
   readonly clients: readonly string[];
 }
 
-export function castOf({
+export function topologyOf({
   masters,
   nodes,
   etcd,
@@ -26,7 +26,7 @@ export function castOf({
   nodeNames = [],
   traffic,
 }: Pick<ClusterSpec, "masters" | "nodes" | "etcd" | "etcdMembers"> &
-  Partial<Pick<ClusterSpec, "nodeNames">> & { readonly traffic?: unknown }): Cast {
+  Partial<Pick<ClusterSpec, "nodeNames">> & { readonly traffic?: unknown }): Topology {
   const members = etcd === "external" && etcdMembers > 0 ? etcdMembers : masters;
   return {
     members: numberedIds("m", members),
@@ -45,15 +45,15 @@ export function castOf({
 
 /** The process of the person who uses kubectl, and its host. */
 export const KUBECTL = "kubectl";
-export const ADMIN = "admin";
+export const ADMIN_HOST = "admin";
 /** The DNS server and the client outside the cluster, in suites with proxies. Each has a host of its own. */
 export const DNS = "dns-1";
 export const DNS_HOST = "dns";
 export const OUTSIDE_CLIENT = "client-outside";
-export const OUTSIDE = "outside";
+export const OUTSIDE_HOST = "outside";
 
 /** All processes, in the order of the simulated system. */
-export function processIdsOf(cast: Cast): readonly string[] {
+export function processIdsOf(cast: Topology): readonly string[] {
   const { members, apiServers, managers, schedulers, kubelets, runtimes, proxies, clients } = cast;
   const onNodes = kubelets.flatMap((kubelet, i) => [kubelet, runtimes[i]!]);
   const network = proxies.length === 0 ? [] : [...proxies, DNS, ...clients, OUTSIDE_CLIENT];
@@ -61,7 +61,7 @@ export function processIdsOf(cast: Cast): readonly string[] {
 }
 
 /** All hosts. */
-export function hostsOf({ masters, nodes, memberHosts, proxies }: Cast): readonly string[] {
-  const network = proxies.length === 0 ? [] : [DNS_HOST, OUTSIDE];
-  return [...new Set([...masters, ...memberHosts, ...nodes, ADMIN, ...network])];
+export function hostsOf({ masters, nodes, memberHosts, proxies }: Topology): readonly string[] {
+  const network = proxies.length === 0 ? [] : [DNS_HOST, OUTSIDE_HOST];
+  return [...new Set([...masters, ...memberHosts, ...nodes, ADMIN_HOST, ...network])];
 }

@@ -4,20 +4,20 @@ import type { Command } from "../../../models/kubectl/index.ts";
 import type { DeleteOptions, Json, KubeObject, Taint } from "../../../models/machinery/kinds/index.ts";
 import { requestId } from "../../harness/run.ts";
 import type { World } from "../../simulator/world.ts";
-import { us } from "../etcd/raft-config.ts";
+import { msToUs } from "../etcd/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
 import type { ManifestSpec } from "../scenario/schema.ts";
-import { lookedUp } from "./lookups.ts";
+import { resolveLookups } from "./lookups.ts";
 import { KUBECTL } from "./process-ids.ts";
 
 /** Performs an operation of the workload: a person gives kubectl the command. */
-export function perform(world: World<ClusterTypes>, operation: ClusterOperation, index: number): void {
+export function performOperation(world: World<ClusterTypes>, operation: ClusterOperation, index: number): void {
   const { session } = operation;
-  const command = commandOf(lookedUp(operation, world.processes));
+  const command = commandOf(resolveLookups(operation, world.processes));
   world.request(KUBECTL, requestId(index, 0), { session, command });
   if (operation.kind !== "rewrite") return;
   for (let number = 1; number < operation.count; number++)
-    world.schedule(world.now + us(number * operation.everyMs), () =>
+    world.schedule(world.now + msToUs(number * operation.everyMs), () =>
       world.request(KUBECTL, requestId(index, number), {
         session,
         command: { ...command, ...rewriteMark(index, number) } as Command,
@@ -30,9 +30,9 @@ export function commandOf(operation: ClusterOperation): Command {
   switch (operation.kind) {
     case "apply":
     case "create":
-      return { kind: operation.kind, objects: operation.objects.map(asObject) };
+      return { kind: operation.kind, objects: operation.objects.map(asKubeObject) };
     case "replace":
-      return { kind: "replace", object: asObject(operation.object) };
+      return { kind: "replace", object: asKubeObject(operation.object) };
     case "scale":
       return { kind: "scale", ...nameOf(operation), replicas: operation.replicas };
     case "setImage":
@@ -50,7 +50,7 @@ export function commandOf(operation: ClusterOperation): Command {
       return { kind: "cordon", node: operation.node, unschedulable: operation.kind === "cordon" };
     case "drain": {
       const { node, gracePeriodSeconds, timeoutMs } = operation;
-      return { kind: "drain", node, gracePeriodSeconds, timeoutUs: us(timeoutMs) };
+      return { kind: "drain", node, gracePeriodSeconds, timeoutUs: msToUs(timeoutMs) };
     }
     case "taint":
       return taintOf(operation);
@@ -91,6 +91,6 @@ function taintOf({ node, key, value, effect, remove }: Extract<ClusterOperation,
 }
 
 /** The cast is safe, because manifests are checked when a scenario is loaded or generated. */
-export function asObject(manifest: ManifestSpec): KubeObject {
+export function asKubeObject(manifest: ManifestSpec): KubeObject {
   return manifest as unknown as KubeObject;
 }

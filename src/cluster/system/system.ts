@@ -15,13 +15,13 @@ import { STORED_OBJECTS } from "../../../properties/cluster/stored-objects.ts";
 import { COMMANDS } from "../../../properties/store/commands.ts";
 import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../../simulator/system.ts";
 import { CONNECTION_RESET, storeRefusal } from "../etcd/connections.ts";
-import { passesDisk } from "../etcd/disk-bypass.ts";
+import { bypassesDisk } from "../etcd/disk-bypass.ts";
 import { quorumLost } from "../etcd/raft-members.ts";
 import type { ClusterSpec } from "../scenario/schema.ts";
-import { concealed } from "../scenario/secrets.ts";
+import { redactingReplacer } from "../scenario/secrets.ts";
 import { digestMessage, digestState, messageDetail } from "./digest.ts";
 import { ProcessConfigs } from "./process-configs.ts";
-import { ADMIN, castOf, KUBECTL } from "./process-ids.ts";
+import { ADMIN_HOST, KUBECTL, topologyOf } from "./process-ids.ts";
 import { membersOf, resolveClusterRole } from "./roles.ts";
 
 /** An API server as in all clusters, with some rules of its own. */
@@ -46,7 +46,7 @@ const MACHINES = {
 
 /** The processes of a cluster, and their properties for the simulator. */
 export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
-  const cast = castOf(spec);
+  const cast = topologyOf(spec);
   const configs = new ProcessConfigs(spec, cast);
   const processes: ProcessSpec<ClusterTypes>[] = [];
   const add = (host: string, id: string, config: ClusterTypes["config"]) =>
@@ -59,7 +59,7 @@ export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
     add(node, cast.kubelets[i]!, configs.kubelet(cast.kubelets[i]!, i));
     add(node, cast.runtimes[i]!, configs.runtime(cast.runtimes[i]!, i));
   }
-  add(ADMIN, KUBECTL, configs.kubectl(KUBECTL));
+  add(ADMIN_HOST, KUBECTL, configs.kubectl(KUBECTL));
   const members = new Set(cast.members);
   const apiServers = new Set(cast.apiServers);
   const runtimes = new Set(cast.runtimes);
@@ -76,14 +76,14 @@ export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
         (runtimes.has(ended) && kubelets.has(told));
       return isServed ? CONNECTION_RESET : null;
     },
-    passesDisk,
+    passesDisk: bypassesDisk,
     messageKind: (message) => message.kind,
     messageDetail,
-    concealed,
+    concealed: redactingReplacer,
     digestMessage,
     digestState,
     fields: FIELDS,
-    changed,
+    changed: changedFields,
     resolve: resolveClusterRole,
     survives,
   };
@@ -159,7 +159,7 @@ type State = ClusterTypes["state"];
 type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
 
 /** Which of {@link FIELDS} differ. */
-export function changed(before: State, after: State): number {
+export function changedFields(before: State, after: State): number {
   if (before === after) return 0;
   switch (after.kind) {
     case "member":

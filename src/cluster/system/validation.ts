@@ -1,10 +1,10 @@
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
-import { type Contradiction, Names } from "../etcd/name-checks.ts";
-import { raftConfigContradiction } from "../etcd/raft-config.ts";
+import { NameValidator, type ScenarioError } from "../etcd/name-checks.ts";
+import { raftConfigError } from "../etcd/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
 import type { ClusterScenario } from "../scenario/scenario.ts";
 import type { ClusterSpec, ManifestSpec } from "../scenario/schema.ts";
-import { type Cast, castOf, hostsOf, KUBECTL, processIdsOf } from "./process-ids.ts";
+import { hostsOf, KUBECTL, processIdsOf, type Topology, topologyOf } from "./process-ids.ts";
 import { CLUSTER_ROLES, isKubeletOf } from "./roles.ts";
 
 /**
@@ -12,11 +12,11 @@ import { CLUSTER_ROLES, isKubeletOf } from "./roles.ts";
  *
  * @param others processes that are not of the cluster
  */
-export function contradiction(
+export function findScenarioError(
   { system, workload, faults, phases }: ClusterScenario,
   others: readonly string[] = [],
-): Contradiction | null {
-  const cast = castOf(system);
+): ScenarioError | null {
+  const cast = topologyOf(system);
   const hosts = hostsOf(cast);
   const all = new ClusterNames([...hosts, ...processIdsOf(cast), ...CLUSTER_ROLES, ...others]);
   const inSystem = systemContradiction(system, cast);
@@ -31,16 +31,20 @@ export function contradiction(
 }
 
 /** Names of processes and hosts, roles, and `kubeletOf/namespace/pod`. */
-class ClusterNames extends Names {
-  override unknown(path: readonly (string | number)[], name: string | undefined, self = false): Contradiction | null {
+class ClusterNames extends NameValidator {
+  override unknown(path: readonly (string | number)[], name: string | undefined, self = false): ScenarioError | null {
     return name !== undefined && isKubeletOf(name) ? null : super.unknown(path, name, self);
   }
 }
 
 /** Only a whole node may stay down. If only its kubelet did, its containers would run forever. */
-function stayDownContradiction(list: readonly string[], cast: Cast, hosts: readonly string[]): Contradiction | null {
+function stayDownContradiction(
+  list: readonly string[],
+  cast: Topology,
+  hosts: readonly string[],
+): ScenarioError | null {
   const { members, apiServers, managers, schedulers } = cast;
-  const known = new Names([
+  const known = new NameValidator([
     ...hosts.filter((host) => host !== "admin"),
     ...members,
     ...apiServers,
@@ -50,9 +54,9 @@ function stayDownContradiction(list: readonly string[], cast: Cast, hosts: reado
   return known.unknownInList(["phases", "stayDown"], list);
 }
 
-function systemContradiction(system: ClusterSpec, cast: Cast): Contradiction | null {
+function systemContradiction(system: ClusterSpec, cast: Topology): ScenarioError | null {
   const { config, etcd, etcdMembers, nodeOverrides, objects, manifests } = system;
-  const inRaft = raftConfigContradiction(config.store);
+  const inRaft = raftConfigError(config.store);
   if (inRaft !== null) return { ...inRaft, path: ["system", "config", "store", ...inRaft.path.slice(2)] };
   if (etcd === "stacked" && etcdMembers !== 0)
     return {
@@ -65,7 +69,7 @@ function systemContradiction(system: ClusterSpec, cast: Cast): Contradiction | n
     return { path: [...election, "leaseDurationMs"], message: "Expected more than renewDeadlineMs" };
   if (renewDeadlineMs <= retryPeriodMs * 1.2)
     return { path: [...election, "renewDeadlineMs"], message: "Expected more than 1.2 times retryPeriodMs" };
-  const nodes = new Names(cast.nodes);
+  const nodes = new NameValidator(cast.nodes);
   for (const [i, { name }] of nodeOverrides.entries()) {
     const found = nodes.unknown(["system", "nodeOverrides", i, "name"], name);
     if (found !== null) return found;
@@ -78,9 +82,9 @@ function systemContradiction(system: ClusterSpec, cast: Cast): Contradiction | n
 function operationContradiction(
   operation: ClusterOperation,
   index: number,
-  cast: Cast,
+  cast: Topology,
   { config }: ClusterSpec,
-): Contradiction | null {
+): ScenarioError | null {
   const path = ["workload", index];
   if (operation.session >= config.kubectl.sessions)
     return {
@@ -91,7 +95,7 @@ function operationContradiction(
     const message = resourceFlaw(operation.resource);
     if (message !== null) return { path: [...path, "resource"], message };
   }
-  if ("node" in operation) return new Names(cast.nodes).unknown([...path, "node"], operation.node);
+  if ("node" in operation) return new NameValidator(cast.nodes).unknown([...path, "node"], operation.node);
   if ("objects" in operation)
     return (
       manifestsContradiction(operation.objects, [...path, "objects"]) ??
@@ -110,7 +114,7 @@ function resourceFlaw(resource: string): string | null {
   return `Expected the plural name of a resource, such as deployments, not ${resource}${hint}`;
 }
 
-function filesContradiction(files: readonly string[], path: readonly (string | number)[]): Contradiction | null {
+function filesContradiction(files: readonly string[], path: readonly (string | number)[]): ScenarioError | null {
   if (files.length === 0) return null;
   return {
     path,
@@ -121,7 +125,7 @@ function filesContradiction(files: readonly string[], path: readonly (string | n
 function manifestsContradiction(
   objects: readonly ManifestSpec[],
   path: readonly (string | number)[],
-): Contradiction | null {
+): ScenarioError | null {
   for (const [i, object] of objects.entries()) {
     const found = manifestContradiction(object, [...path, i]);
     if (found !== null) return found;
@@ -129,7 +133,7 @@ function manifestsContradiction(
   return null;
 }
 
-function manifestContradiction(object: ManifestSpec, path: readonly (string | number)[]): Contradiction | null {
+function manifestContradiction(object: ManifestSpec, path: readonly (string | number)[]): ScenarioError | null {
   for (const field of ["apiVersion", "kind"])
     if (typeof object[field] !== "string")
       return { path: [...path, field], message: `Expected text: every object needs ${field}` };

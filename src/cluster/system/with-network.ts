@@ -12,7 +12,7 @@ import {
 import { PROXY_DEFAULTS, type ProxyConfig, proxy, proxyInformers } from "../../../models/proxy/index.ts";
 import type { ProcessSpec, System } from "../../simulator/system.ts";
 import { CLUSTER_CIDR } from "../scenario/network.ts";
-import { DNS, DNS_HOST, OUTSIDE, OUTSIDE_CLIENT } from "./process-ids.ts";
+import { DNS, DNS_HOST, OUTSIDE_CLIENT, OUTSIDE_HOST } from "./process-ids.ts";
 
 /** The addresses of clients on nodes: inside the cluster's range, but outside the blocks of all nodes. */
 const CLIENT_ADDRESSES = "10.247.255.";
@@ -82,7 +82,7 @@ export function withNetwork(
   for (const [at, { host }] of nodes.entries()) {
     client(`client-${at + 1}`, host, `${CLIENT_ADDRESSES}${at + 1}`, traffic.onNodes, networks.slice(at, at + 1));
   }
-  client(OUTSIDE_CLIENT, OUTSIDE, "203.0.113.7", traffic.outside, networks);
+  client(OUTSIDE_CLIENT, OUTSIDE_HOST, "203.0.113.7", traffic.outside, networks);
   return { ...system, processes: [...system.processes, ...added] };
 }
 

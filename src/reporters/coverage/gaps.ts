@@ -1,22 +1,24 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
-import { isTaken, ruleRowsOf } from "./rules.ts";
+import { isRuleHit, ruleRowsOf } from "./rules.ts";
 
 /** How a gap or a failure compares with the baseline. */
-export type Change = "new" | "ongoing" | "resolved";
+export type BaselineChange = "new" | "ongoing" | "resolved";
 
 /** A situation or rule that a suite did not reach, in this campaign or in the baseline. */
-export interface Gap {
+export interface CoverageGap {
   readonly suite: string;
   readonly kind: "situation" | "rule";
   readonly name: string;
   /** Null without a baseline. */
-  readonly change: Change | null;
+  readonly change: BaselineChange | null;
 }
 
 /** Whether a suite reached each of its situations, or each of its listed rules. */
-export function reachedIn(suite: SuiteResult, kind: Gap["kind"]): ReadonlyMap<string, boolean> {
+export function reachedIn(suite: SuiteResult, kind: CoverageGap["kind"]): ReadonlyMap<string, boolean> {
   if (kind === "situation") return new Map(Object.entries(suite.reached).map(([id, runs]) => [id, runs > 0]));
-  return new Map(ruleRowsOf(suite).flatMap((row) => (row.kind === "rule" ? [[row.name, isTaken(row)] as const] : [])));
+  return new Map(
+    ruleRowsOf(suite).flatMap((row) => (row.kind === "rule" ? [[row.name, isRuleHit(row)] as const] : [])),
+  );
 }
 
 export function findSuite(result: CampaignResult | undefined, name: string): SuiteResult | undefined {
@@ -24,18 +26,18 @@ export function findSuite(result: CampaignResult | undefined, name: string): Sui
 }
 
 /** How an item compares with the baseline; null if it is a gap in neither. `before` is undefined for a new item. */
-export function changeOf(isReached: boolean, before: boolean | undefined): Change | null {
+export function changeOf(isReached: boolean, before: boolean | undefined): BaselineChange | null {
   if (isReached) return before === false ? "resolved" : null;
   return before === false ? "ongoing" : "new";
 }
 
 /** The gaps of all suites, and the gaps of the baseline that they have closed. */
-export function gapsOf(result: CampaignResult, baseline?: CampaignResult): readonly Gap[] {
+export function gapsOf(result: CampaignResult, baseline?: CampaignResult): readonly CoverageGap[] {
   return (["situation", "rule"] as const).flatMap((kind) =>
     result.suites.flatMap((suite) => {
       const earlier = findSuite(baseline, suite.suite);
       const before = earlier === undefined ? undefined : reachedIn(earlier, kind);
-      return [...reachedIn(suite, kind)].flatMap(([name, isReached]): Gap[] => {
+      return [...reachedIn(suite, kind)].flatMap(([name, isReached]): CoverageGap[] => {
         const change = baseline === undefined ? null : changeOf(isReached, before?.get(name));
         return isReached && change === null ? [] : [{ suite: suite.suite, kind, name, change }];
       });
@@ -49,7 +51,7 @@ export function isRequired({ properties }: SuiteResult, id: string): boolean {
 }
 
 /** `Gaps against the baseline: 2 new, 14 ongoing, 3 resolved.` */
-export function describeChanges(gaps: readonly Gap[]): string {
+export function describeChanges(gaps: readonly CoverageGap[]): string {
   const counts = (["new", "ongoing", "resolved"] as const).map(
     (change) => `${gaps.filter((gap) => gap.change === change).length} ${change}`,
   );

@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { listed, printable } from "../../narration/text.ts";
-import { count } from "../format.ts";
+import { joinNames, printable } from "../../narration/text.ts";
+import { formatCount } from "../format.ts";
 import { regressionsOf } from "./regressions.ts";
 import { MEASURES, type Measure, percent } from "./share.ts";
 import { campaignTotals, type Totals, testedFiles } from "./totals.ts";
@@ -51,7 +51,7 @@ function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readon
     const share = totals[measure];
     // The tolerance is for rounding: 64.4 * 250 is a little more than 16,100.
     if (share.covered * 100 >= least * share.total - 1e-6) return [];
-    const figures = `${percent(share, 1)} (${count(share.covered)} of ${count(share.total)})`;
+    const figures = `${percent(share, 1)} (${formatCount(share.covered)} of ${formatCount(share.total)})`;
     return [`Coverage of ${measure} is ${figures}, below the threshold of ${least} %.`];
   });
 }
@@ -60,7 +60,7 @@ function whyUnmeasured({ suites }: CampaignResult, totals: Totals, measure: Meas
   if (measure === "situations") return totals.situations.total > 0 ? null : "no suite has a `sometimes` property";
   if (measure === "rules") return totals.rules.total > 0 ? null : "no suite lists its rules";
   const without = suites.filter(({ code }) => code === undefined).map(({ suite }) => printable(suite));
-  if (without.length > 0) return `${listed(without)} ran without --coverage`;
+  if (without.length > 0) return `${joinNames(without)} ran without --coverage`;
   // Measured code may have no branch or function at all, and then misses none.
   return totals.lines.total > 0 ? null : "no executable line was measured";
 }

@@ -2,7 +2,7 @@ import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { ruleRowsOf } from "./rules.ts";
 
 /** When the generated runs of a suite first showed each behaviour. */
-export interface Growth {
+export interface CoverageGrowth {
   /** How many generated runs the curve spans. */
   readonly runs: number;
   /** For each behaviour, after how many runs it had appeared, in ascending order. */
@@ -15,7 +15,7 @@ export interface Growth {
 }
 
 /** Null if no generated run showed any behaviour, or if the result does not record first runs. */
-export function growthOf(suite: SuiteResult, shard: CampaignResult["shard"]): Growth | null {
+export function coverageGrowthOf(suite: SuiteResult, shard: CampaignResult["shard"]): CoverageGrowth | null {
   const { firstReached, coverage } = suite;
   if (suite.runs === 0 || firstReached === undefined || coverage.firstRuns === undefined) return null;
   const firstRunsOf = new Map(Object.entries(coverage.firstRuns));

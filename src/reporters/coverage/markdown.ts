@@ -1,7 +1,7 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { printable, shortened } from "../../narration/text.ts";
-import { cell } from "../markdown.ts";
-import { describeRest, type NameList, overviewOf } from "./overview.ts";
+import { printable, truncate } from "../../narration/text.ts";
+import { markdownCell } from "../markdown.ts";
+import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";
 import { fraction, type Measure, percent } from "./share.ts";
 import type { Totals } from "./totals.ts";
 
@@ -16,7 +16,7 @@ export function renderCoverageMarkdown(
   result: CampaignResult,
   { baseline }: { readonly baseline?: CampaignResult | undefined } = {},
 ): string {
-  const overview = overviewOf(result, baseline);
+  const overview = coverageOverview(result, baseline);
   const { measures, suites, totals, components, lists, unused, comparison, unmeasured } = overview;
   const blocks = ["### Coverage"];
   if (measures.length === 0) blocks.push("No suite has situations or rules.");
@@ -30,11 +30,11 @@ export function renderCoverageMarkdown(
   if (components.length > 0) {
     const columns = measures.filter((measure) => measure !== "situations");
     const rows = firstWithin(TABLE_BYTES_MAX, renderRows(components.slice(0, COMPONENTS_MAX), columns));
-    const rest = describeRest(overview, rows.length);
+    const rest = describeOmitted(overview, rows.length);
     blocks.push([renderHead("largest gaps", columns), ...rows, ...(rest === null ? [] : [`| ${rest} |`])].join("\n"));
   }
   if (unused !== null) blocks.push(renderList(unused));
-  if (unmeasured !== null) blocks.push(cell(printable(unmeasured)));
+  if (unmeasured !== null) blocks.push(markdownCell(printable(unmeasured)));
   return `${blocks.join("\n\n")}\n`;
 }
 
@@ -57,7 +57,7 @@ function renderList({ label, names }: NameList): string {
 }
 
 function escapeName(name: string): string {
-  return cell(shortened(printable(name), NAME_LENGTH_MAX));
+  return markdownCell(truncate(printable(name), NAME_LENGTH_MAX));
 }
 
 /** The first texts that fit into some bytes, with two bytes between them. */

@@ -1,7 +1,7 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { listed, shortened } from "../../narration/text.ts";
-import { counted } from "../format.ts";
-import { describeChanges, findSuite, type Gap, gapsOf, isRequired } from "./gaps.ts";
+import { joinNames, truncate } from "../../narration/text.ts";
+import { pluralize } from "../format.ts";
+import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";
 import { hitsOf, type Measure, missedOf } from "./share.ts";
 import {
   allFiles,
@@ -20,7 +20,7 @@ export interface NameList {
 }
 
 /** What the summaries for the terminal and for Markdown show. Texts are not escaped yet. */
-export interface Overview {
+export interface CoverageOverview {
   /** The columns that have any figure. */
   readonly measures: readonly Measure[];
   readonly suites: readonly Totals[];
@@ -38,7 +38,7 @@ export interface Overview {
   readonly unmeasured: string | null;
 }
 
-export function overviewOf(result: CampaignResult, baseline: CampaignResult | undefined): Overview {
+export function coverageOverview(result: CampaignResult, baseline: CampaignResult | undefined): CoverageOverview {
   const unusedLines = hitsOf(result.unusedCode ?? [], "lines").length;
   const total = campaignTotals("total", result, allFiles(result));
   const tested = unusedLines > 0 ? campaignTotals("all suites", result, testedFiles(result)) : total;
@@ -55,7 +55,7 @@ export function overviewOf(result: CampaignResult, baseline: CampaignResult | un
     lists: listsOf(result, gaps).filter(({ names }) => names.length > 0),
     unused:
       unusedLines > 0
-        ? { label: `Unused, ${counted(unusedLines, "line")} at 0 % in the total`, names: unusedNames(result) }
+        ? { label: `Unused, ${pluralize(unusedLines, "line")} at 0 % in the total`, names: unusedNames(result) }
         : null,
     comparison: baseline === undefined ? null : describeChanges(gaps),
     unmeasured: describeUnmeasured(result),
@@ -64,14 +64,14 @@ export function overviewOf(result: CampaignResult, baseline: CampaignResult | un
 
 function describeUnmeasured({ suites }: CampaignResult): string | null {
   if (suites.every(({ code }) => code === undefined)) return "Lines and branches were not measured: add --coverage.";
-  const names = suites.filter(({ code = [] }) => code.length === 0).map(({ suite }) => shortened(suite, 40));
-  return names.length === 0 ? null : `--coverage measured no file of ${listed(names, 3)}.`;
+  const names = suites.filter(({ code = [] }) => code.length === 0).map(({ suite }) => truncate(suite, 40));
+  return names.length === 0 ? null : `--coverage measured no file of ${joinNames(names, 3)}.`;
 }
 
-function listsOf(result: CampaignResult, gaps: readonly Gap[]): readonly NameList[] {
+function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly NameList[] {
   const missed = gaps.filter(({ kind, change }) => kind === "situation" && change !== "resolved");
   const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
-  const namesOf = (some: readonly Gap[]): readonly string[] => [...new Set(some.map(({ name }) => name))];
+  const namesOf = (some: readonly CoverageGap[]): readonly string[] => [...new Set(some.map(({ name }) => name))];
   return [
     { label: "Required situations never reached", names: namesOf(required) },
     { label: "Situations never reached", names: namesOf(missed.filter((gap) => !required.includes(gap))) },
@@ -80,7 +80,7 @@ function listsOf(result: CampaignResult, gaps: readonly Gap[]): readonly NameLis
 }
 
 /** What a table of the first `shown` components leaves out; null if nothing. */
-export function describeRest({ components, completeComponents }: Overview, shown: number): string | null {
+export function describeOmitted({ components, completeComponents }: CoverageOverview, shown: number): string | null {
   const parts = [
     ...(components.length > shown ? [`${components.length - shown} more with gaps`] : []),
     ...(completeComponents > 0 ? [`${completeComponents} fully covered`] : []),

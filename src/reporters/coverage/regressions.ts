@@ -1,8 +1,8 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { printable } from "../../narration/text.ts";
-import { count, counted } from "../format.ts";
-import { findSuite, type Gap } from "./gaps.ts";
-import { isTaken, ruleRowsOf } from "./rules.ts";
+import { formatCount, pluralize } from "../format.ts";
+import { type CoverageGap, findSuite } from "./gaps.ts";
+import { isRuleHit, ruleRowsOf } from "./rules.ts";
 import { hitsOf, percent, shareOf } from "./share.ts";
 
 /** The most that a comparison of unchanged code may risk to report any situation or rule as lost. */
@@ -55,12 +55,12 @@ function sizeOf({ runs, corpus }: SuiteResult): number {
 }
 
 /** The situations that a suite reached, or the rules that it took, whether it lists them or not. */
-function coveredIn(suite: SuiteResult, kind: Gap["kind"]): readonly string[] {
+function coveredIn(suite: SuiteResult, kind: CoverageGap["kind"]): readonly string[] {
   if (kind === "situation") return Object.keys(suite.reached).filter((id) => suite.reached[id]! > 0);
-  return ruleRowsOf(suite).flatMap((row) => (row.kind !== "message" && isTaken(row) ? [row.name] : []));
+  return ruleRowsOf(suite).flatMap((row) => (row.kind !== "message" && isRuleHit(row) ? [row.name] : []));
 }
 
-function lost({ now, before }: Comparison, kind: Gap["kind"]): readonly string[] {
+function lost({ now, before }: Comparison, kind: CoverageGap["kind"]): readonly string[] {
   const covered = new Set(kind === "rule" ? Object.keys(now.coverage.rows) : coveredIn(now, kind));
   return coveredIn(before, kind).filter((name) => !covered.has(name));
 }
@@ -82,8 +82,8 @@ function lostSituations(comparison: Comparison): readonly string[] {
     .filter((id) => isExact || chanceOfLoss(before.reached[id]!, sizeOf(before), now.runs) <= chanceMax)
     .map(
       (id) =>
-        `${now.suite} no longer reaches ${id}: 0 of ${counted(sizeOf(now), "run")}, ` +
-        `against ${count(before.reached[id]!)} of ${count(sizeOf(before))} in the baseline.`,
+        `${now.suite} no longer reaches ${id}: 0 of ${pluralize(sizeOf(now), "run")}, ` +
+        `against ${formatCount(before.reached[id]!)} of ${formatCount(sizeOf(before))} in the baseline.`,
     );
 }
 
@@ -93,13 +93,13 @@ function lostRules(comparison: Comparison): readonly string[] {
   const names = lost(comparison, "rule");
   if (!isExact && firstRuns === undefined && names.length > 0)
     return [
-      `${now.suite} misses ${counted(names.length, "rule")} that the baseline took, and the baseline is too old to ` +
+      `${now.suite} misses ${pluralize(names.length, "rule")} that the baseline took, and the baseline is too old to ` +
         "tell whether by chance: record a new one.",
     ];
   return names
     .filter((name) => isExact || chanceOfRuleLoss(firstRuns?.[name] ?? [], now.runs) <= chanceMax)
     .map(
-      (name) => `${now.suite} no longer takes the rule ${name} in ${counted(sizeOf(now), "run")}; the baseline did.`,
+      (name) => `${now.suite} no longer takes the rule ${name} in ${pluralize(sizeOf(now), "run")}; the baseline did.`,
     );
 }
 

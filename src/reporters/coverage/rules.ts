@@ -18,7 +18,7 @@ export interface RuleRow {
 }
 
 /** The component of all rows that count delivered messages. */
-export const MESSAGES = "messages";
+export const MESSAGES_COMPONENT = "messages";
 
 /** Models whose rules do not begin with the name of their folder. */
 const FOLDER_OF_RULE: ReadonlyMap<string, string> = new Map([
@@ -60,7 +60,7 @@ function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
     .map(([name, counts]): RuleRow => {
       // A message has no slash, except after a space: `apiCall update pods/status`.
       if (!listed.has(name) && !/^[^\s/]+\/\S+$/.test(name))
-        return { name, kind: "message", component: MESSAGES, counts };
+        return { name, kind: "message", component: MESSAGES_COMPONENT, counts };
       const kind = listed.has(name) || isListImplied ? "rule" : "unlisted";
       return { name, kind, component: componentOf(name), counts };
     });
@@ -87,7 +87,7 @@ export function mergeRuleRows(suites: readonly SuiteResult[]): {
   return { columns, rows: rows.sort((a, b) => compareText(a.name, b.name)) };
 }
 
-export function isTaken({ counts }: RuleRow): boolean {
+export function isRuleHit({ counts }: RuleRow): boolean {
   return counts.some((hits) => hits > 0);
 }
 

@@ -1,5 +1,5 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
-import { count } from "../format.ts";
+import { formatCount } from "../format.ts";
 
 /** How many of some items were covered. A total of 0 means that there is nothing to measure. */
 export interface Share {
@@ -51,5 +51,5 @@ export function percent({ covered, total }: Share, decimals = 0): string {
 
 /** `1,204/1,380`. */
 export function fraction({ covered, total }: Share): string {
-  return `${count(covered)}/${count(total)}`;
+  return `${formatCount(covered)}/${formatCount(total)}`;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { CampaignResult } from "../../harness/result.ts";
 import { renderCoverage } from "../coverage.ts";
-import { PLAIN } from "../text.ts";
-import { growthOf } from "./growth.ts";
+import { NO_COLORS } from "../text.ts";
+import { coverageGrowthOf } from "./growth.ts";
 import { renderCoverageMarkdown } from "./markdown.ts";
 import { ruleRowsOf } from "./rules.ts";
 import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "./sample.ts";
@@ -11,7 +11,7 @@ import { renderCoverageSummary } from "./summary.ts";
 import { filesByComponent, suiteTotals } from "./totals.ts";
 
 const summary = (result: CampaignResult, width = 80, baseline?: CampaignResult): string =>
-  renderCoverageSummary(result, { paint: PLAIN, width, baseline });
+  renderCoverageSummary(result, { paint: NO_COLORS, width, baseline });
 
 const raft = sampleSuite({
   reached: { "raft/sometimes/leader-deposed": 12, "raft/sometimes/snapshot-installed": 0 },
@@ -168,6 +168,12 @@ test("growth counts the runs of a shard, and leaves out messages and the corpus"
   const coverage = sampleTable({ "x/a": [1, 1, 0], "x/b": [1, 0, 0], ping: [1, 0, 0] }, { firstRuns });
   const suite = sampleSuite({ runs: 10, firstReached: { s: 5 }, coverage });
   const shard = { index: 1, of: 4 };
-  expect(growthOf(suite, shard)).toEqual({ runs: 10, situations: [2], rules: [1], cells: [1, 3], runsSinceNew: 7 });
-  expect(growthOf(sampleSuite(), shard)).toBeNull();
+  expect(coverageGrowthOf(suite, shard)).toEqual({
+    runs: 10,
+    situations: [2],
+    rules: [1],
+    cells: [1, 3],
+    runsSinceNew: 7,
+  });
+  expect(coverageGrowthOf(sampleSuite(), shard)).toBeNull();
 });

@@ -1,13 +1,13 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { printable, shortened } from "../../narration/text.ts";
-import { wrapped } from "../format.ts";
-import type { Paint } from "../text.ts";
-import { describeRest, type NameList, overviewOf } from "./overview.ts";
+import { printable, truncate } from "../../narration/text.ts";
+import { wrapText } from "../format.ts";
+import type { Colors } from "../text.ts";
+import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";
 import { fraction, type Measure, missedOf, percent, type Share } from "./share.ts";
 import type { Totals } from "./totals.ts";
 
 export interface SummaryOptions {
-  readonly paint: Paint;
+  readonly paint: Colors;
   /** The columns of the terminal. */
   readonly width: number;
   readonly baseline?: CampaignResult | undefined;
@@ -21,12 +21,12 @@ const NAME_WIDTH_MIN = 14;
 
 /** The coverage of a campaign on one screen: by suite, then the gaps. It ends with a line break. */
 export function renderCoverageSummary(result: CampaignResult, { paint, width, baseline }: SummaryOptions): string {
-  const overview = overviewOf(result, baseline);
+  const overview = coverageOverview(result, baseline);
   const { measures, suites, totals, components, lists, unused, comparison, unmeasured } = overview;
   const layout = { paint, width };
   const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
   const shown = Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length);
-  const rest = describeRest(overview, shown);
+  const rest = describeOmitted(overview, shown);
   const ofComponents = measures.filter((measure) => measure !== "situations");
   const notes = [
     ...(measures.length === 0 ? ["Coverage: no suite has situations or rules."] : []),
@@ -42,7 +42,7 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
     ],
     [
       ...(unused === null ? [] : renderList(unused, width, 1)),
-      ...notes.map((note) => paint.faint(wrapped(note, width, ""))),
+      ...notes.map((note) => paint.faint(wrapText(note, width, ""))),
     ],
   ];
   return `${blocks
@@ -77,7 +77,7 @@ function renderTable(
     const cells = columns.map((column, i) =>
       line === 0 ? column[0]! : painterOf(rows[line - 1]![measures[i]!], paint)(column[line]!),
     );
-    return shortened(name, nameWidth).padEnd(nameWidth) + cells.join("");
+    return truncate(name, nameWidth).padEnd(nameWidth) + cells.join("");
   });
 }
 
@@ -85,7 +85,7 @@ function formatShare(share: Share, hasFraction: boolean): string {
   return hasFraction && share.total > 0 ? `${fraction(share)} ${percent(share).padStart(5)}` : percent(share);
 }
 
-function painterOf(share: Share, paint: Paint): (text: string) => string {
+function painterOf(share: Share, paint: Colors): (text: string) => string {
   if (share.total === 0) return paint.faint;
   if (missedOf(share) === 0) return paint.good;
   if (share.covered < share.total * 0.5) return paint.bad;
@@ -95,10 +95,10 @@ function painterOf(share: Share, paint: Paint): (text: string) => string {
 /** The label with as many names as fit into some lines, and the number of the others. */
 function renderList({ label, names }: NameList, width: number, linesMax: number): readonly string[] {
   const linesWith = (shown: number): readonly string[] => {
-    const some = names.slice(0, shown).map((name) => shortened(printable(name), width - 4));
+    const some = names.slice(0, shown).map((name) => truncate(printable(name), width - 4));
     const more = shown < names.length ? ` and ${names.length - shown} more` : "";
     const text = `${label}: ${some.join(", ")}${more}`;
-    return text.length <= width ? [text] : wrapped(text, width, "  ").trimStart().split("\n");
+    return text.length <= width ? [text] : wrapText(text, width, "  ").trimStart().split("\n");
   };
   let shown = Math.min(names.length, 40);
   while (shown > 1 && linesWith(shown).length > linesMax) shown--;

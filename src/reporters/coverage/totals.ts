@@ -1,6 +1,6 @@
 import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
-import { compareText, groupBy, isTaken, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
+import { compareText, groupBy, isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
 import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";
 
 /** The coverage of a suite, a component or a whole campaign. */
@@ -13,7 +13,7 @@ const PROJECT_FILES_MAX = 12;
 
 /** The share of the listed rules among some rows that were taken. */
 export function ruleShare(rows: readonly RuleRow[]): Share {
-  return shareOf(rows.filter(({ kind }) => kind === "rule").map((row) => Number(isTaken(row))));
+  return shareOf(rows.filter(({ kind }) => kind === "rule").map((row) => Number(isRuleHit(row))));
 }
 
 export function suiteTotals(suite: SuiteResult): Totals {

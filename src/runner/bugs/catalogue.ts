@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { shownPath } from "../../cluster/manifests/files.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
 import { applyEdits, type Bug, BugSchema, type Edit, EditError, type Patch } from "../../harness/bugs.ts";
-import { check } from "../../harness/schema.ts";
+import { validate } from "../../harness/schema.ts";
 import { filesIn } from "../../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
 import { libraryRoots } from "../../loader/project.ts";
@@ -24,7 +24,7 @@ export function loadCatalogue(): readonly CataloguedBug[] {
   const byId = new Map<string, CataloguedBug>();
   for (const root of libraryRoots())
     for (const file of filesIn(join(root, "scenarios", "bugs"), /\.ya?ml$/)) {
-      const entry = loadBug(root, shownPath(file));
+      const entry = loadBug(root, displayPath(file));
       if (!byId.has(entry.bug.id)) byId.set(entry.bug.id, entry);
     }
   return [...byId.values()].sort((a, b) => a.bug.id.localeCompare(b.bug.id, "en", { numeric: true }));
@@ -50,7 +50,7 @@ export function bugNamed(catalogue: readonly CataloguedBug[], id: string): Catal
 /** Reads the file of one bug. Throws UsageError that names file, line and field of each flaw. */
 export function loadBug(root: string, file: string): CataloguedBug {
   const document: SourceDocument = readDocument(file);
-  const checked = check(BugSchema, document.value);
+  const checked = validate(BugSchema, document.value);
   if (checked.kind === "flawed") document.reject(checked.flaws);
   const bug = checked.value;
   const name = (file.split(/[/\\]/).at(-1) ?? "").replace(/\.ya?ml$/, "");

@@ -1,17 +1,17 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { shownPath } from "../../cluster/manifests/files.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
 import { type Finding, FindingSchema } from "../../harness/known-findings.ts";
 import type { KnownFindingRow } from "../../harness/result.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { check } from "../../harness/schema.ts";
+import { validate } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { filesAt, filesIn } from "../../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
 import { libraryRoots } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { didYouMean } from "../../narration/nearest.ts";
-import { replayCommand } from "../failure-files.ts";
+import { fileReplayCommand } from "../failure-files.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { patchOf } from "./catalogue.ts";
 
@@ -48,7 +48,7 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
 
 /** @param isNamed whether the user named the file, and so wants it to apply to this run */
 function findingsIn(file: string, suites: readonly AnySuite[], isNamed: boolean): readonly KnownFinding[] {
-  const document = readDocument(shownPath(file));
+  const document = readDocument(displayPath(file));
   const { value } = document;
   if (Array.isArray(value)) return value.flatMap((_, i) => findingIn(document, [i], suites, isNamed));
   return findingIn(document, [], suites, isNamed);
@@ -61,7 +61,7 @@ function findingIn(
   isNamed: boolean,
 ): readonly KnownFinding[] {
   const value = under.reduce<unknown>((at, i) => (at as readonly unknown[])[i], document.value);
-  const checked = check(FindingSchema, value);
+  const checked = validate(FindingSchema, value);
   if (checked.kind === "flawed") return document.reject(checked.flaws, under);
   const finding = checked.value;
   const loaded = suites.filter(({ name }) => finding.suites.includes(name));
@@ -87,12 +87,12 @@ function findingIn(
 }
 
 /** The findings without the parts that workers do not need. */
-export function forWorkers(findings: readonly KnownFinding[]): readonly PatchedFinding[] {
+export function findingsForWorkers(findings: readonly KnownFinding[]): readonly PatchedFinding[] {
   return findings.map(({ id, suites, properties, patch }) => ({ id, suites, properties, patch }));
 }
 
 /** How often the runs of a suite have shown a finding. */
-export interface Sightings {
+export interface FindingCounts {
   readonly properties: readonly string[];
   readonly runs: number;
   readonly files: number;
@@ -101,11 +101,15 @@ export interface Sightings {
 }
 
 /** The row of a result for a finding that runs have shown. */
-export function findingRow({ finding }: KnownFinding, seen: Sightings, modules: readonly string[]): KnownFindingRow {
+export function findingRow(
+  { finding }: KnownFinding,
+  seen: FindingCounts,
+  modules: readonly string[],
+): KnownFindingRow {
   const { id, title, reference, affects } = finding;
   const scenario = scenarioOf(finding);
   const shown = scenario ?? seen.example;
-  const replay = shown === null ? null : replayCommand(shown, modules);
+  const replay = shown === null ? null : fileReplayCommand(shown, modules);
   return { id, title, reference, affects, ...seen, scenario, replay };
 }
 
@@ -122,5 +126,5 @@ export function propertiesBroken(findings: readonly KnownFinding[]): readonly st
 function scenarioOf({ scenario }: Finding): string | null {
   const files = scenario === undefined ? [] : libraryRoots().map((root) => join(root, scenario));
   const file = files.find((candidate) => existsSync(candidate));
-  return file === undefined ? null : shownPath(file);
+  return file === undefined ? null : displayPath(file);
 }

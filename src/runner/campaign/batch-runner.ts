@@ -1,10 +1,10 @@
 import { performance } from "node:perf_hooks";
-import { type BatchResult, type CampaignPlan, joinBatches, noSums } from "../../harness/campaign.ts";
+import { type BatchResult, type CampaignPlan, emptyTotals, joinBatches } from "../../harness/campaign.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
-import { type Pool, WorkerDeath } from "../workers/pool.ts";
+import { WorkerDeath, type WorkerPool } from "../workers/pool.ts";
 
 /** Who makes the runs of a campaign. */
-export interface Crew {
+export interface BatchRunner {
   /** How many batches it makes at once. It may grow during a campaign. */
   readonly places: number;
   /** The number of runs in each batch; null: as many as take a moment. */
@@ -14,7 +14,7 @@ export interface Crew {
 }
 
 /** How runs are made and checked. */
-export interface Making {
+export interface BatchOptions {
   /** Stop at the first violation. Only the runs up to the lowest one with a violation then count. */
   readonly bail: boolean;
   readonly selfCheck: boolean;
@@ -27,13 +27,13 @@ export interface Making {
 }
 
 /** Makes runs in the worker threads of this process. */
-export class PoolCrew implements Crew {
+export class LocalBatchRunner implements BatchRunner {
   readonly batchRuns = null;
-  readonly #pool: Pool;
+  readonly #pool: WorkerPool;
   readonly #plan: CampaignPlan;
-  readonly #making: Making;
+  readonly #making: BatchOptions;
 
-  constructor(pool: Pool, plan: CampaignPlan, making: Making) {
+  constructor(pool: WorkerPool, plan: CampaignPlan, making: BatchOptions) {
     this.#pool = pool;
     this.#plan = plan;
     this.#making = making;
@@ -50,7 +50,7 @@ export class PoolCrew implements Crew {
     if (!("killer" in made)) return made;
     if (giveUp.aborted) return null;
     const at = Math.max(0, runs.indexOf(made.killer));
-    const fault = faultOf(runs[at]!, `the worker died: ${made.message}`);
+    const fault = internalErrorResult(runs[at]!, `the worker died: ${made.message}`);
     const before = await this.make(runs.slice(0, at), giveUp);
     if (before === null || (this.#making.bail && before.violations.length > 0)) return before;
     const after = await this.make(runs.slice(at + 1), giveUp);
@@ -102,9 +102,9 @@ export class PoolCrew implements Crew {
   }
 }
 
-const NOTHING: BatchResult = { hashes: [], sums: noSums(), violations: [], known: [], unknown: [], faults: [] };
+const NOTHING: BatchResult = { hashes: [], sums: emptyTotals(), violations: [], known: [], unknown: [], faults: [] };
 
 /** The result of a run that could not be made. */
-export function faultOf(run: number, message: string): BatchResult {
+export function internalErrorResult(run: number, message: string): BatchResult {
   return { ...NOTHING, faults: [{ run, message }] };
 }

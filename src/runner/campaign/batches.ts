@@ -1,30 +1,30 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
-import { type BatchResult, type CampaignPlan, runCount, runsOf, Tally } from "../../harness/campaign.ts";
+import { BatchCollector, type BatchResult, type CampaignPlan, runCount, runNumbersOf } from "../../harness/campaign.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
-import type { Pool } from "../workers/pool.ts";
-import { type Crew, type Making, PoolCrew } from "./batch-runner.ts";
+import type { WorkerPool } from "../workers/pool.ts";
+import { type BatchOptions, type BatchRunner, LocalBatchRunner } from "./batch-runner.ts";
 
 /** Why a campaign made fewer runs than planned. */
 export type StopReason = "interrupt" | "time" | "bail";
 
 /** Options that stop a campaign or check its runs, but never change what a run does. */
-export interface CampaignOptions extends Making {
+export interface CampaignOptions extends BatchOptions {
   /** After this time, no further runs start. */
   readonly secondsMax: number;
   /** Aborted by an interrupt. */
   readonly signal: AbortSignal;
   /** Called for each batch when it is done. */
-  readonly onBatch?: (batch: BatchResult, tally: Tally) => void;
+  readonly onBatch?: (batch: BatchResult, tally: BatchCollector) => void;
 }
 
 export interface CampaignOutcome {
-  readonly tally: Tally;
+  readonly tally: BatchCollector;
   readonly stoppedBy: StopReason | null;
 }
 
 /** Where the work of a command is done. */
-export interface Work {
+export interface CampaignBackend {
   /** Makes the runs of a plan. */
   campaign(plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome>;
   /** Shrinks a violation, and computes what its failure file needs. */
@@ -32,9 +32,9 @@ export interface Work {
 }
 
 /** Work on the threads of this process. */
-export function workOf(pool: Pool): Work {
+export function localBackend(pool: WorkerPool): CampaignBackend {
   return {
-    campaign: (plan, options) => runCampaign(new PoolCrew(pool, plan, options), plan, options),
+    campaign: (plan, options) => runCampaign(new LocalBatchRunner(pool, plan, options), plan, options),
     finish: (task) => pool.run("finish", task),
   };
 }
@@ -49,17 +49,17 @@ const BATCH_RUNS_MAX = 500;
 const GRACE_SECONDS = 3;
 
 /** Has a crew make the runs of a plan. */
-export function runCampaign(crew: Crew, plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome> {
+export function runCampaign(crew: BatchRunner, plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome> {
   return new Campaign(crew, plan, options).execute();
 }
 
 class Campaign {
-  readonly #crew: Crew;
+  readonly #crew: BatchRunner;
   readonly #plan: CampaignPlan;
   readonly #options: CampaignOptions;
   readonly #count: number;
   readonly #started = performance.now();
-  #tally = new Tally({ causesOnly: true });
+  #tally = new BatchCollector({ causesOnly: true });
   /** Kept only with `bail`, which may have to remove the runs after a violation. */
   readonly #batches: BatchResult[] = [];
   /** How many batches are under way. */
@@ -68,7 +68,7 @@ class Campaign {
   #batchRuns = 1;
   #stoppedBy: StopReason | null = null;
 
-  constructor(crew: Crew, plan: CampaignPlan, options: CampaignOptions) {
+  constructor(crew: BatchRunner, plan: CampaignPlan, options: CampaignOptions) {
     this.#crew = crew;
     this.#lanes = crew.places;
     this.#plan = plan;
@@ -124,7 +124,7 @@ class Campaign {
     const { batchRuns, places } = this.#crew;
     const first = this.#next;
     this.#next += Math.min(left, batchRuns ?? Math.min(this.#batchRuns, Math.ceil(left / (2 * places))));
-    return runsOf(this.#plan, first, this.#next - first);
+    return runNumbersOf(this.#plan, first, this.#next - first);
   }
 
   #receive(batch: BatchResult): void {
@@ -139,7 +139,7 @@ class Campaign {
   /** Only the runs up to the first violation count, so that the result does not depend on the number of workers. */
   #forgetLaterRuns(): void {
     const first = this.#tally.violations[0]!.run;
-    this.#tally = new Tally({ causesOnly: true });
+    this.#tally = new BatchCollector({ causesOnly: true });
     for (const batch of this.#batches) if (lowestRun(batch) <= first) this.#tally.add(batch);
   }
 }

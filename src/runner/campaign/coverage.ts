@@ -5,10 +5,10 @@ import type { AnySuite } from "../../harness/suite.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { fillLayout, toCoverage } from "../coverage/hits.ts";
 import { layoutOf } from "../coverage/instrument.ts";
-import { listModels, Selection } from "../coverage/selection.ts";
-import { readSettings } from "../coverage/settings.ts";
+import { FileSelection, listModels } from "../coverage/selection.ts";
+import { readCoverageSettings } from "../coverage/settings.ts";
 import { hashSource, locateSource, type SourceFile } from "../coverage/sources.ts";
-import type { Pool } from "../workers/pool.ts";
+import type { WorkerPool } from "../workers/pool.ts";
 
 export { writeCoverageFiles } from "../coverage/formats.ts";
 export { readSource } from "../coverage/sources.ts";
@@ -23,7 +23,7 @@ export { readSource } from "../coverage/sources.ts";
  * @throws SourceMismatchError when a file was edited during the runs, and workers have loaded both versions
  */
 export function collectCoverage(
-  pool: Pool,
+  pool: WorkerPool,
   suite: AnySuite,
   modules: readonly string[],
 ): Promise<readonly FileCoverage[]> {
@@ -31,7 +31,7 @@ export function collectCoverage(
 }
 
 /** Forgets what has run since the last call of {@link collectCoverage}. */
-export function discardCoverage(pool: Pool): void {
+export function discardCoverage(pool: WorkerPool): void {
   pool.takeHits();
 }
 
@@ -66,7 +66,7 @@ async function listForeignFiles(
 
 function selectProjectFiles(
   paths: readonly string[],
-  selection = new Selection(readSettings()),
+  selection = new FileSelection(readCoverageSettings()),
 ): readonly SourceFile[] {
   return [...new Set(paths)]
     .flatMap((path) => selection.select(path) ?? [])
@@ -89,7 +89,7 @@ export async function unusedCode(
   for (const suite of suites) if ((await findModule(suite, modules)) !== null) own.push(suite);
   const files = own.length < suites.length ? [...listModels()] : [];
   if (own.length > 0) {
-    const selection = new Selection(readSettings());
+    const selection = new FileSelection(readCoverageSettings());
     files.push(...selectProjectFiles([...own.flatMap(listProgramFilesIfAny), ...selection.listAll()], selection));
   }
   return mergeCodeCoverage([uncovered(files, measured)]);

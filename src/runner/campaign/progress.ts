@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import { printable, shortened } from "../../narration/text.ts";
-import { count, counted, duration, short } from "../../reporters/format.ts";
+import { printable, truncate } from "../../narration/text.ts";
+import { formatCount, formatSeconds, pluralize, shortNumber } from "../../reporters/format.ts";
 
 /** The progress of a campaign. */
 export interface ProgressState {
@@ -57,7 +57,7 @@ export class Progress {
   /** Prints a line that stays on the screen. It may quote users' text. */
   say(text: string): void {
     this.clear();
-    this.#stream.write(`${shortened(printable(text), LINE_LENGTH_MAX)}\n`);
+    this.#stream.write(`${truncate(printable(text), LINE_LENGTH_MAX)}\n`);
   }
 
   /** Removes the redrawn line. */
@@ -76,15 +76,15 @@ export class Progress {
 
 function describe(state: ProgressState, seconds: number, secondsMax: number): string {
   const { done, total, events, virtualSeconds, violations, faults } = state;
-  const perSecond = (number: number) => short(number / Math.max(seconds, 0.001));
+  const perSecond = (number: number) => shortNumber(number / Math.max(seconds, 0.001));
   const unmade = total === null ? Number.POSITIVE_INFINITY : (seconds / Math.max(done, 1)) * (total - done);
   const left = Math.min(unmade, Math.max(0, secondsMax - seconds));
   // The most important figures come first, because a narrow terminal cuts off the end.
   const standing = [
-    total === null ? counted(done, "run") : `${count(done)}/${count(total)} runs`,
-    counted(violations, "violation"),
-    ...(faults > 0 ? [counted(faults, "internal error")] : []),
-    ...(Number.isFinite(left) ? [`${duration(left)} left`] : []),
+    total === null ? pluralize(done, "run") : `${formatCount(done)}/${formatCount(total)} runs`,
+    pluralize(violations, "violation"),
+    ...(faults > 0 ? [pluralize(faults, "internal error")] : []),
+    ...(Number.isFinite(left) ? [`${formatSeconds(left)} left`] : []),
   ];
   const speed = [
     `${perSecond(done)} runs/s`,

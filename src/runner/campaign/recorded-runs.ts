@@ -1,6 +1,6 @@
 /** The file of `bugs --record` and `bugs --recorded`: for each seeded bug, the number of a run that found it. */
 import * as Schema from "effect/Schema";
-import { check, whole } from "../../harness/schema.ts";
+import { integer, validate } from "../../harness/schema.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
 import { RUNS_UNBOUNDED } from "./batches.ts";
 
@@ -17,13 +17,13 @@ const RecordedRunsSchema = Schema.Struct({
   format: Schema.Literal(1),
   seed: Schema.Int,
   profile: Schema.String,
-  runs: Schema.Record(Schema.String, whole(0, RUNS_UNBOUNDED - 1)),
+  runs: Schema.Record(Schema.String, integer(0, RUNS_UNBOUNDED - 1)),
 });
 
 /** Throws UsageError when the file is invalid, or was recorded with another seed or profile. */
 export function readRecordedRuns(file: string, search: Search): RecordedRuns {
   const document: SourceDocument = readDocument(file);
-  const checked = check(RecordedRunsSchema, document.value);
+  const checked = validate(RecordedRunsSchema, document.value);
   if (checked.kind === "flawed") document.reject(checked.flaws);
   for (const field of ["seed", "profile"] as const) {
     const [recorded, asked] = [checked.value[field], search[field]].map((value) => JSON.stringify(value));

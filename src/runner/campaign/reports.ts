@@ -1,10 +1,10 @@
 /** The reports of a campaign, which `run` and `report` make in the same way. */
 import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
-import { reasonOf, shownPath } from "../../cluster/manifests/files.ts";
+import { describeFsError, displayPath } from "../../cluster/manifests/files.ts";
 import { type CampaignResult, CampaignResultSchema } from "../../harness/result.ts";
-import { check } from "../../harness/schema.ts";
-import { decide } from "../../harness/verdict.ts";
+import { validate } from "../../harness/schema.ts";
+import { decideVerdict } from "../../harness/verdict.ts";
 import { readDocument } from "../../loader/document.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { coverageFailures, parseThresholds, type Thresholds } from "../../reporters/coverage/gate.ts";
@@ -16,7 +16,7 @@ import * as text from "../../reporters/text.ts";
 import { renderCampaignPage } from "../../web/campaign/index.ts";
 import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
-import type { Output } from "../failure-files.ts";
+import type { OutputFiles } from "../failure-files.ts";
 
 /** The options that `run` and `report` share. */
 export interface ReportingOptions {
@@ -29,7 +29,7 @@ export interface ReportingOptions {
 /** Reads a result that `run` has written. Throws UsageError that names file, line and field of each mistake. */
 export function readResult(path: string): CampaignResult {
   const document = readDocument(path);
-  const checked = check(CampaignResultSchema, document.value);
+  const checked = validate(CampaignResultSchema, document.value);
   return checked.kind === "flawed" ? document.reject(checked.flaws) : checked.value;
 }
 
@@ -58,25 +58,25 @@ export class CampaignReports {
 
   /** The result with its final verdict. */
   judge(result: CampaignResult): CampaignResult {
-    const decided = decide(result);
+    const decided = decideVerdict(result);
     if (!this.hasGate) return decided;
     const gate = { thresholds: this.#thresholds, baseline: this.#baseline };
-    return decide({ ...decided, coverageFailures: coverageFailures(decided, gate) });
+    return decideVerdict({ ...decided, coverageFailures: coverageFailures(decided, gate) });
   }
 
   /** @param shown the part of the result whose coverage is shown; null for none */
-  text(result: CampaignResult, shown: CampaignResult | null, paint: text.Paint, page?: string): string {
+  text(result: CampaignResult, shown: CampaignResult | null, paint: text.Colors, page?: string): string {
     const width = process.stdout.columns || undefined;
     const layout = { paint, width: Math.min(width ?? 100, 100), baseline: this.#baseline };
     const coverage = shown === null ? undefined : renderCoverageSummary(shown, layout);
-    return text.render(result, paint, { verbose: this.#options.verbose, width, coverage, page });
+    return text.renderText(result, paint, { verbose: this.#options.verbose, width, coverage, page });
   }
 
   file(format: FileFormat, result: CampaignResult): string {
     if (format !== "markdown") return REPORTERS.find(({ name }) => name === format)!.render(result);
-    const isShown = this.hasGate || hasCode(result);
+    const isShown = this.hasGate || hasCodeCoverage(result);
     const coverage = isShown ? renderCoverageMarkdown(result, { baseline: this.#baseline }) : undefined;
-    return markdown.render(result, { coverage });
+    return markdown.renderMarkdown(result, { coverage });
   }
 
   /** @param file where the page goes; its links start there */
@@ -90,20 +90,20 @@ export class CampaignReports {
    *
    * @returns the path of the page; undefined if it could not be written
    */
-  writeArtifacts(result: CampaignResult, output: Output): string | undefined {
+  writeArtifacts(result: CampaignResult, output: OutputFiles): string | undefined {
     const { reports } = this.#options;
-    if (hasCode(result)) {
+    if (hasCodeCoverage(result)) {
       const files = [...result.suites.flatMap(({ code = [] }) => code), ...(result.unusedCode ?? [])];
       const directory = join(reports, "coverage");
       output.attempt(directory, () => writeCoverageFiles(files, directory));
     }
     const page = join(reports, "campaign.html");
-    return output.write(page, this.page(result, page)) ? shownPath(page) : undefined;
+    return output.write(page, this.page(result, page)) ? displayPath(page) : undefined;
   }
 }
 
 /** Whether a campaign has measured lines and branches. */
-export function hasCode({ suites }: CampaignResult): boolean {
+export function hasCodeCoverage({ suites }: CampaignResult): boolean {
   return suites.some(({ code }) => code !== undefined);
 }
 
@@ -111,6 +111,6 @@ function thresholdsIn(option: string): Thresholds {
   try {
     return parseThresholds(option);
   } catch (error) {
-    throw new UsageError(`--min-coverage: ${reasonOf(error)}`);
+    throw new UsageError(`--min-coverage: ${describeFsError(error)}`);
   }
 }

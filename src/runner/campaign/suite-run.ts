@@ -1,8 +1,15 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { shownPath } from "../../cluster/manifests/files.ts";
-import { addRun, type CampaignPlan, type FoundViolation, noSums, runCount, Tally } from "../../harness/campaign.ts";
-import { seedOf } from "../../harness/fast-check.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import {
+  addRun,
+  BatchCollector,
+  type CampaignPlan,
+  emptyTotals,
+  type FoundViolation,
+  runCount,
+} from "../../harness/campaign.ts";
+import { runSeedOf } from "../../harness/fast-check.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "../../harness/result.ts";
 import type { RunResult } from "../../harness/run.ts";
 import type { AnySuite } from "../../harness/suite.ts";
@@ -11,18 +18,18 @@ import { suiteVerdictOf } from "../../harness/verdict.ts";
 import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "../../loader/corpus.ts";
 import { unlessAborted } from "../abort.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
-import { type Found, failureOf, type Output, replayCommand } from "../failure-files.ts";
+import { type FoundRun, failureOf, fileReplayCommand, type OutputFiles } from "../failure-files.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
-import type { Pool } from "../workers/pool.ts";
-import { RUNS_UNBOUNDED, type StopReason, type Work } from "./batches.ts";
+import type { WorkerPool } from "../workers/pool.ts";
+import { type CampaignBackend, RUNS_UNBOUNDED, type StopReason } from "./batches.ts";
 import type { Progress } from "./progress.ts";
-import { Violations } from "./violations.ts";
+import { ViolationCollector } from "./violations.ts";
 
 /** Everything that the runs of all suites share. */
-export interface RunSetting {
-  readonly pool: Pool;
-  readonly work: Work;
-  readonly output: Output;
+export interface RunContext {
+  readonly pool: WorkerPool;
+  readonly work: CampaignBackend;
+  readonly output: OutputFiles;
   readonly progress: Progress;
   readonly signal: AbortSignal;
   /** The directory for results. */
@@ -67,7 +74,7 @@ export interface SuiteOutcome {
 
 /** Runs the corpus of a suite, then its generated scenarios, and then shrinks the violations. */
 export function runSuite(
-  setting: RunSetting,
+  setting: RunContext,
   suite: AnySuite,
   plan: CampaignPlan,
   corpus: readonly CorpusEntry[],
@@ -77,23 +84,23 @@ export function runSuite(
 }
 
 class SuiteRun {
-  readonly #setting: RunSetting;
+  readonly #setting: RunContext;
   readonly #suite: AnySuite;
   readonly #plan: CampaignPlan;
   readonly #corpus: readonly CorpusEntry[];
-  readonly #sums = noSums();
-  readonly #violations: Violations;
+  readonly #sums = emptyTotals();
+  readonly #violations: ViolationCollector;
   readonly #commands: ReplayCommands;
   readonly #unknown: SuiteResult["unknown"][number][] = [];
   readonly #faults: FaultRow[] = [];
   readonly #mended: string[] = [];
   /** Known findings that corpus files have shown, by id: in how many files, and which properties these violate. */
   readonly #knownFiles = new Map<string, { readonly files: number; readonly properties: readonly string[] }>();
-  #tally = new Tally();
+  #tally = new BatchCollector();
   #stoppedBy: StopReason | null = null;
 
   constructor(
-    setting: RunSetting,
+    setting: RunContext,
     suite: AnySuite,
     plan: CampaignPlan,
     corpus: readonly CorpusEntry[],
@@ -104,7 +111,7 @@ class SuiteRun {
     this.#plan = plan;
     this.#corpus = corpus;
     this.#commands = new ReplayCommands(suite, { ...setting.replay, modules: setting.modules });
-    this.#violations = new Violations(setting, suite.name, this.#commands);
+    this.#violations = new ViolationCollector(setting, suite.name, this.#commands);
     for (const file of unreadable) this.#unknown.push({ run: null, reason: `${file}: cannot be read` });
   }
 
@@ -121,7 +128,7 @@ class SuiteRun {
     const rows = await this.#violations.finish(this.#tally.causes(), (found) => this.#foundBy(found));
     const needsPages = this.#setting.html && rows.length > 0;
     const violations = needsPages
-      ? await (await import("./pages.ts")).withPages(rows, this.#suite, this.#setting)
+      ? await (await import("./pages.ts")).writeFailurePages(rows, this.#suite, this.#setting)
       : rows;
     const result = { ...(await this.#result(violations, seconds)), ...(code !== undefined && { code }) };
     return { result, faults: this.#faults, stoppedBy: this.#stoppedBy };
@@ -243,10 +250,10 @@ class SuiteRun {
   }
 
   #seedOf(run: number): number {
-    return seedOf(this.#plan.seed, run) >>> 0;
+    return runSeedOf(this.#plan.seed, run) >>> 0;
   }
 
-  #foundBy(found: FoundViolation): Found {
+  #foundBy(found: FoundViolation): FoundRun {
     const origin = { seed: this.#plan.seed, profile: this.#plan.profile.name, run: found.run };
     return { suite: this.#suite.name, bug: null, origin, modules: this.#setting.modules, ...found };
   }
@@ -293,7 +300,7 @@ class SuiteRun {
   #saveExample({ id }: KnownFinding, found: FoundViolation): string | null {
     const { reports, output, modules } = this.#setting;
     const file = join(reports, "findings", `${this.#suite.name}-${id}.json`);
-    const failure = failureOf(this.#foundBy(found), null, replayCommand(file, modules));
-    return output.writeFailure(file, failure) ? shownPath(file) : null;
+    const failure = failureOf(this.#foundBy(found), null, fileReplayCommand(file, modules));
+    return output.writeFailure(file, failure) ? displayPath(file) : null;
   }
 }

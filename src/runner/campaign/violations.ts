@@ -1,20 +1,20 @@
 import { join } from "node:path";
-import { shownPath } from "../../cluster/manifests/files.ts";
-import { CAUSES_MAX, type Cause, type FoundViolation } from "../../harness/campaign.ts";
-import { causeOf } from "../../harness/cause.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import { CAUSES_MAX, type FoundViolation, type ViolationGroup } from "../../harness/campaign.ts";
+import { causeKeyOf } from "../../harness/cause.ts";
 import type { ViolationRow } from "../../harness/result.ts";
 import type { RunResult, Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { type CorpusEntry, type Mismatch, scenarioOfEntry } from "../../loader/corpus.ts";
 import { unlessAborted } from "../abort.ts";
-import { type Found, failureFileName, failureOf, replayCommand } from "../failure-files.ts";
+import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { STORY_FORMAT, storyLines } from "../replay/report.ts";
-import type { RunSetting } from "./suite-run.ts";
+import type { RunContext } from "./suite-run.ts";
 
 /** A scenario file with a violation that will be shrunk. */
 interface FailingFile {
-  readonly found: Found;
+  readonly found: FoundRun;
   readonly mismatch: Mismatch;
   readonly cause: string;
   /** The command that replays the file itself. */
@@ -32,8 +32,8 @@ interface Finished {
 }
 
 /** Collects the violations of a suite: one row of the result and one failure file for each cause. */
-export class Violations {
-  readonly #setting: RunSetting;
+export class ViolationCollector {
+  readonly #setting: RunContext;
   readonly #suite: string;
   readonly #commands: ReplayCommands | undefined;
   /** The lowest run of each cause so far, and its failure file. */
@@ -51,7 +51,7 @@ export class Violations {
   readonly #unshrunk: FailingFile[] = [];
 
   /** @param commands without it, rows name the failure file in their command */
-  constructor(setting: RunSetting, suite: string, commands?: ReplayCommands) {
+  constructor(setting: RunContext, suite: string, commands?: ReplayCommands) {
     this.#setting = setting;
     this.#suite = suite;
     this.#commands = commands;
@@ -66,7 +66,7 @@ export class Violations {
   addFile(entry: CorpusEntry, mismatch: Mismatch, { verdict, hash, events }: RunResult): void {
     const scenario = scenarioOfEntry(entry);
     const violation = verdict.kind === "violated" ? verdict.violation : null;
-    const cause = causeOf(violation ?? mismatch);
+    const cause = causeKeyOf(violation ?? mismatch);
     const same = [...this.#ofFiles, ...this.#unshrunk].find((other) => other.cause === cause);
     if (same !== undefined && "row" in same) same.row = { ...same.row, occurrences: same.row.occurrences + 1 };
     else if (same !== undefined) same.occurrences++;
@@ -90,8 +90,8 @@ export class Violations {
         traceHash: hash,
         eventsBefore: original?.events ?? events,
         eventsAfter: events,
-        actionsBefore: actionsOf(original?.scenario ?? scenario),
-        actionsAfter: actionsOf(scenario),
+        actionsBefore: countActions(original?.scenario ?? scenario),
+        actionsAfter: countActions(scenario),
         shrinkExecutions: 0,
         shrinkSeconds: 0,
         replay: this.#commandFor(entry, hash, false),
@@ -101,14 +101,14 @@ export class Violations {
   }
 
   #commandFor(entry: CorpusEntry, hash: string, shrink: boolean): string {
-    return this.#commands?.forEntry(entry, hash, shrink) ?? replayCommand(entry.file, this.#setting.modules);
+    return this.#commands?.forEntry(entry, hash, shrink) ?? fileReplayCommand(entry.file, this.#setting.modules);
   }
 
   /** Saves a generated run at once, if it is the lowest with its cause so far. */
-  saveEarly(found: Found, run: number): void {
+  saveEarly(found: FoundRun, run: number): void {
     const { output, progress, modules } = this.#setting;
     const { property, explanation } = found.violation;
-    const cause = causeOf(found.violation);
+    const cause = causeKeyOf(found.violation);
     const before = this.#early.get(cause);
     if (before !== undefined && before.run < run) return;
     const causes = [...this.#early.values()].filter((other) => other.property === property);
@@ -117,7 +117,7 @@ export class Violations {
     if (before === undefined) progress.say(`✗ ${property}, run ${run}: ${explanation}`);
     else output.remove(before.file);
     this.#early.set(cause, { property, run, file });
-    output.writeFailure(file, failureOf(found, null, replayCommand(file, modules)));
+    output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, modules)));
   }
 
   /**
@@ -125,7 +125,10 @@ export class Violations {
    *
    * @param foundBy adds the origin to a violation of a generated run
    */
-  async finish(causes: readonly Cause[], foundBy: (found: FoundViolation) => Found): Promise<readonly ViolationRow[]> {
+  async finish(
+    causes: readonly ViolationGroup[],
+    foundBy: (found: FoundViolation) => FoundRun,
+  ): Promise<readonly ViolationRow[]> {
     const { shrink, progress, output } = this.#setting;
     const number = causes.length + this.#unshrunk.length;
     if (number > 0 && shrink)
@@ -135,7 +138,7 @@ export class Violations {
       return { cause, ...rest, row: { ...row, ...(mismatch.property !== row.property && mismatch), replay } };
     });
     const ofRuns = causes.map(async ({ first, occurrences }) => {
-      return { cause: causeOf(first.violation), ...(await this.#finish(foundBy(first), first.run, occurrences)) };
+      return { cause: causeKeyOf(first.violation), ...(await this.#finish(foundBy(first), first.run, occurrences)) };
     });
     const finished: Finished[] = [];
     for (const one of [...this.#ofFiles, ...(await Promise.all([...ofRuns, ...ofFiles]))]) {
@@ -168,7 +171,7 @@ export class Violations {
     return story.length === 0 ? {} : { story };
   }
 
-  async #finish(found: Found, run: number | null, occurrences: number): Promise<Omit<Finished, "cause">> {
+  async #finish(found: FoundRun, run: number | null, occurrences: number): Promise<Omit<Finished, "cause">> {
     const { work, signal, shrink, output, modules, progress } = this.#setting;
     const task = { suite: this.#suite, scenario: found.scenario, shrink };
     const finished = await unlessAborted(work.finish(task), signal).catch((error: Error) => {
@@ -176,7 +179,7 @@ export class Violations {
       return null;
     });
     const file = this.#fileOf(found);
-    const replay = replayCommand(file, modules);
+    const replay = fileReplayCommand(file, modules);
     this.#written.add(file);
     const saved = output.writeFailure(file, failureOf(found, finished, replay));
     const { violation, scenario, hash, events } = finished ?? found;
@@ -184,14 +187,14 @@ export class Violations {
     const row: ViolationRow = {
       property: violation.property,
       explanation: violation.explanation,
-      scenarioFile: saved ? shownPath(file) : null,
+      scenarioFile: saved ? displayPath(file) : null,
       run,
       occurrences,
       traceHash: hash,
       eventsBefore: found.events,
       eventsAfter: events,
-      actionsBefore: actionsOf(found.scenario),
-      actionsAfter: actionsOf(scenario),
+      actionsBefore: countActions(found.scenario),
+      actionsAfter: countActions(scenario),
       shrinkExecutions: finished?.shrinking?.executions ?? 0,
       shrinkSeconds: finished?.shrinking?.seconds ?? 0,
       replay: this.#commands?.forViolation(found, finished) ?? (saved ? replay : null),
@@ -199,7 +202,7 @@ export class Violations {
     return { row, shape, scenario };
   }
 
-  #fileOf({ violation, hash }: Found): string {
+  #fileOf({ violation, hash }: FoundRun): string {
     return join(this.#setting.failures, failureFileName({ suite: this.#suite, violation, hash }));
   }
 }
@@ -207,10 +210,10 @@ export class Violations {
 /** The cause of a violation, with the kinds of faults and operations that it needs. */
 function shapeOf({ faults, workload }: Scenario, violation: Violation): string {
   const kinds = [...faults, ...workload].map(({ kind }) => kind).sort();
-  return [causeOf(violation), ...kinds].join("\n");
+  return [causeKeyOf(violation), ...kinds].join("\n");
 }
 
 /** The number of faults and operations. */
-export function actionsOf({ faults, workload }: Scenario): number {
+export function countActions({ faults, workload }: Scenario): number {
   return faults.length + workload.length;
 }

@@ -8,7 +8,7 @@ import { followImports } from "../../loader/imports.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { suitesIn } from "../../loader/suites.ts";
 import { isProgramConfig } from "../../sandbox/node/machine.ts";
-import { mapIn } from "../../sandbox/node/stack-frames.ts";
+import { inlineSourceMapOf } from "../../sandbox/node/stack-frames.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
 
@@ -42,7 +42,7 @@ export function listProgramFiles(suite: AnySuite): readonly string[] {
   const { processes } = suite.system(scenarioOf(suite, { seed: 1, profile: profile! }, 0));
   const bundles = new Set(processes.flatMap(({ config }) => (isProgramConfig(config) ? [config.program] : [])));
   return [...bundles].flatMap((bundle) =>
-    (mapIn(readFileSync(bundle, "utf8"))?.sources ?? [])
+    (inlineSourceMapOf(readFileSync(bundle, "utf8"))?.sources ?? [])
       .map((source) => (source.startsWith("file:") ? fileURLToPath(source) : resolve(dirname(bundle), source)))
       .filter(existsSync),
   );

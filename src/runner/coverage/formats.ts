@@ -2,9 +2,9 @@ import { join, posix, relative } from "node:path";
 import process from "node:process";
 import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import { VERSION } from "../../loader/project.ts";
-import { writeWhole } from "../../loader/writing.ts";
+import { writeAtomically } from "../../loader/writing.ts";
 import { printable } from "../../narration/text.ts";
-import { escaped } from "../../reporters/junit.ts";
+import { escapeXml } from "../../reporters/junit.ts";
 import { locateSource } from "./sources.ts";
 
 /**
@@ -23,7 +23,7 @@ export function writeCoverageFiles(files: readonly FileCoverage[], directory: st
   };
   return Object.entries(texts).map(([name, text]) => {
     const path = join(directory, name);
-    writeWhole(path, text);
+    writeAtomically(path, text);
     return path;
   });
 }
@@ -64,12 +64,12 @@ export function renderCobertura(files: readonly FileCoverage[], root: string, ti
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<coverage ${ratesOf(files)} ${counts} version="${VERSION}" timestamp="${timestampMs}">`,
-    `  <sources><source>${escaped(root)}</source></sources>`,
+    `  <sources><source>${escapeXml(root)}</source></sources>`,
     "  <packages>",
     ...folders.flatMap((folder) => {
       const inside = files.filter(({ path }) => posix.dirname(path) === folder);
       return [
-        `    <package name="${escaped(folder)}" ${ratesOf(inside)}>`,
+        `    <package name="${escapeXml(folder)}" ${ratesOf(inside)}>`,
         "      <classes>",
         ...inside.flatMap(classElement).map((line) => `        ${line}`),
         "      </classes>",
@@ -88,12 +88,12 @@ function classElement(file: FileCoverage): readonly string[] {
     armsByLine.set(owner, [...(armsByLine.get(owner) ?? []), ...arms]);
   }
   return [
-    `<class name="${escaped(posix.basename(file.path))}" filename="${escaped(file.path)}" ${ratesOf([file])}>`,
+    `<class name="${escapeXml(posix.basename(file.path))}" filename="${escapeXml(file.path)}" ${ratesOf([file])}>`,
     "  <methods>",
     ...withUniqueNames(file).map(([line, name, calls]) => {
       const rate = calls > 0 ? 1 : 0;
       const rates = `line-rate="${rate}" branch-rate="${rate}" complexity="0"`;
-      return `    <method name="${escaped(name)}" signature="" ${rates}><lines><line number="${line}" hits="${calls}"/></lines></method>`;
+      return `    <method name="${escapeXml(name)}" signature="" ${rates}><lines><line number="${line}" hits="${calls}"/></lines></method>`;
     }),
     "  </methods>",
     "  <lines>",

@@ -4,17 +4,17 @@ import { fileURLToPath } from "node:url";
 import { compileForPackage } from "../../loader/compile.ts";
 import { isOwnSource, transformOwnSources } from "../../loader/hooks/source-hooks.mjs";
 import { sourceOfModule } from "../../loader/project.ts";
-import { instrument } from "./instrument.ts";
-import { Selection } from "./selection.ts";
+import { instrumentForCoverage } from "./instrument.ts";
+import { FileSelection } from "./selection.ts";
 
 let selection;
 
 /** @param {import("./settings.ts").CoverageSettings} settings */
 export function initialize(settings) {
-  selection = new Selection(settings);
+  selection = new FileSelection(settings);
   transformOwnSources((path, source) => {
     const file = selection.select(path);
-    return file === null ? source : instrument(file, source);
+    return file === null ? source : instrumentForCoverage(file, source);
   });
 }
 
@@ -23,7 +23,7 @@ export async function load(url, context, nextLoad) {
   if (!url.startsWith("file:") || /[?&]edits=/.test(url) || isOwnSource(url)) return nextLoad(url, context);
   const file = selection.select(fileURLToPath(sourceOfModule(url)));
   if (file === null) return nextLoad(url, context);
-  const instrumented = () => instrument(file, readFileSync(file.file, "utf8"));
+  const instrumented = () => instrumentForCoverage(file, readFileSync(file.file, "utf8"));
   // A package measures the sources of its models, as a checkout does, and not what is in `dist`.
   if (file.origin === "seatrial")
     return { format: "module", source: await compileForPackage(instrumented()), shortCircuit: true };

@@ -4,9 +4,9 @@ import { transformSync } from "esbuild";
 import { describe, expect, test } from "vitest";
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../sandbox/node/counters.ts";
-import { mapIn } from "../../sandbox/node/stack-frames.ts";
+import { inlineSourceMapOf } from "../../sandbox/node/stack-frames.ts";
 import { fillLayout } from "./hits.ts";
-import { instrument, layoutOf } from "./instrument.ts";
+import { instrumentForCoverage, layoutOf } from "./instrument.ts";
 import type { SourceFile } from "./sources.ts";
 
 const FILE: SourceFile = { origin: "project", path: "a.ts", file: "/nowhere/a.ts" };
@@ -24,7 +24,7 @@ function measure(source: string, file = FILE): FileCoverage {
     vm.runInNewContext(code, context);
     return JSON.stringify(context.out);
   };
-  expect(run(instrument(file, source))).toBe(run(source));
+  expect(run(instrumentForCoverage(file, source))).toBe(run(source));
   return fillLayout(layoutOf(file, source), counts);
 }
 
@@ -163,13 +163,13 @@ out.push(Size.Large, Space.a, new Point());`;
 });
 
 test("the bundler still sees which modules are required", () => {
-  expect(instrument(FILE, 'require(a ? "b" : "c");')).toContain('require(a ? "b" : "c")');
+  expect(instrumentForCoverage(FILE, 'require(a ? "b" : "c");')).toContain('require(a ? "b" : "c")');
 });
 
 test("each token maps back to its line and column", () => {
   const source = "const a = 1;\r\nif (a) out.push(a && first());\n\n  out.push(() => second());";
-  const code = instrument(FILE, source);
-  const map = new SourceMap(mapIn(code)!);
+  const code = instrumentForCoverage(FILE, source);
+  const map = new SourceMap(inlineSourceMapOf(code)!);
   for (const [line, word] of [
     [1, "first"],
     [3, "second"],
@@ -184,12 +184,14 @@ test("each token maps back to its line and column", () => {
 test("a compiled file still maps to its own source", () => {
   const source = "type A = 1;\n\n\nif (a)   first();";
   const { code: compiled } = transformSync(source, { loader: "ts", sourcemap: "inline", sourcefile: "b.ts" });
-  const code = instrument({ ...FILE, path: "b.js" }, compiled);
-  const map = new SourceMap(mapIn(code.slice(code.lastIndexOf("//# ")))!);
+  const code = instrumentForCoverage({ ...FILE, path: "b.js" }, compiled);
+  const map = new SourceMap(inlineSourceMapOf(code.slice(code.lastIndexOf("//# ")))!);
   const place = { originalSource: "file:///nowhere/b.ts", originalLine: 3, originalColumn: 9 };
   expect(map.findEntry(0, code.indexOf("first"))).toMatchObject(place);
 });
 
 test("a file that cannot be parsed is named", () => {
-  expect(() => instrument(FILE, "const a = ;")).toThrow("a.ts: --coverage cannot parse it: Unexpected token (1:10)");
+  expect(() => instrumentForCoverage(FILE, "const a = ;")).toThrow(
+    "a.ts: --coverage cannot parse it: Unexpected token (1:10)",
+  );
 });

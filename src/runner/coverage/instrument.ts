@@ -15,7 +15,7 @@ const GETTER = "$seatrialHits";
  *
  * @throws SyntaxError that names the file
  */
-export function instrument(file: SourceFile, source: string): string {
+export function instrumentForCoverage(file: SourceFile, source: string): string {
   const probes = probesOf(file, source);
   if (probes.counters === 0) return source;
   const parts: string[] = [];

@@ -4,24 +4,24 @@ import type { FileCoverage } from "../../harness/code-coverage.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { registerHooks } from "../../loader/hooks/typescript.mjs";
 import { type FileHits, startCounting, takeHits } from "../../sandbox/node/counters.ts";
-import { forgetAllRemembered } from "../../simulator/remembered.ts";
+import { clearAllCaches } from "../../simulator/remembered.ts";
 import { HitSum } from "./hits.ts";
-import { instrument } from "./instrument.ts";
-import { Selection } from "./selection.ts";
+import { instrumentForCoverage } from "./instrument.ts";
+import { FileSelection } from "./selection.ts";
 import type { CoverageSettings } from "./settings.ts";
 
 /** Measures the tasks of a worker thread. It has to be created before the thread loads a model or a user's module. */
-export class Meter {
+export class ThreadCoverage {
   /** What the user's modules did when they were loaded. */
   readonly #loading = new HitSum();
   #sum = new HitSum();
   #runs = 0;
 
   constructor(settings: CoverageSettings) {
-    const selection = new Selection(settings);
+    const selection = new FileSelection(settings);
     const instrumentFile = (path: string) => {
       const file = selection.select(path);
-      return file?.origin === "project" ? instrument(file, readFileSync(path, "utf8")) : null;
+      return file?.origin === "project" ? instrumentForCoverage(file, readFileSync(path, "utf8")) : null;
     };
     startCounting(instrumentFile);
     registerHooks("./coverage/hooks.mjs", { data: settings });
@@ -51,7 +51,7 @@ export class Meter {
       system: (scenario) => {
         this.#runs++;
         // Otherwise a run would have fewer hits after some runs than after others.
-        forgetAllRemembered();
+        clearAllCaches();
         return suite.system(scenario);
       },
     };

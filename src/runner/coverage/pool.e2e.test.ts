@@ -1,24 +1,24 @@
 import process from "node:process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FIXTURES, has, seedWith } from "../../../test/cli.ts";
-import type { CampaignPlan, Tally } from "../../harness/campaign.ts";
+import type { BatchCollector, CampaignPlan } from "../../harness/campaign.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { loadSuites, suiteNamed } from "../../loader/suites.ts";
-import { forWorkers, loadFindings } from "../bugs/known-findings.ts";
-import { workOf } from "../campaign/batches.ts";
+import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
+import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage, discardCoverage, readSource, unusedCode } from "../campaign/coverage.ts";
-import { Pool, type PoolOptions } from "../workers/pool.ts";
+import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
 
 const MODULES = ["suites.ts"];
 const before = process.cwd();
-const pools: Pool[] = [];
+const pools: WorkerPool[] = [];
 let counter: AnySuite;
 let raft: AnySuite;
-let one: Pool;
+let one: WorkerPool;
 
-function openPool(options: Partial<PoolOptions>): Pool {
-  pools.push(new Pool({ workers: 1, suites: MODULES, coverage: true, ...options }));
+function openPool(options: Partial<PoolOptions>): WorkerPool {
+  pools.push(new WorkerPool({ workers: 1, suites: MODULES, coverage: true, ...options }));
   return pools.at(-1)!;
 }
 
@@ -37,10 +37,10 @@ afterAll(async () => {
 type Wishes = Partial<Pick<CampaignPlan, "seed" | "runs" | "shard">> & { profile?: string; bail?: boolean };
 
 async function measure(
-  pool: Pool,
+  pool: WorkerPool,
   suite: AnySuite,
   { profile = "quick", bail = false, ...wishes }: Wishes = {},
-): Promise<{ readonly tally: Tally; readonly code: readonly FileCoverage[] }> {
+): Promise<{ readonly tally: BatchCollector; readonly code: readonly FileCoverage[] }> {
   const plan = {
     suite: suite.name,
     profile: suite.profiles[profile]!,
@@ -50,7 +50,7 @@ async function measure(
     ...wishes,
   };
   const limits = { runSecondsMax: 300, secondsMax: Number.POSITIVE_INFINITY, signal: new AbortController().signal };
-  const { tally } = await workOf(pool).campaign(plan, { bail, selfCheck: false, ...limits });
+  const { tally } = await localBackend(pool).campaign(plan, { bail, selfCheck: false, ...limits });
   return { tally, code: await collectCoverage(pool, suite, MODULES) };
 }
 
@@ -101,7 +101,7 @@ test("a user's suite has the files of the project", async () => {
 
 test("neither runs with fixes nor shrinking count", async () => {
   const { code, tally } = await measure(one, counter, { profile: "limited" });
-  const judging = openPool({ findings: forWorkers(loadFindings([counter], ["findings.yaml"])) });
+  const judging = openPool({ findings: findingsForWorkers(loadFindings([counter], ["findings.yaml"])) });
   const judged = await measure(judging, counter, { profile: "limited" });
   expect(judged.tally.known.size).toBe(1);
   expect(judged.code).toEqual(code);

@@ -1,5 +1,5 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
-import { childrenOf, type Node } from "./syntax.ts";
+import { childrenOf, type SyntaxNode } from "./syntax.ts";
 
 /** Text that goes into a source before the character at an offset. It has no line break. */
 export interface Insertion {
@@ -32,7 +32,7 @@ export interface ProbeOptions {
  * A line has the hits of the first statement that starts on it. Istanbul takes the maximum of all of them, but maxima of
  * shards do not add up.
  */
-export function placeProbes(program: Node, options: ProbeOptions): Probes {
+export function placeProbes(program: SyntaxNode, options: ProbeOptions): Probes {
   return new ProbePlacer(options).place(program);
 }
 
@@ -62,7 +62,7 @@ class ProbePlacer {
     this.#isCounting = options.countsModuleLevel;
   }
 
-  place(program: Node): Probes {
+  place(program: SyntaxNode): Probes {
     this.#visit(program, program);
     const byFirst = (a: readonly [number, ...unknown[]], b: readonly [number, ...unknown[]]) => a[0] - b[0];
     return {
@@ -77,7 +77,7 @@ class ProbePlacer {
     };
   }
 
-  #visit(node: Node, parent: Node): void {
+  #visit(node: SyntaxNode, parent: SyntaxNode): void {
     if (node.declare === true || node.type === "TSEnumDeclaration" || isModuleRequest(node)) return;
     if (FUNCTIONS.has(node.type)) this.#visitFunction(node, parent);
     else if (node.type === "IfStatement") this.#visitIf(node);
@@ -90,7 +90,7 @@ class ProbePlacer {
     } else for (const child of childrenOf(node)) this.#visitChild(child, node);
   }
 
-  #visitChild(child: Node, parent: Node): void {
+  #visitChild(child: SyntaxNode, parent: SyntaxNode): void {
     if (/^(Program|BlockStatement|StaticBlock|TSModuleBlock|SwitchCase)$/.test(parent.type)) {
       if (isExecutable(child)) this.#insert(child.start, this.#statementFor(this.#countLine(child)));
       this.#visit(child, parent);
@@ -101,7 +101,7 @@ class ProbePlacer {
     else this.#visit(child, parent);
   }
 
-  #visitFunction(node: Node, parent: Node): void {
+  #visitFunction(node: SyntaxNode, parent: SyntaxNode): void {
     for (const child of childrenOf(node)) if (child !== node.body) this.#visit(child, node);
     const wasCounting = this.#isCounting;
     // The callback of `TABLE.map(…)` belongs to the code around it.
@@ -122,7 +122,7 @@ class ProbePlacer {
     this.#isCounting = wasCounting;
   }
 
-  #visitIf(node: Node): void {
+  #visitIf(node: SyntaxNode): void {
     const [taken = null, skipped = null] = this.#countDecision(node, 2);
     this.#visit(node.test, node);
     this.#visitBody(node.consequent, node, taken);
@@ -130,7 +130,7 @@ class ProbePlacer {
     else if (skipped !== null) this.#insert(node.end, `else{${this.#statementFor(skipped)}}`);
   }
 
-  #visitSwitch(node: Node): void {
+  #visitSwitch(node: SyntaxNode): void {
     const arms = this.#countDecision(node, node.cases.length);
     this.#visit(node.discriminant, node);
     for (const [i, arm] of node.cases.entries()) {
@@ -140,50 +140,50 @@ class ProbePlacer {
     }
   }
 
-  #visitConditional(node: Node): void {
+  #visitConditional(node: SyntaxNode): void {
     this.#visit(node.test, node);
     this.#visitArms(node, [node.consequent, node.alternate!]);
   }
 
-  #visitArms(decision: Node, arms: readonly Node[]): void {
+  #visitArms(decision: SyntaxNode, arms: readonly SyntaxNode[]): void {
     const counters = this.#countDecision(decision, arms.length);
     for (const [i, arm] of arms.entries()) this.#visitExpression(arm, decision, counters[i] ?? null);
   }
 
   /** A statement where there is room for only one. It becomes a block. */
-  #visitBody(body: Node, parent: Node, counter: number | null): void {
+  #visitBody(body: SyntaxNode, parent: SyntaxNode, counter: number | null): void {
     const line = isExecutable(body) ? this.#countLine(body) : null;
     this.#insert(body.start, `{${this.#statementFor(counter)}${this.#statementFor(line)}`);
     this.#visit(body, parent);
     this.#insert(body.end, "}");
   }
 
-  #visitExpression(node: Node, parent: Node, counter: number | null): void {
+  #visitExpression(node: SyntaxNode, parent: SyntaxNode, counter: number | null): void {
     if (counter !== null) this.#insert(node.start, `(${this.#options.counters}[${counter}]++,`);
     this.#visit(node, parent);
     if (counter !== null) this.#insert(node.end, ")");
   }
 
   /** The counter of the line on which a node starts; null if the line has one, or does not count. */
-  #countLine(node: Node): number | null {
+  #countLine(node: SyntaxNode): number | null {
     if (!this.#isNewLine(node)) return null;
     this.#lines.set(lineOf(node), this.#counters);
     return this.#counters++;
   }
 
   /** A counter for each arm; none if the decision does not count. */
-  #countDecision(node: Node, arms: number): readonly number[] {
+  #countDecision(node: SyntaxNode, arms: number): readonly number[] {
     if (!this.#isCounted(node) || arms === 0) return [];
     const counters = Array.from({ length: arms }, () => this.#counters++);
     this.#branches.push([lineOf(node), counters]);
     return counters;
   }
 
-  #isNewLine(node: Node): boolean {
+  #isNewLine(node: SyntaxNode): boolean {
     return this.#isCounted(node) && !this.#lines.has(lineOf(node));
   }
 
-  #isCounted(node: Node): boolean {
+  #isCounted(node: SyntaxNode): boolean {
     return this.#isCounting && !this.#options.ignoredLines.has(lineOf(node));
   }
 
@@ -196,12 +196,12 @@ class ProbePlacer {
   }
 }
 
-function lineOf(node: Node): number {
+function lineOf(node: SyntaxNode): number {
   return node.loc.start.line;
 }
 
 /** Whether a node is a statement that does something when it is reached. Declarations of functions and types do not. */
-function isExecutable(node: Node): boolean {
+function isExecutable(node: SyntaxNode): boolean {
   if (node.declare === true) return false;
   if (node.type === "VariableDeclaration") return node.declarations.some(({ init }) => init !== null);
   if (node.type === "ExportNamedDeclaration") return node.declaration != null && isExecutable(node.declaration);
@@ -210,27 +210,27 @@ function isExecutable(node: Node): boolean {
 }
 
 /** `a`, `b` and `c` of `a && (b || c)`. */
-function operandsOf(node: Node): readonly Node[] {
+function operandsOf(node: SyntaxNode): readonly SyntaxNode[] {
   return node.type === "LogicalExpression" ? [...operandsOf(node.left), ...operandsOf(node.right)] : [node];
 }
 
 /** The bundler has to recognize the arguments of `require` and `import`. */
-function isModuleRequest({ type, callee }: Node): boolean {
+function isModuleRequest({ type, callee }: SyntaxNode): boolean {
   return type === "CallExpression" && (callee.type === "Import" || callee.name === "require");
 }
 
 /** Such a value takes the name of its variable, but not if it is inside another expression. */
-function isAnonymous(node: Node): boolean {
+function isAnonymous(node: SyntaxNode): boolean {
   if (/^TS(As|Satisfies|NonNull)Expression$/.test(node.type)) return isAnonymous(node.expression);
   return /^(ArrowFunction|Function|Class)Expression$/.test(node.type) && node.id == null;
 }
 
-function isCalledAtOnce(node: Node, { type, callee }: Node): boolean {
+function isCalledAtOnce(node: SyntaxNode, { type, callee }: SyntaxNode): boolean {
   return type === "CallExpression" && (callee === node || ITERATORS.has(callee.property?.name ?? ""));
 }
 
 /** The name of a function, or of the variable or property that it is assigned to. */
-function nameOf(node: Node, parent: Node): string {
+function nameOf(node: SyntaxNode, parent: SyntaxNode): string {
   const isAssigned = parent.init === node || parent.value === node || parent.right === node;
   const target = node.id ?? node.key ?? (isAssigned ? (parent.id ?? parent.key ?? parent.left) : undefined);
   const named = target?.property ?? target;

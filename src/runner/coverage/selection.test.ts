@@ -4,8 +4,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
 import { PROJECT_ROOT } from "../../loader/project.ts";
-import { Selection } from "./selection.ts";
-import { type CoverageSettings, readSettings } from "./settings.ts";
+import { FileSelection } from "./selection.ts";
+import { type CoverageSettings, readCoverageSettings } from "./settings.ts";
 
 /** The settings of a project with these files. */
 function settingsOf(files: Readonly<Record<string, string>>, hasC8 = true): CoverageSettings {
@@ -16,7 +16,7 @@ function settingsOf(files: Readonly<Record<string, string>>, hasC8 = true): Cove
   const before = process.cwd();
   process.chdir(root);
   try {
-    return readSettings();
+    return readCoverageSettings();
   } finally {
     process.chdir(before);
   }
@@ -25,7 +25,7 @@ function settingsOf(files: Readonly<Record<string, string>>, hasC8 = true): Cove
 const FILES = ["a.ts", "a.test.ts", "a.d.ts", "a.json", "src/b.mts", "src/old/c.js", "node_modules/d/d.js", "../e.js"];
 
 function selectedBy(settings: CoverageSettings): readonly string[] {
-  const selection = new Selection(settings);
+  const selection = new FileSelection(settings);
   return FILES.flatMap((path) => selection.select(join(settings.root, path))?.path ?? []);
 }
 
@@ -42,7 +42,7 @@ test("c8's settings choose the files", () => {
 
 test("the setting all finds files that nothing imports", () => {
   const settings = settingsOf({ ".c8rc": '{ "all": true }', "unused.js": "", "unused.test.js": "" });
-  expect(new Selection(settings).listAll()).toEqual([join(settings.root, "unused.js")]);
+  expect(new FileSelection(settings).listAll()).toEqual([join(settings.root, "unused.js")]);
 });
 
 test("settings are never ignored without a word", () => {
@@ -52,13 +52,13 @@ test("settings are never ignored without a word", () => {
 
 test("a copy on a worker has the path of its original", () => {
   const copies = [{ here: "/parcels/1", there: "/repo" }];
-  const selection = new Selection({ root: "/repo/service", allowExternal: false, all: false, copies });
+  const selection = new FileSelection({ root: "/repo/service", allowExternal: false, all: false, copies });
   expect(selection.select("/parcels/1/service/a.js")?.path).toBe("a.js");
   expect(selection.select("/parcels/1/other/a.js")).toBeNull();
 });
 
 test("of seatrial, only models count", () => {
-  const selection = new Selection({ root: PROJECT_ROOT, allowExternal: true, all: false });
+  const selection = new FileSelection({ root: PROJECT_ROOT, allowExternal: true, all: false });
   const paths = ["models/raft/step.ts", "models/raft/testing/walk.ts", "src/index.ts", "examples/a.js"];
   const origins = paths.map((path) => selection.select(join(PROJECT_ROOT, path))?.origin);
   expect(origins).toEqual(["seatrial", undefined, undefined, "project"]);

@@ -21,7 +21,7 @@ const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/machinery/types/in
 const OWN = /^(?:dist|models|properties|src)\//;
 
 /** Decides which files are measured: seatrial's models, and the files of the project. */
-export class Selection {
+export class FileSelection {
   readonly #settings: CoverageSettings;
   readonly #inside: Matcher;
   readonly #outside: Matcher;

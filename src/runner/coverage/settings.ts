@@ -31,7 +31,7 @@ type C8Settings = Pick<CoverageSettings, "allowExternal" | "all"> &
  *
  * @throws UsageError when there are settings, but c8 is missing or cannot read them
  */
-export function readSettings(): CoverageSettings {
+export function readCoverageSettings(): CoverageSettings {
   const root = process.cwd();
   const require = createRequire(join(root, "package.json"));
   const file = findSettings(root);

@@ -1,35 +1,35 @@
 import { type ParserPlugin, parse } from "@babel/parser";
 
 /** A node of Babel's syntax tree, with the fields that coverage reads. Its `type` says which of them it has. */
-export interface Node {
+export interface SyntaxNode {
   readonly type: string;
   readonly start: number;
   readonly end: number;
   readonly loc: { readonly start: { readonly line: number } };
-  readonly alternate: Node | null;
-  readonly body: Node;
-  readonly callee: Node;
-  readonly cases: readonly Node[];
-  readonly consequent: Node;
-  readonly declaration?: Node | null;
-  readonly declarations: readonly Node[];
+  readonly alternate: SyntaxNode | null;
+  readonly body: SyntaxNode;
+  readonly callee: SyntaxNode;
+  readonly cases: readonly SyntaxNode[];
+  readonly consequent: SyntaxNode;
+  readonly declaration?: SyntaxNode | null;
+  readonly declarations: readonly SyntaxNode[];
   readonly declare?: boolean;
-  readonly directives: readonly Node[];
-  readonly discriminant: Node;
-  readonly expression: Node;
-  readonly id?: Node | null;
-  readonly init?: Node | null;
-  readonly key?: Node;
-  readonly left: Node;
+  readonly directives: readonly SyntaxNode[];
+  readonly discriminant: SyntaxNode;
+  readonly expression: SyntaxNode;
+  readonly id?: SyntaxNode | null;
+  readonly init?: SyntaxNode | null;
+  readonly key?: SyntaxNode;
+  readonly left: SyntaxNode;
   readonly name?: string;
-  readonly property?: Node;
-  readonly right: Node;
-  readonly test: Node;
+  readonly property?: SyntaxNode;
+  readonly right: SyntaxNode;
+  readonly test: SyntaxNode;
   readonly value?: unknown;
 }
 
-export interface Syntax {
-  readonly program: Node;
+export interface SyntaxTree {
+  readonly program: SyntaxNode;
   /** The lines that comments such as `c8 ignore next` leave out of coverage. */
   readonly ignoredLines: ReadonlySet<number>;
 }
@@ -39,7 +39,7 @@ export interface Syntax {
  *
  * @throws SyntaxError
  */
-export function parseSource(source: string, file: string): Syntax {
+export function parseSource(source: string, file: string): SyntaxTree {
   const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
   if (/\.[cm]?tsx?$/.test(file)) plugins.push("typescript");
   // In other TypeScript, `<T>value` is a type assertion.
@@ -70,12 +70,12 @@ export function parseSource(source: string, file: string): Syntax {
     }
   }
   if (since !== null) ignore(since, Number.POSITIVE_INFINITY);
-  return { program: program as unknown as Node, ignoredLines };
+  return { program: program as unknown as SyntaxNode, ignoredLines };
 }
 
 /** The nodes directly below a node, in the order of the source. */
-export function childrenOf(node: Node): readonly Node[] {
-  const children: Node[] = [];
+export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
+  const children: SyntaxNode[] = [];
   for (const value of Object.values(node)) {
     if (Array.isArray(value)) {
       for (const item of value) if (isNode(item)) children.push(item);
@@ -84,6 +84,6 @@ export function childrenOf(node: Node): readonly Node[] {
   return children.sort((a, b) => a.start - b.start);
 }
 
-function isNode(value: unknown): value is Node {
-  return typeof (value as Node | null)?.type === "string";
+function isNode(value: unknown): value is SyntaxNode {
+  return typeof (value as SyntaxNode | null)?.type === "string";
 }

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { readManifests } from "../../cluster/manifests/index.ts";
-import { incidentsNamed } from "../../tools/outages/incident-names.ts";
-import { loadCalmly, ordealsOf } from "../../tools/outages/index.ts";
-import { Pool } from "../workers/pool.ts";
+import { parseIncidentNames } from "../../tools/outages/incident-names.ts";
+import { applyManifests, planExperiments } from "../../tools/outages/index.ts";
+import { WorkerPool } from "../workers/pool.ts";
 
 test("a worker takes what nobody has taken, and comes to the same results", async () => {
   const text = `apiVersion: apps/v1
@@ -16,9 +16,9 @@ spec:
   const incidents = ["pod-killed", "rollout", "rollout-broken"];
   const taken = new SharedArrayBuffer(4);
   new Int32Array(taken)[0] = 1;
-  const pool = new Pool({ workers: 1, suites: [] });
+  const pool = new WorkerPool({ workers: 1, suites: [] });
   const share = await pool.run("ordeals", { manifests, nodes: [], incidents, isFilmed: false, taken });
   await pool.close();
-  const ordeals = ordealsOf(loadCalmly(manifests, []), manifests, incidentsNamed(incidents));
+  const ordeals = planExperiments(applyManifests(manifests, []), manifests, parseIncidentNames(incidents));
   expect(share).toEqual(ordeals.map(({ tryOut }, i) => [i, tryOut()]).slice(1));
 });

@@ -2,9 +2,9 @@ import { availableParallelism } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import type { Node } from "../../../models/machinery/kinds/index.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
-import { takeTurns } from "../../tools/outages/experiment-tasks.ts";
-import { type Calm, type Incident, type IncidentResult, ordealsOf } from "../../tools/outages/index.ts";
-import { Pool } from "../workers/pool.ts";
+import { runUnclaimedExperiments } from "../../tools/outages/experiment-tasks.ts";
+import { type Incident, type IncidentResult, planExperiments, type SteadyState } from "../../tools/outages/index.ts";
+import { WorkerPool } from "../workers/pool.ts";
 
 /** What strikes what. */
 interface Given {
@@ -25,22 +25,22 @@ const ORDEALS_A_THREAD = 12;
  * @param workers how many threads there may be, with this one; left out: one per core
  * @param tell is called before each incident of this thread
  */
-export async function tryAll(
-  calm: Calm,
+export async function runExperiments(
+  calm: SteadyState,
   { manifests, nodes, incidents, isFilmed }: Given,
   workers = availableParallelism(),
   tell: (incident: string, target: string) => void = () => {},
 ): Promise<readonly IncidentResult[]> {
-  const ordeals = ordealsOf(calm, manifests, incidents, isFilmed);
+  const ordeals = planExperiments(calm, manifests, incidents, isFilmed);
   const helpers = Math.min(workers, Math.floor(ordeals.length / ORDEALS_A_THREAD)) - 1;
   const results = new Map<number, IncidentResult>();
   const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
-  const pool = helpers > 0 ? new Pool({ workers: helpers, suites: [] }) : null;
+  const pool = helpers > 0 ? new WorkerPool({ workers: helpers, suites: [] }) : null;
   try {
     const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
     // If a helper fails, what it has taken is done below.
     const others = Array.from({ length: Math.max(0, helpers) }, () => pool!.run("ordeals", task).catch(() => []));
-    for (const [i, result] of takeTurns(ordeals, taken, tell)) {
+    for (const [i, result] of runUnclaimedExperiments(ordeals, taken, tell)) {
       results.set(i, result);
       // The pool can only hand out its tasks in between.
       await setImmediate();

@@ -48,7 +48,7 @@ function outsidePath(file: string): string {
 }
 
 /** A file of the user's suite. */
-export interface OwnFile extends PageFile {
+export interface UserFile extends PageFile {
   /** Whether it may have the value of a Kubernetes Secret. No redaction can find a value that code computes. */
   readonly mayHoldSecret: boolean;
 }
@@ -73,7 +73,7 @@ export const withoutSeatrial: Plugin = {
 };
 
 /** The user's modules, and the files of the user that they import. */
-export async function ownFiles(modules: readonly string[], scenario: Scenario): Promise<readonly OwnFile[]> {
+export async function userFilesOf(modules: readonly string[], scenario: Scenario): Promise<readonly UserFile[]> {
   if (modules.length === 0) return [];
   const { build } = await import("esbuild");
   const entryPoints = modules.map((module) => resolve(module));

@@ -18,16 +18,16 @@ import { InstalledProject } from "../../../test/package.ts";
 import type { HistoryResult } from "../../harness/histories.ts";
 import { runScenario } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { check, fitting } from "../../harness/schema.ts";
+import { decode, validate } from "../../harness/schema.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
-import type { Line } from "../../narration/story.ts";
+import type { StoryLine } from "../../narration/story.ts";
 import { SUITES } from "../../suites/index.ts";
 import type { IncidentResult } from "../../tools/outages/index.ts";
-import { recorded } from "../tasks/recorded.ts";
-import { type PageOf, pageOf, pageOfCheck, pageOfHistories } from "./html.ts";
+import { recordForPage } from "../tasks/recorded.ts";
+import { type RunPageInput, renderCheckPage, renderHistoriesPage, renderRunPage } from "./html.ts";
 
 /** What the page shows until it has made the run. */
-const LED: readonly Line[] = [
+const LED: readonly StoryLine[] = [
   { event: 1, atUs: 20_000, number: 0, who: "", what: `FAULT b is killed ${HOSTILE}`, weight: 3, about: ["b"] },
 ];
 
@@ -51,12 +51,12 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     record: () => Promise.reject(new Error("this suite needs no Node")),
     story: () => Promise.resolve(LED),
   };
-  let run: PageOf;
+  let run: RunPageInput;
   /** The lines before the run. */
   let early: readonly string[];
 
   beforeAll(async () => {
-    const scenario = check(suite.schema, {
+    const scenario = validate(suite.schema, {
       suite: "restarts",
       phases: { chaosMs: 500, settleMs: 1000 },
       workload: [{ kind: "request", atMs: 10, to: "a" }],
@@ -65,7 +65,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     if (!("value" in scenario)) throw new Error(JSON.stringify(scenario));
     const file = join(directory, "run.html");
     run = { title: HOSTILE, suite, scenario: scenario.value as Scenario, modules: [RESTARTS], bug: null };
-    writeFileSync(file, await pageOf(run, inPage));
+    writeFileSync(file, await renderRunPage(run, inPage));
     browser = await chromium.launch({ executablePath: CHROMIUM, args: QUIET });
     page = await browser.newPage();
     page.on("pageerror", (error) => faults.push(String(error)));
@@ -107,9 +107,9 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
   /** Opens the page of a scenario of a built-in suite, with two rules broken. */
   const openBroken = async (name: string, given: { readonly suite: string }) => {
     const builtIn = SUITES.find((one) => one.name === given.suite)!;
-    const scenario = fitting(builtIn.schema, given, name);
+    const scenario = decode(builtIn.schema, given, name);
     const bug = { patch: BROKEN_RULES, properties: null };
-    const html = await pageOf({ title: name, suite: builtIn, scenario, modules: [], bug }, inPage);
+    const html = await renderRunPage({ title: name, suite: builtIn, scenario, modules: [], bug }, inPage);
     writeFileSync(join(directory, name), html);
     await page.goto(`file://${join(directory, name)}`);
     await page.waitForSelector(".row");
@@ -126,7 +126,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
   test("has no values of Secrets, also if somebody wrote them into the scenario", async () => {
     const secret = { kind: "Secret", metadata: { name: "db" }, data: { password: "aHVudGVyMg==" } };
     const scenario = { ...run.scenario, system: { objects: [secret] } };
-    const html = await pageOf({ ...run, scenario }, inPage);
+    const html = await renderRunPage({ ...run, scenario }, inPage);
     expect(html).toContain('"name":"db"');
     expect(html).not.toContain("aHVudGVyMg");
   });
@@ -299,13 +299,13 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
 
     writeFileSync(join(directory, "program.mjs"), PROGRAM_WITH_SECRETS);
     const operated = suiteWithSecrets(join(directory, "program.mjs"));
-    const scenario = fitting(operated.schema, OPERATED_WITH_SECRETS, "a scenario");
+    const scenario = decode(operated.schema, OPERATED_WITH_SECRETS, "a scenario");
     const violation = { property: "secrets/not-done", explanation: "values CANARY-early", atUs: 0 };
     const module = join(directory, "own.mjs");
     writeFileSync(module, 'always("not done", () => password !== "CANARY-early");');
-    const html = await pageOf(
+    const html = await renderRunPage(
       { title: "", suite: operated, scenario, modules: [module], bug: null, violation },
-      { ...inPage, record: async () => recorded(operated, scenario) },
+      { ...inPage, record: async () => recordForPage(operated, scenario) },
     );
     expect(html).toContain("values ***");
     expect(canariesIn(html, 1)).toEqual([]);
@@ -344,7 +344,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     const result = { verdict: "holds" as const, loaded: [], findings: [], incidents: [lost, calm] };
     const path = join(directory, "check.html");
     const data = { paths: [HOSTILE], result, problems: [], summaries: { "node-lost": "A node loses power." } };
-    writeFileSync(path, await pageOfCheck(data));
+    writeFileSync(path, await renderCheckPage(data));
     expect(statSync(path).size).toBeLessThan(300_000);
     await page.goto(`file://${path}`);
     expect(await page.locator(".table td").allTextContents()).toEqual(["40", "0"]);
@@ -363,7 +363,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
       workloads: [{ ...workload, cautions: [], unblocked: [], left: [], leftOut: "" }],
       incidents: [{ ...lost, services: [{ ...service, outageSeconds: 3 }] }],
     };
-    writeFileSync(path, await pageOfCheck({ ...data, result: { ...result, fix } }));
+    writeFileSync(path, await renderCheckPage({ ...data, result: { ...result, fix } }));
     await page.reload();
     expect(await page.textContent(".fix")).toMatch(/web: 2 replicas instead of 1.*spec:\s+replicas: 2/s);
     await page.locator(".table .fixed").getByRole("button", { name: "3" }).click();
@@ -387,7 +387,10 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
       ...{ warnings: [], flaws: [], flawsFound: 0 },
     };
     const path = join(directory, "history.html");
-    writeFileSync(path, await pageOfHistories({ format: 1, seatrial: "1", node: "20", model: "kv", files: [file] }));
+    writeFileSync(
+      path,
+      await renderHistoriesPage({ format: 1, seatrial: "1", node: "20", model: "kv", files: [file] }),
+    );
     await page.goto(`file://${path}`);
     expect(await page.textContent("h1")).toBe(`${HOSTILE}: not linearizable`);
     expect(await page.locator(".calls rect").count()).toBe(2);

@@ -6,20 +6,20 @@ import type { HistoriesResult } from "../../harness/histories.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
-import type { Line } from "../../narration/story.ts";
-import { escaped } from "../../reporters/junit.ts";
-import { type CheckData, type PageData, rulesOf } from "../../web/data.ts";
-import type { Opening } from "../../web/play/journal.ts";
-import type { Packed } from "../../web/recording.ts";
+import type { StoryLine } from "../../narration/story.ts";
+import { escapeXml } from "../../reporters/junit.ts";
+import { type CheckData, describeProperties, type PageData } from "../../web/data.ts";
+import type { InitialScenario } from "../../web/play/journal.ts";
+import type { PackedRecording } from "../../web/recording.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
-import { programsOf } from "../tasks/recorded.ts";
+import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
-import { builtInFile, definitionsOf, type OwnFile, ownFiles, packSources, withoutSeatrial } from "./files.ts";
-import { PROBES } from "./instrument.ts";
-import { type Simulator, scriptOf, simulatorOf } from "./script.ts";
+import { builtInFile, definitionsOf, packSources, type UserFile, userFilesOf, withoutSeatrial } from "./files.ts";
+import { PROBES_GLOBAL } from "./instrument.ts";
+import { bundleScript, bundleSimulator, type SimulatorBundle } from "./script.ts";
 
 /** A run that is to become a page. */
-export interface PageOf extends Pick<PageData, "violation" | "isShrunk"> {
+export interface RunPageInput extends Pick<PageData, "violation" | "isShrunk"> {
   readonly title: string;
   readonly suite: AnySuite;
   readonly scenario: Scenario;
@@ -30,11 +30,11 @@ export interface PageOf extends Pick<PageData, "violation" | "isShrunk"> {
 }
 
 /** What a page needs of its run, and how to get it. */
-export interface RunOf {
+export interface RunSource {
   /** Makes the whole run, for a page that cannot. */
-  readonly record: () => Promise<Packed>;
+  readonly record: () => Promise<PackedRecording>;
   /** What led to the violation. The page shows it until it has made the run. */
-  readonly story: () => Promise<readonly Line[]>;
+  readonly story: () => Promise<readonly StoryLine[]>;
 }
 
 const APP = `${PROJECT_ROOT}/src/web/app`;
@@ -44,44 +44,49 @@ const APP = `${PROJECT_ROOT}/src/web/app`;
  * and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a suite whose source may
  * hold a Secret.
  */
-export async function pageOf(
-  { title, suite, scenario, modules, bug, ...known }: PageOf,
-  { record, story }: RunOf,
+export async function renderRunPage(
+  { title, suite, scenario, modules, bug, ...known }: RunPageInput,
+  { record, story }: RunSource,
 ): Promise<string> {
-  const own = await ownFiles(modules, scenario);
-  const needsRecording = programsOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);
+  const own = await userFilesOf(modules, scenario);
+  const needsRecording =
+    programProcessesOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);
   const simulator = needsRecording ? null : await simulatorWith(modules, bug);
   const run =
     simulator === null
       ? recordedRun(suite, await record(), own)
-      : { story: await story(), rules: rulesOf(suite.properties, simulator.files), sources: simulator.sources };
+      : {
+          story: await story(),
+          rules: describeProperties(suite.properties, simulator.files),
+          sources: simulator.sources,
+        };
   const data = redactedPage<PageData>({
     ...{ title, suite: suite.name, summary: suite.summary, scenario, ...known, ...run },
     ...(bug === null || bug.properties === null ? {} : { properties: bug.properties }),
   });
   // A browser shows this while it still reads the script.
   const headline = data.violation?.explanation ?? "";
-  const first = `<main class="waiting"><header><p class="title">${escaped(title)}</p><h1 class="violated">${escaped(headline)}</h1></header></main>`;
-  return documentOf(title, simulator?.script ?? (await scriptOf(ONLY_SHOWN)), data, { ...PLAIN, first });
+  const first = `<main class="waiting"><header><p class="title">${escapeXml(title)}</p><h1 class="violated">${escapeXml(headline)}</h1></header></main>`;
+  return documentOf(title, simulator?.script ?? (await bundleScript(ONLY_SHOWN)), data, { ...PLAIN, first });
 }
 
 /** A recorded run, with the definition of the property that it violates. */
-function recordedRun({ properties }: AnySuite, recorded: Packed, own: readonly OwnFile[]) {
+function recordedRun({ properties }: AnySuite, recorded: PackedRecording, own: readonly UserFile[]) {
   const { verdict } = recorded.result;
   const violated = properties.filter(({ id }) => verdict.kind === "violated" && id === verdict.violation.property);
   const builtIn = violated.flatMap(({ id }) => builtInFile(id));
   // A property may quote a value that a program writes, and only the run knew those.
   const hasSecrets = recorded.rows.some(({ what }) => /\bSecret\b|\/secrets\b/.test(what));
   const shown = [...own.filter(({ mayHoldSecret }) => !mayHoldSecret && !hasSecrets), ...builtIn];
-  const rules = rulesOf(properties, [...own, ...builtIn]);
+  const rules = describeProperties(properties, [...own, ...builtIn]);
   return { recorded, rules, sources: packSources(definitionsOf(violated, shown), []) };
 }
 
 /** The simulator with the user's own modules; null: they import what no browser has. */
-async function simulatorWith(modules: readonly string[], bug: PatchedBug | null): Promise<Simulator | null> {
+async function simulatorWith(modules: readonly string[], bug: PatchedBug | null): Promise<SimulatorBundle | null> {
   if (modules.length > 0 && (await importNode(modules))) return null;
   try {
-    return await simulatorOf(simulating(modules), bug === null ? [] : [bug.patch]);
+    return await bundleSimulator(simulating(modules), bug === null ? [] : [bug.patch]);
   } catch (error) {
     if (modules.length === 0) throw error;
     return null;
@@ -100,14 +105,14 @@ async function importNode(modules: readonly string[]): Promise<boolean> {
 }
 
 /** A page about the verdicts on recorded histories. */
-export async function pageOfHistories(result: HistoriesResult): Promise<string> {
-  const script = await scriptOf(showing("history.tsx", "startHistories"));
+export async function renderHistoriesPage(result: HistoriesResult): Promise<string> {
+  const script = await bundleScript(showing("history.tsx", "startHistories"));
   return documentOf(result.files.map(({ file }) => file).join(", "), script, result);
 }
 
 /** A page about what incidents do to somebody's manifests. */
-export async function pageOfCheck(data: CheckData): Promise<string> {
-  return documentOf("seatrial check", await scriptOf(showing("check.tsx", "startCheck")), data);
+export async function renderCheckPage(data: CheckData): Promise<string> {
+  return documentOf("seatrial check", await bundleScript(showing("check.tsx", "startCheck")), data);
 }
 
 /**
@@ -116,8 +121,8 @@ export async function pageOfCheck(data: CheckData): Promise<string> {
  *
  * @param opening the cluster
  */
-export async function pageOfPlay(opening: Opening): Promise<string> {
-  const script = await scriptOf(PLAYING);
+export async function renderPlayPage(opening: InitialScenario): Promise<string> {
+  const script = await bundleScript(PLAYING);
   return documentOf(opening.title ?? "", script, opening, {
     ...PLAIN,
     style: "/../play/app/style.css",
@@ -126,10 +131,10 @@ export async function pageOfPlay(opening: Opening): Promise<string> {
 }
 
 /** The page that shows a served cluster. It asks its own address for what there is to show. */
-export async function pageOfServed(): Promise<string> {
+export async function renderServedPage(): Promise<string> {
   const title = "A served cluster";
   const more = { ...PLAIN, style: "/../play/app/style.css", workers: "connect-src 'self'" };
-  return documentOf(title, await scriptOf(SERVED), { title }, more);
+  return documentOf(title, await bundleScript(SERVED), { title }, more);
 }
 
 const PLAIN = { style: "", workers: "", first: "" };
@@ -150,7 +155,7 @@ function documentOf(title: string, script: string, content: object, more: typeof
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 <meta name="viewport" content="width=device-width">
-<title>${escaped(title)}</title>
+<title>${escapeXml(title)}</title>
 <style>${style}</style>
 <div id="app">${more.first}</div>
 <script type="application/json" id="data">${data}</script>
@@ -168,13 +173,13 @@ function showing(file: string, start: string): string {
 }
 
 const PLAYING = `
-  import { serve } from "${PROJECT_ROOT}/src/web/play/worker.ts";
+  import { servePage } from "${PROJECT_ROOT}/src/web/play/worker.ts";
   import { startPlay } from "${PROJECT_ROOT}/src/web/play/app/main.tsx";
   import { networkSuite } from "${PROJECT_ROOT}/src/suites/network/suite.ts";
-  import { start } from "${APP}/main.tsx";
+  import { startRunPage } from "${APP}/main.tsx";
   const data = typeof document === "undefined" ? null : ${DATA};
-  if (data === null) serve(self);
-  else if ("scenario" in data) start([networkSuite], data);
+  if (data === null) servePage(self);
+  else if ("scenario" in data) startRunPage([networkSuite], data);
   else {
     const script = new Blob([document.currentScript.textContent], { type: "text/javascript" });
     startPlay(data, new Worker(URL.createObjectURL(script)));
@@ -186,8 +191,8 @@ const SERVED = `
   startPlay(${DATA}, new Remote("page"), true);`;
 
 const ONLY_SHOWN = `
-  import { start } from "${APP}/main.tsx";
-  start([], ${DATA});`;
+  import { startRunPage } from "${APP}/main.tsx";
+  startRunPage([], ${DATA});`;
 
 /** Starts the page with all suites, those of the user first. The same script serves every page. */
 function simulating(modules: readonly string[]): string {
@@ -196,7 +201,7 @@ function simulating(modules: readonly string[]): string {
     ${own.join("\n")}
     import { takeRegistered } from "${PROJECT_ROOT}/src/api/registry.ts";
     import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
-    import { start } from "${APP}/main.tsx";
+    import { startRunPage } from "${APP}/main.tsx";
     const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeRegistered()];
-    start([...own, ...SUITES], ${DATA}, ${PROBES});`;
+    startRunPage([...own, ...SUITES], ${DATA}, ${PROBES_GLOBAL});`;
 }

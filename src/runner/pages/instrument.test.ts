@@ -2,16 +2,16 @@ import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
 import { describe, expect, test } from "vitest";
 import { allCalls, callTreeOf, type Probes, probesSince } from "../../web/code/calls.ts";
-import { instrument, PROBES } from "./instrument.ts";
+import { instrumentForPage, PROBES_GLOBAL } from "./instrument.ts";
 
 /** Runs the function `main` of a source with and without probes. A statement that must run has `// ran` in its line. */
 function run(source: string) {
-  const contents = `${source}\nglobalThis.result = main();\nglobalThis.probes = typeof ${PROBES} === "object" && ${PROBES};`;
+  const contents = `${source}\nglobalThis.result = main();\nglobalThis.probes = typeof ${PROBES_GLOBAL} === "object" && ${PROBES_GLOBAL};`;
   const [map, bundle] = buildSync({
     stdin: { contents, loader: "ts" },
     ...{ bundle: true, format: "iife", write: false, sourcemap: "external", outfile: "out.js" },
   }).outputFiles!;
-  const { script, functions } = instrument(bundle!.text, JSON.parse(map!.text).mappings, [
+  const { script, functions } = instrumentForPage(bundle!.text, JSON.parse(map!.text).mappings, [
     { path: "a.ts", text: contents },
   ]);
   const [plain, probed]: { result?: unknown; probes?: Probes }[] = [{}, {}];

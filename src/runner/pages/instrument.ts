@@ -8,16 +8,16 @@ import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import type { SourceFile, SourceFunction } from "../../web/code/sources.ts";
 
 /** The name under which the bundle finds its `Probes`. */
-export const PROBES = "__seatrialProbes";
+export const PROBES_GLOBAL = "__seatrialProbes";
 const PROBE = "__seatrialProbe";
 
 /** Room for the probes of the longest steps, such as a list of a thousand pods. */
 const RING_LENGTH = 2 ** 21;
 
-const PRELUDE = `const ${PROBES} = { ring: new Int32Array(${RING_LENGTH}), count: 0 };
+const PRELUDE = `const ${PROBES_GLOBAL} = { ring: new Int32Array(${RING_LENGTH}), count: 0 };
 function ${PROBE}(probe) {
-  ${PROBES}.ring[${PROBES}.count & ${RING_LENGTH - 1}] = probe;
-  ${PROBES}.count = (${PROBES}.count + 1) | 0;
+  ${PROBES_GLOBAL}.ring[${PROBES_GLOBAL}.count & ${RING_LENGTH - 1}] = probe;
+  ${PROBES_GLOBAL}.count = (${PROBES_GLOBAL}.count + 1) | 0;
 }`;
 
 /** A line of the bundle that has the lines below it indented. */
@@ -51,7 +51,7 @@ interface Code {
  * @param bundle what esbuild writes in the format `iife`, not minified
  * @param files the sources in the order of the source map; null for those that get no probes
  */
-export function instrument(
+export function instrumentForPage(
   bundle: string,
   mappings: string,
   files: readonly (SourceFile | null)[],

@@ -5,10 +5,10 @@ import { runScenario } from "../../harness/run.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { SUITES } from "../../suites/index.ts";
 import { locateProperty } from "../../web/code/sources.ts";
-import { simulatorOf } from "./script.ts";
+import { bundleSimulator } from "./script.ts";
 
 test("with probes, every suite has the same run, and the page finds each invariant", async () => {
-  const { script, files } = await simulatorOf(
+  const { script, files } = await bundleSimulator(
     `import { runScenario } from "${PROJECT_ROOT}/src/harness/run.ts";
      import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
      exported.run = (one, options) => runScenario(SUITES.find(({ name }) => name === one.suite), one, options);`,

@@ -2,14 +2,14 @@ import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
 import type { Patch } from "../../harness/bugs.ts";
-import { sourcesWith } from "../../loader/patched-suites.ts";
+import { patchedSources } from "../../loader/patched-suites.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import type { PackedSources } from "../../web/code/sources.ts";
 import { type PageFile, packSources, pageFileOf } from "./files.ts";
-import { instrument } from "./instrument.ts";
+import { instrumentForPage } from "./instrument.ts";
 
 /** The script of a page that shows the code behind its events. */
-export interface Simulator {
+export interface SimulatorBundle {
   readonly script: string;
   readonly files: readonly PageFile[];
   readonly sources: PackedSources;
@@ -17,17 +17,17 @@ export interface Simulator {
 
 /** What was built before: a campaign writes many pages. */
 const SCRIPTS = new Map<string, Promise<string>>();
-const SIMULATORS = new Map<string, Promise<Simulator>>();
+const SIMULATORS = new Map<string, Promise<SimulatorBundle>>();
 
 /** Bundles the script of a page, given the source of its main module. */
-export function scriptOf(contents: string): Promise<string> {
+export function bundleScript(contents: string): Promise<string> {
   const script = SCRIPTS.get(contents) ?? buildScript(contents);
   SCRIPTS.set(contents, script);
   return script;
 }
 
 /** The same with edits, and with probes in the models, the properties and the user's files. */
-export function simulatorOf(contents: string, patches: readonly Patch[]): Promise<Simulator> {
+export function bundleSimulator(contents: string, patches: readonly Patch[]): Promise<SimulatorBundle> {
   const key = JSON.stringify([contents, patches]);
   const simulator = SIMULATORS.get(key) ?? buildSimulator(contents, patches);
   SIMULATORS.set(key, simulator);
@@ -46,7 +46,7 @@ interface SourceMap {
   readonly mappings: string;
 }
 
-async function buildSimulator(contents: string, patches: readonly Patch[]): Promise<Simulator> {
+async function buildSimulator(contents: string, patches: readonly Patch[]): Promise<SimulatorBundle> {
   const { build, transform } = await import("esbuild");
   const outfile = resolve(PROJECT_ROOT, "page.js");
   const { outputFiles } = await build({ ...optionsFor(contents, patches), sourcemap: "external", outfile });
@@ -57,8 +57,8 @@ async function buildSimulator(contents: string, patches: readonly Patch[]): Prom
       ? null
       : pageFileOf(resolve(PROJECT_ROOT, decodeURI(source)), map.sourcesContent[i] ?? ""),
   );
-  const withProbesIn = async (probed: readonly (PageFile | null)[]): Promise<Simulator> => {
-    const { script, functions } = instrument(textOf(".js"), map.mappings, probed);
+  const withProbesIn = async (probed: readonly (PageFile | null)[]): Promise<SimulatorBundle> => {
+    const { script, functions } = instrumentForPage(textOf(".js"), map.mappings, probed);
     const { code } = await transform(script, { minify: true, target: TARGET, logLevel: "silent" });
     const files = inMap.filter((file) => file !== null);
     return { script: embeddable(code), files, sources: packSources(files, functions) };
@@ -91,7 +91,7 @@ function embeddable(script: string): string {
 
 /** Loads the models with the edits of a bug. */
 function edited(patches: readonly Patch[]): Plugin {
-  const sources = new Map([...sourcesWith(patches)].map(([url, source]) => [fileURLToPath(url), source]));
+  const sources = new Map([...patchedSources(patches)].map(([url, source]) => [fileURLToPath(url), source]));
   return {
     name: "edits",
     setup(bundler) {

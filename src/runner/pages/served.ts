@@ -1,12 +1,12 @@
-import type { Control, ServedCluster } from "../../tools/serve/index.ts";
+import type { FaultController, ServedCluster } from "../../tools/serve/index.ts";
 import type { Listener } from "../../tools/serve/server/server.ts";
 import { LiveCluster } from "../../web/play/live.ts";
-import type { Request } from "../../web/play/protocol.ts";
+import type { PageRequest } from "../../web/play/protocol.ts";
 
 const PAGES_MAX = 10;
 
 /** Answers the page that shows a served cluster: GET has the page itself, and POST what the page asks for. */
-export function pageListener(cluster: ServedCluster, control: Control): Listener {
+export function pageListener(cluster: ServedCluster, control: FaultController): Listener {
   /** By the names that pages give themselves, the one that was heard of last at the end. */
   const pages = new Map<string, LiveCluster>();
   const pageNamed = (name: string) => {
@@ -29,7 +29,7 @@ export function pageListener(cluster: ServedCluster, control: Control): Listener
     const fail = (error: unknown) => send(500, "text/plain", String((error as Error)?.stack ?? error));
     if (request.method === "GET") {
       // It is made when somebody wants to see it.
-      page ??= import("./html.ts").then(({ pageOfServed }) => pageOfServed());
+      page ??= import("./html.ts").then(({ renderServedPage: pageOfServed }) => pageOfServed());
       page.then((html) => send(200, "text/html", html), fail);
       return;
     }
@@ -40,7 +40,11 @@ export function pageListener(cluster: ServedCluster, control: Control): Listener
     });
     request.on("end", () => {
       try {
-        send(200, "application/json", JSON.stringify(pageNamed(request.url ?? "").handle(JSON.parse(body) as Request)));
+        send(
+          200,
+          "application/json",
+          JSON.stringify(pageNamed(request.url ?? "").handle(JSON.parse(body) as PageRequest)),
+        );
       } catch (error) {
         fail(error);
       }

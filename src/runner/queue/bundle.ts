@@ -18,15 +18,15 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { shownPath } from "../../cluster/manifests/files.ts";
+import { displayPath } from "../../cluster/manifests/files.ts";
 import { followImports } from "../../loader/imports.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { counted } from "../../reporters/format.ts";
-import { rootOf } from "../../sandbox/node/bundle.ts";
+import { pluralize } from "../../reporters/format.ts";
+import { packageRootOf } from "../../sandbox/node/bundle.ts";
 
 /** The user's own files, as they travel to other machines: those of their projects, and the packages that they import. */
-export interface Parcel {
+export interface Bundle {
   /** The folder that has all of them. */
   readonly base: string;
   readonly hash: string;
@@ -46,8 +46,8 @@ interface Content {
 const MEGABYTES_MAX = 200;
 
 /** Whether a file is a part of seatrial, which every worker has. */
-export function isSeatrials(file: string): boolean {
-  return file.startsWith(PROJECT_ROOT + sep) && rootOf(dirname(file)) === PROJECT_ROOT;
+export function isSeatrialFile(file: string): boolean {
+  return file.startsWith(PROJECT_ROOT + sep) && packageRootOf(dirname(file)) === PROJECT_ROOT;
 }
 
 /**
@@ -59,15 +59,15 @@ export function isSeatrials(file: string): boolean {
  * @returns null if everything is a part of seatrial
  * @throws UsageError when an import cannot be found, or the parcel would be too large
  */
-export async function pack(
+export async function packBundle(
   entries: readonly string[],
   others: readonly string[],
   results: readonly string[],
-): Promise<Parcel | null> {
-  const own = entries.filter((file) => !isSeatrials(file));
+): Promise<Bundle | null> {
+  const own = entries.filter((file) => !isSeatrialFile(file));
   if (own.length + others.length === 0) return null;
   const { files, imports } = await importsOf(own);
-  const roots = [...new Set([...files, ...others].map((file) => rootOf(dirname(file))))];
+  const roots = [...new Set([...files, ...others].map((file) => packageRootOf(dirname(file))))];
   const isResult = (file: string) => results.some((path) => file === path || file.startsWith(path + sep));
   const ofProjects = roots.flatMap(filesOfProject).filter((file) => !isResult(file));
   const packages = new Packages();
@@ -81,19 +81,19 @@ export async function pack(
     size += bytes.length;
     if (size > MEGABYTES_MAX * 1e6)
       throw new UsageError(
-        `${roots.map(shownPath).join(", ")}: has more than ${MEGABYTES_MAX} MB, which is too much for a queue: move the simulation into a folder with a package.json of its own`,
+        `${roots.map(displayPath).join(", ")}: has more than ${MEGABYTES_MAX} MB, which is too much for a queue: move the simulation into a folder with a package.json of its own`,
       );
     return [path(file), bytes];
   });
   const links = [...packages.links].map(([link, target]): [string, string] => [path(link), path(target)]).sort();
   const bytes = serialize({ files: contents, links } satisfies Content);
   const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 24);
-  const summary = `the files of ${roots.join(", ")} and ${counted(packages.count, "package")}: ${(size / 1e6).toFixed(1)} MB`;
+  const summary = `the files of ${roots.join(", ")} and ${pluralize(packages.count, "package")}: ${(size / 1e6).toFixed(1)} MB`;
   return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
 }
 
 /** Unpacks a parcel, unless that was done before. Returns the folder that takes the place of its base. */
-export function unpack(hash: string, bytes: Buffer): string {
+export function unpackBundle(hash: string, bytes: Buffer): string {
   const folder = join(tmpdir(), `seatrial-parcels-${userInfo().uid}`, hash);
   if (existsSync(folder)) return folder;
   const part = `${folder}.${process.pid}`;

@@ -1,25 +1,25 @@
 import { createHash } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { BatchResult, CampaignPlan } from "../../harness/campaign.ts";
-import type { Making } from "../campaign/batch-runner.ts";
+import type { BatchOptions } from "../campaign/batch-runner.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import type { PackedHits } from "./batch-hits.ts";
-import { PREFIX } from "./connection.ts";
-import type { OwnCode } from "./own-code.ts";
+import { KEY_PREFIX } from "./connection.ts";
+import type { PackedUserCode } from "./own-code.ts";
 
 /** Everything that a worker has to know of a campaign. */
-export interface Order {
+export interface CampaignSpec {
   readonly plan: CampaignPlan;
-  readonly making: Making;
-  readonly own: OwnCode;
+  readonly making: BatchOptions;
+  readonly own: PackedUserCode;
   /** Every batch has this many runs, so that a command that starts again finds those that are done. */
   readonly batchRuns: number;
   /** Left out: coverage is not measured. */
-  readonly coverage?: OrderedCoverage;
+  readonly coverage?: CoverageSpec;
 }
 
 /** Which files workers measure. All paths are those of the command's machine. */
-export interface OrderedCoverage {
+export interface CoverageSpec {
   readonly settings: CoverageSettings;
   /** The top of seatrial. */
   readonly seatrial: string;
@@ -39,28 +39,28 @@ export interface Batch {
 }
 
 /** How long Redis keeps what nobody asks for. */
-export const KEPT_SECONDS = 7 * 24 * 3600;
+export const KEY_TTL_SECONDS = 7 * 24 * 3600;
 
-export const KEYS = {
+export const REDIS_KEYS = {
   /** All campaigns, with the time at which their command was last there. */
-  campaigns: `${PREFIX}:campaigns`,
+  campaigns: `${KEY_PREFIX}:campaigns`,
   /** Written and deleted at once, to see whether Redis takes writes. */
-  probe: `${PREFIX}:probe`,
-  order: (campaign: string) => `${PREFIX}:orders:${campaign}`,
-  parcel: (hash: string) => `${PREFIX}:parcels:${hash}`,
-  finished: (hash: string) => `${PREFIX}:finished:${hash}`,
+  probe: `${KEY_PREFIX}:probe`,
+  order: (campaign: string) => `${KEY_PREFIX}:orders:${campaign}`,
+  parcel: (hash: string) => `${KEY_PREFIX}:parcels:${hash}`,
+  finished: (hash: string) => `${KEY_PREFIX}:finished:${hash}`,
 } as const;
 
 /** Names plain data by its content. */
-export function nameOf(data: object): string {
+export function contentHash(data: object): string {
   return createHash("sha256").update(JSON.stringify(data)).digest("hex").slice(0, 24);
 }
 
 /** Results repeat themselves: they get about ten times smaller. */
-export function compressed(data: object): string {
+export function compress(data: object): string {
   return deflateRawSync(JSON.stringify(data)).toString("base64");
 }
 
-export function decompressed<T>(text: string): T {
+export function decompress<T>(text: string): T {
   return JSON.parse(inflateRawSync(Buffer.from(text, "base64")).toString()) as T;
 }

@@ -1,11 +1,11 @@
 import type { Redis } from "ioredis";
-import { PREFIX } from "./connection.ts";
-import type { Needs } from "./requirements.ts";
+import { KEY_PREFIX } from "./connection.ts";
+import type { WorkerRequirements } from "./requirements.ts";
 
 /** What commands and workers tell each other. Nothing is lost with such a message: the work itself is in the queue. */
 export type Message =
   /** A campaign looks for workers. Said every second. */
-  | { readonly kind: "call"; readonly campaign: string; readonly needs: Needs }
+  | { readonly kind: "call"; readonly campaign: string; readonly needs: WorkerRequirements }
   /** A campaign has all of its runs, or gives up. */
   | { readonly kind: "over"; readonly campaign: string }
   /** A worker makes runs of a campaign. The answer to its calls. */
@@ -24,7 +24,7 @@ export class Channel {
     this.#redis = redis;
     this.#ear = redis.duplicate({ lazyConnect: false });
     // Channels are the same for all databases of a Redis.
-    this.#name = `${PREFIX}:${redis.options.db ?? 0}`;
+    this.#name = `${KEY_PREFIX}:${redis.options.db ?? 0}`;
     // The other connection tells people about it.
     this.#ear.on("error", () => {});
     this.#ear.on("message", (_, text) => {

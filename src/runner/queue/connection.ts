@@ -4,10 +4,10 @@ import { printable } from "../../narration/text.ts";
 import { unlessAborted } from "../abort.ts";
 
 /** The start of all keys in Redis. */
-export const PREFIX = "seatrial";
+export const KEY_PREFIX = "seatrial";
 
 /** A queue that was reached. */
-export interface Connection {
+export interface QueueConnection {
   readonly redis: Redis;
   readonly bullmq: typeof import("bullmq");
   /** The address without its password. */
@@ -21,7 +21,7 @@ const EXPECTED = "expected the address of a Redis, such as redis://queue:6379";
  *
  * @throws UsageError that does not repeat the text, which may have a password
  */
-export function shownAddress(address: string): string {
+export function redactAddress(address: string): string {
   const url = URL.canParse(address) ? new URL(address) : null;
   if (url === null || !/^rediss?:$/.test(url.protocol) || url.hostname === "") throw new UsageError(EXPECTED);
   if (!/^\/?\d*$/.test(url.pathname)) throw new UsageError(`${EXPECTED}/0: a database is a number`);
@@ -35,8 +35,8 @@ export function shownAddress(address: string): string {
  * @param say tells people when that happens
  * @throws UsageError when a package is missing, or Redis does not answer
  */
-export async function connect(address: string, say: (line: string) => void): Promise<Connection> {
-  const shown = shownAddress(address);
+export async function connectQueue(address: string, say: (line: string) => void): Promise<QueueConnection> {
+  const shown = redactAddress(address);
   const { Client, bullmq } = await installed();
   const redis = new Client(address, {
     maxRetriesPerRequest: null,
@@ -74,7 +74,7 @@ export function describeRefusal(error: unknown): string | null {
   const answer = printable(error.message.replace(/ script: .*/s, "").replace(/\.$/, ""));
   if (/\bOOM\b/.test(answer)) return `it is full (${answer}): raise its maxmemory, or delete keys`;
   if (!/\bNOPERM\b/.test(answer)) return `it has refused a command (${answer})`;
-  return `its user lacks a permission (${answer}): ACL SETUSER NAME '~${PREFIX}:*' '&${PREFIX}:*' +@all`;
+  return `its user lacks a permission (${answer}): ACL SETUSER NAME '~${KEY_PREFIX}:*' '&${KEY_PREFIX}:*' +@all`;
 }
 
 /** For commands that a result does not depend on. Throws the error unless it is an answer of Redis. */
@@ -90,7 +90,7 @@ export function toUsageError(error: unknown, shown: string): unknown {
 }
 
 /** Waits for something that needs Redis, but only while Redis is there. For tidying up, which must not keep a process alive. */
-export async function unlessAway(redis: Redis, work: Promise<unknown>): Promise<void> {
+export async function unlessDisconnected(redis: Redis, work: Promise<unknown>): Promise<void> {
   const away = new AbortController();
   const onClose = () => away.abort();
   if (redis.status !== "ready") away.abort();

@@ -1,51 +1,65 @@
 import { performance } from "node:perf_hooks";
-import { type CampaignPlan, joinBatches, runCount, runsOf, scenarioOf, Tally } from "../../harness/campaign.ts";
+import {
+  BatchCollector,
+  type CampaignPlan,
+  joinBatches,
+  runCount,
+  runNumbersOf,
+  scenarioOf,
+} from "../../harness/campaign.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import type { FileHits } from "../../sandbox/node/counters.ts";
 import { unlessAborted } from "../abort.ts";
-import { type Crew, PoolCrew } from "../campaign/batch-runner.ts";
-import { type CampaignOptions, type CampaignOutcome, runCampaign, type Work } from "../campaign/batches.ts";
+import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
+import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCampaign } from "../campaign/batches.ts";
 import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
-import { readSettings } from "../coverage/settings.ts";
-import { programsOf } from "../tasks/recorded.ts";
+import { readCoverageSettings } from "../coverage/settings.ts";
+import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
-import type { Pool } from "../workers/pool.ts";
+import type { WorkerPool } from "../workers/pool.ts";
 import { prepareLayouts } from "./batch-hits.ts";
-import type { Parcel } from "./bundle.ts";
+import type { Bundle } from "./bundle.ts";
 import {
-  compressed,
-  decompressed,
-  KEPT_SECONDS,
-  KEYS,
-  nameOf,
-  type Order,
-  type OrderedCoverage,
+  type CampaignSpec,
+  type CoverageSpec,
+  compress,
+  contentHash,
+  decompress,
+  KEY_TTL_SECONDS,
+  REDIS_KEYS,
 } from "./campaign-spec.ts";
 import { Channel } from "./channel.ts";
-import { type Connection, connect, describeRefusal, ignoreRefusal, PREFIX, toUsageError } from "./connection.ts";
-import { type OwnCode, type OwnFiles, packed } from "./own-code.ts";
-import { RemoteCrew } from "./remote-batch-runner.ts";
-import { type Needs, needsOf } from "./requirements.ts";
+import {
+  connectQueue,
+  describeRefusal,
+  ignoreRefusal,
+  KEY_PREFIX,
+  type QueueConnection,
+  toUsageError,
+} from "./connection.ts";
+import { type PackedUserCode, packUserCode, type UserCode } from "./own-code.ts";
+import { RemoteBatchRunner } from "./remote-batch-runner.ts";
+import { requirementsOf, type WorkerRequirements } from "./requirements.ts";
 
 /** Hands the runs of campaigns out to workers on any machine, and shrinks on this one. */
-export class Foreman implements Work {
-  readonly #connection: Connection;
+export class Coordinator implements CampaignBackend {
+  readonly #connection: QueueConnection;
   readonly #channel: Channel;
-  readonly #pool: Pool;
-  readonly #own: OwnCode;
-  readonly #parcel: Parcel | null;
+  readonly #pool: WorkerPool;
+  readonly #own: PackedUserCode;
+  readonly #parcel: Bundle | null;
   readonly #say: (line: string) => void;
-  readonly #needs: Needs;
+  readonly #needs: WorkerRequirements;
   readonly #campaigns: string[] = [];
   readonly #suites: readonly AnySuite[];
   readonly #modules: readonly string[];
   readonly #coverage = new Map<string, readonly FileCoverage[]>();
   #threads = 0;
 
-  constructor(connection: Connection, channel: Channel, setting: ForemanSetting) {
+  constructor(connection: QueueConnection, channel: Channel, setting: ForemanSetting) {
     this.#connection = connection;
     this.#channel = channel;
     this.#pool = setting.pool;
@@ -54,7 +68,7 @@ export class Foreman implements Work {
     this.#say = setting.say;
     this.#suites = setting.suites ?? [];
     this.#modules = setting.modules ?? [];
-    this.#needs = needsOf(setting.own.modules.length > 0);
+    this.#needs = requirementsOf(setting.own.modules.length > 0);
   }
 
   /** The most threads that have worked at once. */
@@ -70,7 +84,10 @@ export class Foreman implements Work {
     if (!stop.signal.aborted || options.signal.aborted) return outcome;
     const reason = String(stop.signal.reason);
     this.#say(`! ${plan.suite}: ${reason}`);
-    outcome.tally.add({ ...joinBatches([]), unknown: [{ run: runsOf(plan, outcome.tally.sums.runs, 1)[0]!, reason }] });
+    outcome.tally.add({
+      ...joinBatches([]),
+      unknown: [{ run: runNumbersOf(plan, outcome.tally.sums.runs, 1)[0]!, reason }],
+    });
     return { tally: outcome.tally, stoppedBy: null };
   }
 
@@ -91,11 +108,11 @@ export class Foreman implements Work {
     const coverage = options.coverage === true ? this.#orderedCoverage() : undefined;
     const restoreLayouts = coverage === undefined ? null : prepareLayouts();
     const making = { bail, selfCheck, runSecondsMax, ...(coverage !== undefined && { coverage: true }) };
-    const campaign = nameOf({ plan, making, own: this.#own, needs: this.#needs, coverage });
+    const campaign = contentHash({ plan, making, own: this.#own, needs: this.#needs, coverage });
     const draft = { plan, making, own: this.#own, ...(coverage !== undefined && { coverage }) };
     const order = await this.#place(campaign, draft, options, giveUp);
-    if (order === null) return { tally: new Tally(), stoppedBy: "interrupt" };
-    const crew = new RemoteCrew(this.#connection, this.#channel, campaign, {
+    if (order === null) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
+    const crew = new RemoteBatchRunner(this.#connection, this.#channel, campaign, {
       batchRuns: order.batchRuns,
       keep: () => this.#keep(campaign, order),
       needs: this.#needs,
@@ -119,7 +136,7 @@ export class Foreman implements Work {
     draft: Draft,
     options: CampaignOptions,
     giveUp: (why: string) => void,
-  ): Promise<Order | null> {
+  ): Promise<CampaignSpec | null> {
     const { redis, shown } = this.#connection;
     const started = performance.now();
     // While Redis is away, its commands wait without a limit.
@@ -145,8 +162,8 @@ export class Foreman implements Work {
     }
   }
 
-  #orderedCoverage(): OrderedCoverage {
-    const settings = this.#pool.coverage ?? readSettings();
+  #orderedCoverage(): CoverageSpec {
+    const settings = this.#pool.coverage ?? readCoverageSettings();
     return { settings, seatrial: PROJECT_ROOT, parcel: this.#parcel?.base ?? null };
   }
 
@@ -160,11 +177,11 @@ export class Foreman implements Work {
   /** Whoever finds the same violation again, in another campaign or after an interrupt, gets it shrunk. */
   async finish(task: FinishTask): Promise<FinishedViolation> {
     const { redis } = this.#connection;
-    const key = KEYS.finished(nameOf({ task, own: this.#own, needs: this.#needs }));
+    const key = REDIS_KEYS.finished(contentHash({ task, own: this.#own, needs: this.#needs }));
     const known = redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
-    if (known !== null) return decompressed<FinishedViolation>(known);
+    if (known !== null) return decompress<FinishedViolation>(known);
     const finished = await this.#pool.run("finish", task);
-    if (redis.status === "ready") await redis.set(key, compressed(finished), "EX", KEPT_SECONDS).catch(ignoreRefusal);
+    if (redis.status === "ready") await redis.set(key, compress(finished), "EX", KEY_TTL_SECONDS).catch(ignoreRefusal);
     return finished;
   }
 
@@ -178,53 +195,55 @@ export class Foreman implements Work {
   }
 
   /** The order of a campaign that has begun before, or a new one. */
-  async #orderOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<Order> {
+  async #orderOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<CampaignSpec> {
     const { plan, making } = draft;
     const { redis } = this.#connection;
-    const key = KEYS.order(campaign);
+    const key = REDIS_KEYS.order(campaign);
     const known = await redis.get(key);
-    if (known !== null) return JSON.parse(known) as Order;
+    if (known !== null) return JSON.parse(known) as CampaignSpec;
     // Workers make the runs of the trial again, so its hits do not count.
-    const trial = await this.#pool.measure(() => fittingRuns(new PoolCrew(this.#pool, plan, making), plan, options));
-    await redis.set(key, JSON.stringify({ ...draft, batchRuns: trial.value }), "EX", KEPT_SECONDS, "NX");
+    const trial = await this.#pool.measure(() =>
+      fittingRuns(new LocalBatchRunner(this.#pool, plan, making), plan, options),
+    );
+    await redis.set(key, JSON.stringify({ ...draft, batchRuns: trial.value }), "EX", KEY_TTL_SECONDS, "NX");
     // Somebody else may have begun the same campaign at the same moment.
-    return JSON.parse((await redis.get(key))!) as Order;
+    return JSON.parse((await redis.get(key))!) as CampaignSpec;
   }
 
   /** Makes sure that Redis knows what workers need: it may have started without its data. */
-  async #keep(campaign: string, order: Order): Promise<void> {
+  async #keep(campaign: string, order: CampaignSpec): Promise<void> {
     const { redis } = this.#connection;
     if (redis.status !== "ready") return;
-    await redis.zadd(KEYS.campaigns, Date.now(), campaign);
-    const orderKey = KEYS.order(campaign);
-    if ((await redis.expire(orderKey, KEPT_SECONDS)) === 0)
-      await redis.set(orderKey, JSON.stringify(order), "EX", KEPT_SECONDS);
+    await redis.zadd(REDIS_KEYS.campaigns, Date.now(), campaign);
+    const orderKey = REDIS_KEYS.order(campaign);
+    if ((await redis.expire(orderKey, KEY_TTL_SECONDS)) === 0)
+      await redis.set(orderKey, JSON.stringify(order), "EX", KEY_TTL_SECONDS);
     if (this.#parcel === null) return;
-    const parcelKey = KEYS.parcel(this.#parcel.hash);
-    if ((await redis.expire(parcelKey, KEPT_SECONDS)) === 0)
-      await redis.set(parcelKey, this.#parcel.bytes, "EX", KEPT_SECONDS);
+    const parcelKey = REDIS_KEYS.parcel(this.#parcel.hash);
+    if ((await redis.expire(parcelKey, KEY_TTL_SECONDS)) === 0)
+      await redis.set(parcelKey, this.#parcel.bytes, "EX", KEY_TTL_SECONDS);
   }
 
   /** Removes campaigns that nobody has gone on with for a week. */
   async forgetAbandoned(): Promise<void> {
-    const before = Date.now() - KEPT_SECONDS * 1000;
-    for (const campaign of await this.#connection.redis.zrangebyscore(KEYS.campaigns, 0, before))
+    const before = Date.now() - KEY_TTL_SECONDS * 1000;
+    for (const campaign of await this.#connection.redis.zrangebyscore(REDIS_KEYS.campaigns, 0, before))
       await this.#forget(campaign);
   }
 
   async #forget(campaign: string): Promise<void> {
     const { redis, bullmq } = this.#connection;
-    const queue = new bullmq.Queue(campaign, { connection: redis, prefix: PREFIX });
+    const queue = new bullmq.Queue(campaign, { connection: redis, prefix: KEY_PREFIX });
     await queue.obliterate({ force: true }).finally(() => queue.close());
-    await redis.del(KEYS.order(campaign));
-    await redis.zrem(KEYS.campaigns, campaign);
+    await redis.del(REDIS_KEYS.order(campaign));
+    await redis.zrem(REDIS_KEYS.campaigns, campaign);
   }
 }
 
 interface ForemanSetting {
-  readonly pool: Pool;
-  readonly own: OwnCode;
-  readonly parcel: Parcel | null;
+  readonly pool: WorkerPool;
+  readonly own: PackedUserCode;
+  readonly parcel: Bundle | null;
   readonly say: (line: string) => void;
   /** The suites and the user's modules, which decide whose files count as coverage. */
   readonly suites?: readonly AnySuite[];
@@ -232,7 +251,7 @@ interface ForemanSetting {
 }
 
 /** An order before the size of its batches is known. */
-type Draft = Omit<Order, "batchRuns">;
+type Draft = Omit<CampaignSpec, "batchRuns">;
 
 /**
  * Connects to the queue at an address, and makes the user's own code ready to travel.
@@ -242,27 +261,27 @@ type Draft = Omit<Order, "batchRuns">;
  * @param say tells people about workers, and what travels
  * @throws UsageError when the queue cannot be used
  */
-export async function openForeman(
+export async function openCoordinator(
   address: string,
-  pool: Pool,
+  pool: WorkerPool,
   parts: readonly { readonly suite: AnySuite; readonly plan: CampaignPlan }[],
-  { modules, findings, results }: OwnFiles,
+  { modules, findings, results }: UserCode,
   say: (line: string) => void,
-): Promise<Foreman> {
-  const connection = await connect(address, say);
+): Promise<Coordinator> {
+  const connection = await connectQueue(address, say);
   let channel: Channel | null = null;
   try {
     channel = await Channel.open(connection.redis);
     // Some suites bundle their programs only for their first run.
-    if (modules.length > 0) for (const { suite, plan } of parts) programsOf(suite, scenarioOf(suite, plan, 0));
-    const { own, parcel } = await packed({ modules, findings, results });
+    if (modules.length > 0) for (const { suite, plan } of parts) programProcessesOf(suite, scenarioOf(suite, plan, 0));
+    const { own, parcel } = await packUserCode({ modules, findings, results });
     if (parcel !== null) say(`Workers get ${parcel.summary}`);
     const suites = parts.map(({ suite }) => suite);
-    const foreman = new Foreman(connection, channel, { pool, own, parcel, say, suites, modules });
+    const foreman = new Coordinator(connection, channel, { pool, own, parcel, say, suites, modules });
     await foreman.forgetAbandoned();
     // A Redis that is full, or a replica, still answers PING.
-    await connection.redis.set(KEYS.probe, "", "EX", 1);
-    await connection.redis.del(KEYS.probe);
+    await connection.redis.set(REDIS_KEYS.probe, "", "EX", 1);
+    await connection.redis.del(REDIS_KEYS.probe);
     return foreman;
   } catch (error) {
     channel?.close();
@@ -282,10 +301,14 @@ const TRIAL_SECONDS = 1;
  * How many runs a batch should have. Makes the first runs, more each time, until they take half as long as a batch should. A
  * shorter trial would measure code that V8 has not compiled yet, and batches would be ten times too small.
  */
-async function fittingRuns(crew: Crew, plan: CampaignPlan, { secondsMax, signal }: CampaignOptions): Promise<number> {
+async function fittingRuns(
+  crew: BatchRunner,
+  plan: CampaignPlan,
+  { secondsMax, signal }: CampaignOptions,
+): Promise<number> {
   const total = runCount(plan);
   for (let runs = 1; ; runs *= 2) {
-    const some = runsOf(plan, 0, Math.min(runs, total));
+    const some = runNumbersOf(plan, 0, Math.min(runs, total));
     const started = performance.now();
     if ((await crew.make(some, signal)) === null) return 1;
     const seconds = (performance.now() - started) / 1000;

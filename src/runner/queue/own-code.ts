@@ -4,10 +4,10 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { bundledPrograms } from "../../sandbox/node/bundle.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
-import { isSeatrials, type Parcel, pack } from "./bundle.ts";
+import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
 
 /** The user's own part of a campaign. Files have places that mean the same on all machines. */
-export interface OwnCode {
+export interface PackedUserCode {
   /** Modules of suites. */
   readonly modules: readonly string[];
   readonly findings: readonly PatchedFinding[];
@@ -16,7 +16,7 @@ export interface OwnCode {
 }
 
 /** The same on the machine of the command. */
-export interface OwnFiles {
+export interface UserCode {
   readonly modules: readonly string[];
   readonly findings: readonly PatchedFinding[];
   /** Files and folders that change with each run, and stay here. */
@@ -30,22 +30,22 @@ const OF_PARCEL = "parcel:";
  * Makes the user's own part of a campaign ready to travel. The suites must have been loaded: only then is it known which
  * programs they simulate.
  */
-export async function packed({
+export async function packUserCode({
   modules,
   findings,
   results,
-}: OwnFiles): Promise<{ readonly own: OwnCode; readonly parcel: Parcel | null }> {
+}: UserCode): Promise<{ readonly own: PackedUserCode; readonly parcel: Bundle | null }> {
   const files = modules.map((module) => realpathSync(module));
   const edited = findings.flatMap(({ patch }) => patch.edits.map(({ file }) => fileURLToPath(file)));
-  const others = edited.filter((file) => !isSeatrials(file));
+  const others = edited.filter((file) => !isSeatrialFile(file));
   const entries = files.length === 0 ? [] : [...files, ...bundledPrograms()];
-  const parcel = await pack(
+  const parcel = await packBundle(
     entries,
     others,
     results.map((path) => resolve(path)),
   );
   const placed = (file: string) => {
-    const [kind, base] = isSeatrials(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_PARCEL, parcel!.base];
+    const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_PARCEL, parcel!.base];
     return kind + relative(base, file).replaceAll("\\", "/");
   };
   const moved = findings.map((finding) => withFiles(finding, (file) => placed(fileURLToPath(file))));
@@ -57,8 +57,8 @@ export async function packed({
  *
  * @param folder where the parcel was unpacked
  */
-export function unpacked(
-  { modules, findings }: OwnCode,
+export function unpackUserCode(
+  { modules, findings }: PackedUserCode,
   folder: string,
 ): { readonly suites: readonly string[]; readonly findings: readonly PatchedFinding[] } {
   const found = (place: string) =>

@@ -7,18 +7,18 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import { FIXTURES, inProcess, Reports, seatrial } from "../../../test/cli.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { loadSuites, suiteNamed, suitesIn } from "../../loader/suites.ts";
-import { PoolCrew } from "../campaign/batch-runner.ts";
-import { workOf } from "../campaign/batches.ts";
+import { LocalBatchRunner } from "../campaign/batch-runner.ts";
+import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage } from "../campaign/coverage.ts";
-import { Pool } from "../workers/pool.ts";
-import { unpack } from "./bundle.ts";
+import { WorkerPool } from "../workers/pool.ts";
+import { unpackBundle } from "./bundle.ts";
 import { Channel } from "./channel.ts";
-import { connect, PREFIX, shownAddress } from "./connection.ts";
-import { openForeman } from "./coordinator.ts";
-import { packed, unpacked } from "./own-code.ts";
-import { misfit, needsOf } from "./requirements.ts";
+import { connectQueue, KEY_PREFIX, redactAddress } from "./connection.ts";
+import { openCoordinator } from "./coordinator.ts";
+import { packUserCode, unpackUserCode } from "./own-code.ts";
+import { requirementsOf, unmetRequirement } from "./requirements.ts";
 import { HAS_REDIS, TestRedis } from "./testing.ts";
-import { Helper } from "./worker.ts";
+import { QueueWorker } from "./worker.ts";
 
 const COMMON = ["run", "counter", "--suites", "suites.ts", "--seed", "3", "--workers", "1", "--no-corpus"];
 
@@ -65,27 +65,27 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     const interrupted = inProcess(queued);
     // A worker is in the middle of a batch.
     await until(async () => {
-      const [campaign] = await client.zrange(`${PREFIX}:campaigns`, 0, -1);
-      return campaign !== undefined && (await client.llen(`${PREFIX}:${campaign}:active`)) > 0;
+      const [campaign] = await client.zrange(`${KEY_PREFIX}:campaigns`, 0, -1);
+      return campaign !== undefined && (await client.llen(`${KEY_PREFIX}:${campaign}:active`)) > 0;
     });
     for (const child of doomed) child.kill("SIGKILL");
     await Promise.all(deaths);
     // Their locks would expire after half a minute.
-    for (const lock of await client.keys(`${PREFIX}:*:lock`)) await client.del(lock);
+    for (const lock of await client.keys(`${KEY_PREFIX}:*:lock`)) await client.del(lock);
     await redis.restart();
     process.emit("SIGINT");
     expect((await interrupted).status).toBe(130);
 
     const over = new AbortController();
-    const connection = await connect(redis.url, () => {});
+    const connection = await connectQueue(redis.url, () => {});
     const setting = { signal: over.signal, say: () => {} };
-    const helping = Promise.all([1, 2].map(() => Helper.work(connection, 1, setting)));
+    const helping = Promise.all([1, 2].map(() => QueueWorker.work(connection, 1, setting)));
     expect((await inProcess(queued)).status).toBe(1);
     over.abort();
     await helping;
     expect(resultOf()).toEqual(local);
     // Only shrunk violations are kept.
-    expect((await client.keys("*")).filter((key) => !key.startsWith(`${PREFIX}:finished:`))).toEqual([]);
+    expect((await client.keys("*")).filter((key) => !key.startsWith(`${KEY_PREFIX}:finished:`))).toEqual([]);
     client.disconnect();
     connection.redis.disconnect();
   }, 120_000);
@@ -101,8 +101,8 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     });
     const client = new Redis(doomed.url);
     await until(async () => {
-      const [campaign] = await client.zrange(`${PREFIX}:campaigns`, 0, -1);
-      return (await client.zcard(`${PREFIX}:${campaign}:completed`)) > 1;
+      const [campaign] = await client.zrange(`${KEY_PREFIX}:campaigns`, 0, -1);
+      return (await client.zcard(`${KEY_PREFIX}:${campaign}:completed`)) > 1;
     });
     client.disconnect();
     await doomed.remove();
@@ -159,7 +159,7 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     });
     const args = [...COMMON, "--reports", reports.path, "--queue", full.url];
     const command = inProcess(args);
-    await until(async () => (await client.keys(`${PREFIX}:*:runs-0`)).length > 0);
+    await until(async () => (await client.keys(`${KEY_PREFIX}:*:runs-0`)).length > 0);
     await client.config("SET", "maxmemory", "1");
     expect((await command).status).toBe(3);
     expect(resultOf().unknown).toMatchObject([{ run: 0, reason: expect.stringContaining("it is full") }]);
@@ -177,9 +177,9 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
       const plan = { suite: name, profile: suite.profiles["quick"]!, seed: 3, runs: 6, shard: { index: 0, of: 1 } };
       const limits = { runSecondsMax: 300, secondsMax: Number.POSITIVE_INFINITY, signal: new AbortController().signal };
       const options = { bail: false, selfCheck: false, coverage: true, ...limits };
-      const pool = new Pool({ workers: 1, suites: modules, coverage: true });
+      const pool = new WorkerPool({ workers: 1, suites: modules, coverage: true });
       const own = { modules, findings: [], results: [] };
-      const foreman = await openForeman(redis.url, pool, [{ suite, plan }], own, () => {});
+      const foreman = await openCoordinator(redis.url, pool, [{ suite, plan }], own, () => {});
       const client = new Redis(redis.url);
       onTestFinished(async () => {
         process.chdir(before);
@@ -187,19 +187,19 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
         await foreman.close(true);
         await pool.close();
       });
-      await workOf(pool).campaign(plan, options);
+      await localBackend(pool).campaign(plan, options);
       const local = await collectCoverage(pool, suite, modules);
       expect(local.some(({ lines }) => lines.some(([, hits]) => hits > 0))).toBe(true);
 
       // The worker loses its lock while it makes the first batch, and so its result is refused.
-      const { make } = PoolCrew.prototype;
+      const { make } = LocalBatchRunner.prototype;
       let attempts = 0;
-      const spy = vi.spyOn(PoolCrew.prototype, "make").mockImplementation(async function (
-        this: PoolCrew,
+      const spy = vi.spyOn(LocalBatchRunner.prototype, "make").mockImplementation(async function (
+        this: LocalBatchRunner,
         runs,
         giveUp,
       ) {
-        const [lock] = await client.keys(`${PREFIX}:*:runs-0:lock`);
+        const [lock] = await client.keys(`${KEY_PREFIX}:*:runs-0:lock`);
         if (lock !== undefined && runs[0] === 0 && attempts++ === 0) await client.del(lock);
         return make.call(this, runs, giveUp);
       });
@@ -213,13 +213,13 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
   );
 
   test("refuses workers of another version", async () => {
-    const connection = await connect(redis.url, () => {});
+    const connection = await connectQueue(redis.url, () => {});
     const channel = await Channel.open(connection.redis);
     const refusals: string[] = [];
     channel.listen((message) => {
       if (message.kind === "refusal") refusals.push(message.why);
     });
-    const needs = { ...needsOf(false), seatrial: "9.0.0" };
+    const needs = { ...requirementsOf(false), seatrial: "9.0.0" };
     const call = setInterval(() => channel.say({ kind: "call", campaign: "newer", needs }), 100);
     const { status, stderr } = await inProcess(["worker", redis.url, "--workers", "1"]);
     clearInterval(call);
@@ -235,8 +235,8 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
 /** Starts a worker in this process, for the rest of the test. */
 async function help(url: string): Promise<void> {
   const over = new AbortController();
-  const connection = await connect(url, () => {});
-  const helping = Helper.work(connection, 1, { signal: over.signal, say: () => {} });
+  const connection = await connectQueue(url, () => {});
+  const helping = QueueWorker.work(connection, 1, { signal: over.signal, say: () => {} });
   onTestFinished(async () => {
     over.abort();
     await helping;
@@ -265,25 +265,27 @@ test("own simulations travel with the packages that they import", async () => {
   write("reports/last-run.json", "{}");
   symlinkSync("../store/linked", join(project, "node_modules/linked"));
   const own = { modules: [join(project, "simulation.js")], findings: [], results: [join(project, "reports")] };
-  const { own: code, parcel } = await packed(own);
-  const folder = unpack(parcel!.hash, parcel!.bytes);
-  const { suites } = unpacked(code, folder);
+  const { own: code, parcel } = await packUserCode(own);
+  const folder = unpackBundle(parcel!.hash, parcel!.bytes);
+  const { suites } = unpackUserCode(code, folder);
   expect(await suitesIn(suites[0]!)).toEqual([{ name: "own", limit: 3 }]);
   expect(readdirSync(folder)).not.toContain("reports");
   expect(readdirSync(join(folder, "node_modules")).sort()).toEqual(["deeper", "linked", "seatrial"]);
   // The same files have the same name, so that a command that starts again finds its campaign.
-  expect((await packed(own)).parcel!.hash).toBe(parcel!.hash);
+  expect((await packUserCode(own)).parcel!.hash).toBe(parcel!.hash);
   rmSync(folder, { recursive: true });
 });
 
 test("a worker needs the same sources, and for programs the same Node", () => {
-  expect(misfit(needsOf(true))).toBeNull();
-  expect(misfit({ ...needsOf(false), sources: "abc" })).toContain("install seatrial from the same commit");
-  expect(misfit({ ...needsOf(true), node: "1.0.0" })).toContain("it needs Node 1.0.0, and this is");
+  expect(unmetRequirement(requirementsOf(true))).toBeNull();
+  expect(unmetRequirement({ ...requirementsOf(false), sources: "abc" })).toContain(
+    "install seatrial from the same commit",
+  );
+  expect(unmetRequirement({ ...requirementsOf(true), node: "1.0.0" })).toContain("it needs Node 1.0.0, and this is");
 });
 
 test("messages never show a password", async () => {
-  expect(shownAddress("redis://me:secret@queue:6379/2?password=secret")).toBe("redis://***@queue:6379/2");
+  expect(redactAddress("redis://me:secret@queue:6379/2?password=secret")).toBe("redis://***@queue:6379/2");
   for (const address of ["http://:secret@queue", "me:secret@queue:6379", "secret"]) {
     const { status, stderr, stdout } = await inProcess(["worker", address]);
     expect(stderr).toBe("expected the address of a Redis, such as redis://queue:6379\n");

@@ -2,15 +2,15 @@ import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import type { Queue, QueueEvents } from "bullmq";
 import type { BatchResult } from "../../harness/campaign.ts";
-import { counted } from "../../reporters/format.ts";
+import { pluralize } from "../../reporters/format.ts";
 import type { FileHits } from "../../sandbox/node/counters.ts";
 import { unlessAborted } from "../abort.ts";
-import { type Crew, faultOf } from "../campaign/batch-runner.ts";
+import { type BatchRunner, internalErrorResult } from "../campaign/batch-runner.ts";
 import { HitLedger } from "../coverage/hits.ts";
-import { type Batch, decompressed, type FinishedBatch } from "./campaign-spec.ts";
+import { type Batch, decompress, type FinishedBatch } from "./campaign-spec.ts";
 import type { Channel, Message } from "./channel.ts";
-import { type Connection, describeRefusal, ignoreRefusal, PREFIX, unlessAway } from "./connection.ts";
-import type { Needs } from "./requirements.ts";
+import { describeRefusal, ignoreRefusal, KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
+import type { WorkerRequirements } from "./requirements.ts";
 
 const CALL_MS = 1000;
 /** A worker that has not answered so many calls is gone. */
@@ -22,9 +22,9 @@ const LONELY_CALLS = 3;
 /** For how many calls Redis may refuse commands before the campaign gives up. A failover takes a few seconds. */
 const REFUSED_CALLS_MAX = 10;
 
-export interface RemoteCrewSetting {
+export interface RemoteRunnerOptions {
   readonly batchRuns: number;
-  readonly needs: Needs;
+  readonly needs: WorkerRequirements;
   /** Is called every second, and makes sure that Redis still knows the order. */
   readonly keep: () => Promise<void>;
   readonly say: (line: string) => void;
@@ -37,9 +37,9 @@ export interface RemoteCrewSetting {
 }
 
 /** Workers on any machine that take the batches of one campaign from the queue. */
-export class RemoteCrew implements Crew {
+export class RemoteBatchRunner implements BatchRunner {
   readonly batchRuns: number;
-  readonly #connection: Connection;
+  readonly #connection: QueueConnection;
   readonly #channel: Channel;
   readonly #campaign: string;
   readonly #call: () => void;
@@ -52,7 +52,7 @@ export class RemoteCrew implements Crew {
   readonly #refusals = new Map<string, string>();
   readonly #timer: NodeJS.Timeout;
   readonly #deafen: () => void;
-  readonly #setting: RemoteCrewSetting;
+  readonly #setting: RemoteRunnerOptions;
   readonly #started = performance.now();
   readonly #ledger = new HitLedger();
   readonly #hopeless = new AbortController();
@@ -62,7 +62,7 @@ export class RemoteCrew implements Crew {
   #calls = 0;
   #told = 0;
 
-  constructor(connection: Connection, channel: Channel, campaign: string, setting: RemoteCrewSetting) {
+  constructor(connection: QueueConnection, channel: Channel, campaign: string, setting: RemoteRunnerOptions) {
     const { redis, bullmq } = connection;
     this.#connection = connection;
     this.#channel = channel;
@@ -71,7 +71,7 @@ export class RemoteCrew implements Crew {
     this.#setting = setting;
     setMaxListeners(0, this.#hopeless.signal);
     this.batchRuns = setting.batchRuns;
-    const options = { connection: redis, prefix: PREFIX };
+    const options = { connection: redis, prefix: KEY_PREFIX };
     this.#queue = new bullmq.Queue(campaign, { ...options, streams: { events: { maxLen: 1000 } } });
     this.#events = new bullmq.QueueEvents(campaign, options);
     // The connection itself tells people when Redis is away.
@@ -128,9 +128,12 @@ export class RemoteCrew implements Crew {
       try {
         const job = await this.#queue.getJob(id);
         if (job === undefined) await this.#queue.add("runs", { first, count }, { jobId: id, attempts: 3 });
-        else if (typeof job.returnvalue === "string") return decompressed<FinishedBatch>(job.returnvalue);
+        else if (typeof job.returnvalue === "string") return decompress<FinishedBatch>(job.returnvalue);
         else if (job.finishedOn !== undefined)
-          return faultOf(first, `no worker could make the ${counted(count, "run")} from here on: ${job.failedReason}`);
+          return internalErrorResult(
+            first,
+            `no worker could make the ${pluralize(count, "run")} from here on: ${job.failedReason}`,
+          );
       } catch (error) {
         if (!this.#noteRefusal(error)) throw error;
       }
@@ -177,9 +180,9 @@ export class RemoteCrew implements Crew {
     this.#deafen();
     for (const wake of [...this.#waiting.values()]) wake();
     const { redis } = this.#connection;
-    if (redis.status === "ready") await unlessAway(redis, this.#queue.drain().catch(ignoreRefusal));
+    if (redis.status === "ready") await unlessDisconnected(redis, this.#queue.drain().catch(ignoreRefusal));
     this.#channel.say({ kind: "over", campaign: this.#campaign });
-    await unlessAway(redis, Promise.all([this.#events.close(), this.#queue.close()]));
+    await unlessDisconnected(redis, Promise.all([this.#events.close(), this.#queue.close()]));
   }
 
   /** Waits until there may be something new about a batch. */
@@ -215,6 +218,8 @@ export class RemoteCrew implements Crew {
       this.#say(`There is no worker yet. On each machine: npx seatrial worker ${this.#connection.shown}`);
     if (size === this.#told) return;
     this.#told = size;
-    this.#say(size === 0 ? "No worker is left" : `${counted(size, "worker")} with ${counted(this.threads, "thread")}`);
+    this.#say(
+      size === 0 ? "No worker is left" : `${pluralize(size, "worker")} with ${pluralize(this.threads, "thread")}`,
+    );
   }
 }

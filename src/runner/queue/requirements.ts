@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../../loader/project.ts";
 
 /** What a worker must have, so that its runs are those of the command. */
-export interface Needs {
+export interface WorkerRequirements {
   readonly seatrial: string;
   /** A hash of seatrial's sources: two checkouts may have the same version. */
   readonly sources: string;
@@ -13,13 +13,13 @@ export interface Needs {
 }
 
 /** @param hasOwnCode whether the campaign has modules of the user */
-export function needsOf(hasOwnCode: boolean): Needs {
+export function requirementsOf(hasOwnCode: boolean): WorkerRequirements {
   return { seatrial: VERSION, sources: sourcesHash(), node: hasOwnCode ? NODE_VERSION : null };
 }
 
 /** Why this process cannot make the runs of a campaign, or null if it can. */
-export function misfit(needs: Needs): string | null {
-  const own = needsOf(needs.node !== null);
+export function unmetRequirement(needs: WorkerRequirements): string | null {
+  const own = requirementsOf(needs.node !== null);
   if (own.seatrial !== needs.seatrial)
     return `the campaign needs seatrial ${needs.seatrial}, and this is ${own.seatrial}: install the same version`;
   if (own.sources !== needs.sources)

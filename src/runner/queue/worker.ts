@@ -3,20 +3,27 @@ import { realpathSync } from "node:fs";
 import { hostname } from "node:os";
 import process from "node:process";
 import type { Worker } from "bullmq";
-import { runsOf } from "../../harness/campaign.ts";
+import { runNumbersOf } from "../../harness/campaign.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { counted } from "../../reporters/format.ts";
-import { PoolCrew } from "../campaign/batch-runner.ts";
+import { pluralize } from "../../reporters/format.ts";
+import { LocalBatchRunner } from "../campaign/batch-runner.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
-import { Pool } from "../workers/pool.ts";
+import { WorkerPool } from "../workers/pool.ts";
 import { packHits } from "./batch-hits.ts";
-import { unpack } from "./bundle.ts";
-import { type Batch, compressed, type FinishedBatch, KEYS, type Order, type OrderedCoverage } from "./campaign-spec.ts";
+import { unpackBundle } from "./bundle.ts";
+import {
+  type Batch,
+  type CampaignSpec,
+  type CoverageSpec,
+  compress,
+  type FinishedBatch,
+  REDIS_KEYS,
+} from "./campaign-spec.ts";
 import { Channel } from "./channel.ts";
-import { type Connection, PREFIX, unlessAway } from "./connection.ts";
-import { unpacked } from "./own-code.ts";
-import { misfit } from "./requirements.ts";
+import { KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
+import { unpackUserCode } from "./own-code.ts";
+import { unmetRequirement } from "./requirements.ts";
 
 /** How long to look for another campaign after one that this worker cannot help. */
 const SECONDS_TO_FIND_ANOTHER = 3;
@@ -33,8 +40,8 @@ const STALLED_CHECK_MS = 1000;
 const LOSSES_MAX = 10;
 
 /** Makes runs for campaigns on a queue, one campaign after the other. */
-export class Helper {
-  readonly #connection: Connection;
+export class QueueWorker {
+  readonly #connection: QueueConnection;
   readonly #channel: Channel;
   readonly #threads: number;
   readonly #signal: AbortSignal;
@@ -43,7 +50,7 @@ export class Helper {
   /** Campaigns that this worker cannot help, and why. */
   readonly #refused = new Map<string, string>();
 
-  private constructor(connection: Connection, channel: Channel, threads: number, setting: HelperSetting) {
+  private constructor(connection: QueueConnection, channel: Channel, threads: number, setting: QueueWorkerOptions) {
     this.#connection = connection;
     this.#channel = channel;
     this.#threads = threads;
@@ -56,10 +63,10 @@ export class Helper {
    *
    * @throws UsageError when there are only campaigns that this worker cannot help
    */
-  static async work(connection: Connection, threads: number, setting: HelperSetting): Promise<void> {
+  static async work(connection: QueueConnection, threads: number, setting: QueueWorkerOptions): Promise<void> {
     const channel = await Channel.open(connection.redis);
     try {
-      const helper = new Helper(connection, channel, threads, setting);
+      const helper = new QueueWorker(connection, channel, threads, setting);
       for (let next = await helper.#next(); next !== null; next = await helper.#next()) await helper.#help(next);
     } finally {
       channel.close();
@@ -80,7 +87,7 @@ export class Helper {
       const deafen = this.#channel.listen((message) => {
         if (message.kind !== "call") return;
         const { campaign, needs } = message;
-        const why = this.#refused.get(campaign) ?? misfit(needs);
+        const why = this.#refused.get(campaign) ?? unmetRequirement(needs);
         if (why === null) return end(() => resolve(campaign));
         if (!this.#refused.has(campaign)) this.#refuse(campaign, why);
         const giveUp = () => end(() => reject(new UsageError(`This worker cannot help: ${why}`)));
@@ -97,10 +104,10 @@ export class Helper {
   }
 
   async #help(campaign: string): Promise<void> {
-    const text = await this.#connection.redis.get(KEYS.order(campaign));
+    const text = await this.#connection.redis.get(REDIS_KEYS.order(campaign));
     // It has ended in the meantime, or belongs to another database of this Redis.
     if (text === null) return;
-    const order = JSON.parse(text) as Order;
+    const order = JSON.parse(text) as CampaignSpec;
     let busy = 0;
     const whileBusy = async <T>(work: () => Promise<T>): Promise<T> => {
       busy++;
@@ -110,22 +117,23 @@ export class Helper {
     const attendance = this.#attend(campaign, () => busy > 0);
     try {
       const pool = await whileBusy(() => this.#poolFor(order));
-      const crew = new PoolCrew(pool, order.plan, order.making);
+      const crew = new LocalBatchRunner(pool, order.plan, order.making);
       const { index, of } = order.plan.shard;
       const left = new AbortController();
       setMaxListeners(0, left.signal);
-      const make = ({ first, count }: Batch) => crew.make(runsOf(order.plan, (first - index) / of, count), left.signal);
+      const make = ({ first, count }: Batch) =>
+        crew.make(runNumbersOf(order.plan, (first - index) / of, count), left.signal);
       const worker = this.#workerOf(campaign, async (batch) => {
         const { value: made, hits } = await whileBusy(() => pool.measure(() => make(batch)));
         if (made === null) throw new Error("its worker has left");
-        return compressed({ ...made, ...(hits.length > 0 && { hits: packHits(hits) }) } satisfies FinishedBatch);
+        return compress({ ...made, ...(hits.length > 0 && { hits: packHits(hits) }) } satisfies FinishedBatch);
       });
       const { suite, seed } = order.plan;
-      this.#say(`${suite}, seed ${seed}: helping with ${counted(this.#threads, "thread")}`);
+      this.#say(`${suite}, seed ${seed}: helping with ${pluralize(this.#threads, "thread")}`);
       await attendance.over;
       // Without Redis, no batch can be handed in. Others make them when it is back.
       const { redis } = this.#connection;
-      await unlessAway(redis, worker.close(redis.status !== "ready"));
+      await unlessDisconnected(redis, worker.close(redis.status !== "ready"));
       left.abort();
       await pool.close();
       this.#say(`${suite}: done`);
@@ -138,12 +146,12 @@ export class Helper {
   }
 
   /** Threads that have loaded the suite of an order. */
-  async #poolFor({ own, plan, coverage }: Order): Promise<Pool> {
-    const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(KEYS.parcel(own.parcel));
-    const folder = bytes === null ? "" : unpack(own.parcel!, bytes);
-    const pool = new Pool({
+  async #poolFor({ own, plan, coverage }: CampaignSpec): Promise<WorkerPool> {
+    const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
+    const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
+    const pool = new WorkerPool({
       workers: this.#threads,
-      ...unpacked(own, folder),
+      ...unpackUserCode(own, folder),
       coverage: coverage !== undefined && settingsOf(coverage, folder),
     });
     try {
@@ -160,7 +168,7 @@ export class Helper {
     const { redis, bullmq } = this.#connection;
     const worker = new bullmq.Worker<Batch, string>(campaign, ({ data }) => make(data), {
       connection: redis,
-      prefix: PREFIX,
+      prefix: KEY_PREFIX,
       concurrency: this.#threads,
       lockDuration: LOCK_MS,
       stalledInterval: STALLED_CHECK_MS,
@@ -208,12 +216,12 @@ export class Helper {
 }
 
 /** @param folder where the parcel was unpacked */
-function settingsOf({ settings, seatrial, parcel }: OrderedCoverage, folder: string): CoverageSettings {
+function settingsOf({ settings, seatrial, parcel }: CoverageSpec, folder: string): CoverageSettings {
   const ofParcel = parcel === null ? [] : [{ here: realpathSync(folder), there: parcel }];
   return { ...settings, copies: [...ofParcel, { here: PROJECT_ROOT, there: seatrial }] };
 }
 
-export interface HelperSetting {
+export interface QueueWorkerOptions {
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
 }

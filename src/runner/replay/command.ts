@@ -4,7 +4,7 @@ import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { type CorpusEntry, isNamedScenario, scenarioOfEntry } from "../../loader/corpus.ts";
-import { type Found, projectPath, quoted, suitesOptions } from "../failure-files.ts";
+import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 import { encodeInline } from "./inline.ts";
@@ -50,7 +50,7 @@ export class ReplayCommands {
    * @param finished the violation after shrinking; null if it was not shrunk
    * @returns null if the scenario has no seed, and a command cannot carry it
    */
-  forViolation(found: Found, finished: FinishedViolation | null): string | null {
+  forViolation(found: FoundRun, finished: FinishedViolation | null): string | null {
     const { modules, manifests } = this.#settings;
     const bySeed = found.origin === null ? null : this.forRun(found.origin, found, true);
     if (bySeed !== null && modules.length === 0 && manifests === undefined) return bySeed;
@@ -59,13 +59,17 @@ export class ReplayCommands {
   }
 
   /** @param run null if the scenario could not be generated, so that there is nothing to verify */
-  forRun({ seed, profile, run: number }: NonNullable<Found["origin"]>, run: KnownRun | null, shrink = false): string {
+  forRun(
+    { seed, profile, run: number }: NonNullable<FoundRun["origin"]>,
+    run: KnownRun | null,
+    shrink = false,
+  ): string {
     const { schedule, manifests } = this.#settings;
     return this.#command(
       [
-        `--suite ${quoted(this.#suite.name)} --seed ${seed} --profile ${quoted(profile)} --run ${number}`,
+        `--suite ${shellQuote(this.#suite.name)} --seed ${seed} --profile ${shellQuote(profile)} --run ${number}`,
         ...(schedule === undefined ? [] : [`--schedule ${schedule}`]),
-        ...(manifests === undefined ? [] : [`--manifests ${quoted(projectPath(manifests))}`]),
+        ...(manifests === undefined ? [] : [`--manifests ${shellQuote(projectPath(manifests))}`]),
       ].join(" "),
       run,
       shrink,
@@ -85,12 +89,12 @@ export class ReplayCommands {
   forEntry(entry: CorpusEntry, hash: string | undefined, shrink = false): string {
     const run = { scenario: scenarioOfEntry(entry), hash };
     const inline = isNamedScenario(entry) ? null : this.#forScenario(run, shrink);
-    return inline ?? this.#command(quoted(projectPath(entry.file)), run, shrink);
+    return inline ?? this.#command(shellQuote(projectPath(entry.file)), run, shrink);
   }
 
   #command(subject: string, run: KnownRun | null, shrink: boolean): string {
     const { modules, findings = [] } = this.#settings;
-    const findingsOption = findings.map((path) => ` --findings ${quoted(projectPath(path))}`).join("");
+    const findingsOption = findings.map((path) => ` --findings ${shellQuote(projectPath(path))}`).join("");
     const trace = run?.hash === undefined ? "" : `.${run.hash.slice(0, TRACE_DIGITS)}`;
     const check = run === null ? "" : ` --check ${scenarioDigest(this.#suite, run.scenario)}${trace}`;
     return `npx seatrial replay ${subject}${suitesOptions(modules)}${findingsOption}${check}${shrink ? " --shrink" : ""}`;

@@ -1,7 +1,7 @@
 /** The short form of a scenario, and its identity. */
 import { createHash } from "node:crypto";
 import type { Scenario } from "../../harness/scenario.ts";
-import { check } from "../../harness/schema.ts";
+import { validate } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 
 type Fields = Record<string, unknown>;
@@ -54,7 +54,7 @@ function prune(suite: AnySuite, root: Fields, part: unknown = root, expected = d
 
 /** The value with its defaults, as text; null if it does not fit the suite's schema. */
 function decodedText(suite: AnySuite, value: unknown): string | null {
-  const checked = check(suite.schema, value);
+  const checked = validate(suite.schema, value);
   return checked.kind === "fits" ? canonical(checked.value) : null;
 }
 

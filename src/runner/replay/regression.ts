@@ -4,8 +4,8 @@ import { Document, isScalar, isSeq, visit } from "yaml";
 import type { Verdict } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { printable, shortened } from "../../narration/text.ts";
-import { wrapped } from "../../reporters/format.ts";
+import { printable, truncate } from "../../narration/text.ts";
+import { wrapText } from "../../reporters/format.ts";
 import { projectPath, propertySlug } from "../failure-files.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 
@@ -64,8 +64,8 @@ export function renderRegression({ suite, scenario, verdict, finding, module, fo
         node.flow = true;
     },
   });
-  const explanation = violation === null ? null : shortened(printable(violation.explanation), EXPLANATION_LENGTH_MAX);
-  const comment = explanation === null ? "" : `${wrapped(`When it was saved: ${explanation}`, LINE_WIDTH, "# ")}\n`;
+  const explanation = violation === null ? null : truncate(printable(violation.explanation), EXPLANATION_LENGTH_MAX);
+  const comment = explanation === null ? "" : `${wrapText(`When it was saved: ${explanation}`, LINE_WIDTH, "# ")}\n`;
   return comment + document.toString({ lineWidth: 0 });
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { scenarioOf } from "../../harness/campaign.ts";
 import { runScenario } from "../../harness/run.ts";
-import { flawsOf } from "../../loader/scenarios.ts";
+import { validateScenario } from "../../loader/scenarios.ts";
 import { BUILT_IN_NAMES } from "../../loader/suites.ts";
 import { SUITES } from "../../suites/index.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
@@ -18,7 +18,7 @@ describe.each(SUITES.map((suite) => [suite.name, suite] as const))("a scenario o
   const scenario = generated(0);
 
   function decoded(value: unknown) {
-    const checked = flawsOf(suite, value);
+    const checked = validateScenario(suite, value);
     if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
     return checked.value;
   }

@@ -7,16 +7,16 @@ import type { AnySuite } from "../../harness/suite.ts";
 import { mismatchOf } from "../../loader/corpus.ts";
 import { NODE_VERSION, VERSION } from "../../loader/project.ts";
 import type { LoadedScenario } from "../../loader/scenarios.ts";
-import { actorsOf, beforeText, Columns } from "../../narration/render.ts";
-import { printable, printableLines, shortened } from "../../narration/text.ts";
-import { count, counted, duration, wrapped } from "../../reporters/format.ts";
+import { actorsOf, ColumnFormatter, relativeTimeText } from "../../narration/render.ts";
+import { printable, printableLines, truncate } from "../../narration/text.ts";
+import { formatCount, formatSeconds, pluralize, wrapText } from "../../reporters/format.ts";
 import { nameOfFinding } from "../../reporters/known.ts";
-import type { Paint } from "../../reporters/text.ts";
+import type { Colors } from "../../reporters/text.ts";
 import { renderLine } from "../../simulator/trace.ts";
-import type { Retold } from "../tasks/replay.ts";
+import type { ReplayResult } from "../tasks/replay.ts";
 
 /** The scenario that is replayed, and where it comes from. */
-export interface Subject {
+export interface ReplaySource {
   readonly name: string;
   readonly suite: AnySuite;
   readonly scenario: Scenario;
@@ -27,17 +27,17 @@ export interface Subject {
 }
 
 /** The scenario, and the outcome of its run. */
-export interface Replayed extends Subject {
-  readonly retold: Retold;
+export interface ReplayedRun extends ReplaySource {
+  readonly retold: ReplayResult;
   /** The known findings that explain its violation. */
   readonly known: readonly Finding[];
   /** The maximum length of a line. */
   readonly width: number;
-  readonly paint: Paint;
+  readonly paint: Colors;
 }
 
 /** The first screen: the verdict, and the story of a violation. */
-export function verdictOf(replayed: Replayed): string[] {
+export function verdictLines(replayed: ReplayedRun): string[] {
   const { name, failure, suite, retold, paint, width } = replayed;
   const title = printable(
     failure === null || failure.bug === null ? name : `${name}, with the seeded bug ${failure.bug}`,
@@ -48,13 +48,16 @@ export function verdictOf(replayed: Replayed): string[] {
       ? `${paint.bad("ERROR")} in a condition`
       : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
     const message = `  ${kind}: ${printableLines(outcome.message)}`;
-    const before = `  The trace has ${counted(retold.lines, "line")} before the error; --tail 40 shows the last ones.`;
+    const before = `  The trace has ${pluralize(retold.lines, "line")} before the error; --tail 40 shows the last ones.`;
     return [title, message, ...(retold.lines > 0 ? [before] : [])];
   }
   const { verdict } = outcome.result;
   switch (verdict.kind) {
     case "holds":
-      return [title, `  ${paint.good("HOLDS")}: ${counted(suite.properties.length, "property", "properties")} checked`];
+      return [
+        title,
+        `  ${paint.good("HOLDS")}: ${pluralize(suite.properties.length, "property", "properties")} checked`,
+      ];
     case "unknown":
       return [title, `  ${paint.doubtful("UNDECIDED")}: ${printable(verdict.reason)}`];
     case "violated":
@@ -67,14 +70,14 @@ export function verdictOf(replayed: Replayed): string[] {
   }
 }
 
-function violationText(violation: Violation, { paint, width, known }: Replayed): string[] {
+function violationText(violation: Violation, { paint, width, known }: ReplayedRun): string[] {
   const { property, explanation, event, atUs } = violation;
   return [
-    `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${count(event)}`,
-    wrapped(printable(explanation), width, "  "),
+    `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${formatCount(event)}`,
+    wrapText(printable(explanation), width, "  "),
     ...known.map((finding) =>
       paint.good(
-        wrapped(
+        wrapText(
           printable(`Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`),
           width,
           "  ",
@@ -85,19 +88,19 @@ function violationText(violation: Violation, { paint, width, known }: Replayed):
 }
 
 /** The values that prove the violation, and the source of the property. */
-function evidenceText({ property, evidence }: Violation, { suite, paint, width }: Replayed): string[] {
+function evidenceText({ property, evidence }: Violation, { suite, paint, width }: ReplayedRun): string[] {
   const source = suite.properties.find(({ id }) => id === property)?.source;
   const isEmpty = (value: unknown) => value === "" || value === null || (Array.isArray(value) && value.length === 0);
   const figures = Object.entries(evidence).filter(([, value]) => !isEmpty(value));
   return [
     ...(figures.length === 0 ? [] : ["  Evidence:"]),
-    ...figures.map(([key, value]) => shortened(printable(`    ${key}: ${JSON.stringify(value) ?? ""}`), width)),
-    ...(source === undefined ? [] : [paint.faint(wrapped(`Source: ${printable(source)}`, width, "  "))]),
+    ...figures.map(([key, value]) => truncate(printable(`    ${key}: ${JSON.stringify(value) ?? ""}`), width)),
+    ...(source === undefined ? [] : [paint.faint(wrapText(`Source: ${printable(source)}`, width, "  "))]),
   ];
 }
 
 /** The events that led to a violation. Their times count from the violation. */
-function storyText(retold: Retold, width: number): string[] {
+function storyText(retold: ReplayResult, width: number): string[] {
   const lines = storyLines(retold, width);
   return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
 }
@@ -106,34 +109,34 @@ function storyText(retold: Retold, width: number): string[] {
 export const STORY_FORMAT = { json: false, all: false, width: 120 } as const;
 
 /** The lines of a story; none if the run has no violation. */
-export function storyLines({ story, outcome }: Retold, width: number): string[] {
+export function storyLines({ story, outcome }: ReplayResult, width: number): string[] {
   if (story.length === 0 || outcome.kind !== "ended" || outcome.result.verdict.kind !== "violated") return [];
   const { atUs } = outcome.result.verdict.violation;
   const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
-  const columns = new Columns(width, actors);
-  const times = story.map((line) => beforeText(atUs - line.atUs));
+  const columns = new ColumnFormatter(width, actors);
+  const times = story.map((line) => relativeTimeText(atUs - line.atUs));
   const longest = 2 + Math.max(...times.map(({ length }) => length));
   return story.flatMap((line, i) => columns.line(times[i]!.padStart(longest), line, 1, true).split("\n"));
 }
 
 /** A hint that the trace is not complete. */
-export function leftOutOf({ leftOut }: Retold): string[] {
+export function omittedLinesHint({ leftOut }: ReplayResult): string[] {
   return leftOut === 0
     ? []
-    : [`  ${counted(leftOut, "line")} with heartbeats, renewals and acknowledgements hidden; --all shows them.`];
+    : [`  ${pluralize(leftOut, "line")} with heartbeats, renewals and acknowledgements hidden; --all shows them.`];
 }
 
 /** The figures of the run, and whether it went as recorded or expected. */
-export function factsOf(replayed: Replayed): string[] {
+export function runSummaryLines(replayed: ReplayedRun): string[] {
   const { retold, failure, loaded, known, paint, width } = replayed;
   if (retold.outcome.kind === "fault") return [];
   const { result } = retold.outcome;
   const { hash, events, virtualUs, struck, reached, excuse } = result;
   const faults = Object.entries(struck).map(([kind, number]) => `${kind} ${number}`);
   const text = [
-    `  ${counted(events, "event")}, ${duration(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
+    `  ${pluralize(events, "event")}, ${formatSeconds(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
   ];
-  if (reached.length > 0) text.push(wrapped(`Reached: ${printable(reached.join(", "))}`, width, "  "));
+  if (reached.length > 0) text.push(wrapText(`Reached: ${printable(reached.join(", "))}`, width, "  "));
   if (excuse !== null)
     text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
   if (failure !== null) text.push(...compare(failure, result, replayed));
@@ -149,7 +152,7 @@ export function factsOf(replayed: Replayed): string[] {
 }
 
 /** Whether the run is still the recorded one, and if not, which event differs first. */
-function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint, width }: Replayed): string[] {
+function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint, width }: ReplayedRun): string[] {
   const text: string[] = [];
   const now = verdict.kind === "violated" ? verdict.violation.property : null;
   if (now === null)
@@ -167,10 +170,10 @@ function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint
   );
   const { changed } = retold;
   if (changed !== null) {
-    text.push(`  The first difference is event ${count(changed.event)}, which is now:`);
-    text.push(shortened(`  ${printable(renderLine(changed))}`, 3 * width));
+    text.push(`  The first difference is event ${formatCount(changed.event)}, which is now:`);
+    text.push(truncate(`  ${printable(renderLine(changed))}`, 3 * width));
   } else if (failure.eventHashes !== "")
-    text.push(`  The first ${count(failure.eventHashes.length / 8)} events are the same.`);
+    text.push(`  The first ${formatCount(failure.eventHashes.length / 8)} events are the same.`);
   if (failure.seatrial !== VERSION)
     text.push(`  The file was written by seatrial ${printable(failure.seatrial)}; this is ${VERSION}.`);
   if (failure.node !== NODE_VERSION)

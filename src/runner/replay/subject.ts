@@ -3,17 +3,17 @@ import process from "node:process";
 import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { readDocument, SourceDocument } from "../../loader/document.ts";
-import { flawsOf, loadEither } from "../../loader/scenarios.ts";
+import { loadScenarioOrFailure, validateScenario } from "../../loader/scenarios.ts";
 import { suiteNamed } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { ReplayCheck } from "./command.ts";
 import { scenarioDigest } from "./compact.ts";
 import { decodeInline } from "./inline.ts";
-import type { Subject } from "./report.ts";
+import type { ReplaySource } from "./report.ts";
 
 /** The options of `replay` that say which scenario to run. */
-export interface SubjectOptions extends PlanOptions {
+export interface ReplaySourceOptions extends PlanOptions {
   readonly suite?: string;
   readonly seed?: number;
   readonly run?: number;
@@ -21,8 +21,8 @@ export interface SubjectOptions extends PlanOptions {
   readonly check?: ReplayCheck;
 }
 
-/** The name of the suite that the arguments need; undefined if they do not say, which {@link subjectOf} reports. */
-export function suiteNameOf(what: string | undefined, { suite, inline }: SubjectOptions): string | undefined {
+/** The name of the suite that the arguments need; undefined if they do not say, which {@link resolveReplaySource} reports. */
+export function suiteNameOf(what: string | undefined, { suite, inline }: ReplaySourceOptions): string | undefined {
   const isFile = what !== undefined && !isSeed(what);
   if (!isFile && inline === undefined) return suite;
   const value = inline === undefined ? readDocument(what!).value : decodeInline(inline);
@@ -31,7 +31,11 @@ export function suiteNameOf(what: string | undefined, { suite, inline }: Subject
 }
 
 /** @throws UsageError if the arguments name no scenario, or another one than `--check` demands */
-export function subjectOf(what: string | undefined, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+export function resolveReplaySource(
+  what: string | undefined,
+  suites: readonly AnySuite[],
+  options: ReplaySourceOptions,
+): ReplaySource {
   const isBySeed = options.run !== undefined || options.seed !== undefined || (what !== undefined && isSeed(what));
   if (options.inline !== undefined && (isBySeed || what !== undefined))
     throw new UsageError("--inline is the whole scenario: leave out the file, --seed and --run");
@@ -49,28 +53,36 @@ export function isSeed(what: string): boolean {
   return /^\d+$/.test(what);
 }
 
-function givenScenario(what: string | undefined, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+function givenScenario(
+  what: string | undefined,
+  suites: readonly AnySuite[],
+  options: ReplaySourceOptions,
+): ReplaySource {
   if (options.inline !== undefined) return inlineScenario(options.inline, suites, options);
   if (what === undefined)
     throw new UsageError("expected a failure file, a scenario file, or --suite, --seed and --run");
-  const loaded = loadEither(suites, what, (line) => process.stderr.write(`${line}\n`));
+  const loaded = loadScenarioOrFailure(suites, what, (line) => process.stderr.write(`${line}\n`));
   if (loaded.kind === "scenario")
     return { name: what, suite: loaded.suite, scenario: loaded.scenario, failure: null, loaded };
   const { failure } = loaded;
   return { name: what, suite: loaded.suite, scenario: failure.scenario, failure, loaded: null };
 }
 
-function inlineScenario(inline: string, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+function inlineScenario(inline: string, suites: readonly AnySuite[], options: ReplaySourceOptions): ReplaySource {
   const value = decodeInline(inline);
   const suite = suiteNamed(suites, suiteNameOf(undefined, options) ?? "");
-  const checked = flawsOf(suite, value);
+  const checked = validateScenario(suite, value);
   if (checked.kind === "flawed") return new SourceDocument("--inline", JSON.stringify(value)).reject(checked.flaws);
   const scenario = checked.value;
   const loaded = { kind: "scenario", file: "inline", suite, scenario } as const;
   return { name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`, suite, scenario, failure: null, loaded };
 }
 
-function generatedRun(what: string | undefined, suites: readonly AnySuite[], options: SubjectOptions): Subject {
+function generatedRun(
+  what: string | undefined,
+  suites: readonly AnySuite[],
+  options: ReplaySourceOptions,
+): ReplaySource {
   if (what !== undefined && !isSeed(what))
     throw new UsageError(`${what}: give either a file, or --suite, --seed and --run`);
   const seed = what === undefined ? options.seed : Number(what);
@@ -90,7 +102,7 @@ function generatedRun(what: string | undefined, suites: readonly AnySuite[], opt
   return { name, suite, scenario, failure: null, loaded: null };
 }
 
-function verify({ name, suite, scenario }: Subject, check: ReplayCheck, isBySeed: boolean): void {
+function verify({ name, suite, scenario }: ReplaySource, check: ReplayCheck, isBySeed: boolean): void {
   const digest = scenarioDigest(suite, scenario);
   if (digest === check.scenario) return;
   throw new UsageError(

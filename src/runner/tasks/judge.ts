@@ -1,11 +1,11 @@
 import { EditError, type Patch } from "../../harness/bugs.ts";
-import { explain, type Finding, isMended, suspectsOf } from "../../harness/known-findings.ts";
+import { attributeToFindings, candidateFindings, type Finding, isFixed } from "../../harness/known-findings.ts";
 import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { IsSameCause } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import type { Editions } from "../../loader/patched-suites.ts";
-import { watchedBy } from "../../loader/suites.ts";
+import type { PatchedSuites } from "../../loader/patched-suites.ts";
+import { withOnlyProperties } from "../../loader/suites.ts";
 
 /** A known finding in the form that workers need. */
 export interface PatchedFinding extends Pick<Finding, "id" | "suites" | "properties"> {
@@ -24,19 +24,19 @@ export interface PatchedBug {
  * The origin of a violation: something `new`, or `known` findings. In a hunt for a seeded bug, `new` means the bug, and
  * `withoutBug` anything that fails without it, too.
  */
-export type Judgement =
+export type Attribution =
   | { readonly kind: "new" }
   | { readonly kind: "known"; readonly findings: readonly string[] }
   | { readonly kind: "withoutBug" };
 
 /** Finds the origin of a violation: runs its scenario again without the seeded bug, or with fixes of known findings. */
-export class Judge {
-  readonly #editions: Editions;
+export class ViolationAttributor {
+  readonly #editions: PatchedSuites;
   readonly #suite: string;
   readonly #findings: readonly PatchedFinding[];
   readonly #bug: PatchedBug | null;
 
-  constructor(editions: Editions, suite: string, findings: readonly PatchedFinding[], bug: PatchedBug | null) {
+  constructor(editions: PatchedSuites, suite: string, findings: readonly PatchedFinding[], bug: PatchedBug | null) {
     this.#editions = editions;
     this.#suite = suite;
     this.#findings = findings.filter(({ suites }) => suites.includes(suite));
@@ -48,16 +48,16 @@ export class Judge {
     return this.#with(this.#bug === null ? [] : [this.#bug.patch]);
   }
 
-  async judge(scenario: Scenario, violation: Violation): Promise<Judgement> {
+  async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {
-      const isOfBug = isMended(runScenario(await this.#with([]), scenario), isLiveness);
+      const isOfBug = isFixed(runScenario(await this.#with([]), scenario), isLiveness);
       return isOfBug ? { kind: "new" } : { kind: "withoutBug" };
     }
     // If the scenario exists to show one finding, that one is tried first.
     const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
     const suspects = [...this.#findings].sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
-    const findings = await explain(violation, isLiveness, suspects, (ids) => this.#runFixed(scenario, ids));
+    const findings = await attributeToFindings(violation, isLiveness, suspects, (ids) => this.#runFixed(scenario, ids));
     return findings === null ? { kind: "new" } : { kind: "known", findings };
   }
 
@@ -69,13 +69,13 @@ export class Judge {
     const isLiveness = await this.#isLiveness(property);
     if (this.#bug !== null) {
       const without = await this.#with([]);
-      return (scenario, run) => isMended(run(without, scenario), isLiveness);
+      return (scenario, run) => isFixed(run(without, scenario), isLiveness);
     }
-    const suspects = suspectsOf(this.#findings, property).map(({ id }) => id);
+    const suspects = candidateFindings(this.#findings, property).map(({ id }) => id);
     if (suspects.length === 0) return undefined;
     const fixes = [...suspects.map((id) => [id]), ...(suspects.length > 1 ? [suspects] : [])];
     const fixed = (await Promise.all(fixes.map((ids) => this.#fixed(ids)))).filter((suite) => suite !== null);
-    return (scenario, run) => !fixed.some((suite) => isMended(run(suite, scenario), isLiveness));
+    return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness));
   }
 
   async #runFixed(scenario: Scenario, ids: readonly string[]): Promise<RunResult | null> {
@@ -94,7 +94,7 @@ export class Judge {
   }
 
   async #with(patches: readonly Patch[]): Promise<AnySuite> {
-    return watchedBy(await this.#editions.suite(this.#suite, patches), this.#bug?.properties ?? null);
+    return withOnlyProperties(await this.#editions.suite(this.#suite, patches), this.#bug?.properties ?? null);
   }
 
   async #isLiveness(property: string): Promise<boolean> {

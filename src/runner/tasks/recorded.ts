@@ -1,11 +1,11 @@
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { isProgramConfig } from "../../sandbox/node/machine.ts";
-import { type Moment, type Packed, packed, record } from "../../web/recording.ts";
+import { type PackedRecording, type ProcessSnapshot, packRecording, recordRun } from "../../web/recording.ts";
 import { redactorFor } from "./redaction.ts";
 
 /** The processes of a scenario that are programs of the user. They need Node, so no browser can run them. */
-export function programsOf(suite: AnySuite, scenario: Scenario): readonly string[] {
+export function programProcessesOf(suite: AnySuite, scenario: Scenario): readonly string[] {
   return suite.system(scenario).processes.flatMap(({ id, config }) => (isProgramConfig(config) ? [id] : []));
 }
 
@@ -13,16 +13,16 @@ export function programsOf(suite: AnySuite, scenario: Scenario): readonly string
 const STATES_LENGTH_MAX = 20_000_000;
 
 /** Runs a scenario, and keeps what its page shows, as plain data. Beside programs, the states of others would need too much room. */
-export function recorded(suite: AnySuite, scenario: Scenario): Packed {
-  const programs = new Set(programsOf(suite, scenario));
-  const recording = record(suite, scenario);
+export function recordForPage(suite: AnySuite, scenario: Scenario): PackedRecording {
+  const programs = new Set(programProcessesOf(suite, scenario));
+  const recording = recordRun(suite, scenario);
   const hasState = (id: string) => (programs.size === 0 ? fits(recording.states.get(id)!) : programs.has(id));
   const concealed = redactorFor(suite, scenario).after(suite.system(scenario).concealed);
   // The states of programs may hold what no message between threads can.
-  return JSON.parse(JSON.stringify(packed(recording, hasState), concealed));
+  return JSON.parse(JSON.stringify(packRecording(recording, hasState), concealed));
 }
 
-function fits(moments: readonly Moment[]): boolean {
+function fits(moments: readonly ProcessSnapshot[]): boolean {
   let length = 0;
   for (const moment of moments) {
     length += JSON.stringify(moment).length;

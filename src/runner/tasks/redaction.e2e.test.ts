@@ -12,11 +12,11 @@ import {
 import { holdsSecretValues, withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
 import { runScenario } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { fitting } from "../../harness/schema.ts";
+import { decode } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { controlPlaneSuite } from "../../suites/control-plane/suite.ts";
 import { servedSuite } from "../../tools/serve/suite.ts";
-import { retell } from "./replay.ts";
+import { replayScenario } from "./replay.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());
@@ -24,7 +24,7 @@ afterAll(() => reports.remove());
 const served = servedWithSecrets();
 writeFileSync(reports.at("program.mjs"), PROGRAM_WITH_SECRETS);
 const operated = suiteWithSecrets(reports.at("program.mjs"));
-const kubectl = fitting(controlPlaneSuite.schema, KUBECTL_WITH_SECRETS, "a scenario");
+const kubectl = decode(controlPlaneSuite.schema, KUBECTL_WITH_SECRETS, "a scenario");
 
 describe("a scenario without the values of its Secrets", () => {
   test("the server has taken most writes, and refused the wrong ones", () => {
@@ -49,7 +49,7 @@ describe.each([
   [
     "program",
     operated,
-    fitting(operated.schema, OPERATED_WITH_SECRETS, "a scenario"),
+    decode(operated.schema, OPERATED_WITH_SECRETS, "a scenario"),
     "answers 201,201,409,200,200,200,400,200, values ***",
   ],
 ] as [string, AnySuite, Scenario, string][])(
@@ -60,7 +60,7 @@ describe.each([
       (form) => {
         const file = reports.at(`${name}-${form}.trace`);
         const format = { json: form === "JSON", all: true, width: 120 };
-        const retold = retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1e6, file });
+        const retold = replayScenario(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1e6, file });
         expect(JSON.stringify(retold.outcome)).toContain(verdict);
         for (const text of [JSON.stringify(retold), readFileSync(file, "utf8")]) {
           expect(/secrets\/default\/|Secret default\//.test(text)).toBe(true);

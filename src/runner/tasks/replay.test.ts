@@ -3,30 +3,30 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { always, simulate } from "../../api/index.ts";
-import { takeRegistered } from "../../api/registry.ts";
+import { takeSimulations } from "../../api/registry.ts";
 import type { Property } from "../../checkers/property.ts";
-import { fitting } from "../../harness/schema.ts";
+import { decode } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { raftSuite } from "../../suites/raft/suite.ts";
-import type { Types } from "../../suites/raft/system.ts";
-import { retell } from "./replay.ts";
+import type { RaftSuiteTypes } from "../../suites/raft/system.ts";
+import { replayScenario } from "./replay.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-retelling-"));
 afterAll(() => {
   rmSync(directory, { recursive: true });
-  takeRegistered();
+  takeSimulations();
 });
 
 function retold(suite: AnySuite, parts: object, json = false) {
-  const scenario = fitting(suite.schema, { suite: suite.name, phases: { chaosMs: 5000 }, ...parts }, "a scenario");
+  const scenario = decode(suite.schema, { suite: suite.name, phases: { chaosMs: 5000 }, ...parts }, "a scenario");
   const format = { json, all: true, width: 80 };
-  return retell(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1000, file: null });
+  return replayScenario(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1000, file: null });
 }
 
 describe("a story has every fault", () => {
   const cut = (atMs: number) => ({ kind: "partition", atMs, side: ["m3"], durationMs: 1 });
   const kill = { kind: "kill", target: "leader", downMs: 1 };
-  const late: Property<Types> = {
+  const late: Property<RaftSuiteTypes> = {
     id: "raft/late",
     kind: "always",
     source: "a test",

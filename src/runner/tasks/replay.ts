@@ -1,22 +1,22 @@
 import { closeSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import type { MessagePort } from "node:worker_threads";
-import { reasonOf } from "../../cluster/manifests/files.ts";
+import { describeFsError } from "../../cluster/manifests/files.ts";
 import { describeError } from "../../harness/campaign.ts";
-import { FirstChange } from "../../harness/failure.ts";
+import { DivergenceFinder } from "../../harness/failure.ts";
 import { type RunResult, runScenario } from "../../harness/run.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { isReplaceable, makeDirectory, partOf } from "../../loader/writing.ts";
+import { isReplaceable, makeDirectory, temporaryPathOf } from "../../loader/writing.ts";
 import type { Redactor } from "../../narration/redactor.ts";
-import { type Line, Story, withNote } from "../../narration/story.ts";
-import { abridged } from "../../narration/text.ts";
-import { type LineFormat, linesIn, narrationOf } from "../../narration/trace-lines.ts";
+import { Story, type StoryLine, withNote } from "../../narration/story.ts";
+import { truncateMiddle } from "../../narration/text.ts";
+import { createLineWriter, type LineFormat, narrationOf } from "../../narration/trace-lines.ts";
 import type { TraceEntry, TraceLine } from "../../simulator/trace.ts";
 import { redactedViolation, redactorFor } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 
 /** A scenario to run again, and what to keep of its trace. */
-export interface RetellTask extends ScenarioTask {
+export interface ReplayTask extends ScenarioTask {
   /** The recorded hashes of its events; empty if there are none. */
   readonly recorded: string;
   readonly format: LineFormat;
@@ -27,15 +27,15 @@ export interface RetellTask extends ScenarioTask {
 }
 
 /** The result of a run, or the error that ended it. */
-export type Outcome =
+export type RunOutcome =
   | { readonly kind: "ended"; readonly result: RunResult }
   | { readonly kind: "fault"; readonly message: string };
 
 /** The outcome of a run, in numbers and in words. */
-export interface Retold {
-  readonly outcome: Outcome;
+export interface ReplayResult {
+  readonly outcome: RunOutcome;
   /** The events that led to the violation; empty if there is none. */
-  readonly story: readonly Line[];
+  readonly story: readonly StoryLine[];
   readonly tail: readonly string[];
   readonly lines: number;
   /** How many lines about heartbeats and the like are not counted in `lines`. */
@@ -47,16 +47,18 @@ export interface Retold {
 }
 
 /** Runs a scenario, and keeps only the requested parts of its trace. */
-export function retell(suite: AnySuite, { scenario, recorded, format, tail, file }: RetellTask): Retold {
-  const change = new FirstChange(recorded);
+export function replayScenario(suite: AnySuite, { scenario, recorded, format, tail, file }: ReplayTask): ReplayResult {
+  const change = new DivergenceFinder(recorded);
   const story = new Story(scenario.faults);
   const last = new Tail(tail);
   const redactor = redactorFor(suite, scenario);
   const concealed = redactor.after(suite.system(scenario).concealed);
-  const shown = linesIn(format, concealed, (line) => last.add(line));
+  const shown = createLineWriter(format, concealed, (line) => last.add(line));
   const output = file === null ? null : new TraceFile(file);
   const whole =
-    output === null ? null : linesIn({ ...format, all: true, width: 0 }, concealed, (line) => output.write(line));
+    output === null
+      ? null
+      : createLineWriter({ ...format, all: true, width: 0 }, concealed, (line) => output.write(line));
   const narrate = narrationOf(suite.narrator?.(), redactor);
   const trace = {
     tell(entry: TraceEntry) {
@@ -86,7 +88,7 @@ export function retell(suite: AnySuite, { scenario, recorded, format, tail, file
   };
 }
 
-function outcomeOf(run: () => RunResult): Outcome {
+function outcomeOf(run: () => RunResult): RunOutcome {
   try {
     return { kind: "ended", result: run() };
   } catch (error) {
@@ -97,12 +99,12 @@ function outcomeOf(run: () => RunResult): Outcome {
 /** The length of a line of a story. A program may print whole documents. */
 const STORY_LINE_MAX = 800;
 
-function abridgedLine(line: Line): Line {
-  return withNote({ ...line, what: abridged(line.what, STORY_LINE_MAX) });
+function abridgedLine(line: StoryLine): StoryLine {
+  return withNote({ ...line, what: truncateMiddle(line.what, STORY_LINE_MAX) });
 }
 
 /** An error, or the user's own explanation of a violation, may quote a secret. */
-function redacted(outcome: Outcome, redactor: Redactor): Outcome {
+function redacted(outcome: RunOutcome, redactor: Redactor): RunOutcome {
   if (outcome.kind === "fault") return { ...outcome, message: redactor.text(outcome.message) };
   const { result } = outcome;
   if (result.verdict.kind !== "violated") return outcome;
@@ -144,7 +146,7 @@ class TraceFile {
 
   constructor(file: string) {
     this.#file = file;
-    this.#part = isReplaceable(file) ? partOf(file) : file;
+    this.#part = isReplaceable(file) ? temporaryPathOf(file) : file;
     this.#attempt(() => {
       if (this.#part !== file) makeDirectory(dirname(file));
       this.#descriptor = openSync(this.#part, "w");
@@ -179,7 +181,7 @@ class TraceFile {
     try {
       action();
     } catch (error) {
-      this.#fault = reasonOf(error);
+      this.#fault = describeFsError(error);
     }
   }
 }
@@ -192,7 +194,7 @@ export interface StreamTask extends ScenarioTask {
   readonly taken: SharedArrayBuffer;
 }
 
-export interface Streamed {
+export interface StreamResult {
   /** How many chunks were sent. */
   readonly chunks: number;
 }
@@ -201,7 +203,7 @@ export interface Streamed {
 const CHUNKS_MAX = 4;
 
 /** Runs a scenario, and sends its trace. */
-export function stream(suite: AnySuite, { scenario, format, port, taken }: StreamTask): Streamed {
+export function streamTrace(suite: AnySuite, { scenario, format, port, taken }: StreamTask): StreamResult {
   const acknowledged = new Int32Array(taken);
   let chunks = 0;
   let chunk = "";
@@ -214,7 +216,7 @@ export function stream(suite: AnySuite, { scenario, format, port, taken }: Strea
       Atomics.wait(acknowledged, 0, seen);
   };
   const redactor = redactorFor(suite, scenario);
-  const lines = linesIn(format, redactor.after(suite.system(scenario).concealed), (line) => {
+  const lines = createLineWriter(format, redactor.after(suite.system(scenario).concealed), (line) => {
     chunk += `${line}\n`;
     if (chunk.length >= CHUNK) flush();
   });

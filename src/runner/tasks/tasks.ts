@@ -14,12 +14,19 @@ import type { Scenario } from "../../harness/scenario.ts";
 import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../simulator/trace.ts";
-import type { OrdealsTask, Tried } from "../../tools/outages/experiment-tasks.ts";
-import type { Packed } from "../../web/recording.ts";
-import type { Judge, PatchedBug } from "./judge.ts";
-import { recorded } from "./recorded.ts";
+import type { ExperimentsTask, NumberedResult } from "../../tools/outages/experiment-tasks.ts";
+import type { PackedRecording } from "../../web/recording.ts";
+import type { PatchedBug, ViolationAttributor } from "./judge.ts";
+import { recordForPage } from "./recorded.ts";
 import { redactedViolation, redactorFor } from "./redaction.ts";
-import { type RetellTask, type Retold, retell, type Streamed, type StreamTask, stream } from "./replay.ts";
+import {
+  type ReplayResult,
+  type ReplayTask,
+  replayScenario,
+  type StreamResult,
+  type StreamTask,
+  streamTrace,
+} from "./replay.ts";
 
 /** The part that all tasks share. */
 export interface SuiteTask {
@@ -70,7 +77,7 @@ export interface FinishedViolation {
 /** The tasks of a worker, with inputs and outputs. All of them survive a structured clone. */
 export interface Tasks extends SuiteTasks {
   /** Takes a share of the incidents that strike manifests. */
-  readonly ordeals: { readonly input: OrdealsTask; readonly output: readonly Tried[] };
+  readonly ordeals: { readonly input: ExperimentsTask; readonly output: readonly NumberedResult[] };
 }
 
 /** The tasks that need a suite. */
@@ -91,11 +98,11 @@ export interface SuiteTasks {
     readonly output: Scenario;
   };
   /** Runs a scenario and describes what happened, up to the error if it ends with one. */
-  readonly retell: { readonly input: RetellTask; readonly output: Retold };
+  readonly retell: { readonly input: ReplayTask; readonly output: ReplayResult };
   /** Runs a scenario and sends its trace while it runs. */
-  readonly stream: { readonly input: StreamTask; readonly output: Streamed };
+  readonly stream: { readonly input: StreamTask; readonly output: StreamResult };
   /** Runs a scenario, and keeps what its page shows. */
-  readonly record: { readonly input: ScenarioTask; readonly output: Packed };
+  readonly record: { readonly input: ScenarioTask; readonly output: PackedRecording };
   /** Shrinks a violation, and computes what its failure file needs. */
   readonly finish: { readonly input: FinishTask; readonly output: FinishedViolation };
 }
@@ -103,9 +110,9 @@ export interface SuiteTasks {
 export type TaskKind = keyof Tasks;
 
 /** Performs a task in this thread. */
-export async function perform<K extends keyof SuiteTasks>(
+export async function performTask<K extends keyof SuiteTasks>(
   kind: K,
-  judge: Judge,
+  judge: ViolationAttributor,
   input: SuiteTasks[K]["input"],
 ): Promise<SuiteTasks[K]["output"]> {
   const suite = await judge.suite();
@@ -128,15 +135,15 @@ export async function perform<K extends keyof SuiteTasks>(
       return judgement.kind === "known" ? judgement.findings : null;
     },
     generate: ({ plan, run }) => scenarioOf(suite, plan, run),
-    retell: (task) => retell(suite, task),
-    stream: (task) => stream(suite, task),
-    record: ({ scenario }) => recorded(suite, scenario),
+    retell: (task) => replayScenario(suite, task),
+    stream: (task) => streamTrace(suite, task),
+    record: ({ scenario }) => recordForPage(suite, scenario),
     finish: async (task) => redacted(suite, await finish(suite, judge, task)),
   };
   return performers[kind](input);
 }
 
-async function batch(suite: AnySuite, judge: Judge, task: BatchTask): Promise<BatchResult> {
+async function batch(suite: AnySuite, judge: ViolationAttributor, task: BatchTask): Promise<BatchResult> {
   const { plan, runs, stopAtViolation, selfCheck, progress } = task;
   const current = new Int32Array(progress);
   const onRun = (run: number) => void Atomics.store(current, 0, run);
@@ -181,7 +188,11 @@ function redacted<T extends { readonly scenario: Scenario; readonly violation: V
 }
 
 /** Separates new violations from known findings. */
-async function judged(batch: BatchResult, judge: Judge, onRun: (run: number) => void): Promise<BatchResult> {
+async function judged(
+  batch: BatchResult,
+  judge: ViolationAttributor,
+  onRun: (run: number) => void,
+): Promise<BatchResult> {
   if (batch.violations.length === 0) return batch;
   const violations: FoundViolation[] = [];
   const known: KnownRun[] = [];
@@ -224,7 +235,7 @@ function linesOf(suite: AnySuite, scenario: Scenario): readonly TraceLine[] {
   return trace.lines;
 }
 
-async function finish(suite: AnySuite, judge: Judge, input: FinishTask): Promise<FinishedViolation> {
+async function finish(suite: AnySuite, judge: ViolationAttributor, input: FinishTask): Promise<FinishedViolation> {
   if (!input.shrink) {
     const { verdict, hash, events } = runScenario(suite, input.scenario);
     if (verdict.kind !== "violated") throw new Error("the scenario violated a property, but not when it ran again");
@@ -234,11 +245,11 @@ async function finish(suite: AnySuite, judge: Judge, input: FinishTask): Promise
   }
   const { verdict } = runScenario(suite, input.scenario);
   const isSameCause = verdict.kind === "violated" ? await judge.isSameCause(verdict.violation) : undefined;
-  return shrunkViolation(suite, input.scenario, input.budget, isSameCause);
+  return shrinkViolation(suite, input.scenario, input.budget, isSameCause);
 }
 
 /** Shrinks a scenario that violates a property. */
-export function shrunkViolation(
+export function shrinkViolation(
   suite: AnySuite,
   scenario: Scenario,
   budget: ShrinkBudget = SHRINK_BUDGET,

@@ -7,7 +7,7 @@ import type { BatchResult } from "../../harness/campaign.ts";
 import type { FileHits } from "../../sandbox/node/counters.ts";
 import { coverSources } from "../../sandbox/node/coverage.ts";
 import { HitLedger } from "../coverage/hits.ts";
-import { type CoverageSettings, readSettings } from "../coverage/settings.ts";
+import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
 import type { PatchedBug, PatchedFinding } from "../tasks/judge.ts";
 import type { BatchTask, TaskKind, Tasks } from "../tasks/tasks.ts";
 import type { WorkerData } from "./worker.ts";
@@ -31,7 +31,7 @@ export interface PoolOptions {
 type Answer<Output> = { readonly output: Output; readonly hits?: readonly FileHits[] } | { readonly error: string };
 
 /** Worker threads that perform tasks. */
-export class Pool {
+export class WorkerPool {
   readonly workers: number;
   /** Null: the workers do not measure coverage. */
   readonly coverage: CoverageSettings | null;
@@ -43,7 +43,7 @@ export class Pool {
   /** @throws UsageError when the settings for coverage cannot be read */
   constructor({ workers, suites, findings = [], coverage = false }: PoolOptions) {
     this.workers = workers;
-    this.coverage = coverage === true ? readSettings() : coverage || null;
+    this.coverage = coverage === true ? readCoverageSettings() : coverage || null;
     const workerData: WorkerData = { suites, findings, ...(this.coverage !== null && { coverage: this.coverage }) };
     this.#piscina = new Piscina({
       filename: fileURLToPath(new URL("./worker.mjs", import.meta.url)),

@@ -12,7 +12,7 @@ export default async function run({ kind, input }) {
   try {
     // Before worker.ts, which imports models.
     if (workerData.coverage !== undefined)
-      meter ??= new (await import("../coverage/meter.ts")).Meter(workerData.coverage);
+      meter ??= new (await import("../coverage/meter.ts")).ThreadCoverage(workerData.coverage);
     const { performInWorker, performAndMeasure } = await import("./worker.ts");
     if (meter !== undefined) return await performAndMeasure(kind, input, meter);
     return { output: await performInWorker(kind, input) };

@@ -11,10 +11,10 @@ const BUNDLER = fileURLToPath(new URL("./bundle.mjs", import.meta.url));
 const INSTRUMENTER = new URL("./instrument.mjs", import.meta.url);
 
 /** The directory of all bundles. */
-export const BUNDLES = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
+export const BUNDLE_DIRECTORY = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
 
 /** A program that is ready to run in a realm. */
-export interface Bundle {
+export interface ProgramBundle {
   /** One script with all of its packages. */
   readonly file: string;
   /** The directory of its installation. */
@@ -38,11 +38,11 @@ export function bundledPrograms(): readonly string[] {
  * @param within the directory that it sees as `/app`. Left out: that of its installation
  * @throws Error that names file and line of what cannot be bundled
  */
-export function bundled(entry: string | URL, within?: string): Bundle {
+export function bundleProgram(entry: string | URL, within?: string): ProgramBundle {
   const main = typeof entry === "string" ? resolve(entry) : fileURLToPath(entry);
   if (!existsSync(main)) throw new Error(`${main}: there is no such program`);
   programs.add(main);
-  const root = within ?? rootOf(dirname(main));
+  const root = within ?? packageRootOf(dirname(main));
   const plain = bundleOf(main, root, {});
   const counting = instrumentedSources(Object.keys(plain.inputs));
   return { file: (Object.keys(counting).length === 0 ? plain : bundleOf(main, root, counting)).file, root };
@@ -60,12 +60,12 @@ function bundleOf(
     .update(`${readFileSync(BUNDLER)}\n${readFileSync(INSTRUMENTER)}\n${main}\n${root}`)
     .digest("hex")
     .slice(0, 24);
-  const list = join(BUNDLES, `${name}.json`);
+  const list = join(BUNDLE_DIRECTORY, `${name}.json`);
   const known = existsSync(list) ? (JSON.parse(readFileSync(list, "utf8")) as { file: string; inputs: Inputs }) : null;
   if (known !== null && existsSync(known.file) && isCurrent(known.inputs)) return known;
-  mkdirSync(BUNDLES, { recursive: true, mode: 0o700 });
+  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   // Other workers may be reading the old bundle, or making this one.
-  const file = join(BUNDLES, `${name}-${process.pid}-${process.hrtime.bigint()}.cjs`);
+  const file = join(BUNDLE_DIRECTORY, `${name}-${process.pid}-${process.hrtime.bigint()}.cjs`);
   const made = spawnSync(process.execPath, [BUNDLER, main, file, root], { cwd: root, encoding: "utf8", input });
   if (made.status !== 0) throw new Error(`${main} cannot be bundled: ${made.stderr || String(made.error)}`);
   const inputs = (JSON.parse(made.stdout) as readonly string[]).map((path) => resolve(root, path));
@@ -85,7 +85,7 @@ function changedAt(path: string): number {
 }
 
 /** The nearest directory upwards that has a package.json, or the directory itself. */
-export function rootOf(directory: string): string {
+export function packageRootOf(directory: string): string {
   for (let at = directory; ; at = dirname(at)) {
     if (existsSync(join(at, "package.json"))) return at;
     if (dirname(at) === at) return directory;

@@ -3,8 +3,8 @@ import type { Profiler } from "node:inspector";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
-import { BUNDLES } from "./bundle.ts";
-import { mapIn } from "./stack-frames.ts";
+import { BUNDLE_DIRECTORY } from "./bundle.ts";
+import { inlineSourceMapOf } from "./stack-frames.ts";
 
 /** What Node writes about a process or a worker thread when `NODE_V8_COVERAGE` is set. */
 interface Report {
@@ -66,13 +66,13 @@ export function coverSources(directory: string, pid: number): void {
 }
 
 function isBundle(url: string): boolean {
-  return url.startsWith(`${pathToFileURL(BUNDLES).href}/`);
+  return url.startsWith(`${pathToFileURL(BUNDLE_DIRECTORY).href}/`);
 }
 
 /** The parts of a bundle that were made of the user's own files. Each file has lines of its own in it. */
 function partsIn(bundle: string): readonly Part[] {
   const script = readFileSync(bundle, "utf8");
-  const map = mapIn(script);
+  const map = inlineSourceMapOf(script);
   if (map === null) return [];
   const lines = script.split("\n");
   const starts = [0];

@@ -11,7 +11,7 @@ type Loose = any;
  * @param later calls a function in a later turn of the event loop
  * @param wallMs reads the process's calendar
  */
-export function cryptoOf(random: () => number, later: (fn: () => void) => void, wallMs = () => 0): Loose {
+export function seededCrypto(random: () => number, later: (fn: () => void) => void, wallMs = () => 0): Loose {
   const fill = (view: Loose, offset = 0, size: number = view.byteLength - offset) => {
     const bytes = new Uint8Array(view.buffer, view.byteOffset + offset, size);
     for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(random() * 256);

@@ -4,7 +4,7 @@ import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
 // @ts-expect-error: it is JavaScript, and a file of declarations would keep it out of the package
 import { instrument as instrumentWith } from "./instrument.mjs";
-import { mapIn } from "./stack-frames.ts";
+import { inlineSourceMapOf } from "./stack-frames.ts";
 
 const instrument = (script: string): string => instrumentWith(script, (path: string) => ({ path, isMain: true }));
 const compile = (source: string) => transformSync(source, { sourcemap: "inline", sourcefile: "a.js" }).code;
@@ -40,6 +40,6 @@ test("import() becomes a call", () => {
 test("the source map still leads to the original column", () => {
   const source = "const f = (a) => (b) => mark(a, b);";
   const script = instrument(compile(source));
-  const entry = new SourceMap(mapIn(script)!).findEntry(0, script.indexOf("mark"));
+  const entry = new SourceMap(inlineSourceMapOf(script)!).findEntry(0, script.indexOf("mark"));
   expect(entry).toMatchObject({ originalLine: 0, originalColumn: source.indexOf("mark") });
 });

@@ -5,8 +5,8 @@ import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../models/kernel/index.ts";
 import { hashText } from "../../simulator/hash.ts";
 import { shareCounters } from "./counters.ts";
-import { HOST, LIBRARY } from "./platform.ts";
-import { captureSites, describeFrames, placeOf } from "./stack-frames.ts";
+import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
+import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
@@ -56,7 +56,7 @@ export interface ProgramConfig {
 }
 
 /** Why a run cannot show what a program does. */
-export type Obstacle = {
+export type Blocker = {
   readonly host: ProcessId;
   /** The program's own frames, innermost first. */
   readonly stack: readonly string[];
@@ -66,10 +66,10 @@ export type Obstacle = {
   | { readonly kind: "stall" | "busyWait" }
 );
 
-const obstacles = new WeakMap<ProgramConfig, Obstacle>();
+const obstacles = new WeakMap<ProgramConfig, Blocker>();
 
 /** The first obstacle that a process has met, in any of its starts; null: none. Each run has configs of its own. */
-export function obstacleOf(config: ProgramConfig): Obstacle | null {
+export function firstBlockerOf(config: ProgramConfig): Blocker | null {
   return obstacles.get(config) ?? null;
 }
 
@@ -151,7 +151,7 @@ export class Realm {
   constructor(config: ProgramConfig, seed: number) {
     const { id, program, root, peers, env, services = {}, files = {}, seed: seedOfRun, resident } = config;
     const evaluate = (script: vm.Script): Foreign => script.runInContext(this.#context);
-    const library = evaluate(LIBRARY);
+    const library = evaluate(NODE_LIBRARY);
     const parts = Object.fromEntries(SCRIPTS.map(([name, script]) => [name, evaluate(script)]));
     this.#program = program;
     this.#config = config;
@@ -166,15 +166,15 @@ export class Realm {
         return undefined;
       }
     };
-    const placeIn = (file: string, line: number, column: number) => placeOf(program, root, file, line, column);
+    const placeIn = (file: string, line: number, column: number) => locateStackLine(program, root, file, line, column);
     const host = {
-      ...HOST,
+      ...HOST_SERVICES,
       shippedFile,
       placeOf: placeIn,
       pollTicks: POLL_TICKS,
       poll: (tick: number, clockReads: number) => this.#watchdog.poll(tick, clockReads),
       reportGap: (name: string, sites?: readonly NodeJS.CallSite[]) => {
-        if (!config.allowUnsupported?.includes(name)) this.#report({ kind: "gap", name }, sites ?? captureSites());
+        if (!config.allowUnsupported?.includes(name)) this.#report({ kind: "gap", name }, sites ?? captureCallSites());
       },
     };
     const timerSlackMs = seedOfRun % 4 === 0 ? 16 : 1;
@@ -221,7 +221,7 @@ export class Realm {
     const { sites, readsClock }: Stall = watchdog.stall;
     this.#report({ kind: readsClock ? "busyWait" : "stall" }, sites);
     // The next realm that takes a step must not get them.
-    HOST.unhandledRejections();
+    HOST_SERVICES.unhandledRejections();
     return this.#standStill(JSON.parse(this.#kernel.printedBeforeStall()));
   }
 
@@ -287,7 +287,7 @@ export function digestProgram(state: ProgramTypes["state"]): number {
   return state[HIDDEN].digest;
 }
 
-export function realmOf(state: ProgramTypes["state"]): Realm {
+export function createRealm(state: ProgramTypes["state"]): Realm {
   return state[HIDDEN].realm;
 }
 
@@ -300,7 +300,7 @@ export const nodeProgram: Machine<ProgramTypes> = {
   },
   step(state, input) {
     const { kind } = input;
-    const realm = realmOf(state);
+    const realm = createRealm(state);
     // A program that has ended takes nothing any more.
     if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: [] };
     if (kind === "receive") return realm.take(kind, input, input.from, input.message);
@@ -318,7 +318,7 @@ export const nodeProgram: Machine<ProgramTypes> = {
 };
 
 /** The answer of a kernel to a packet for a program that does not run. */
-export function refusalOf({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
+export function connectionRefusal({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
   if (connection === undefined || kind === "reset") return null;
   return { kind: "refused", connection, side: side === "client" ? "server" : "client" };
 }

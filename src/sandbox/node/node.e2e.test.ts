@@ -5,14 +5,14 @@ import v8 from "node:v8";
 import vm from "node:vm";
 import { afterAll, describe, expect, inject, test, vi } from "vitest";
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import { ofProgram } from "../../api/program.ts";
-import { suiteOf } from "../../api/simulate.ts";
+import { programDefinition } from "../../api/program.ts";
+import { createSuite } from "../../api/simulate.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import { EVEN_NETWORK } from "../../simulator/testing.ts";
 import { World } from "../../simulator/world.ts";
-import { bundled } from "./bundle.ts";
-import { type ProgramTypes, realmOf } from "./machine.ts";
-import { runAlone } from "./standalone.ts";
+import { bundleProgram } from "./bundle.ts";
+import { createRealm, type ProgramTypes } from "./machine.ts";
+import { runStandalone } from "./standalone.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-host-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -22,7 +22,7 @@ let files = 0;
 function start(source: string, nodes = 1, seed = 1) {
   const program = join(directory, `program-${++files}.ts`);
   writeFileSync(program, source);
-  const suite = suiteOf("host", ofProgram({ program, nodes, properties: [] }));
+  const suite = createSuite("host", programDefinition({ program, nodes, properties: [] }));
   const system = suite.system({ seed } as never);
   const world = new World<ProgramTypes>(system, {
     seed: 1,
@@ -234,13 +234,13 @@ test("a package is missed where it is used, and found once it is installed", () 
   writeFileSync(join(project, "package.json"), "{}");
   const program = join(project, "main.mjs");
   writeFileSync(program, `import late from "late"; console.log(late); process.exit(0);`);
-  expect(runAlone(program)).toMatchObject({
+  expect(runStandalone(program)).toMatchObject({
     printed: expect.stringContaining("Cannot find module 'late'"),
     exitCode: 1,
   });
   mkdirSync(join(project, "node_modules", "late"), { recursive: true });
   writeFileSync(join(project, "node_modules", "late", "index.js"), `module.exports = "here";`);
-  expect(runAlone(program)).toMatchObject({ printed: "here\n", exitCode: 0 });
+  expect(runStandalone(program)).toMatchObject({ printed: "here\n", exitCode: 0 });
 });
 
 // V8 keeps all that ran while it counts.
@@ -252,7 +252,7 @@ test.skipIf(inject("isCounting" as never))(
       import { createServer } from "node:http";
       createServer(() => console.log("asked")).listen(80);
     `);
-      const realm = new WeakRef(realmOf(world.process("n1").state));
+      const realm = new WeakRef(createRealm(world.process("n1").state));
       world.request("n1", "q", {});
       world.run(100_000);
       world.kill("n1");
@@ -271,8 +271,8 @@ test.skipIf(inject("isCounting" as never))(
 test("what cannot be bundled is refused with its place", () => {
   const program = join(directory, "broken.ts");
   writeFileSync(program, "const a = ;\n");
-  expect(() => bundled(program)).toThrow(/broken\.ts:1:10: Unexpected ";"/);
-  expect(() => bundled(join(directory, "nowhere.ts"))).toThrow("there is no such program");
+  expect(() => bundleProgram(program)).toThrow(/broken\.ts:1:10: Unexpected ";"/);
+  expect(() => bundleProgram(join(directory, "nowhere.ts"))).toThrow("there is no such program");
 });
 
 test("a message on a connection waits while its processes are cut off from each other", () => {

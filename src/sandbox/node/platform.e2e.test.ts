@@ -5,7 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { runAlone } from "./standalone.ts";
+import { runStandalone } from "./standalone.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-platform-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -15,7 +15,7 @@ test("Node's own modules and globals do in a realm what they do in Node", () => 
   const program = pathOf("../../../examples/packages/programs/built-ins.mjs");
   const { stdout, status } = spawnSync(process.execPath, [program], { encoding: "utf8" });
   expect(status).toBe(0);
-  expect(runAlone(program)).toEqual({ printed: stdout, exitCode: 0, obstacle: null });
+  expect(runStandalone(program)).toEqual({ printed: stdout, exitCode: 0, obstacle: null });
 });
 
 test.each([
@@ -37,7 +37,9 @@ test.each([
     [name]: `${source} console.log(isMain);`,
   };
   for (const [path, text] of Object.entries(files)) writeFileSync(join(project, path), text);
-  expect(runAlone(join(project, name)).printed).toBe("/app/lib false\nfile:///app/lib/other.mjs false 1.2.3\ntrue\n");
+  expect(runStandalone(join(project, name)).printed).toBe(
+    "/app/lib false\nfile:///app/lib/other.mjs false 1.2.3\ntrue\n",
+  );
 });
 
 /** Runs a simulation on a Node whose `process.binding` is changed, as a later version might change it. */

@@ -6,8 +6,8 @@ import process from "node:process";
 import * as util from "node:util";
 import v8 from "node:v8";
 import vm from "node:vm";
-import { cryptoOf } from "./crypto.ts";
-import { membersOf, withoutWarnings } from "./surface.ts";
+import { seededCrypto } from "./crypto.ts";
+import { apiMembersOf, withoutWarnings } from "./surface.ts";
 
 /** What a realm gets from the Node that runs it: the sources of its library, the bindings that are pure, and some classes. */
 
@@ -148,7 +148,7 @@ function isWanted([name, source]: readonly [string, unknown]): boolean {
  * runs: whenever the evaluation of a script ends, Node settles the promises of its realm, which must not happen in the middle of
  * a callback.
  */
-export const LIBRARY = new vm.Script(
+export const NODE_LIBRARY = new vm.Script(
   `({${Object.entries(native.natives as Readonly<Record<string, unknown>>)
     .filter(isWanted)
     .map(([name, source]) => {
@@ -195,7 +195,7 @@ function compileWasm(bytes: ArrayBuffer | ArrayBufferView): unknown {
 const { constants: ofOs, ...restOfOs } = os;
 
 /** What every realm is given. */
-export const HOST: Foreign = {
+export const HOST_SERVICES: Foreign = {
   buffer: require("node:buffer"),
   string_decoder: require("node:string_decoder"),
   path: require("node:path"),
@@ -204,11 +204,11 @@ export const HOST: Foreign = {
   punycode: {},
   vm,
   isBuiltin,
-  membersOf,
+  membersOf: apiMembersOf,
   version: process.version,
   versions: process.versions,
   asyncHooks: require("node:async_hooks"),
-  crypto: cryptoOf,
+  crypto: seededCrypto,
   globals: Object.fromEntries(SHARED.map((name) => [name, (globalThis as Foreign)[name]])),
   uv: native.uv,
   httpParser: takePrivate("the parser of http", httpParser),

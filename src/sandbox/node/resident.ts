@@ -1,10 +1,10 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import { bundled } from "./bundle.ts";
-import { realmOf } from "./machine.ts";
-import { runToRest } from "./standalone.ts";
+import { bundleProgram } from "./bundle.ts";
+import { createRealm } from "./machine.ts";
+import { runUntilIdle } from "./standalone.ts";
 
 /** A program that takes long to start, such as the engine of a database. */
-export interface Resident {
+export interface ResidentProgram {
   readonly program: URL;
   readonly env: Readonly<Record<string, string>>;
 }
@@ -23,15 +23,15 @@ const residents = new Map<string, Exports>();
  *
  * @param user the process that uses it. Each one has its own
  */
-export function residentOf(user: ProcessId, { program, env }: Resident): unknown {
+export function loadResident(user: ProcessId, { program, env }: ResidentProgram): unknown {
   const key = JSON.stringify([user, program, env]);
   const known = residents.get(key);
   if (known !== undefined && !known.isSpent?.()) return known;
   residents.delete(key);
-  const config = { program: bundled(program, "/").file, root: "/", env, stepLimitMs: Number.POSITIVE_INFINITY };
-  const { printed, state } = runToRest(config, 60_000);
+  const config = { program: bundleProgram(program, "/").file, root: "/", env, stepLimitMs: Number.POSITIVE_INFINITY };
+  const { printed, state } = runUntilIdle(config, 60_000);
   if (state.exitCode !== null) throw new Error(`${program.pathname} does not start: ${printed}`);
-  const made = realmOf(state).exports as Exports;
+  const made = createRealm(state).exports as Exports;
   residents.set(key, made);
   return made;
 }

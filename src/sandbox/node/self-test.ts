@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
-import { BUNDLES } from "./bundle.ts";
+import { BUNDLE_DIRECTORY } from "./bundle.ts";
 import { PLATFORM_FAILURES } from "./platform.ts";
-import { runToRest } from "./standalone.ts";
+import { runUntilIdle } from "./standalone.ts";
 
 /** The versions of Node that CI runs programs with. */
 const TESTED = "20, 22, 24 and 26";
@@ -40,7 +40,7 @@ let hasPassed = false;
  */
 export function checkPlatform(): void {
   if (hasPassed) return;
-  const mark = join(BUNDLES, `platform-${digestPlatform()}`);
+  const mark = join(BUNDLE_DIRECTORY, `platform-${digestPlatform()}`);
   const failure = PLATFORM_FAILURES[0] ?? (existsSync(mark) ? null : runSelfTest(mark));
   if (failure !== null)
     throw new Error(
@@ -52,11 +52,11 @@ export function checkPlatform(): void {
 
 /** What fails, or null after the mark of a pass was written. */
 function runSelfTest(mark: string): string | null {
-  mkdirSync(BUNDLES, { recursive: true, mode: 0o700 });
+  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   const program = `${mark}-${process.pid}-${threadId}.cjs`;
   writeFileSync(program, PROGRAM);
   try {
-    const { printed, state, obstacle } = runToRest({ program, root: BUNDLES, env: {} }, 60_000);
+    const { printed, state, obstacle } = runUntilIdle({ program, root: BUNDLE_DIRECTORY, env: {} }, 60_000);
     if (obstacle?.kind === "gap") return `${obstacle.name} is missing`;
     if (printed !== "works\n" || state.exitCode !== 0) return printed.split("\n")[0] || "it does not come to its end";
   } catch (error) {

@@ -11,7 +11,13 @@ const maps = new Map<string, SourceMap | null>();
  * @param program the script that was made of the program
  * @param root the directory of its installation, which it sees as `/app`
  */
-export function placeOf(program: string, root: string, file: string, line: number, column: number): string | null {
+export function locateStackLine(
+  program: string,
+  root: string,
+  file: string,
+  line: number,
+  column: number,
+): string | null {
   if (file === "node:lib") return `node:lib:${line}:${column}`;
   if (file !== program) {
     const path = relative(root, file);
@@ -28,14 +34,14 @@ export function placeOf(program: string, root: string, file: string, line: numbe
 function mapOf(program: string): SourceMap | null {
   const known = maps.get(program);
   if (known !== undefined) return known;
-  const payload = mapIn(readFileSync(program, "utf8"));
+  const payload = inlineSourceMapOf(readFileSync(program, "utf8"));
   const map = payload === null ? null : new SourceMap(payload);
   maps.set(program, map);
   return map;
 }
 
 /** The source map at the end of a script. */
-export function mapIn(script: string): SourceMapPayload | null {
+export function inlineSourceMapOf(script: string): SourceMapPayload | null {
   const found = /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)/.exec(script);
   return found === null ? null : JSON.parse(Buffer.from(found[1]!, "base64").toString());
 }
@@ -43,7 +49,7 @@ export function mapIn(script: string): SourceMapPayload | null {
 const FRAMES_MAX = 200;
 
 /** The frames of the current stack, innermost first. */
-export function captureSites(): readonly NodeJS.CallSite[] {
+export function captureCallSites(): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder: { stack?: readonly NodeJS.CallSite[] } = {};
   Error.prepareStackTrace = (_error, sites) => sites;
@@ -60,7 +66,7 @@ export function captureSites(): readonly NodeJS.CallSite[] {
 export function describeFrames(program: string, root: string, sites: readonly NodeJS.CallSite[]): readonly string[] {
   const frames = sites.flatMap((site) => {
     if (site.getFileName() !== program) return [];
-    const place = placeOf(program, root, program, site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
+    const place = locateStackLine(program, root, program, site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
     const name = site.getFunctionName();
     // The bundler makes a function of each module, with the name of its file.
     const isNamed = name !== null && !/^$|\.[cm]?[jt]sx?$/.test(name);

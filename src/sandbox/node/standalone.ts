@@ -1,33 +1,33 @@
 import type { Effect, Input, Micros, Step } from "../../../models/kernel/index.ts";
-import { bundled } from "./bundle.ts";
-import { nodeProgram, type Obstacle, obstacleOf, type ProgramConfig, type ProgramTypes } from "./machine.ts";
+import { bundleProgram } from "./bundle.ts";
+import { type Blocker, firstBlockerOf, nodeProgram, type ProgramConfig, type ProgramTypes } from "./machine.ts";
 
 /** The calendar at the start of a program that runs alone: an afternoon in 2023, in microseconds. */
 const WALL_US = 1_700_000_000_000_000;
 const STEPS_MAX = 100_000;
 
 /** What a program did that ran alone. */
-export interface Alone {
+export interface StandaloneResult {
   /** Everything that it printed. */
   readonly printed: string;
   /** Null if it was still running at the end. */
   readonly exitCode: number | null;
   /** The first gap of the simulator that it met, or a step that did not return. */
-  readonly obstacle: Obstacle | null;
+  readonly obstacle: Blocker | null;
 }
 
-/** Runs one program, whose output should be what Node prints. See {@link runToRest}. */
-export function runAlone(program: string, limitMs = 60_000): Alone {
-  const { file, root } = bundled(program);
-  const { printed, state, obstacle } = runToRest({ program: file, root, env: {} }, limitMs);
+/** Runs one program, whose output should be what Node prints. See {@link runUntilIdle}. */
+export function runStandalone(program: string, limitMs = 60_000): StandaloneResult {
+  const { file, root } = bundleProgram(program);
+  const { printed, state, obstacle } = runUntilIdle({ program: file, root, env: {} }, limitMs);
   return { printed, exitCode: state.exitCode, obstacle };
 }
 
 /** Runs a program without faults, until it ends, has nothing more to do, or the time is over. */
-export function runToRest(
+export function runUntilIdle(
   given: Pick<ProgramConfig, "program" | "root" | "env" | "stepLimitMs">,
   limitMs: number,
-): Omit<Alone, "exitCode"> & { readonly state: ProgramTypes["state"] } {
+): Omit<StandaloneResult, "exitCode"> & { readonly state: ProgramTypes["state"] } {
   const config = { ...given, id: "n1", seed: 1, peers: ["n1"] };
   const inbox: ProgramTypes["message"][] = [];
   let now: Micros = 0;
@@ -55,5 +55,5 @@ export function runToRest(
     }
     step = nodeProgram.step(step.state, input);
   }
-  return { printed, state: step.state, obstacle: obstacleOf(config) };
+  return { printed, state: step.state, obstacle: firstBlockerOf(config) };
 }

@@ -6,7 +6,9 @@ import process from "node:process";
 const require = createRequire(import.meta.url);
 
 /** A member of a module or a global object. */
-export type Member = { readonly kind: "function" | "object" } | { readonly kind: "constant"; readonly value: unknown };
+export type ApiMember =
+  | { readonly kind: "function" | "object" }
+  | { readonly kind: "constant"; readonly value: unknown };
 
 /** Calls `act` without the warnings about deprecated and experimental features that it causes. */
 export function withoutWarnings<T>(act: () => T): T {
@@ -37,15 +39,15 @@ const OF_PROCESS = [
   "setUncaughtExceptionCaptureCallback",
 ];
 
-const known = new Map<string, ReadonlyMap<string, Member>>();
+const known = new Map<string, ReadonlyMap<string, ApiMember>>();
 
 /** @param name a built-in module, `globalThis`, `performance` or `crypto.subtle` */
-export function membersOf(name: string): ReadonlyMap<string, Member> {
+export function apiMembersOf(name: string): ReadonlyMap<string, ApiMember> {
   if (!known.has(name)) known.set(name, new Map(withoutWarnings(() => listMembers(name))));
   return known.get(name)!;
 }
 
-function listMembers(name: string): readonly (readonly [string, Member])[] {
+function listMembers(name: string): readonly (readonly [string, ApiMember])[] {
   // Their getters are not called: some load large modules, or open files.
   const listed = (of: object, keys: readonly string[], objects: RegExp) =>
     keys.filter((key) => key in of).map((key) => [key, { kind: objects.test(key) ? "object" : "function" }] as const);
@@ -57,7 +59,7 @@ function listMembers(name: string): readonly (readonly [string, Member])[] {
   return keys.map((key) => [key, describeMember(real[key])]);
 }
 
-function describeMember(value: unknown): Member {
+function describeMember(value: unknown): ApiMember {
   if (typeof value === "function") return { kind: "function" };
   return typeof value === "object" && value !== null ? { kind: "object" } : { kind: "constant", value };
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import v8 from "node:v8";
-import { captureSites } from "./stack-frames.ts";
+import { captureCallSites } from "./stack-frames.ts";
 
 /** The CPU time that one step of a program may take, unless a simulation has its own limit. */
 export const STEP_LIMIT_MS = 5000;
@@ -104,7 +104,7 @@ export class Watchdog {
     if (this.#measure()) this.#search ??= this.#searchIfDue(this.#kind, clockReads);
     const search = this.#search;
     if (search === null) return POLL_TICKS;
-    if (!search.stacks.has(tick)) search.stacks.set(tick, captureSites());
+    if (!search.stacks.has(tick)) search.stacks.set(tick, captureCallSites());
     if (this.#usedMs < search.untilMs) return 1;
     this.#search = null;
     const [loop, sites] = [...search.stacks].reduce((best, one) => (isOuter(one, best) ? one : best));

@@ -4,19 +4,19 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import process from "node:process";
 import { PGlite } from "@electric-sql/pglite";
-import { type FileSystem, Files, type Journal } from "./files.ts";
+import { DataFiles, type FileSystem, type WalSink } from "./files.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the types of Node have no WebAssembly that could be called
 type Foreign = any;
 
 /** What a simulated process gives to its Postgres. */
-export interface Owner {
+export interface EngineHost {
   /** Milliseconds of the calendar, and since some moment. */
   readonly clock: { date(): number; monotonic(): number };
   random(bytes: Uint8Array): void;
   /** The write-ahead log of earlier starts; empty: there is none. */
   readonly log: Uint8Array;
-  readonly journal: Journal;
+  readonly journal: WalSink;
 }
 
 interface Module {
@@ -66,13 +66,13 @@ const STARTUP = new Uint8Array(fields);
 interface Moment {
   readonly pages: readonly { readonly at: number; readonly bytes: Uint8Array }[];
   readonly stack: number;
-  readonly files: ReturnType<Files["save"]>;
+  readonly files: ReturnType<DataFiles["save"]>;
 }
 
 const PAGE = 65_536;
 const NOTHING = new Uint8Array(PAGE);
 
-let owner: Owner | null = null;
+let owner: EngineHost | null = null;
 
 function draw(bytes: Uint8Array): Uint8Array {
   if (owner === null) bytes.fill(1);
@@ -97,7 +97,7 @@ function borrowClock(): void {
 class Engine {
   readonly #database: PGlite;
   readonly #module: Module;
-  readonly #files: Files;
+  readonly #files: DataFiles;
   /** Before the start of Postgres, and when it was ready for queries. */
   readonly #unstarted: Moment;
   readonly #started: Moment;
@@ -107,7 +107,7 @@ class Engine {
   constructor(database: PGlite, template: Uint8Array) {
     this.#database = database;
     this.#module = database.Module as unknown as Module;
-    this.#files = new Files(this.#module.FS, PGDATA);
+    this.#files = new DataFiles(this.#module.FS, PGDATA);
     this.#files.unpack(template);
     this.#files.drawFrom(draw);
     for (const name of LIBRARIES)
@@ -125,7 +125,7 @@ class Engine {
   }
 
   /** Starts Postgres for a process. Whoever used it before must not use it any more. */
-  open(next: Owner): void {
+  open(next: EngineHost): void {
     owner = next;
     this.#files.journal = null;
     if (next.log.length === 0) this.#restore(this.#started);
@@ -140,7 +140,7 @@ class Engine {
   }
 
   /** Messages of Postgres's protocol, and what it answers. */
-  query(user: Owner, messages: Uint8Array): Uint8Array {
+  query(user: EngineHost, messages: Uint8Array): Uint8Array {
     if (user !== owner) throw new Error("this Postgres has been started again by another process");
     return this.#database.execProtocolRawSync(messages);
   }

@@ -40,7 +40,7 @@ interface StreamOperations {
 }
 
 /** Where the write-ahead log goes. */
-export interface Journal {
+export interface WalSink {
   append(entry: Uint8Array): void;
   sync(): void;
 }
@@ -58,9 +58,9 @@ const SHARED_MEMORY = "/dev/shm";
 const SEGMENT = /^[0-9A-F]{24}$/;
 const HEADER = 24 + 8;
 
-export class Files {
+export class DataFiles {
   /** Null: nobody wants to know. */
-  journal: Journal | null = null;
+  journal: WalSink | null = null;
   /** The libraries that were loaded since the start, such as extensions. */
   readonly libraries = new Set<string>();
   readonly #fs: FileSystem;

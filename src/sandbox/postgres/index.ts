@@ -5,12 +5,12 @@ import { createRequire } from "node:module";
 import { dirname, extname, join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { BUNDLES } from "../node/bundle.ts";
-import type { Resident } from "../node/resident.ts";
-import type { Neighbour } from "../service.ts";
-import { wordingOf } from "./wording.ts";
+import { BUNDLE_DIRECTORY } from "../node/bundle.ts";
+import type { ResidentProgram } from "../node/resident.ts";
+import type { Service } from "../service.ts";
+import { formatPostgresMessage } from "./wording.ts";
 
-export interface PostgresOptions extends Pick<Neighbour, "mayFail"> {
+export interface PostgresOptions extends Pick<Service, "mayFail"> {
   /** A file of SQL that makes the tables, and what is in them at the start of a run. */
   readonly schema?: string | URL;
   /** A query that is made after each commit. Properties find its rows in `state.exports.rows`. */
@@ -29,16 +29,16 @@ const extension = extname(import.meta.url);
  *
  * It needs the package `@electric-sql/pglite`.
  */
-export function postgres({ schema, look, mayFail = true }: PostgresOptions = {}): Neighbour {
+export function postgres({ schema, look, mayFail = true }: PostgresOptions = {}): Service {
   const library = libraryOf();
   const file = schema === undefined ? null : schema instanceof URL ? fileURLToPath(schema) : resolve(schema);
   if (file !== null && !existsSync(file)) throw new Error(`${file}: there is no such schema`);
-  let engine: Resident | null = null;
+  let engine: ResidentProgram | null = null;
   return {
     program: new URL(`./server${extension}`, import.meta.url),
     env: look === undefined ? {} : { LOOK: look },
     mayFail,
-    wording: wordingOf,
+    wording: formatPostgresMessage,
     resident() {
       engine ??= {
         program: new URL(`./engine${extension}`, import.meta.url),
@@ -63,11 +63,11 @@ function templateOf(library: string, schema: string | null): string {
   const hash = createHash("sha256")
     .update(readFileSync(TEMPLATE))
     .update(readFileSync(join(library, "pglite.wasm")));
-  const empty = join(BUNDLES, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
+  const empty = join(BUNDLE_DIRECTORY, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
   if (schema !== null) hash.update(readFileSync(schema));
-  const file = join(BUNDLES, `${hash.digest("hex").slice(0, 24)}.postgres`);
+  const file = join(BUNDLE_DIRECTORY, `${hash.digest("hex").slice(0, 24)}.postgres`);
   if (existsSync(file)) return file;
-  mkdirSync(BUNDLES, { recursive: true, mode: 0o700 });
+  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   const part = `${file}-${process.pid}-${process.hrtime.bigint()}`;
   const args = [TEMPLATE, part, empty, ...(schema === null ? [] : [schema])];
   const { status, stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });

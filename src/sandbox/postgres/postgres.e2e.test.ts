@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { suite } from "../../../examples/stock/simulation.ts";
 import { startBeside } from "../../../test/services.ts";
-import { runBatch, runsOf } from "../../harness/campaign.ts";
+import { runBatch, runNumbersOf } from "../../harness/campaign.ts";
 import { postgres } from "./index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-postgres-"));
@@ -146,6 +146,6 @@ test("a mistake in the schema is named with its line", () => {
 
 test("the example sells a chair twice", () => {
   const plan = { suite: "stock", profile: suite.profiles["quick"]!, seed: 2, runs: 10, shard: { index: 0, of: 1 } };
-  const { violations } = runBatch(suite, plan, runsOf(plan), { stopAtViolation: true });
+  const { violations } = runBatch(suite, plan, runNumbersOf(plan), { stopAtViolation: true });
   expect(violations[0]!.violation.explanation).toBe("3 of 2 chairs are sold");
 });

@@ -16,7 +16,7 @@ const ENCRYPTION = [80_877_103, 80_877_104];
  *
  * @param isFirst nothing was agreed upon yet; then there is at most one
  */
-export function messagesIn(
+export function parseMessages(
   bytes: Buffer,
   isFirst: boolean,
 ): { readonly messages: readonly Message[]; readonly rest: Buffer } {
@@ -49,7 +49,7 @@ function statementOf(parse: Buffer): string {
 }
 
 /** The same message, with the names of its prepared statements behind a prefix. */
-export function withOwnNames({ kind, bytes }: Message, prefix: string): Buffer {
+export function prefixStatementNames({ kind, bytes }: Message, prefix: string): Buffer {
   let at: number;
   if (kind === "P") at = 5;
   else if (kind === "B") at = bytes.indexOf(0, 5) + 1;
@@ -62,7 +62,7 @@ export function withOwnNames({ kind, bytes }: Message, prefix: string): Buffer {
 }
 
 /** A simple query. */
-export function query(sql: string): Uint8Array {
+export function queryMessage(sql: string): Uint8Array {
   const text = Buffer.from(`${sql}\0`);
   const head = Buffer.from("Q\0\0\0\0");
   head.writeInt32BE(text.length + 4, 1);
@@ -70,7 +70,7 @@ export function query(sql: string): Uint8Array {
 }
 
 /** An error, as "feature not supported". */
-export function failure(message: string): Message {
+export function errorMessage(message: string): Message {
   const bytes = Buffer.from(`E\0\0\0\0SERROR\0VERROR\0C0A000\0M${message}\0\0`);
   bytes.writeInt32BE(bytes.length - 1, 1);
   return { kind: "E", bytes };
@@ -84,7 +84,7 @@ const BOOLEAN = 16;
 export function rowsOf(answer: Uint8Array): readonly Readonly<Record<string, unknown>>[] {
   const columns: { readonly name: string; readonly type: number }[] = [];
   const rows: Record<string, unknown>[] = [];
-  for (const { kind, bytes } of messagesIn(Buffer.from(answer), false).messages) {
+  for (const { kind, bytes } of parseMessages(Buffer.from(answer), false).messages) {
     if (kind === "E") throw new Error(`look: ${/\0M([^\0]*)/.exec(bytes.toString("utf8"))?.[1]}`);
     if (kind === "T") {
       for (let i = 0, at = 7; i < bytes.readInt16BE(5); i++) {

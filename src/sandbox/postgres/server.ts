@@ -3,8 +3,8 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import process from "node:process";
-import type { engine as Engine, Owner } from "./engine.ts";
-import { failure, type Message, messagesIn, query, rowsOf, withOwnNames } from "./protocol.ts";
+import type { engine as Engine, EngineHost } from "./engine.ts";
+import { errorMessage, type Message, parseMessages, prefixStatementNames, queryMessage, rowsOf } from "./protocol.ts";
 
 const { engine } = (globalThis as unknown as { readonly $resident: { readonly engine: NonNullable<typeof Engine> } })
   .$resident;
@@ -14,7 +14,7 @@ const hadLog = existsSync(LOG);
 const log = openSync(LOG, "a");
 /** Whether something was written since the last look at the tables. */
 let hasChanged = true;
-const owner: Owner = {
+const owner: EngineHost = {
   clock: { date: () => Date.now(), monotonic: () => performance.now() },
   random: (bytes) => void crypto.getRandomValues(bytes),
   log: hadLog ? readFileSync(LOG) : new Uint8Array(0),
@@ -39,7 +39,7 @@ export let rows: readonly Readonly<Record<string, unknown>>[] = [];
 function look(): void {
   if (LOOK === undefined || !hasChanged) return;
   hasChanged = false;
-  rows = rowsOf(engine.query(owner, query(LOOK)));
+  rows = rowsOf(engine.query(owner, queryMessage(LOOK)));
 }
 look();
 
@@ -58,7 +58,7 @@ class Connection {
   }
 
   take(bytes: Buffer): void {
-    const { messages, rest } = messagesIn(Buffer.concat([this.#rest, bytes]), !this.hasStarted);
+    const { messages, rest } = parseMessages(Buffer.concat([this.#rest, bytes]), !this.hasStarted);
     this.#rest = rest;
     for (const message of messages) {
       if (message.kind === "startup") {
@@ -113,8 +113,8 @@ function answer(connection: Connection): void {
 }
 
 function answersTo(batch: readonly Message[], name: string): readonly Message[] {
-  const bytes = Buffer.concat(batch.map((message) => withOwnNames(message, name)));
-  return messagesIn(Buffer.from(engine.query(owner, new Uint8Array(bytes))), false).messages;
+  const bytes = Buffer.concat(batch.map((message) => prefixStatementNames(message, name)));
+  return parseMessages(Buffer.from(engine.query(owner, new Uint8Array(bytes))), false).messages;
 }
 
 /** What needs a session of one's own, or waits for more from the client in the middle of a query. */
@@ -122,9 +122,9 @@ const CANNOT = /\bpg_(try_)?advisory_(un)?lock(_shared|_all)?\b|\bcopy\b[^;]*\bf
 
 /** An error ends the transaction, too. */
 function refusal(sql: string, isWhole: boolean): readonly Message[] {
-  const [, status] = messagesIn(Buffer.from(engine.query(owner, query("SELECT 1 / 0"))), false).messages;
+  const [, status] = parseMessages(Buffer.from(engine.query(owner, queryMessage("SELECT 1 / 0"))), false).messages;
   const what = CANNOT.exec(sql)![0].replace(/\s+/g, " ");
-  const error = failure(`${what} cannot be simulated: all connections share one session of Postgres`);
+  const error = errorMessage(`${what} cannot be simulated: all connections share one session of Postgres`);
   return isWhole ? [error, status!] : [error];
 }
 
@@ -143,7 +143,7 @@ function leave(connection: Connection): void {
   if (holder !== connection) return;
   holder = null;
   engine.query(owner, SYNC);
-  engine.query(owner, query("ROLLBACK"));
+  engine.query(owner, queryMessage("ROLLBACK"));
   work();
 }
 

@@ -1,12 +1,12 @@
-import { type Message, messagesIn } from "./protocol.ts";
+import { type Message, parseMessages } from "./protocol.ts";
 
 /** What is in messages of Postgres's protocol, for people: statements with their values, rows, and errors. */
-export function wordingOf(text: string, isAnswer: boolean): string {
+export function formatPostgresMessage(text: string, isAnswer: boolean): string {
   const bytes = Buffer.from(text, "latin1");
   // Only the messages that open a connection begin with their length.
   if (bytes[0] === 0) return "connects";
   return (
-    messagesIn(bytes, false)
+    parseMessages(bytes, false)
       .messages.map(isAnswer ? answered : asked)
       .filter(Boolean)
       .join(" ") || "is ready"

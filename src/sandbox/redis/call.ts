@@ -1,12 +1,12 @@
 // What commands get, and how they read their arguments.
-import { Failure, type Reply } from "./reply.ts";
-import type { Store } from "./store.ts";
+import { ErrorReply, type Reply } from "./reply.ts";
+import type { Keyspace } from "./store.ts";
 
 /** One call of a command. */
-export interface Call {
+export interface CommandCall {
   /** Without the name of the command. */
   readonly args: readonly string[];
-  readonly store: Store;
+  readonly store: Keyspace;
   /** Milliseconds of the calendar when the command began: it stays the same while a script runs. */
   readonly now: number;
   /** From 0 up to 1. */
@@ -16,11 +16,11 @@ export interface Call {
 /**
  * How many arguments a command has, and what it does. A negative number stands for "at least".
  */
-export type Command = readonly [arity: number, run: (call: Call) => Reply | Waiting];
+export type Command = readonly [arity: number, run: (call: CommandCall) => Reply | BlockedCommand];
 export type Commands = Readonly<Record<string, Command>>;
 
 /** A command that waits until one of its keys has something. */
-export class Waiting {
+export class BlockedCommand {
   readonly keys: readonly string[];
   /** In milliseconds; 0: forever. */
   readonly timeoutMs: number;
@@ -35,34 +35,34 @@ export class Waiting {
   }
 }
 
-export const SYNTAX = "ERR syntax error";
-export const NOT_WHOLE = "ERR value is not an integer or out of range";
-export const NO_FLOAT = "ERR value is not a valid float";
+export const SYNTAX_ERROR = "ERR syntax error";
+export const NOT_AN_INTEGER = "ERR value is not an integer or out of range";
+export const NOT_A_FLOAT = "ERR value is not a valid float";
 
-export function whole(text: string | undefined, message: string = NOT_WHOLE): number {
-  if (text === undefined) throw new Failure(SYNTAX);
+export function parseInteger(text: string | undefined, message: string = NOT_AN_INTEGER): number {
+  if (text === undefined) throw new ErrorReply(SYNTAX_ERROR);
   const value = Number(text);
-  if (!/^-?(0|[1-9]\d*)$/.test(text) || !Number.isSafeInteger(value)) throw new Failure(message);
+  if (!/^-?(0|[1-9]\d*)$/.test(text) || !Number.isSafeInteger(value)) throw new ErrorReply(message);
   return value;
 }
 
 /** How many items a command takes out. */
-export function amount(text: string): number {
+export function parseCount(text: string): number {
   const message = "ERR value is out of range, must be positive";
-  const value = whole(text, message);
-  if (value < 0) throw new Failure(message);
+  const value = parseInteger(text, message);
+  if (value < 0) throw new ErrorReply(message);
   return value;
 }
 
-export function float(text: string | undefined, message: string = NO_FLOAT): number {
-  if (text === undefined) throw new Failure(SYNTAX);
+export function parseDouble(text: string | undefined, message: string = NOT_A_FLOAT): number {
+  if (text === undefined) throw new ErrorReply(SYNTAX_ERROR);
   if (/^[+-]?inf(inity)?$/i.test(text)) return text.startsWith("-") ? -Infinity : Infinity;
-  if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) throw new Failure(message);
+  if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) throw new ErrorReply(message);
   return Number(text);
 }
 
 /** Options behind the fixed arguments: each name has as many values as `known` says. */
-export function options(
+export function parseOptions(
   args: readonly string[],
   known: Readonly<Record<string, number>>,
 ): ReadonlyMap<string, readonly string[]> {
@@ -70,7 +70,7 @@ export function options(
   for (let at = 0; at < args.length; ) {
     const name = args[at]!.toUpperCase();
     const count = known[name];
-    if (count === undefined || at + count >= args.length) throw new Failure(SYNTAX);
+    if (count === undefined || at + count >= args.length) throw new ErrorReply(SYNTAX_ERROR);
     found.set(name, args.slice(at + 1, at + 1 + count));
     at += 1 + count;
   }
@@ -78,7 +78,7 @@ export function options(
 }
 
 /** The part of a list or a text between two indexes, of which negative ones count from its end. */
-export function slice<T extends { readonly length: number; slice(from: number, to: number): T }>(
+export function indexRange<T extends { readonly length: number; slice(from: number, to: number): T }>(
   items: T,
   start: number,
   stop: number,
@@ -89,7 +89,7 @@ export function slice<T extends { readonly length: number; slice(from: number, t
 }
 
 /** Whether a text fits a pattern with `*`, `?`, `[a-z]` and `\`. */
-export function fits(pattern: string): (text: string) => boolean {
+export function matchesGlob(pattern: string): (text: string) => boolean {
   const source = pattern.replace(/\\(.)|\[(\^?)((?:\\.|[^\]])*)\]|[*?]|[^\w]/gs, (all, escaped, not, set) => {
     if (all === "*") return "[^]*";
     if (all === "?") return "[^]";
@@ -101,16 +101,16 @@ export function fits(pattern: string): (text: string) => boolean {
 }
 
 /** `SCAN` and its like: everything in one go, because keys do not change in the middle of a command. */
-export function scan<T>(
+export function scanReply<T>(
   items: readonly T[],
   nameOf: (item: T) => string,
   given: readonly string[],
   more = {},
 ): readonly T[] {
   const [cursor, ...rest] = given;
-  if (!/^\d+$/.test(cursor ?? "")) throw new Failure("ERR invalid cursor");
-  const pattern = options(rest, { MATCH: 1, COUNT: 1, ...more }).get("MATCH")?.[0];
+  if (!/^\d+$/.test(cursor ?? "")) throw new ErrorReply("ERR invalid cursor");
+  const pattern = parseOptions(rest, { MATCH: 1, COUNT: 1, ...more }).get("MATCH")?.[0];
   if (cursor !== "0") return [];
-  const isWanted = pattern === undefined ? () => true : fits(pattern);
+  const isWanted = pattern === undefined ? () => true : matchesGlob(pattern);
   return items.filter((item) => isWanted(nameOf(item)));
 }

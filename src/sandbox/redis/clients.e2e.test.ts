@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { suite } from "../../../examples/invoice-numbers/simulation.ts";
 import { startBeside } from "../../../test/services.ts";
-import { runBatch, runsOf } from "../../harness/campaign.ts";
+import { runBatch, runNumbersOf } from "../../harness/campaign.ts";
 import { redis } from "./index.ts";
 
 test("ioredis and redis talk with it as with any Redis", () => {
@@ -63,6 +63,6 @@ test.each([
 
 test("the example gives a number twice", () => {
   const plan = { suite: suite.name, profile: suite.profiles["quick"]!, seed: 2, runs: 40, shard: { index: 0, of: 1 } };
-  const { violations } = runBatch(suite, plan, runsOf(plan), { stopAtViolation: true });
+  const { violations } = runBatch(suite, plan, runNumbersOf(plan), { stopAtViolation: true });
   expect(violations[0]!.violation.explanation).toMatch(/^two invoices have the number \d+$/);
 });

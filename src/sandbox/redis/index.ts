@@ -1,9 +1,9 @@
 import { createRequire } from "node:module";
 import { extname } from "node:path";
-import type { Neighbour } from "../service.ts";
-import { wordingOf } from "./wording.ts";
+import type { Service } from "../service.ts";
+import { formatRedisMessage } from "./wording.ts";
 
-export interface RedisOptions extends Pick<Neighbour, "mayFail"> {
+export interface RedisOptions extends Pick<Service, "mayFail"> {
   /**
    * When what was written reaches the disk, as the setting of this name does with `appendonly yes`. Left out: never, and a Redis
    * that was killed comes back empty.
@@ -21,14 +21,14 @@ const extension = extname(import.meta.url);
  *
  * Scripts need the packages `fengari` and `@msgpack/msgpack`.
  */
-export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Neighbour {
+export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Service {
   if (appendfsync !== undefined && !["always", "everysec"].includes(appendfsync))
     throw new Error(`redis(): appendfsync is "always" or "everysec", not ${JSON.stringify(appendfsync)}`);
-  const server: Neighbour = {
+  const server: Service = {
     program: new URL(`./server${extension}`, import.meta.url),
     env: appendfsync === undefined ? {} : { APPENDFSYNC: appendfsync },
     mayFail,
-    wording: wordingOf,
+    wording: formatRedisMessage,
   };
   if (!isInstalled("fengari") || !isInstalled("@msgpack/msgpack")) return server;
   const env = { FENGARICONF: '{"LUA_COMPAT_FLOATSTRING":true}' };

@@ -1,7 +1,7 @@
 // Lua for scripts. It keeps nothing between two of them, and so it stays in a worker.
 import { decode, encode } from "@msgpack/msgpack";
 import fengari from "fengari";
-import { Failure, type Reply, Status, textOf } from "./reply.ts";
+import { ErrorReply, formatDouble, type Reply, Status } from "./reply.ts";
 import type { Lua, Script } from "./scripts.ts";
 
 const { lua, lauxlib, lualib } = fengari;
@@ -50,7 +50,7 @@ function pushReply(state: State, reply: Reply): void {
   else if (typeof reply === "string") lua.lua_pushstring(state, bytesOf(reply));
   else if (!("kind" in reply)) pushList(state, reply);
   else if (reply.kind === "nothing") lua.lua_pushboolean(state, false);
-  else if (reply.kind === "double") lua.lua_pushstring(state, bytesOf(textOf(reply.value)));
+  else if (reply.kind === "double") lua.lua_pushstring(state, bytesOf(formatDouble(reply.value)));
   else if (reply.kind === "set") pushList(state, reply.items);
   else if (reply.kind === "status") pushField(state, "ok", reply.text);
   else if (reply.kind === "failure") pushField(state, "err", reply.message);
@@ -90,7 +90,7 @@ function replyAt(state: State, at: number): Reply {
     case lua.LUA_TTABLE: {
       const table = lua.lua_absindex(state, at);
       const error = fieldOf(state, table, "err");
-      if (error !== null) return new Failure(error);
+      if (error !== null) return new ErrorReply(error);
       const status = fieldOf(state, table, "ok");
       if (status !== null) return new Status(status);
       const items: Reply[] = [];
@@ -193,7 +193,7 @@ function listOf(state: State, name: string, items: readonly string[]): void {
 function argumentsOf(state: State): readonly string[] {
   return Array.from({ length: lua.lua_gettop(state) }, (_, i) => {
     if (!lua.lua_isstring(state, i + 1)) throw new Error("Lua redis lib command arguments must be strings or integers");
-    const value = lua.lua_type(state, i + 1) === lua.LUA_TNUMBER ? textOf(lua.lua_tonumber(state, i + 1)) : null;
+    const value = lua.lua_type(state, i + 1) === lua.LUA_TNUMBER ? formatDouble(lua.lua_tonumber(state, i + 1)) : null;
     return value ?? stringAt(state, i + 1);
   });
 }
@@ -242,10 +242,10 @@ function run({ text, sha, keys, args }: Script, call: (command: readonly string[
   lauxlib.luaL_dostring(state, bytesOf(SEAL));
   const source = bytesOf(text);
   if (lauxlib.luaL_loadbuffer(state, source, source.length, bytesOf("@user_script")) !== lua.LUA_OK)
-    return new Failure(`ERR Error compiling script (new function): ${stringAt(state, -1)}`);
+    return new ErrorReply(`ERR Error compiling script (new function): ${stringAt(state, -1)}`);
   if (lua.lua_pcall(state, 0, 1, 0) === lua.LUA_OK) return replyAt(state, -1);
   const message = lua.lua_istable(state, -1) ? fieldOf(state, -1, "err") : `ERR ${stringAt(state, -1)}`;
-  return new Failure(
+  return new ErrorReply(
     `${message} script: ${sha}, on @user_script:${/user_script:(\d+)/.exec(message ?? "")?.[1] ?? 1}.`,
   );
 }

@@ -1,44 +1,53 @@
 // What a Redis does with the commands of its clients: transactions, waiting, subscriptions and scripts. It knows no sockets and
 // no disk.
-import { type Call, type Command, Waiting } from "./call.ts";
+import { BlockedCommand, type Command, type CommandCall } from "./call.ts";
 import { Client } from "./client.ts";
-import { GROUPS } from "./commands/groups.ts";
-import { HASHES } from "./commands/hashes.ts";
-import { KEYS } from "./commands/keys.ts";
-import { LISTS } from "./commands/lists.ts";
-import { SETS } from "./commands/sets.ts";
-import { SORTED_SETS } from "./commands/sorted-sets.ts";
-import { STREAMS } from "./commands/streams.ts";
-import { STRINGS } from "./commands/strings.ts";
-import { encode, Failure, NO_LIST, type Reply, Status } from "./reply.ts";
-import { type Lua, SCRIPTING, Scripts } from "./scripts.ts";
-import { SERVING, type Serving } from "./serving.ts";
-import { Store } from "./store.ts";
-import { SUBSCRIBING } from "./subscriptions.ts";
+import { GROUP_COMMANDS } from "./commands/groups.ts";
+import { HASH_COMMANDS } from "./commands/hashes.ts";
+import { KEY_COMMANDS } from "./commands/keys.ts";
+import { LIST_COMMANDS } from "./commands/lists.ts";
+import { SET_COMMANDS } from "./commands/sets.ts";
+import { SORTED_SET_COMMANDS } from "./commands/sorted-sets.ts";
+import { STREAM_COMMANDS } from "./commands/streams.ts";
+import { STRING_COMMANDS } from "./commands/strings.ts";
+import { ErrorReply, encodeReply, NULL_ARRAY, type Reply, Status } from "./reply.ts";
+import { type Lua, SCRIPT_COMMANDS, ScriptCache } from "./scripts.ts";
+import { SERVER_COMMANDS, type ServerCommand } from "./serving.ts";
+import { Keyspace } from "./store.ts";
+import { PUBSUB_COMMANDS } from "./subscriptions.ts";
 
 const DATA: ReadonlyMap<string, Command> = new Map(
-  [STRINGS, KEYS, HASHES, LISTS, SETS, SORTED_SETS, STREAMS, GROUPS].flatMap((commands) => Object.entries(commands)),
+  [
+    STRING_COMMANDS,
+    KEY_COMMANDS,
+    HASH_COMMANDS,
+    LIST_COMMANDS,
+    SET_COMMANDS,
+    SORTED_SET_COMMANDS,
+    STREAM_COMMANDS,
+    GROUP_COMMANDS,
+  ].flatMap((commands) => Object.entries(commands)),
 );
-const CONNECTION: ReadonlyMap<string, Serving> = new Map(
-  [SERVING, SUBSCRIBING, SCRIPTING].flatMap((commands) => Object.entries(commands)),
+const CONNECTION: ReadonlyMap<string, ServerCommand> = new Map(
+  [SERVER_COMMANDS, PUBSUB_COMMANDS, SCRIPT_COMMANDS].flatMap((commands) => Object.entries(commands)),
 );
 /** What version 2 allows to a client that has subscribed to something. */
 const WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;
 const DATABASES = 16;
 
 /** What a Redis gets from its process. */
-export interface Surroundings {
+export interface RedisHost {
   now(): number;
   random(): number;
   /** Calls a function after some milliseconds. */
   later(ms: number, fn: () => void): unknown;
   /** Keeps what has changed something, before its client hears of it. */
-  keep(work: Work): void;
+  keep(work: CommandBatch): void;
   readonly lua: Lua | null;
 }
 
 /** Commands that belong together, and all that their outcome depends on. */
-export interface Work {
+export interface CommandBatch {
   readonly database: number;
   readonly commands: readonly (readonly string[])[];
   readonly now: number;
@@ -48,15 +57,15 @@ export interface Work {
 interface Blocked {
   readonly client: Client;
   readonly database: number;
-  readonly waiting: Waiting;
+  readonly waiting: BlockedCommand;
   readonly command: readonly string[];
 }
 
 export class Redis {
-  readonly surroundings: Surroundings;
+  readonly surroundings: RedisHost;
   readonly clients = new Set<Client>();
-  readonly scripts = new Scripts();
-  readonly stores: readonly Store[];
+  readonly scripts = new ScriptCache();
+  readonly stores: readonly Keyspace[];
   /** The time at which the command began. */
   now = 0;
   /** Of the chance in this command. */
@@ -66,14 +75,14 @@ export class Redis {
   readonly #touched = new Set<string>();
   readonly #blocked: Blocked[] = [];
 
-  constructor(surroundings: Surroundings) {
+  constructor(surroundings: RedisHost) {
     this.surroundings = surroundings;
     this.stores = Array.from({ length: DATABASES }, (_, database) => {
       const changed = (key: string) => {
         this.#changes++;
         this.#touched.add(`${database} ${key}`);
       };
-      return new Store(() => this.now, changed);
+      return new Keyspace(() => this.now, changed);
     });
   }
 
@@ -88,8 +97,8 @@ export class Redis {
     const reply = this.#reply(client, command);
     if (this.#changes > before) this.#keep(database, client.executed ?? [command], seed);
     client.executed = null;
-    if (reply instanceof Waiting) this.#block(client, command, reply);
-    else if (reply !== undefined) client.send(encode(reply, client.version));
+    if (reply instanceof BlockedCommand) this.#block(client, command, reply);
+    else if (reply !== undefined) client.send(encodeReply(reply, client.version));
     this.#settle();
   }
 
@@ -105,12 +114,12 @@ export class Redis {
   };
 
   /** Undefined: the answer has been sent already. */
-  #reply(client: Client, command: readonly string[]): Reply | Waiting | undefined {
+  #reply(client: Client, command: readonly string[]): Reply | BlockedCommand | undefined {
     const name = command[0]!.toUpperCase();
     try {
       const known = this.#arityOf(command);
       if (client.version === 2 && client.isSubscribed && !WHILE_SUBSCRIBED.test(name))
-        throw new Failure(
+        throw new ErrorReply(
           `ERR Can't execute '${command[0]!.toLowerCase()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
         );
       if (client.queue !== null && !/^(MULTI|EXEC|DISCARD|WATCH|QUIT|RESET)$/.test(name)) {
@@ -119,7 +128,7 @@ export class Redis {
       }
       return known === "data" ? this.run(client, command) : CONNECTION.get(name)![1](this, client, command.slice(1));
     } catch (error) {
-      if (!(error instanceof Failure)) throw error;
+      if (!(error instanceof ErrorReply)) throw error;
       if (client.queue !== null && !/^(MULTI|WATCH|EXEC)$/.test(name)) client.isSpoiled = true;
       return error;
     }
@@ -131,19 +140,19 @@ export class Redis {
     if (arity === undefined) {
       const args = command.slice(1).map((arg) => `'${arg.slice(0, 128)}' `);
       const more = args.length === 0 ? "" : `, with args beginning with: ${args.join("").slice(0, 128)}`;
-      throw new Failure(`ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
+      throw new ErrorReply(`ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
     }
     const count = command.length - 1;
     if (arity >= 0 && !Object.is(arity, -0) ? count !== arity : count < -arity)
-      throw new Failure(`ERR wrong number of arguments for '${command[0]!.toLowerCase()}' command`);
+      throw new ErrorReply(`ERR wrong number of arguments for '${command[0]!.toLowerCase()}' command`);
     return DATA.has(name) ? "data" : "connection";
   }
 
   /** Carries out a command on data. */
-  run(client: Pick<Client, "database">, [name, ...args]: readonly string[]): Reply | Waiting {
-    const call: Call = { args, store: this.stores[client.database]!, now: this.now, random: this.#random };
+  run(client: Pick<Client, "database">, [name, ...args]: readonly string[]): Reply | BlockedCommand {
+    const call: CommandCall = { args, store: this.stores[client.database]!, now: this.now, random: this.#random };
     const reply = DATA.get(name!.toUpperCase())![1](call);
-    if (!(reply instanceof Waiting)) return reply;
+    if (!(reply instanceof BlockedCommand)) return reply;
     return reply.attempt() ?? reply;
   }
 
@@ -154,15 +163,15 @@ export class Redis {
       const reply = isData
         ? this.run(client, command)
         : CONNECTION.get(command[0]!.toUpperCase())![1](this, client, command.slice(1));
-      return reply instanceof Waiting ? reply.otherwise : (reply ?? NO_LIST);
+      return reply instanceof BlockedCommand ? reply.otherwise : (reply ?? NULL_ARRAY);
     } catch (error) {
-      if (error instanceof Failure) return error;
+      if (error instanceof ErrorReply) return error;
       throw error;
     }
   }
 
   /** Does again what an earlier process has kept. */
-  replay({ database, commands, now, seed }: Work): void {
+  replay({ database, commands, now, seed }: CommandBatch): void {
     const client = new Client(0, () => {});
     client.database = database;
     this.now = now;
@@ -179,7 +188,7 @@ export class Redis {
 
   // ---- Clients that wait for keys, and those that watch them
 
-  #block(client: Client, command: readonly string[], waiting: Waiting): void {
+  #block(client: Client, command: readonly string[], waiting: BlockedCommand): void {
     const blocked = { client, database: client.database, waiting, command };
     this.#blocked.push(blocked);
     client.isBlocked = true;
@@ -193,7 +202,7 @@ export class Redis {
   }
 
   #resume({ client }: Blocked, reply: Reply): void {
-    client.send(encode(reply, client.version));
+    client.send(encodeReply(reply, client.version));
     client.isBlocked = false;
     client.proceed();
   }
@@ -218,12 +227,12 @@ export class Redis {
     }
   }
 
-  #attempt(waiting: Waiting): Reply {
+  #attempt(waiting: BlockedCommand): Reply {
     try {
       return waiting.attempt();
     } catch (error) {
       // The key has become one of another kind: those who wait go on waiting.
-      if (error instanceof Failure) return null;
+      if (error instanceof ErrorReply) return null;
       throw error;
     }
   }

@@ -6,12 +6,12 @@ export type Reply =
   | null
   | readonly Reply[]
   | Status
-  | Failure
+  | ErrorReply
   | Double
   | Pairs
-  | MapOf
-  | SetOf
-  | Nothing;
+  | MapReply
+  | SetReply
+  | NullArray;
 
 // The engine of scripts has classes of its own, in another realm: so replies are told apart by their `kind`.
 
@@ -26,7 +26,7 @@ export class Status {
 export const OK = new Status("OK");
 
 /** An error that the client gets. Its text begins with a code, such as `WRONGTYPE`. */
-export class Failure extends Error {
+export class ErrorReply extends Error {
   readonly kind = "failure";
 }
 
@@ -47,16 +47,16 @@ export class Pairs {
   }
 }
 
-export class MapOf extends Pairs {
+export class MapReply extends Pairs {
   override readonly kind: "map" | "listed map" = "map";
 }
 
 /** A map that version 2 has as a list of pairs. */
-export class ListedMap extends MapOf {
+export class ListedMap extends MapReply {
   override readonly kind = "listed map";
 }
 
-export class SetOf {
+export class SetReply {
   readonly kind = "set";
   readonly items: readonly string[];
   constructor(items: Iterable<string>) {
@@ -65,21 +65,21 @@ export class SetOf {
 }
 
 /** No list, where there could be one. */
-export class Nothing {
+export class NullArray {
   readonly kind = "nothing";
 }
-export const NO_LIST = new Nothing();
+export const NULL_ARRAY = new NullArray();
 
 /** As Redis writes a number that need not be whole. */
-export function textOf(value: number): string {
+export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
   if (Object.is(value, -0)) return "-0";
   return Math.abs(value) >= 2 ** 63 ? value.toExponential() : String(value);
 }
 
-export function encode(reply: Reply, version: 2 | 3): string {
+export function encodeReply(reply: Reply, version: 2 | 3): string {
   const listed = (sign: string, items: readonly Reply[], length = items.length) =>
-    `${sign}${length}\r\n${items.map((item) => encode(item, version)).join("")}`;
+    `${sign}${length}\r\n${items.map((item) => encodeReply(item, version)).join("")}`;
   if (typeof reply === "string") return `$${reply.length}\r\n${reply}\r\n`;
   if (typeof reply === "number") return `:${reply}\r\n`;
   if (reply === null) return version === 2 ? "$-1\r\n" : "_\r\n";
@@ -92,7 +92,7 @@ export function encode(reply: Reply, version: 2 | 3): string {
     case "nothing":
       return version === 2 ? "*-1\r\n" : "_\r\n";
     case "double":
-      return version === 2 ? encode(textOf(reply.value), version) : `,${textOf(reply.value)}\r\n`;
+      return version === 2 ? encodeReply(formatDouble(reply.value), version) : `,${formatDouble(reply.value)}\r\n`;
     case "set":
       return listed(version === 2 ? "*" : "~", reply.items);
     case "pairs":
@@ -105,7 +105,7 @@ export function encode(reply: Reply, version: 2 | 3): string {
 }
 
 /** The commands in what has arrived, and the bytes that are not yet a whole one. */
-export function commandsIn(bytes: string): { readonly commands: readonly string[][]; readonly rest: string } {
+export function parseCommands(bytes: string): { readonly commands: readonly string[][]; readonly rest: string } {
   const commands: string[][] = [];
   let at = 0;
   for (;;) {

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { whole } from "./call.ts";
+import { parseInteger } from "./call.ts";
 import type { Client } from "./client.ts";
 import type { Redis } from "./redis.ts";
-import { Failure, OK, type Reply } from "./reply.ts";
-import type { Serving } from "./serving.ts";
+import { ErrorReply, OK, type Reply } from "./reply.ts";
+import type { ServerCommand } from "./serving.ts";
 
 /** Runs scripts: see `lua.ts`. */
 export interface Lua {
@@ -19,7 +19,7 @@ export interface Script {
 }
 
 /** The scripts that clients have sent, by their SHA-1. */
-export class Scripts {
+export class ScriptCache {
   readonly #texts = new Map<string, string>();
 
   load(text: string): string {
@@ -46,16 +46,16 @@ export class Scripts {
 function run(redis: Redis, client: Client, text: string, given: readonly string[]): Reply {
   const { lua } = redis.surroundings;
   if (lua === null)
-    throw new Failure("ERR scripts need a package that is not installed: npm install --save-dev fengari");
-  const count = whole(given[0]);
-  if (count > given.length - 1) throw new Failure("ERR Number of keys can't be greater than number of args");
-  if (count < 0) throw new Failure("ERR Number of keys can't be negative");
+    throw new ErrorReply("ERR scripts need a package that is not installed: npm install --save-dev fengari");
+  const count = parseInteger(given[0]);
+  if (count > given.length - 1) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
+  if (count < 0) throw new ErrorReply("ERR Number of keys can't be negative");
   const script = { text, sha: redis.scripts.load(text), keys: given.slice(1, 1 + count), args: given.slice(1 + count) };
   const { database } = client;
   try {
     return lua.run(script, (command) => {
       if (/^(P?(UN)?SUBSCRIBE|MULTI|EXEC|WATCH|EVAL|EVALSHA|AUTH|HELLO)$/i.test(command[0] ?? ""))
-        return new Failure("ERR This Redis command is not allowed from script");
+        return new ErrorReply("ERR This Redis command is not allowed from script");
       return redis.runNow(client, command);
     });
   } finally {
@@ -65,11 +65,11 @@ function run(redis: Redis, client: Client, text: string, given: readonly string[
 
 function runKnown(redis: Redis, client: Client, [sha, ...given]: readonly string[]): Reply {
   const text = redis.scripts.find(sha!);
-  if (text === undefined) throw new Failure("NOSCRIPT No matching script. Please use EVAL.");
+  if (text === undefined) throw new ErrorReply("NOSCRIPT No matching script. Please use EVAL.");
   return run(redis, client, text, given);
 }
 
-export const SCRIPTING: Readonly<Record<string, Serving>> = {
+export const SCRIPT_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   EVAL: [-2, (redis, client, [text, ...given]) => run(redis, client, text!, given)],
   EVAL_RO: [-2, (redis, client, [text, ...given]) => run(redis, client, text!, given)],
   EVALSHA: [-2, runKnown],
@@ -86,7 +86,7 @@ export const SCRIPTING: Readonly<Record<string, Serving>> = {
           redis.scripts.clear();
           return OK;
         default:
-          throw new Failure(`ERR unknown subcommand '${action}'. Try SCRIPT HELP.`);
+          throw new ErrorReply(`ERR unknown subcommand '${action}'. Try SCRIPT HELP.`);
       }
     },
   ],

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import process from "node:process";
 import { Client } from "./client.ts";
 import { Redis } from "./redis.ts";
-import { commandsIn } from "./reply.ts";
+import { parseCommands } from "./reply.ts";
 import type { Lua } from "./scripts.ts";
 
 const LOG = "/data/appendonly.log";
@@ -55,7 +55,7 @@ createServer((socket) => {
   };
   redis.clients.add(client);
   socket.on("data", (bytes) => {
-    const { commands, rest: left } = commandsIn(rest + bytes.toString("latin1"));
+    const { commands, rest: left } = parseCommands(rest + bytes.toString("latin1"));
     rest = left;
     waiting.push(...commands);
     client.proceed();

@@ -1,11 +1,11 @@
 // Commands on the connection and the server, and transactions.
-import { SYNTAX, whole } from "./call.ts";
+import { parseInteger, SYNTAX_ERROR } from "./call.ts";
 import type { Client } from "./client.ts";
 import type { Redis } from "./redis.ts";
-import { Failure, MapOf, NO_LIST, OK, type Reply, Status } from "./reply.ts";
+import { ErrorReply, MapReply, NULL_ARRAY, OK, type Reply, Status } from "./reply.ts";
 
 /** How many arguments a command has, and what it does; undefined: it has answered already. */
-export type Serving = readonly [
+export type ServerCommand = readonly [
   arity: number,
   run: (redis: Redis, client: Client, args: readonly string[]) => Reply | undefined,
 ];
@@ -14,12 +14,12 @@ const VERSION = "7.4.0";
 
 function hello(_redis: Redis, client: Client, args: readonly string[]): Reply {
   if (args.length > 0) {
-    if (!/^[23]$/.test(args[0]!)) throw new Failure("NOPROTO unsupported protocol version");
+    if (!/^[23]$/.test(args[0]!)) throw new ErrorReply("NOPROTO unsupported protocol version");
     client.version = Number(args[0]) as 2 | 3;
   }
   const name = args.findIndex((one) => one.toUpperCase() === "SETNAME");
   if (name !== -1) client.name = args[name + 1] ?? "";
-  return new MapOf([
+  return new MapReply([
     ["server", "redis"],
     ["version", VERSION],
     ["proto", client.version],
@@ -32,12 +32,12 @@ function hello(_redis: Redis, client: Client, args: readonly string[]): Reply {
 
 function execute(redis: Redis, client: Client): Reply {
   const { queue, isSpoiled, hasSeenChange } = client;
-  if (queue === null) throw new Failure("ERR EXEC without MULTI");
+  if (queue === null) throw new ErrorReply("ERR EXEC without MULTI");
   // A watched key may have expired since.
   for (const key of client.watched) redis.stores[Number(key.split(" ", 1)[0])]!.find(key.slice(key.indexOf(" ") + 1));
   client.endTransaction();
-  if (isSpoiled) throw new Failure("EXECABORT Transaction discarded because of previous errors.");
-  if (hasSeenChange) return NO_LIST;
+  if (isSpoiled) throw new ErrorReply("EXECABORT Transaction discarded because of previous errors.");
+  if (hasSeenChange) return NULL_ARRAY;
   client.executed = queue;
   return queue.map((command) => redis.runNow(client, command));
 }
@@ -61,7 +61,7 @@ function aboutClient(redis: Redis, client: Client, [action = "", value = ""]: re
     case "NO-TOUCH":
       return OK;
     default:
-      throw new Failure(`ERR unknown subcommand '${action}'. Try CLIENT HELP.`);
+      throw new ErrorReply(`ERR unknown subcommand '${action}'. Try CLIENT HELP.`);
   }
 }
 
@@ -79,16 +79,16 @@ function info(redis: Redis): string {
 
 function configure([action = "", ...names]: readonly string[]): Reply {
   const known = { "maxmemory-policy": "noeviction", "notify-keyspace-events": "", databases: "16", save: "" };
-  if (/^get$/i.test(action)) return new MapOf(Object.entries(known).filter(([name]) => names.includes(name)));
+  if (/^get$/i.test(action)) return new MapReply(Object.entries(known).filter(([name]) => names.includes(name)));
   if (/^(set|resetstat)$/i.test(action)) return OK;
-  throw new Failure(`ERR unknown subcommand '${action}'. Try CONFIG HELP.`);
+  throw new ErrorReply(`ERR unknown subcommand '${action}'. Try CONFIG HELP.`);
 }
 
-export const SERVING: Readonly<Record<string, Serving>> = {
+export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   PING: [
     -0,
     (_redis, client, args) => {
-      if (args.length > 1) throw new Failure("ERR wrong number of arguments for 'ping' command");
+      if (args.length > 1) throw new ErrorReply("ERR wrong number of arguments for 'ping' command");
       if (client.version === 2 && client.isSubscribed) return ["pong", args[0] ?? ""];
       return args[0] ?? new Status("PONG");
     },
@@ -99,8 +99,8 @@ export const SERVING: Readonly<Record<string, Serving>> = {
   SELECT: [
     1,
     (redis, client, [index]) => {
-      const database = whole(index);
-      if (redis.stores[database] === undefined) throw new Failure("ERR DB index is out of range");
+      const database = parseInteger(index);
+      if (redis.stores[database] === undefined) throw new ErrorReply("ERR DB index is out of range");
       client.database = database;
       return OK;
     },
@@ -126,7 +126,7 @@ export const SERVING: Readonly<Record<string, Serving>> = {
   FLUSHALL: [
     -0,
     (redis, _client, args) => {
-      if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new Failure(SYNTAX);
+      if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new ErrorReply(SYNTAX_ERROR);
       for (const store of redis.stores) store.clear();
       return OK;
     },
@@ -134,7 +134,7 @@ export const SERVING: Readonly<Record<string, Serving>> = {
   MULTI: [
     0,
     (_redis, client) => {
-      if (client.queue !== null) throw new Failure("ERR MULTI calls can not be nested");
+      if (client.queue !== null) throw new ErrorReply("ERR MULTI calls can not be nested");
       client.queue = [];
       return OK;
     },
@@ -143,7 +143,7 @@ export const SERVING: Readonly<Record<string, Serving>> = {
   DISCARD: [
     0,
     (_redis, client) => {
-      if (client.queue === null) throw new Failure("ERR DISCARD without MULTI");
+      if (client.queue === null) throw new ErrorReply("ERR DISCARD without MULTI");
       client.endTransaction();
       return OK;
     },
@@ -151,7 +151,7 @@ export const SERVING: Readonly<Record<string, Serving>> = {
   WATCH: [
     -1,
     (redis, client, keys) => {
-      if (client.queue !== null) throw new Failure("ERR WATCH inside MULTI is not allowed");
+      if (client.queue !== null) throw new ErrorReply("ERR WATCH inside MULTI is not allowed");
       for (const key of keys) {
         redis.stores[client.database]!.find(key);
         client.watched.add(`${client.database} ${key}`);

@@ -1,5 +1,5 @@
 // The keys of one database.
-import { Failure } from "./reply.ts";
+import { ErrorReply } from "./reply.ts";
 import type { Stream } from "./stream.ts";
 
 interface Types {
@@ -10,16 +10,16 @@ interface Types {
   readonly zset: Map<string, number>;
   readonly stream: Stream;
 }
-export type Type = keyof Types;
+export type ValueType = keyof Types;
 
 export interface Entry {
-  readonly type: Type;
-  data: Types[Type];
+  readonly type: ValueType;
+  data: Types[ValueType];
   /** In milliseconds of the calendar; null: never. */
   expiresAt: number | null;
 }
 
-export class Store {
+export class Keyspace {
   readonly #entries = new Map<string, Entry>();
   readonly #now: () => number;
   readonly #onChange: (key: string) => void;
@@ -38,15 +38,15 @@ export class Store {
   }
 
   /** What a key has; undefined: there is none. */
-  read<T extends Type>(key: string, type: T): Types[T] | undefined {
+  read<T extends ValueType>(key: string, type: T): Types[T] | undefined {
     const entry = this.find(key);
     if (entry === undefined) return undefined;
-    if (entry.type !== type) throw new Failure("WRONGTYPE Operation against a key holding the wrong kind of value");
+    if (entry.type !== type) throw new ErrorReply("WRONGTYPE Operation against a key holding the wrong kind of value");
     return entry.data as Types[T];
   }
 
   /** The same, but it makes what is not there. Call {@link changed} after a change. */
-  make<T extends Exclude<Type, "string">>(key: string, type: T, empty: () => Types[T]): Types[T] {
+  make<T extends Exclude<ValueType, "string">>(key: string, type: T, empty: () => Types[T]): Types[T] {
     const known = this.read(key, type);
     if (known !== undefined) return known;
     const data = empty();
@@ -55,7 +55,7 @@ export class Store {
   }
 
   /** Replaces whatever the key has. */
-  put<T extends Type>(key: string, type: T, data: Types[T], expiresAt: number | null = null): void {
+  put<T extends ValueType>(key: string, type: T, data: Types[T], expiresAt: number | null = null): void {
     this.#entries.set(key, { type, data, expiresAt });
     this.changed(key);
   }

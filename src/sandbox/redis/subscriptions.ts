@@ -1,18 +1,18 @@
-import { fits } from "./call.ts";
+import { matchesGlob } from "./call.ts";
 import type { Client } from "./client.ts";
 import type { Redis } from "./redis.ts";
-import { encode, Failure, type Reply } from "./reply.ts";
-import type { Serving } from "./serving.ts";
+import { ErrorReply, encodeReply, type Reply } from "./reply.ts";
+import type { ServerCommand } from "./serving.ts";
 
 /** Version 3 marks what nobody has asked for. */
 function push(client: Client, message: readonly Reply[]): void {
-  const text = encode(message, client.version);
+  const text = encodeReply(message, client.version);
   client.send(client.version === 3 ? `>${text.slice(1)}` : text);
 }
 
 const count = ({ channels, patterns }: Client) => channels.size + patterns.size;
 
-function subscribe(kind: string, setOf: (client: Client) => Set<string>): Serving {
+function subscribe(kind: string, setOf: (client: Client) => Set<string>): ServerCommand {
   return [
     -1,
     (_redis, client, names) => {
@@ -25,7 +25,7 @@ function subscribe(kind: string, setOf: (client: Client) => Set<string>): Servin
   ];
 }
 
-function unsubscribe(kind: string, setOf: (client: Client) => Set<string>): Serving {
+function unsubscribe(kind: string, setOf: (client: Client) => Set<string>): ServerCommand {
   return [
     -0,
     (_redis, client, names) => {
@@ -48,7 +48,7 @@ function publish(redis: Redis, channel: string, message: string): number {
       heard++;
     }
     for (const pattern of client.patterns) {
-      if (!fits(pattern)(channel)) continue;
+      if (!matchesGlob(pattern)(channel)) continue;
       push(client, ["pmessage", pattern, channel, message]);
       heard++;
     }
@@ -59,14 +59,14 @@ function publish(redis: Redis, channel: string, message: string): number {
 function about(redis: Redis, [action = "", ...names]: readonly string[]): Reply {
   const clients = [...redis.clients];
   const all = [...new Set(clients.flatMap(({ channels }) => [...channels]))];
-  if (/^channels$/i.test(action)) return names[0] === undefined ? all : all.filter(fits(names[0]));
+  if (/^channels$/i.test(action)) return names[0] === undefined ? all : all.filter(matchesGlob(names[0]));
   if (/^numsub$/i.test(action))
     return names.flatMap((name) => [name, clients.filter(({ channels }) => channels.has(name)).length]);
   if (/^numpat$/i.test(action)) return new Set(clients.flatMap(({ patterns }) => [...patterns])).size;
-  throw new Failure(`ERR unknown subcommand '${action}'. Try PUBSUB HELP.`);
+  throw new ErrorReply(`ERR unknown subcommand '${action}'. Try PUBSUB HELP.`);
 }
 
-export const SUBSCRIBING: Readonly<Record<string, Serving>> = {
+export const PUBSUB_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   SUBSCRIBE: subscribe("subscribe", ({ channels }) => channels),
   PSUBSCRIBE: subscribe("psubscribe", ({ patterns }) => patterns),
   UNSUBSCRIBE: unsubscribe("unsubscribe", ({ channels }) => channels),

@@ -1,5 +1,5 @@
 /** What is in messages of Redis's protocol, for people: commands, and answers without their lengths. */
-export function wordingOf(text: string): string {
+export function formatRedisMessage(text: string): string {
   const words: string[] = [];
   const lines = text.split("\r\n");
   for (let i = 0; i < lines.length; i++) {

@@ -1,8 +1,8 @@
 import { controlPlaneProperties } from "../../../properties/control-plane.ts";
-import { excuseOf } from "../../cluster/system/exemptions.ts";
-import { withExtras } from "../kubernetes/extras.ts";
-import { generatedScenario } from "../kubernetes/scenario.ts";
-import { CLUSTER_PARTS, type ClusterSuite } from "../kubernetes/suite-parts.ts";
+import { livenessExemption } from "../../cluster/system/exemptions.ts";
+import { withOptionalFeatures } from "../kubernetes/extras.ts";
+import { clusterScenario } from "../kubernetes/scenario.ts";
+import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-parts.ts";
 import { ControlPlaneScenarioSchema } from "./scenario.ts";
 
 /** A Kubernetes cluster and a person with kubectl: what it promises, and that it comes to the desired state. */
@@ -26,13 +26,17 @@ export const controlPlaneSuite: ClusterSuite = {
     long: { name: "long", runs: 20_000, chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
   },
   properties: controlPlaneProperties,
-  ...CLUSTER_PARTS,
+  ...CLUSTER_SUITE_BASE,
   arbitrary: (profile, given) => {
-    const scenarios = generatedScenario(profile, given);
-    return given === undefined ? scenarios.chain(withExtras) : scenarios;
+    const scenarios = clusterScenario(profile, given);
+    return given === undefined ? scenarios.chain(withOptionalFeatures) : scenarios;
   },
-  excuse: (world) => excuseOf(world.processes),
+  excuse: (world) => livenessExemption(world.processes),
 };
 
 // Moved. Suites that were written for an earlier release import these from here.
-export { CLUSTER_PARTS, CLUSTER_RULES, type ClusterSuite as ControlPlaneSuite } from "../kubernetes/suite-parts.ts";
+export {
+  CLUSTER_RULES,
+  CLUSTER_SUITE_BASE,
+  type ClusterSuite as ControlPlaneSuite,
+} from "../kubernetes/suite-parts.ts";

@@ -1,67 +1,70 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import type { ClusterEpisode, ClusterSetting } from "./episode.ts";
-import { answerNotHeard, contested, staleCaches } from "./episodes/caches.ts";
-import { eventsLost, jobUnseen, servicesChange } from "./episodes/lags.ts";
-import { budgetChanges, nodeAndManagerGo, noNodeHeard } from "./episodes/lifecycle.ts";
+import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
+import { conflictingWrites, isolatedAfterRequest, staleCaches } from "./episodes/caches.ts";
+import { eventsLost, missedJobEvents, servicesChange } from "./episodes/lags.ts";
+import { allNodesUnreachable, budgetChanges, nodeAndManagerFail } from "./episodes/lifecycle.ts";
 import {
   badRollout,
-  clocksOff,
+  competingWriter,
   cutWatch,
-  lostAnswer,
+  lostResponse,
   managerDies,
-  masterGoes,
-  namespaceGoes,
-  rivals,
+  masterClockJump,
+  masterFails,
+  namespaceDeleted,
   staleServer,
 } from "./episodes/masters.ts";
-import { drained, identityCutOff, nodeGoesDuringRollout, nodeProcessDies } from "./episodes/nodes.ts";
+import { nodeDrain, nodeFailsDuringRollout, nodeProcessDies, statefulNodePartitioned } from "./episodes/nodes.ts";
 import { operatedDatabase } from "./episodes/operator.ts";
-import { deletedTwice, orphaned, ownerGoesUnseen, wrongOwner } from "./episodes/owners.ts";
-import { crowdedNode, hungryPods, ownPods, statusLost } from "./episodes/pods.ts";
+import { deletedTwice, orphanDeletion, ownerDeletedUnseen, wrongOwner } from "./episodes/owners.ts";
+import { barePods, memoryPressure, overcommittedNode, statusLost } from "./episodes/pods.ts";
 import { podsDeletedInUpdate, rollover } from "./episodes/rollouts.ts";
 
 /** The kinds of episode, with the functions that generate them. */
 const KINDS = {
-  nodeGoesDuringRollout,
-  identityCutOff,
-  drained,
+  nodeGoesDuringRollout: nodeFailsDuringRollout,
+  identityCutOff: statefulNodePartitioned,
+  drained: nodeDrain,
   nodeProcessDies,
   managerDies,
-  masterGoes,
+  masterGoes: masterFails,
   staleServer,
   cutWatch,
-  lostAnswer,
-  rivals,
+  lostAnswer: lostResponse,
+  rivals: competingWriter,
   badRollout,
-  namespaceGoes,
-  clocksOff,
+  namespaceGoes: namespaceDeleted,
+  clocksOff: masterClockJump,
   rollover,
   podsDeletedInUpdate,
-  ownPods,
-  hungryPods,
-  crowdedNode,
+  ownPods: barePods,
+  hungryPods: memoryPressure,
+  crowdedNode: overcommittedNode,
   statusLost,
   operatedDatabase,
   staleCaches,
-  answerNotHeard,
-  contested,
+  answerNotHeard: isolatedAfterRequest,
+  contested: conflictingWrites,
   eventsLost,
-  jobUnseen,
+  jobUnseen: missedJobEvents,
   servicesChange,
-  noNodeHeard,
-  nodeAndManagerGo,
+  noNodeHeard: allNodesUnreachable,
+  nodeAndManagerGo: nodeAndManagerFail,
   budgetChanges,
   deletedTwice,
-  ownerGoesUnseen,
-  orphaned,
+  ownerGoesUnseen: ownerDeletedUnseen,
+  orphaned: orphanDeletion,
   wrongOwner,
-} as const satisfies Record<string, (setting: ClusterSetting) => Arbitrary<ClusterEpisode>>;
+} as const satisfies Record<string, (setting: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>>;
 
 export type EpisodeKind = keyof typeof KINDS;
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
 /** Generates an episode of one of these kinds. */
-export function episode(kinds: readonly EpisodeKind[], setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function clusterEpisode(
+  kinds: readonly EpisodeKind[],
+  setting: ClusterEpisodeContext,
+): Arbitrary<ClusterEpisode> {
   return fc.oneof(...kinds.map((kind) => KINDS[kind](setting)));
 }

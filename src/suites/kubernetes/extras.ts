@@ -92,19 +92,19 @@ const EXTRAS = {
     })),
 } as const satisfies Record<string, (scenario: ClusterScenario, draws: Draws) => ClusterScenario>;
 
-export type Extra = keyof typeof EXTRAS;
+export type OptionalFeature = keyof typeof EXTRAS;
 
-export const EXTRA_KINDS = Object.keys(EXTRAS) as readonly Extra[];
+export const OPTIONAL_FEATURES = Object.keys(EXTRAS) as readonly OptionalFeature[];
 
 /**
  * Adds features that only some clusters use to some of the runs. They are drawn after everything else, so that all other runs are as
  * they would be without them.
  */
-export function withExtras(scenario: ClusterScenario): Arbitrary<ClusterScenario> {
+export function withOptionalFeatures(scenario: ClusterScenario): Arbitrary<ClusterScenario> {
   return weighted([6, false], [1, true]).chain((has) => {
     if (!has) return fc.constant(scenario);
     return fc
-      .tuple(fc.subarray([...EXTRA_KINDS], { minLength: 1 }), draws)
+      .tuple(fc.subarray([...OPTIONAL_FEATURES], { minLength: 1 }), draws)
       .map(([extras, drawn]) => extras.reduce((made: ClusterScenario, extra) => EXTRAS[extra](made, drawn), scenario));
   });
 }

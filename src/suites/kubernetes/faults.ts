@@ -3,27 +3,32 @@
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
-import { type Cast, castOf, hostsOf } from "../../cluster/system/process-ids.ts";
+import { hostsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { inOrder } from "../shared/arbitrary.ts";
-import { CLOCK_RATES_OF_LEASES, type FaultSetting, faultOf, type Point } from "../shared/fault-arbitrary.ts";
-import type { ClusterEpisode, ClusterSetting } from "./episode.ts";
-import { type OperationKind, operation } from "./operations.ts";
-import type { Pace } from "./paces.ts";
+import { inTimeOrder } from "../shared/arbitrary.ts";
+import {
+  CLOCK_RATES_OF_LEASES,
+  type EffectPoint,
+  type FaultContext,
+  faultArbitrary,
+} from "../shared/fault-arbitrary.ts";
+import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
+import { clusterOperation, type OperationKind } from "./operations.ts";
+import type { Timings } from "./paces.ts";
 
 /** The suite and the cluster of a scenario. */
-export interface Ground {
+export interface ScenarioBase {
   readonly suite: string;
   readonly system: ClusterSpec;
 }
 
 /** The kinds of operations and faults that a scenario may have, and its durations. */
-export interface Trouble {
+export interface ChaosPlan {
   readonly chaosMs: number;
-  readonly pace: Pace;
+  readonly pace: Timings;
   readonly driftMax: number;
   readonly plans: readonly WorkloadPlan[];
   readonly faults: readonly Fault["kind"][];
@@ -31,15 +36,15 @@ export interface Trouble {
 }
 
 /** Generates scenarios for a cluster. The profile limits the number of operations, faults and episodes. */
-export function troubled(
-  { suite, system }: Ground,
-  { chaosMs, pace, driftMax, plans, faults: faultKinds, operations }: Trouble,
-  episodeIn: (setting: ClusterSetting) => Arbitrary<ClusterEpisode>,
+export function withFaultsAndOperations(
+  { suite, system }: ScenarioBase,
+  { chaosMs, pace, driftMax, plans, faults: faultKinds, operations }: ChaosPlan,
+  episodeIn: (setting: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>,
   profile: Profile,
 ): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
-  const cast = castOf(system);
+  const cast = topologyOf(system);
   const isShort = pace.name === "short";
-  const setting: ClusterSetting = {
+  const setting: ClusterEpisodeContext = {
     cast,
     chaosMs,
     plans,
@@ -51,7 +56,7 @@ export function troubled(
       network,
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
-      workload: fc.array(operation(operations, setting), { maxLength: profile.operationsMax, size: "max" }),
+      workload: fc.array(clusterOperation(operations, setting), { maxLength: profile.operationsMax, size: "max" }),
       faults: faultsOf(faultKinds, faultSetting(setting, isShort), profile),
       episodes: fc.array(episodeIn(setting), { maxLength: profile.episodesMax, size: "max" }),
       stayDown: stayDown(cast),
@@ -65,7 +70,7 @@ export function troubled(
       disk,
       clock: { driftMax, skewMaxUs },
       workload: putInOrder(
-        inOrder(
+        inTimeOrder(
           [
             ...workload.filter((made): made is ClusterOperation => made !== null),
             ...episodes.flatMap((part) => part.workload),
@@ -74,7 +79,7 @@ export function troubled(
         ),
         chaosMs,
       ),
-      faults: inOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
+      faults: inTimeOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
       phases: { chaosMs, settleMs: pace.settleMs, stayDown },
     }));
 }
@@ -119,9 +124,9 @@ const disk = fc.record({
   tailDoublingsMax: fc.constantFrom(0, 6),
 });
 
-function faultsOf(kinds: readonly Fault["kind"][], setting: FaultSetting, { faultsMax }: Profile) {
+function faultsOf(kinds: readonly Fault["kind"][], setting: FaultContext, { faultsMax }: Profile) {
   if (kinds.length === 0) return fc.constant<Fault[]>([]);
-  const one = fc.oneof(...kinds.map((kind) => faultOf(kind, setting).map(milder)));
+  const one = fc.oneof(...kinds.map((kind) => faultArbitrary(kind, setting).map(milder)));
   return fc.array(one, { maxLength: faultsMax, size: "max" });
 }
 
@@ -132,7 +137,7 @@ function milder(fault: Fault): Fault {
 }
 
 /** Whole nodes and masters that never restart. */
-function stayDown({ nodes, masters }: Cast): Arbitrary<string[]> {
+function stayDown({ nodes, masters }: Topology): Arbitrary<string[]> {
   return fc.oneof(
     { weight: 5, arbitrary: fc.constant<string[]>([]) },
     { weight: 1, arbitrary: fc.constant<string[]>(nodes.length > 1 ? [nodes[0]!] : []) },
@@ -141,7 +146,7 @@ function stayDown({ nodes, masters }: Cast): Arbitrary<string[]> {
 }
 
 /** Effects of a cluster's processes during which requests or writes are in flight. */
-const POINTS: readonly Point[] = [
+const POINTS: readonly EffectPoint[] = [
   { effect: "send", detail: "apiCall" },
   { effect: "send", detail: "apiAnswer" },
   { effect: "send", detail: "apiWatch" },
@@ -161,7 +166,7 @@ const POINTS: readonly Point[] = [
   { effect: "persist", detail: "container" },
 ];
 
-function faultSetting({ chaosMs, cast }: ClusterSetting, isShort: boolean): FaultSetting {
+function faultSetting({ chaosMs, cast }: ClusterEpisodeContext, isShort: boolean): FaultContext {
   const { members, apiServers, managers, schedulers, kubelets, runtimes, nodes, masters } = cast;
   const onMasters = fc.constantFrom(...members, ...apiServers, ...managers, ...schedulers);
   return {

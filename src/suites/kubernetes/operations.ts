@@ -1,13 +1,13 @@
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
-import type { Cast } from "../../cluster/system/process-ids.ts";
+import type { Topology } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { naming, session } from "./episode.ts";
+import { session, workloadRef } from "./episode.ts";
 import { IMAGES, manifestsOf } from "./workloads.ts";
 
 /** The parameters of operations. */
-export interface OperationSetting {
-  readonly cast: Cast;
+export interface OperationContext {
+  readonly cast: Topology;
   readonly chaosMs: number;
   readonly plans: readonly WorkloadPlan[];
 }
@@ -32,9 +32,9 @@ export const OPERATION_KINDS = [
 export type OperationKind = (typeof OPERATION_KINDS)[number];
 
 /** Generates an operation of one of these kinds; null if the run has no object for it. */
-export function operation(
+export function clusterOperation(
   kinds: readonly OperationKind[],
-  setting: OperationSetting,
+  setting: OperationContext,
 ): Arbitrary<ClusterOperation | null> {
   if (kinds.length === 0) return fc.constant(null);
   const atMs = fc.integer({ min: Math.min(3000, setting.chaosMs), max: setting.chaosMs });
@@ -45,12 +45,12 @@ export function operation(
 
 type Untimed = Record<string, unknown> & { readonly kind: string };
 
-function ofKind(kind: OperationKind, { cast, plans }: OperationSetting): Arbitrary<Untimed | null> {
+function ofKind(kind: OperationKind, { cast, plans }: OperationContext): Arbitrary<Untimed | null> {
   const some = (...kinds: WorkloadPlan["kind"][]) => plans.filter((plan) => kinds.includes(plan.kind));
   const on = (fitting: readonly WorkloadPlan[], rest: Arbitrary<object>): Arbitrary<Untimed | null> =>
     fitting.length === 0
       ? fc.constant(null)
-      : fc.tuple(fc.constantFrom(...fitting), rest).map(([plan, more]) => ({ kind, ...naming(plan), ...more }));
+      : fc.tuple(fc.constantFrom(...fitting), rest).map(([plan, more]) => ({ kind, ...workloadRef(plan), ...more }));
   const nothing = fc.constant({});
   const node = fc.record({ kind: fc.constant(kind), node: fc.constantFrom(...cast.nodes) });
   const rolling = some("Deployment", "StatefulSet", "DaemonSet");

@@ -1,7 +1,7 @@
 import type { SettingChanges } from "../../cluster/scenario/settings.ts";
 
 /** The durations of a cluster: the real ones, or shorter ones that fit into a run of one minute. */
-export interface Pace {
+export interface Timings {
   readonly name: "real" | "short";
   readonly config: SettingChanges;
   readonly settleMs: number;
@@ -13,10 +13,10 @@ export interface Pace {
  */
 const CONTROLLERS = { statefulset: { replacesBrokenPods: true } };
 
-export const REAL: Pace = { name: "real", config: { controllers: CONTROLLERS }, settleMs: 1_800_000 };
+export const REAL_TIMINGS: Timings = { name: "real", config: { controllers: CONTROLLERS }, settleMs: 1_800_000 };
 
 /** Durations that are about five times shorter than the real ones, in similar proportions. */
-export const SHORT: Pace = {
+export const SHORT_TIMINGS: Timings = {
   name: "short",
   settleMs: 600_000,
   config: {

@@ -1,20 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
-import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
+import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
-import { fc, generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { fc, sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { ControlPlaneScenarioSchema } from "../control-plane/scenario.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
-import { withExtras } from "./extras.ts";
-import { generatedScenario, type Size } from "./scenario.ts";
+import { withOptionalFeatures } from "./extras.ts";
+import { type ClusterSize, clusterScenario } from "./scenario.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: whatever a manifest may have
 type Loose = any;
 
-const ONE_NODE: Size = {
+const ONE_NODE: ClusterSize = {
   masters: 1,
   nodes: 1,
   etcd: "stacked",
@@ -26,7 +26,9 @@ const ONE_NODE: Size = {
 };
 
 const profile = controlPlaneSuite.profiles.quick!;
-const scenarios = Array.from({ length: 250 }, (_, index) => generate(controlPlaneSuite.arbitrary(profile), 1, index));
+const scenarios = Array.from({ length: 250 }, (_, index) =>
+  sampleArbitrary(controlPlaneSuite.arbitrary(profile), 1, index),
+);
 
 function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): number {
   return scenarios.filter(predicate).length / scenarios.length;
@@ -35,7 +37,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 describe("a generated scenario", () => {
   test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
-      expect(check(ControlPlaneScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
+      expect(validate(ControlPlaneScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
         value: scenario,
       });
@@ -64,19 +66,19 @@ describe("a generated scenario", () => {
         const { flaws, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
         // The owner exists in the cluster, but not in this file.
         const odd = warnings.filter(({ field }) => field !== "metadata.ownerReferences");
-        expect(describeFlaws([...flaws, ...odd])).toEqual([]);
+        expect(formatDiagnostics([...flaws, ...odd])).toEqual([]);
       }
     }
   });
 
   test("has a volume for each claim that a StatefulSet may ever create", () => {
     const sizes = fc.constant(ONE_NODE);
-    const sets = generatedScenario(profile, undefined, {
+    const sets = clusterScenario(profile, undefined, {
       workloads: ["StatefulSet"],
       episodes: EPISODE_KINDS,
       sizes,
     });
-    for (const { system, workload } of Array.from({ length: 1000 }, (_, index) => generate(sets, 1, index))) {
+    for (const { system, workload } of Array.from({ length: 1000 }, (_, index) => sampleArbitrary(sets, 1, index))) {
       const wanted = new Map<string, number>();
       const wants = (name: string, replicas: unknown) =>
         wanted.set(name, Math.max(wanted.get(name) ?? 0, Number(replicas ?? 1)));
@@ -127,8 +129,8 @@ describe("a generated scenario", () => {
 });
 
 test("some runs have extras, and are otherwise as they would be without them", () => {
-  const plain = Array.from({ length: 60 }, (_, index) => generate(generatedScenario(profile), 1, index));
-  const made = plain.map((_, index) => generate(generatedScenario(profile).chain(withExtras), 1, index));
+  const plain = Array.from({ length: 60 }, (_, index) => sampleArbitrary(clusterScenario(profile), 1, index));
+  const made = plain.map((_, index) => sampleArbitrary(clusterScenario(profile).chain(withOptionalFeatures), 1, index));
   const changed = made.filter((scenario, index) => !isDeepStrictEqual(scenario, plain[index]));
   expect(changed.length).toBeGreaterThan(2);
   expect(changed.length).toBeLessThan(20);
@@ -139,7 +141,7 @@ test("some runs have extras, and are otherwise as they would be without them", (
 describe("with the user's own manifests", () => {
   const { objects } = readManifests([{ path: "own", text: OWN() }]);
   const given = objects.map(({ object }) => object);
-  const own = Array.from({ length: 40 }, (_, index) => generate(generatedScenario(profile, given), 1, index));
+  const own = Array.from({ length: 40 }, (_, index) => sampleArbitrary(clusterScenario(profile, given), 1, index));
 
   test("each run starts with these objects, and operations change no others", () => {
     for (const { system, workload } of own) {
@@ -154,7 +156,7 @@ describe("with the user's own manifests", () => {
     const affinity = `{ podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [${term}] } }`;
     const text = OWN().replace("spec: { initContainers", `spec: { affinity: ${affinity}, initContainers`);
     const apart = readManifests([{ path: "own", text }]).objects.map(({ object }) => object);
-    const { system } = generate(generatedScenario(profile, apart), 1, 0);
+    const { system } = sampleArbitrary(clusterScenario(profile, apart), 1, 0);
     expect(system.nodes).toBeGreaterThanOrEqual(4);
   });
 });

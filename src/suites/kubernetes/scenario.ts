@@ -1,19 +1,19 @@
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts";
 import { settingsWith } from "../../cluster/scenario/settings.ts";
-import { type GivenObjects, givenObjects } from "../../cluster/scenario/user-manifests.ts";
+import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { driftMax, weighted } from "../shared/arbitrary.ts";
+import { clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
-import type { ClusterSetting } from "./episode.ts";
-import { EPISODE_KINDS, type EpisodeKind, episode } from "./episodes.ts";
-import { troubled } from "./faults.ts";
+import type { ClusterEpisodeContext } from "./episode.ts";
+import { clusterEpisode, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
+import { withFaultsAndOperations } from "./faults.ts";
 import { OPERATION_KINDS, type OperationKind } from "./operations.ts";
-import { type Pace, REAL, SHORT } from "./paces.ts";
-import { BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./paces.ts";
+import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
 
 /** The features of one run. Each run only uses some of them (swarm testing), so that runs differ more from each other. */
 interface Swarm {
@@ -21,14 +21,14 @@ interface Swarm {
   readonly operations: readonly OperationKind[];
   readonly episodes: readonly EpisodeKind[];
   readonly chaosMs: number;
-  readonly pace: Pace;
+  readonly pace: Timings;
   readonly plans: readonly WorkloadPlan[];
-  readonly size: Size;
+  readonly size: ClusterSize;
   readonly driftMax: number;
 }
 
 /** The size and the kind of a cluster. */
-export interface Size {
+export interface ClusterSize {
   readonly masters: number;
   readonly nodes: number;
   readonly etcd: "stacked" | "external";
@@ -40,14 +40,14 @@ export interface Size {
 }
 
 /** The workloads, episodes and sizes from which a suite chooses. */
-export interface Flavour {
+export interface GeneratorConfig {
   readonly workloads: readonly WorkloadKind[];
   readonly episodes: readonly EpisodeKind[];
-  readonly sizes: Arbitrary<Size>;
+  readonly sizes: Arbitrary<ClusterSize>;
   /** Left out: all that every system supports. */
   readonly faults?: readonly Fault["kind"][];
   /** Left out: mostly the short one. */
-  readonly pace?: Pace;
+  readonly pace?: Timings;
 }
 
 /**
@@ -55,16 +55,16 @@ export interface Flavour {
  *
  * @param given the user's own objects, which replace the generated ones
  */
-export function generatedScenario(
+export function clusterScenario(
   profile: Profile,
   given?: readonly unknown[],
-  flavour: Flavour = EVERYTHING,
+  flavour: GeneratorConfig = EVERYTHING,
 ): Arbitrary<ClusterScenario> {
-  const own = given === undefined ? null : givenObjects(given);
+  const own = given === undefined ? null : planUserObjects(given);
   return swarm(profile, own, flavour).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
-const sizes: Arbitrary<Size> = fc.record({
+const sizes: Arbitrary<ClusterSize> = fc.record({
   masters: weighted([5, 1], [2, 2], [5, 3]),
   nodes: weighted([2, 1], [3, 2], [5, 3], [3, 4], [2, 6], [1, 10]),
   etcd: weighted<"stacked" | "external">([3, "stacked"], [2, "external"]),
@@ -75,7 +75,7 @@ const sizes: Arbitrary<Size> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-const EVERYTHING: Flavour = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
+const EVERYTHING: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({
   replicas: fc.integer({ min: 1, max: 5 }),
@@ -120,24 +120,24 @@ function jobImage(image: string): string {
   return image === IMAGES.flaky ? IMAGES.failingJob : IMAGES.job;
 }
 
-function swarm(profile: Profile, own: GivenObjects | null, flavour: Flavour): Arbitrary<Swarm> {
+function swarm(profile: Profile, own: UserObjects | null, flavour: GeneratorConfig): Arbitrary<Swarm> {
   return fc
     .record({
       faults: fc.subarray([...(flavour.faults ?? COMMON_FAULTS)], { minLength: 0 }),
       operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
       episodes: fc.subarray([...flavour.episodes], { minLength: 1 }),
       chaosMs: fc.integer({ min: 50, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
-      pace: flavour.pace === undefined ? weighted([9, SHORT], [1, REAL]) : fc.constant(flavour.pace),
+      pace: flavour.pace === undefined ? weighted([9, SHORT_TIMINGS], [1, REAL_TIMINGS]) : fc.constant(flavour.pace),
       kinds: fc.subarray([...flavour.workloads], { minLength: 1 }),
       size: flavour.sizes,
-      driftMax,
+      driftMax: clockDriftMax,
     })
     .chain(({ kinds, ...rest }) =>
       (own === null ? plansOf(kinds) : fc.constant(own.plans)).map((plans) => ({ ...rest, plans })),
     );
 }
 
-function systemOf({ size, pace, plans, episodes }: Swarm, own: GivenObjects | null): ClusterSpec {
+function systemOf({ size, pace, plans, episodes }: Swarm, own: UserObjects | null): ClusterSpec {
   const { snapshots, etcdMembers, ...rest } = size;
   const store = snapshots ? { snapshotEntries: 100, snapshotCatchUpEntries: 20 } : {};
   return {
@@ -146,7 +146,7 @@ function systemOf({ size, pace, plans, episodes }: Swarm, own: GivenObjects | nu
       nodes: Math.max(size.nodes, own?.nodesMin ?? 1),
       zones: Math.min(10, Math.max(size.zones, own?.zonesMin ?? 1)),
       etcdMembers: size.etcd === "external" ? etcdMembers : 0,
-      images: BEHAVIOURS,
+      images: IMAGE_BEHAVIOURS,
       objects: own === null ? plans.flatMap(manifestsOf) : own.objects,
       ...(own === null ? {} : { node: LARGE }),
     }),
@@ -164,8 +164,8 @@ function systemOf({ size, pace, plans, episodes }: Swarm, own: GivenObjects | nu
 /** Nodes that are large enough for the user's own pods. */
 const LARGE = { cpu: "64", memory: "256Gi", pods: 250 };
 
-function scenarioIn(drawn: Swarm, profile: Profile, own: GivenObjects | null): Arbitrary<ClusterScenario> {
+function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<ClusterScenario> {
   const ground = { suite: "control-plane", system: systemOf(drawn, own) };
-  const episodeIn = (setting: ClusterSetting) => episode(drawn.episodes, setting);
-  return troubled(ground, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
+  const episodeIn = (setting: ClusterEpisodeContext) => clusterEpisode(drawn.episodes, setting);
+  return withFaultsAndOperations(ground, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
-import { contradiction } from "../../cluster/system/validation.ts";
-import { generate } from "../../harness/fast-check.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
-import { generatedScenario } from "./scenario.ts";
+import { clusterScenario } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
 
 const sizes = (of: ClusterScenario) =>
@@ -103,10 +103,10 @@ test("simpler operations have one option at its default", () => {
 test("simpler scenarios are valid, and differ from the original", () => {
   const profile = controlPlaneSuite.profiles.quick!;
   for (let index = 0; index < 40; index++) {
-    const before = generate(generatedScenario(profile), 5, index);
+    const before = sampleArbitrary(clusterScenario(profile), 5, index);
     const text = JSON.stringify(before);
     for (const simpler of simplerScenarios(before)) {
-      expect(contradiction(simpler)).toBeNull();
+      expect(findScenarioError(simpler)).toBeNull();
       expect(JSON.stringify(simpler)).not.toBe(text);
     }
   }

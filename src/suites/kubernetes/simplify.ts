@@ -2,10 +2,10 @@ import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/o
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/scenario/schema.ts";
 import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
-import { type Cast, castOf, processIdsOf } from "../../cluster/system/process-ids.ts";
-import { check } from "../../harness/schema.ts";
+import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
+import { validate } from "../../harness/schema.ts";
 import { type Rename, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
-import { SHORT } from "./paces.ts";
+import { SHORT_TIMINGS } from "./paces.ts";
 
 /** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
 export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {
@@ -112,7 +112,7 @@ function* plainSystems(scenario: ClusterScenario): Iterable<ClusterScenario> {
 
 /** The default configuration and that of the short pace, then single fields of the short pace. */
 function* simplerConfigsOf(config: ClusterSettings): Iterable<ClusterSettings> {
-  const short = settingsWith(SHORT.config);
+  const short = settingsWith(SHORT_TIMINGS.config);
   const text = JSON.stringify(config);
   for (const whole of [defaultConfig(), short]) if (JSON.stringify(whole) !== text) yield whole;
   for (const part of Object.keys(config) as (keyof ClusterSettings)[])
@@ -134,7 +134,7 @@ export function* simplerOperations(operation: ClusterOperation): Iterable<Cluste
   for (const key of Object.keys(operation) as (keyof ClusterOperation & string)[]) {
     if (["kind", "atMs", "objects", "manifests"].includes(key)) continue;
     const { [key]: _, ...rest } = operation;
-    const checked = check(OperationSchema, rest);
+    const checked = validate(OperationSchema, rest);
     if (checked.kind === "flawed") continue;
     if (!(key in checked.value)) yield rest as ClusterOperation;
     else if (JSON.stringify(checked.value[key]) !== JSON.stringify(operation[key]))
@@ -147,8 +147,8 @@ export function* simplerOperations(operation: ClusterOperation): Iterable<Cluste
 
 /** The scenario with another system, without faults and operations that name a removed process or host. */
 function withSystem(scenario: ClusterScenario, system: ClusterSpec): ClusterScenario {
-  const before = castOf(scenario.system);
-  const after = new Set(namesOf(castOf(system)));
+  const before = topologyOf(scenario.system);
+  const after = new Set(namesOf(topologyOf(system)));
   const table = new Map(namesOf(before).map((name) => [name, after.has(name) ? name : null]));
   return renamed(
     { ...scenario, system: { ...system, nodeOverrides: system.nodeOverrides.filter(({ name }) => after.has(name)) } },
@@ -182,6 +182,6 @@ function renamed(scenario: ClusterScenario, rename: Rename): ClusterScenario {
   return { ...withRenamed({ ...scenario, workload: [] }, rename), workload };
 }
 
-function namesOf(cast: Cast): readonly string[] {
+function namesOf(cast: Topology): readonly string[] {
   return [...processIdsOf(cast), ...cast.masters, ...cast.nodes, ...cast.memberHosts];
 }

@@ -9,11 +9,11 @@ import { SCHEDULER_NOTES } from "../../../models/scheduler/index.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import { manifests } from "../../cluster/scenario/user-manifests.ts";
+import { manifestReader } from "../../cluster/scenario/user-manifests.ts";
 import { KUBECTL } from "../../cluster/system/process-ids.ts";
-import { perform } from "../../cluster/system/requests.ts";
+import { performOperation } from "../../cluster/system/requests.ts";
 import { clusterSystem } from "../../cluster/system/system.ts";
-import { contradiction } from "../../cluster/system/validation.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
 import type { Suite } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
@@ -32,13 +32,13 @@ export const CLUSTER_RULES: readonly string[] = [
 ];
 
 /** The parts that all suites with a cluster share: processes, operations, shrinking and narration. */
-export const CLUSTER_PARTS = {
+export const CLUSTER_SUITE_BASE = {
   rules: CLUSTER_RULES,
   settle: { pollMs: 1000, stayPolls: 30 },
-  manifests,
-  contradiction,
+  manifests: manifestReader,
+  contradiction: findScenarioError,
   system: (scenario) => clusterSystem(scenario.system),
-  perform,
+  perform: performOperation,
   probe(world, poll) {
     if (poll === 0) forgetLostNodes(world);
   },

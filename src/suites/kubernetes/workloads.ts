@@ -30,7 +30,7 @@ export const IMAGES = {
 } as const;
 
 /** The behaviour of these images; any other image gets ready at once, and runs until it is stopped. */
-export const BEHAVIOURS = [
+export const IMAGE_BEHAVIOURS = [
   { image: "slow:*", readyAfterMs: 4000, startsAfterMs: 2000 },
   { image: "flaky:*", exitsAfterMs: 1500, exitCode: 1, exitsTimes: 2 },
   { image: "stubborn:*", ignoresSigterm: true },

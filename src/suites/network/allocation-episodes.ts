@@ -1,7 +1,7 @@
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import type { NetworkEpisode, NetworkSetting } from "./episodes.ts";
+import type { NetworkEpisode, NetworkEpisodeContext } from "./episodes.ts";
 
 /** Addresses and ports for these services, which no generated service chooses. */
 const RIVAL_ADDRESSES = "10.96.0.";
@@ -21,7 +21,7 @@ function manifest(name: string, app: string, type: Type, clusterIP: string, node
   return { apiVersion: "v1", kind: "Service", metadata: { name, namespace: "default" }, spec };
 }
 
-function beginning({ chaosMs }: NetworkSetting, lastsMs: number): Arbitrary<number> {
+function beginning({ chaosMs }: NetworkEpisodeContext, lastsMs: number): Arbitrary<number> {
   const latest = Math.max(Math.ceil(chaosMs / 2), chaosMs - lastsMs);
   return fc.integer({ min: Math.min(4000, latest), max: latest });
 }
@@ -45,7 +45,7 @@ const remove = (atMs: number, session: number, name: string): ClusterOperation =
 });
 
 /** Several services ask for the same address and port at the same time. When the first is deleted, another one asks for them. */
-export function rivalServices(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+export function competingServices(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 8000),
@@ -75,7 +75,7 @@ export function rivalServices(setting: NetworkSetting): Arbitrary<NetworkEpisode
 }
 
 /** Many services are created and deleted, while an API server that allocates their addresses restarts. */
-export function servicesComeAndGo(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+export function serviceChurn(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   const { apiServers } = setting.cast;
   return fc
     .record({
@@ -106,7 +106,7 @@ export function servicesComeAndGo(setting: NetworkSetting): Arbitrary<NetworkEpi
  * A node joins late, or is deleted and registers again, while another controller manager takes over and has to learn which node
  * has which block of addresses.
  */
-export function nodeComesLate(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+export function nodeJoinsLate(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   const { nodes, kubelets } = setting.cast;
   return fc
     .record({

@@ -1,20 +1,20 @@
 import { describe, expect, test } from "vitest";
-import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
+import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
-import { generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { networkScenario, networkScenarioWith } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";
 import { networkSuite } from "./suite.ts";
 
 const profile = networkSuite.profiles["quick"]!;
-const scenarios = Array.from({ length: 120 }, (_, index) => generate(networkScenario(profile), 1, index));
+const scenarios = Array.from({ length: 120 }, (_, index) => sampleArbitrary(networkScenario(profile), 1, index));
 const text = JSON.stringify(scenarios);
 
 describe("a generated scenario", () => {
   test("fits its schema, and has no contradictions", () => {
     for (const scenario of scenarios) {
-      const checked = check(NetworkScenarioSchema, JSON.parse(JSON.stringify(scenario)));
+      const checked = validate(NetworkScenarioSchema, JSON.parse(JSON.stringify(scenario)));
       expect(checked).toEqual({ kind: "fits", value: scenario });
       expect(networkSuite.contradiction(scenario)).toBeNull();
     }
@@ -25,7 +25,7 @@ describe("a generated scenario", () => {
       const applied = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
       for (const object of [...system.objects, ...applied].filter(({ kind }) => kind === "Service")) {
         const { flaws } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
-        expect(describeFlaws(flaws)).toEqual([]);
+        expect(formatDiagnostics(flaws)).toEqual([]);
       }
     }
   });
@@ -61,7 +61,7 @@ test("clients send requests to the services of the user's own manifests", () => 
     { apiVersion: "v1", kind: "Service", metadata: { name: "b" }, spec: { ports: [{ port: 53, protocol: "UDP" }] } },
   ];
   for (let index = 0; index < 10; index++) {
-    const scenario = generate(networkScenario(profile, given), 1, index);
+    const scenario = sampleArbitrary(networkScenario(profile, given), 1, index);
     expect(scenario.system.traffic.onNodes).toMatchObject([{ target: { name: "b" }, protocol: "UDP", port: 53 }]);
     expect(scenario.system.objects.filter(({ kind }) => kind === "Service")).toHaveLength(1);
     expect(networkSuite.contradiction(scenario)).toBeNull();

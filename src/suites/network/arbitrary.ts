@@ -6,29 +6,29 @@ import {
 } from "../../cluster/scenario/network.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { castOf } from "../../cluster/system/process-ids.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { fitting } from "../../harness/schema.ts";
+import { decode } from "../../harness/schema.ts";
 import type { Profile } from "../../harness/suite.ts";
-import { type Flavour, generatedScenario, type Size } from "../kubernetes/scenario.ts";
-import { inOrder, weighted } from "../shared/arbitrary.ts";
-import { type Backend, EPISODES_OF_ANY, NETWORK_EPISODE_KINDS, networkEpisode } from "./episodes.ts";
+import { type ClusterSize, clusterScenario, type GeneratorConfig } from "../kubernetes/scenario.ts";
+import { inTimeOrder, weighted } from "../shared/arbitrary.ts";
+import { type Backend, NETWORK_EPISODE_KINDS, networkEpisode, USER_SERVICE_EPISODES } from "./episodes.ts";
 import {
-  plansOfObjects,
-  plansOnNodes,
-  plansOutside,
   type ServicePlan,
   serviceManifest,
-  servicesOn,
+  servicePlansFor,
   type TrafficShape,
+  trafficFromNodes,
+  trafficFromOutside,
   trafficShape,
+  trafficToUserServices,
 } from "./services.ts";
 
 /** Limits for the plans of clients. More of them would cost events and find nothing more. */
 const ON_NODES_MAX = 3;
 const OUTSIDE_MAX = 2;
 
-const sizes: Arbitrary<Size> = fc.record({
+const sizes: Arbitrary<ClusterSize> = fc.record({
   masters: weighted([6, 1], [2, 2], [2, 3]),
   nodes: weighted([1, 1], [4, 2], [4, 3], [1, 4]),
   etcd: weighted<"stacked" | "external">([3, "stacked"], [2, "external"]),
@@ -40,7 +40,7 @@ const sizes: Arbitrary<Size> = fc.record({
 });
 
 /** The episodes of the control plane in which pods and nodes come and go, or caches are stale. */
-const FLAVOUR: Flavour = {
+const FLAVOUR: GeneratorConfig = {
   workloads: ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"],
   episodes: [
     "nodeGoesDuringRollout",
@@ -71,7 +71,7 @@ const FLAVOUR: Flavour = {
  */
 export function networkScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<NetworkScenario> {
   const cluster = { ...profile, operationsMax: Math.ceil(profile.operationsMax / 2) };
-  return generatedScenario(cluster, given, FLAVOUR).chain((base) => withTraffic(base, profile, given !== undefined));
+  return clusterScenario(cluster, given, FLAVOUR).chain((base) => withTraffic(base, profile, given !== undefined));
 }
 
 /** @param isGiven whether the objects are the user's own, including the services */
@@ -80,13 +80,13 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
   if (backends.length === 0) return fc.constant(joined(base, [], [], [], []));
   return fc
     .record({
-      services: isGiven ? fc.constant([]) : servicesOn(backends.map(({ name }) => name)),
+      services: isGiven ? fc.constant([]) : servicePlansFor(backends.map(({ name }) => name)),
       shapes: fc.array(trafficShape, { minLength: 3, maxLength: 3 }),
-      kinds: fc.subarray([...(isGiven ? EPISODES_OF_ANY : NETWORK_EPISODE_KINDS)], { minLength: 1 }),
+      kinds: fc.subarray([...(isGiven ? USER_SERVICE_EPISODES : NETWORK_EPISODE_KINDS)], { minLength: 1 }),
       clusterCIDR: fc.constantFrom(...CLUSTER_CIDRS),
     })
     .chain(({ services, shapes, kinds, clusterCIDR }) => {
-      const cast = castOf({ ...base.system, traffic: true });
+      const cast = topologyOf({ ...base.system, traffic: true });
       const setting = { cast, chaosMs: base.phases.chaosMs, services, backends };
       return fc
         .array(networkEpisode(kinds, setting), { minLength: 1, maxLength: profile.episodesMax, size: "max" })
@@ -115,15 +115,16 @@ function joined(
   workload: NetworkScenario["workload"],
 ): NetworkScenario {
   const { chaosMs } = base.phases;
-  const plans = (of: typeof plansOnNodes) => services.flatMap((service, i) => of(service, shapes[i % shapes.length]!));
-  const onNodes = services.length === 0 ? plansOfObjects(base.system.objects) : plans(plansOnNodes);
+  const plans = (of: typeof trafficFromNodes) =>
+    services.flatMap((service, i) => of(service, shapes[i % shapes.length]!));
+  const onNodes = services.length === 0 ? trafficToUserServices(base.system.objects) : plans(trafficFromNodes);
   const system: NetworkSystem = {
     ...base.system,
     objects: [...base.system.objects, ...services.map(serviceManifest)],
     proxy: DEFAULTS.proxy,
     traffic: {
       onNodes: onNodes.slice(0, ON_NODES_MAX),
-      outside: plans(plansOutside).slice(0, OUTSIDE_MAX),
+      outside: plans(trafficFromOutside).slice(0, OUTSIDE_MAX),
       timeoutMs: DEFAULTS.traffic.timeoutMs,
     },
   };
@@ -131,8 +132,8 @@ function joined(
     ...base,
     suite: "network",
     system,
-    faults: inOrder([...base.faults, ...faults], chaosMs),
-    workload: inOrder([...base.workload, ...workload], chaosMs),
+    faults: inTimeOrder([...base.faults, ...faults], chaosMs),
+    workload: inTimeOrder([...base.workload, ...workload], chaosMs),
   };
 }
 
@@ -157,7 +158,7 @@ const RESOURCES: Readonly<Record<string, string>> = {
 /** Adds defaults to the `parts` of a scenario. Throws if a field does not fit the schema. */
 export function networkScenarioWith(parts: object): NetworkScenario {
   const defaults = { suite: "network", system: {}, phases: { chaosMs: 0 } };
-  return fitting(NetworkScenarioSchema, { ...defaults, ...parts }, "a scenario of the network");
+  return decode(NetworkScenarioSchema, { ...defaults, ...parts }, "a scenario of the network");
 }
 
 const DEFAULTS = networkScenarioWith({}).system;

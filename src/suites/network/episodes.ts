@@ -1,9 +1,9 @@
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import type { Cast } from "../../cluster/system/process-ids.ts";
+import type { Topology } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { Episode } from "../shared/episodes.ts";
-import { nodeComesLate, rivalServices, servicesComeAndGo } from "./allocation-episodes.ts";
+import { competingServices, nodeJoinsLate, serviceChurn } from "./allocation-episodes.ts";
 import { PORTS, type ServicePlan, serviceManifest } from "./services.ts";
 
 export type NetworkEpisode = Episode<ClusterOperation>;
@@ -16,8 +16,8 @@ export interface Backend {
 }
 
 /** The parameters of episodes. */
-export interface NetworkSetting {
-  readonly cast: Cast;
+export interface NetworkEpisodeContext {
+  readonly cast: Topology;
   readonly chaosMs: number;
   readonly services: readonly ServicePlan[];
   readonly backends: readonly Backend[];
@@ -26,13 +26,13 @@ export interface NetworkSetting {
 const NAMESPACE = "default";
 const session = fc.integer({ min: 0, max: 3 });
 
-function beginning({ chaosMs }: NetworkSetting, lastsMs: number): Arbitrary<number> {
+function beginning({ chaosMs }: NetworkEpisodeContext, lastsMs: number): Arbitrary<number> {
   const latest = Math.max(Math.ceil(chaosMs / 2), chaosMs - lastsMs);
   return fc.integer({ min: Math.min(5000, latest), max: latest });
 }
 
 /** A workload behind services is scaled to zero and back, while clients keep sending requests. */
-function scaledToNothing(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function scaledToNothing(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   const scalable = setting.backends.filter(({ resource }) => resource !== "daemonsets");
   if (scalable.length === 0) return NOTHING;
   return fc
@@ -56,7 +56,7 @@ function scaledToNothing(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
 }
 
 /** A service changes under traffic: its selector, its ports, its type or its policies. */
-function serviceChanges(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function serviceChanges(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 8000),
@@ -93,7 +93,7 @@ function serviceChanges(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
 
 type What = "selector" | "ports" | "type" | "policy" | "sticky";
 
-function changeOf(plan: ServicePlan, what: What, { backends }: NetworkSetting): readonly [object, object] {
+function changeOf(plan: ServicePlan, what: What, { backends }: NetworkEpisodeContext): readonly [object, object] {
   const { spec } = serviceManifest(plan) as { readonly spec: Readonly<Record<string, unknown>> };
   const back = (field: string) => ({ [field]: spec[field] ?? null });
   switch (what) {
@@ -128,7 +128,7 @@ function withoutNodePorts({ ports }: Readonly<Record<string, unknown>>) {
 }
 
 /** A service is deleted, and another one with the same name is created. */
-function serviceComesAgain(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function serviceComesAgain(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 6000),
@@ -149,7 +149,7 @@ function serviceComesAgain(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
 }
 
 /** Pods of a service are deleted, or lose the label that the service selects. */
-function podsGo(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function podsGo(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 6000),
@@ -173,7 +173,7 @@ function podsGo(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
 }
 
 /** A proxy dies and restarts, or its node has a power failure, at any time or while the proxy writes its rules. */
-function proxyDies(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function proxyDies(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 6000),
@@ -196,7 +196,7 @@ function proxyDies(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
 }
 
 /** Watch events for a proxy or for the DNS server are late or lost. */
-function proxyIsBehind(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function proxyIsBehind(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 8000),
@@ -231,7 +231,7 @@ function lagOf(
 }
 
 /** Two nodes cannot reach each other, while the masters reach both. */
-function nodesApart(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function nodesApart(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   const { nodes } = setting.cast;
   if (nodes.length < 2) return NOTHING;
   return fc
@@ -256,7 +256,7 @@ function nodesApart(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
  * Somebody creates an extra endpoint slice for a service, with addresses that other pods have had. All its endpoints are
  * terminating and not serving, because a flow of datagrams would stay with one that serves.
  */
-function strangeSlice(setting: NetworkSetting): Arbitrary<NetworkEpisode> {
+function strangeSlice(setting: NetworkEpisodeContext): Arbitrary<NetworkEpisode> {
   return fc
     .record({
       atMs: beginning(setting, 6000),
@@ -308,17 +308,17 @@ const KINDS = {
   proxyIsBehind,
   nodesApart,
   strangeSlice,
-  rivalServices,
-  servicesComeAndGo,
-  nodeComesLate,
-} as const satisfies Record<string, (setting: NetworkSetting) => Arbitrary<NetworkEpisode>>;
+  rivalServices: competingServices,
+  servicesComeAndGo: serviceChurn,
+  nodeComesLate: nodeJoinsLate,
+} as const satisfies Record<string, (setting: NetworkEpisodeContext) => Arbitrary<NetworkEpisode>>;
 
 export type NetworkEpisodeKind = keyof typeof KINDS;
 
 export const NETWORK_EPISODE_KINDS = Object.keys(KINDS) as readonly NetworkEpisodeKind[];
 
 /** The kinds that also work with the user's own services. */
-export const EPISODES_OF_ANY: readonly NetworkEpisodeKind[] = [
+export const USER_SERVICE_EPISODES: readonly NetworkEpisodeKind[] = [
   "scaledToNothing",
   "podsGo",
   "proxyDies",
@@ -329,7 +329,7 @@ export const EPISODES_OF_ANY: readonly NetworkEpisodeKind[] = [
 /** Generates an episode of one of these kinds. */
 export function networkEpisode(
   kinds: readonly NetworkEpisodeKind[],
-  setting: NetworkSetting,
+  setting: NetworkEpisodeContext,
 ): Arbitrary<NetworkEpisode> {
   return fc.oneof(...kinds.map((kind) => KINDS[kind](setting)));
 }

@@ -1,4 +1,4 @@
-import type { PlanSpec } from "../../cluster/scenario/network.ts";
+import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { weighted } from "../shared/arbitrary.ts";
@@ -36,7 +36,7 @@ export interface TrafficShape {
 export const PORTS = { TCP: 80, UDP: 53 } as const;
 const FIRST_NODE_PORT = 30_100;
 
-export function servicesOn(apps: readonly string[]): Arbitrary<readonly ServicePlan[]> {
+export function servicePlansFor(apps: readonly string[]): Arbitrary<readonly ServicePlan[]> {
   const one = fc.record({
     app: fc.constantFrom(...apps),
     type: weighted<ServicePlan["type"]>([4, "ClusterIP"], [3, "NodePort"], [2, "LoadBalancer"], [1, "headless"]),
@@ -100,7 +100,10 @@ function balancedIP({ index }: ServicePlan): string {
 }
 
 /** Requests of the clients on nodes, to the service's DNS name. */
-export function plansOnNodes({ name, protocols }: ServicePlan, { everyMs, perFlow }: TrafficShape): PlanSpec[] {
+export function trafficFromNodes(
+  { name, protocols }: ServicePlan,
+  { everyMs, perFlow }: TrafficShape,
+): TrafficPlanSpec[] {
   return protocols.map((protocol) => ({
     name: `${name} ${protocol}`,
     target: { kind: "service", namespace: "default", name },
@@ -114,7 +117,7 @@ export function plansOnNodes({ name, protocols }: ServicePlan, { everyMs, perFlo
 }
 
 /** Requests to each port of the user's own services, by their DNS names. */
-export function plansOfObjects(objects: readonly ManifestSpec[]): PlanSpec[] {
+export function trafficToUserServices(objects: readonly ManifestSpec[]): TrafficPlanSpec[] {
   return objects.flatMap(({ kind, metadata, spec }) => {
     if (kind !== "Service") return [];
     const { name, namespace = "default" } = metadata as { readonly name: string; readonly namespace?: string };
@@ -122,7 +125,7 @@ export function plansOfObjects(objects: readonly ManifestSpec[]): PlanSpec[] {
       readonly ports?: readonly { readonly port: number; readonly protocol?: string }[];
     };
     return ports.map(
-      ({ port, protocol }): PlanSpec => ({
+      ({ port, protocol }): TrafficPlanSpec => ({
         name: `${namespace}/${name} ${port} ${protocol ?? "TCP"}`,
         target: { kind: "service", namespace, name },
         protocol: protocol === "UDP" ? "UDP" : "TCP",
@@ -142,11 +145,11 @@ function perFlowOf(protocol: "TCP" | "UDP", perFlow: number): number {
 }
 
 /** Requests of the client outside: to the load balancer, to node ports, and to the external IP. */
-export function plansOutside(plan: ServicePlan, { everyMs, perFlow }: TrafficShape): PlanSpec[] {
+export function trafficFromOutside(plan: ServicePlan, { everyMs, perFlow }: TrafficShape): TrafficPlanSpec[] {
   const { name, type, protocols, index, external, chosen } = plan;
   const [protocol = "TCP"] = protocols;
   const from = { protocol, startsAfterMs: 4000, everyMs, times: 0, requestsPerFlow: perFlowOf(protocol, perFlow) };
-  const plans: PlanSpec[] = [];
+  const plans: TrafficPlanSpec[] = [];
   if (type === "LoadBalancer" && chosen)
     plans.push({
       name: `${name} balanced`,

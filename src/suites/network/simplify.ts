@@ -1,4 +1,4 @@
-import { clusterOf, type NetworkScenario, type NetworkSystem } from "../../cluster/scenario/network.ts";
+import { type NetworkScenario, type NetworkSystem, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { simplerScenarios } from "../kubernetes/simplify.ts";
 import { networkScenarioWith } from "./arbitrary.ts";
@@ -7,7 +7,7 @@ import { networkScenarioWith } from "./arbitrary.ts";
 export function* simplerNetworks(scenario: NetworkScenario): Iterable<NetworkScenario> {
   const { system } = scenario;
   yield* fewerPlans(scenario);
-  for (const simpler of simplerScenarios(clusterOf(scenario))) yield asNetwork(simpler);
+  for (const simpler of simplerScenarios(withoutNodeNetwork(scenario))) yield asNetwork(simpler);
   const { proxy } = networkScenarioWith({}).system;
   if (JSON.stringify(proxy) !== JSON.stringify(system.proxy)) yield { ...scenario, system: { ...system, proxy } };
 }

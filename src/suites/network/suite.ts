@@ -6,12 +6,12 @@ import { SERVICE_LB_NOTES } from "../../../models/controllers/service-lb/index.t
 import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../models/network/index.ts";
 import { PROXY_NOTES } from "../../../models/proxy/index.ts";
 import { networkProperties } from "../../../properties/network/index.ts";
-import { clusterOf, type NetworkScenario, NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
-import { excuseOf } from "../../cluster/system/exemptions.ts";
+import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
+import { livenessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";
-import { contradiction } from "../../cluster/system/validation.ts";
+import { findScenarioError } from "../../cluster/system/validation.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
-import { CLUSTER_PARTS } from "../kubernetes/suite-parts.ts";
+import { CLUSTER_SUITE_BASE } from "../kubernetes/suite-parts.ts";
 import { networkScenario } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";
 
@@ -36,7 +36,7 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
     long: { name: "long", runs: 20_000, chaosMsMax: 180_000, operationsMax: 40, faultsMax: 20, episodesMax: 12 },
   },
   properties: networkProperties,
-  ...CLUSTER_PARTS,
+  ...CLUSTER_SUITE_BASE,
   rules: [
     ...PROXY_NOTES,
     ...DNS_NOTES,
@@ -47,8 +47,8 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
     ...API_SERVER_NOTES.filter((name) => name.startsWith("apiserver/allocation/")),
   ],
   arbitrary: networkScenario,
-  contradiction: (scenario) => contradiction(clusterOf(scenario)),
+  contradiction: (scenario) => findScenarioError(withoutNodeNetwork(scenario)),
   system: networkSystem,
-  excuse: (world) => excuseOf(world.processes),
+  excuse: (world) => livenessExemption(world.processes),
   simplify: simplerNetworks,
 };

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { RAFT_FAULTS, raftScenario } from "./arbitrary.ts";
 import { memberIdsOf, RaftScenarioSchema } from "./scenario.ts";
 import { raftSuite } from "./suite.ts";
 
 const profile = raftSuite.profiles.quick!;
-const scenarios = Array.from({ length: 400 }, (_, index) => generate(raftScenario(profile), 1, index));
+const scenarios = Array.from({ length: 400 }, (_, index) => sampleArbitrary(raftScenario(profile), 1, index));
 
 function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): number {
   return scenarios.filter(predicate).length / scenarios.length;
@@ -15,7 +15,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 describe("a generated scenario", () => {
   test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
-      expect(check(RaftScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
+      expect(validate(RaftScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
         value: scenario,
       });
@@ -63,8 +63,9 @@ describe("a generated scenario", () => {
   });
 
   test("is the same for the same seed and number", () => {
-    for (const index of [0, 17, 399]) expect(generate(raftScenario(profile), 1, index)).toEqual(scenarios[index]);
-    expect(generate(raftScenario(profile), 2, 0)).not.toEqual(scenarios[0]);
+    for (const index of [0, 17, 399])
+      expect(sampleArbitrary(raftScenario(profile), 1, index)).toEqual(scenarios[index]);
+    expect(sampleArbitrary(raftScenario(profile), 2, 0)).not.toEqual(scenarios[0]);
   });
 });
 

@@ -1,16 +1,23 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { driftMax, inOrder, raftConfig, schedule, surroundings, weighted } from "../shared/arbitrary.ts";
+import {
+  clockDriftMax,
+  environmentProfiles,
+  inTimeOrder,
+  raftConfig,
+  schedule,
+  weighted,
+} from "../shared/arbitrary.ts";
 import {
   CLOCK_RATES,
   CLOCK_RATES_OF_LEASES,
   COMMON_FAULTS,
-  type FaultSetting,
-  faultOf,
+  type FaultContext,
+  faultArbitrary,
   RAFT_POINTS,
 } from "../shared/fault-arbitrary.ts";
-import { episode } from "./episodes.ts";
+import { raftEpisode } from "./episodes.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec } from "./scenario.ts";
 
 const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLeadership"] as const;
@@ -40,7 +47,7 @@ function swarm(profile: Profile): Arbitrary<Swarm> {
       operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
       chaosMs: fc.integer({ min: 20, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
       system: systemSpec,
-      drift: driftMax,
+      drift: clockDriftMax,
     })
     .map(({ drift, ...rest }) => ({ ...rest, driftMax: drift }));
 }
@@ -67,16 +74,16 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
   };
   return fc
     .record({
-      ...surroundings,
+      ...environmentProfiles,
       workload: fc.array(operation(drawn, members), { maxLength: profile.operationsMax, size: "max" }),
       faults:
         drawn.faults.length === 0
           ? fc.constant([])
-          : fc.array(fc.oneof(...drawn.faults.map((kind) => faultOf(kind, faults))), {
+          : fc.array(fc.oneof(...drawn.faults.map((kind) => faultArbitrary(kind, faults))), {
               maxLength: profile.faultsMax,
               size: "max",
             }),
-      episodes: fc.array(episode(setting, having), { maxLength: profile.episodesMax, size: "max" }),
+      episodes: fc.array(raftEpisode(setting, having), { maxLength: profile.episodesMax, size: "max" }),
       stayDown: weighted([3, 0], [1, 1], [1, 2]),
       stayApart: weighted([4, 0], [1, 1], [1, 2]),
       schedule,
@@ -89,10 +96,10 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
       network,
       disk,
       clock: { driftMax: drawn.driftMax, skewMaxUs },
-      workload: inOrder([...workload, ...episodes.flatMap((part) => part.workload)], chaosMs).map((operation, i) =>
+      workload: inTimeOrder([...workload, ...episodes.flatMap((part) => part.workload)], chaosMs).map((operation, i) =>
         operation.kind === "propose" ? { ...operation, command: `c${i}` } : operation,
       ),
-      faults: inOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
+      faults: inTimeOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
       phases: {
         chaosMs,
         settleMs: 60_000,
@@ -156,7 +163,7 @@ function operation({ operations, chaosMs }: Swarm, members: readonly string[]): 
   );
 }
 
-function faultSetting({ system, chaosMs }: Swarm, members: readonly string[]): FaultSetting {
+function faultSetting({ system, chaosMs }: Swarm, members: readonly string[]): FaultContext {
   const { electionTimeoutMs, readMode } = system.config;
   const target = fc.oneof(
     { weight: 1, arbitrary: fc.constant("leader") },

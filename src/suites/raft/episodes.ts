@@ -1,44 +1,44 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import {
-  type Asking,
-  ELECTED,
   type Episode,
-  type EpisodeSetting,
+  type EpisodeContext,
+  episodeStartMs,
+  leadershipTransfer,
+  ON_ELECTED,
+  type OperationFactory,
   raftEpisodes,
-  start,
-  transferAway,
 } from "../shared/episodes.ts";
-import { lateAnswers } from "../shared/late-answers.ts";
+import { lateHeartbeatReplies } from "../shared/late-answers.ts";
 import type { RaftOperation } from "./scenario.ts";
 
 /** The kinds of operation that a run may have beside proposals. */
-export interface Having {
+export interface EnabledOperations {
   readonly reads: boolean;
   readonly changes: boolean;
   readonly transfers: boolean;
 }
 
 /** A random episode at a random time of the chaos. */
-export function episode(
-  setting: Omit<EpisodeSetting<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
-  having: Having,
+export function raftEpisode(
+  setting: Omit<EpisodeContext<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
+  having: EnabledOperations,
 ): Arbitrary<Episode<RaftOperation>> {
   const asking = askingOf(having);
   const full = { ...setting, asking };
   const kinds = raftEpisodes(full);
   kinds.push(lastAnswer(full), askedAmidElection(full));
-  if (asking.read !== null) kinds.push(lateAnswers(full, asking.read));
+  if (asking.read !== null) kinds.push(lateHeartbeatReplies(full, asking.read));
   if (having.changes) {
     kinds.push(changesUnderWay(full), splitChange(full, setting.voters));
     const others = setting.members.slice(setting.voters.length);
     if (others.length > 0) kinds.push(replacement(full, setting.voters, others));
   }
-  if (asking.transfer !== null) kinds.push(transferAway(full, asking.transfer));
+  if (asking.transfer !== null) kinds.push(leadershipTransfer(full, asking.transfer));
   return fc.oneof(...kinds);
 }
 
-function askingOf({ reads, changes, transfers }: Having): Asking<RaftOperation> {
+function askingOf({ reads, changes, transfers }: EnabledOperations): OperationFactory<RaftOperation> {
   return {
     write: (atMs, to, count) => ({ kind: "propose", atMs, to, command: "c", count }),
     read: reads ? (atMs, to, on) => ({ kind: "read", atMs, ...(on === undefined ? {} : { on }), to }) : null,
@@ -74,7 +74,7 @@ function changesUnderWay({
   chaosMs,
   members,
   asking,
-}: EpisodeSetting<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+}: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
   const member = fc.constantFrom(...members);
   const gap = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 20 }), fc.integer({ min: 0, max: timeout * 2 }));
   const plan = fc.record({
@@ -98,7 +98,7 @@ function changesUnderWay({
   });
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       plans: fc.array(plan, { minLength: 1, maxLength: 4 }),
       cuts: fc.array(cut, { maxLength: 3 }),
     })
@@ -124,14 +124,14 @@ function changesUnderWay({
  * other. Then the next voter may follow.
  */
 function replacement(
-  { electionTimeoutMs: timeout, chaosMs, asking }: EpisodeSetting<RaftOperation>,
+  { electionTimeoutMs: timeout, chaosMs, asking }: EpisodeContext<RaftOperation>,
   voters: readonly string[],
   others: readonly string[],
 ): Arbitrary<Episode<RaftOperation>> {
   const gap = fc.integer({ min: 10, max: timeout * 2 });
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       lost: fc.constantFrom(...voters),
       substitute: fc.constantFrom(...others),
       how: fc.constantFrom("atOnce", "removedFirst", "asLearner"),
@@ -169,13 +169,13 @@ function replacement(
  * that stay, who are a majority of the new half only. Clients ask both sides. Later some of the others return.
  */
 function splitChange(
-  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeSetting<RaftOperation>,
+  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<RaftOperation>,
   voters: readonly string[],
 ): Arbitrary<Episode<RaftOperation>> {
   const askedMs = fc.array(fc.integer({ min: 1, max: timeout * 2 }), { minLength: 1, maxLength: 4 });
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       stay: fc.subarray([...voters], { minLength: 1, maxLength: Math.max(1, Math.floor((voters.length - 1) / 2)) }),
       kind: fc.constantFrom("removeMember" as const, "demoteVoter" as const),
       cutMs: fc.integer({ min: -2, max: 5 }),
@@ -223,10 +223,10 @@ function askedAmidElection({
   chaosMs,
   members,
   asking,
-}: EpisodeSetting<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+}: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       durationMs: fc.integer({ min: timeout, max: timeout * 4 }),
       at: fc.constantFrom("election/pre-vote-started", "election/started"),
       target: fc.constantFrom(...members),
@@ -249,10 +249,10 @@ function lastAnswer({
   chaosMs,
   members,
   asking,
-}: EpisodeSetting<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+}: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       count: fc.integer({ min: 1, max: 3 }),
       nth: fc.integer({ min: 1, max: 3 }),
       how: fc.constantFrom("crash" as const, "kill" as const),
@@ -273,7 +273,7 @@ function lastAnswer({
         ],
         workload: [
           asking.write(atMs, "leader", count),
-          ...(asking.read === null ? [] : [asking.read(atMs, "self", ELECTED)]),
+          ...(asking.read === null ? [] : [asking.read(atMs, "self", ON_ELECTED)]),
         ],
       };
     });

@@ -1,29 +1,34 @@
 import type { MembershipChange, RaftMessage, RaftRequest, RaftResponse } from "../../../models/raft/types.ts";
-import { phraseOf, tellOfEffect, tellOfEnd, tellOfStep } from "../../cluster/etcd/raft-narration.ts";
-import { type Narrator, type Told, WEIGHT } from "../../narration/narrator.ts";
-import { listed, quoted } from "../../narration/text.ts";
+import {
+  describeRaftMessage,
+  narrateMemberExit,
+  narrateRaftEffect,
+  narrateRaftStep,
+} from "../../cluster/etcd/raft-narration.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../../narration/narrator.ts";
+import { joinNames, quoteValue } from "../../narration/text.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
-import type { Types } from "./system.ts";
+import type { RaftSuiteTypes } from "./system.ts";
 
 /** The names of those who put requests to members. */
 const CLIENT = "client";
 
 /** Tells a run in the words of the Raft paper: votes, terms, entries, and the requests and answers of clients. */
-export class RaftNarrator implements Narrator<Types> {
+export class RaftNarrator implements Narrator<RaftSuiteTypes> {
   #sent: RaftMessage<unknown> | null = null;
 
-  tell({ what, process }: TraceEntry<Types>): readonly Told[] {
+  tell({ what, process }: TraceEntry<RaftSuiteTypes>): readonly NarratedLine[] {
     if (process === null) return [];
     const { id, state, durable } = process;
-    if (what.kind === "words") return tellOfEnd(id, state, durable);
+    if (what.kind === "words") return narrateMemberExit(id, state, durable);
     if (what.kind === "lost") {
       if (this.#sent === null) return [];
-      const phrase = phraseOf(this.#sent);
+      const phrase = describeRaftMessage(this.#sent);
       return [{ who: id, whom: what.to, ...phrase, what: `(lost) ${phrase.what}` }];
     }
     if (what.kind === "step") {
       const { input, before } = what;
-      const told = tellOfStep(id, input, before, state);
+      const told = narrateRaftStep(id, input, before, state);
       if (input.kind !== "request") return told;
       const about = [input.id];
       const asked = `asks ${requestText(input.body)} (${input.id})`;
@@ -32,7 +37,7 @@ export class RaftNarrator implements Narrator<Types> {
     if (what.kind !== "effect") return [];
     const { effect } = what;
     if (effect.kind === "send") this.#sent = effect.message;
-    if (effect.kind !== "reply") return tellOfEffect(id, effect, durable);
+    if (effect.kind !== "reply") return narrateRaftEffect(id, effect, durable);
     const answered = `answers ${effect.id}: ${responseText(effect.response)}`;
     return [
       {
@@ -56,7 +61,7 @@ function factsOf(response: RaftResponse): readonly string[] {
 function requestText(request: RaftRequest): string {
   switch (request.kind) {
     case "propose":
-      return `to append ${quoted(request.command)}`;
+      return `to append ${quoteValue(request.command)}`;
     case "read":
       return "for a read";
     case "changeMembership":
@@ -92,7 +97,7 @@ function responseText(response: RaftResponse): string {
     case "transferStarted":
       return `the leadership goes to ${response.to}`;
     case "notLeader":
-      return response.leaderHint === null ? "no leader is known" : `${listed([response.leaderHint])} leads`;
+      return response.leaderHint === null ? "no leader is known" : `${joinNames([response.leaderHint])} leads`;
     case "refused":
       return `refused: ${response.reason}`;
   }

@@ -1,18 +1,18 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../models/kernel/index.ts";
 import { raftConfigFields } from "../../cluster/etcd/raft-config.ts";
-import { PointSchema, phasesWithStayApart, scenarioFields } from "../../harness/scenario.ts";
-import { defaulting, Milliseconds, whole } from "../../harness/schema.ts";
+import { PointSchema, phasesWithPartition, scenarioFields } from "../../harness/scenario.ts";
+import { integer, Milliseconds, withDefault } from "../../harness/schema.ts";
 
 /** The cluster. Its members are called m1, m2, …: voters first, then learners, then spares. */
 export const SystemSchema = Schema.Struct({
-  voters: whole(1, 9),
-  learners: defaulting(whole(0, 4), 0),
+  voters: integer(1, 9),
+  learners: withDefault(integer(0, 4), 0),
   /** Members that are not in the first configuration. Operators can add them. */
-  spares: defaulting(whole(0, 4), 0),
-  config: defaulting(Schema.Struct(raftConfigFields), {}),
+  spares: withDefault(integer(0, 4), 0),
+  config: withDefault(Schema.Struct(raftConfigFields), {}),
   /** Settings that differ for some members, by their ids: a mixed cluster. */
-  overrides: defaulting(
+  overrides: withDefault(
     Schema.Record(
       Schema.String,
       Schema.Struct({
@@ -24,9 +24,9 @@ export const SystemSchema = Schema.Struct({
   ),
 });
 
-const at = { atMs: defaulting(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
+const at = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
 /** `to` is a member's id, a role such as `leader`, or `self`: the member that reached the point in `on`. */
-const asked = { ...at, to: defaulting(Schema.String, "leader") };
+const asked = { ...at, to: withDefault(Schema.String, "leader") };
 
 const change = <K extends string>(kind: K) => Schema.Struct({ kind: Schema.Literal(kind), member: Schema.String });
 
@@ -37,7 +37,7 @@ export const OperationSchema = Schema.Union([
     kind: Schema.Literal("propose"),
     ...asked,
     command: Schema.String,
-    count: defaulting(whole(1, 1000), 1),
+    count: withDefault(integer(1, 1000), 1),
   }),
   Schema.Struct({ kind: Schema.Literal("read"), ...asked }),
   Schema.Struct({
@@ -52,7 +52,7 @@ export const OperationSchema = Schema.Union([
         change("removeMember"),
       ]),
     ).check(Schema.isMinLength(1)),
-    joint: defaulting(Schema.Boolean, false),
+    joint: withDefault(Schema.Boolean, false),
   }),
   Schema.Struct({ kind: Schema.Literal("leaveJoint"), ...asked }),
   /** Asks the leader to hand leadership over to a member. */
@@ -62,9 +62,9 @@ export const OperationSchema = Schema.Union([
 export const RaftScenarioSchema = Schema.Struct({
   ...scenarioFields,
   suite: Schema.Literal("raft"),
-  phases: phasesWithStayApart(60_000),
+  phases: phasesWithPartition(60_000),
   system: SystemSchema,
-  workload: defaulting(Schema.Array(OperationSchema), []),
+  workload: withDefault(Schema.Array(OperationSchema), []),
 });
 
 export type RaftSystemSpec = typeof SystemSchema.Type;

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";
 import { raftSuite } from "./suite.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>>): RaftScenario {
-  const checked = check(RaftScenarioSchema, { suite: "raft", phases: { chaosMs: 100 }, ...parts });
+  const checked = validate(RaftScenarioSchema, { suite: "raft", phases: { chaosMs: 100 }, ...parts });
   if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
   return checked.value;
 }
@@ -121,9 +121,9 @@ describe("switches at their defaults", () => {
 test("a simpler scenario fits the schema, names no missing member, and is no larger", () => {
   const arbitrary = raftScenario(raftSuite.profiles.quick!);
   for (let index = 0; index < 60; index++) {
-    const before = generate(arbitrary, 2, index);
+    const before = sampleArbitrary(arbitrary, 2, index);
     for (const after of simplerSystems(before)) {
-      expect(check(RaftScenarioSchema, after)).toEqual({ kind: "fits", value: after });
+      expect(validate(RaftScenarioSchema, after)).toEqual({ kind: "fits", value: after });
       const flaw = raftSuite.contradiction(after);
       // Some switch may need the others. The shrinker checks each candidate, and drops such a scenario.
       if (flaw !== null) expect(flaw.path[0]).toBe("system");

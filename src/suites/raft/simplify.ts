@@ -1,5 +1,5 @@
-import { check } from "../../harness/schema.ts";
-import { fewerVoters, PACE, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
+import { validate } from "../../harness/schema.ts";
+import { ELECTION_TIMINGS, fewerVoters, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
 import { memberIdsOf, type RaftScenario, RaftScenarioSchema, type RaftSystemSpec } from "./scenario.ts";
 
 /** Simpler clusters, the greatest simplification first: fewer members, then switches at their defaults. */
@@ -7,7 +7,7 @@ export function* simplerSystems(scenario: RaftScenario): Iterable<RaftScenario> 
   for (const system of fewerMembers(scenario.system)) yield withSystem(scenario, system);
   if (Object.keys(scenario.system.overrides).length > 0)
     yield withSystem(scenario, { ...scenario.system, overrides: {} });
-  for (const config of simplerConfigs(scenario.system.config, defaultConfig(), PACE))
+  for (const config of simplerConfigs(scenario.system.config, defaultConfig(), ELECTION_TIMINGS))
     yield withSystem(scenario, { ...scenario.system, config });
 }
 
@@ -41,7 +41,7 @@ function withSystem(scenario: RaftScenario, system: RaftSystemSpec): RaftScenari
 }
 
 function defaultConfig(): RaftSystemSpec["config"] {
-  const checked = check(RaftScenarioSchema, { suite: "raft", system: { voters: 1 }, phases: { chaosMs: 0 } });
+  const checked = validate(RaftScenarioSchema, { suite: "raft", system: { voters: 1 }, phases: { chaosMs: 0 } });
   if (checked.kind === "flawed") throw new Error("the defaults of a Raft scenario do not fit its schema");
   return checked.value.system.config;
 }

@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { type CampaignPlan, runBatch, runsOf, scenarioOf } from "../../harness/campaign.ts";
+import { type CampaignPlan, runBatch, runNumbersOf, scenarioOf } from "../../harness/campaign.ts";
 import { runScenario } from "../../harness/run.ts";
-import { check, renderPath } from "../../harness/schema.ts";
+import { renderPath, validate } from "../../harness/schema.ts";
 import { TraceRecorder } from "../../simulator/trace.ts";
 import { findSuite, SUITES } from "../index.ts";
 import { type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { raftSuite } from "./suite.ts";
-import type { Types } from "./system.ts";
+import type { RaftSuiteTypes } from "./system.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>> = {}): RaftScenario {
-  const checked = check(RaftScenarioSchema, {
+  const checked = validate(RaftScenarioSchema, {
     suite: "raft",
     system: { voters: 3 },
     phases: { chaosMs: 5000 },
@@ -30,7 +30,7 @@ function asked(of: RaftScenario): { requests: string[]; replies: string[] } {
         kind: "always",
         source: "a test",
         monitor: () => ({
-          onRequest(process, id, body: Types["request"]) {
+          onRequest(process, id, body: RaftSuiteTypes["request"]) {
             if (!id.startsWith("probe")) told.requests.push(`${process.id} ${id} ${JSON.stringify(body)}`);
           },
           onReply(_process, id, response) {
@@ -72,7 +72,7 @@ describe("the Raft suite", () => {
   test("a generated run is the same each time, and holds", () => {
     const profile = { ...raftSuite.profiles.quick!, chaosMsMax: 5000 };
     const plan: CampaignPlan = { suite: "raft", profile, seed: 1, runs: 12, shard: { index: 0, of: 1 } };
-    const [one, two] = [runBatch(raftSuite, plan, runsOf(plan)), runBatch(raftSuite, plan, runsOf(plan))];
+    const [one, two] = [runBatch(raftSuite, plan, runNumbersOf(plan)), runBatch(raftSuite, plan, runNumbersOf(plan))];
     expect(two).toEqual(one);
     expect([one.violations, one.unknown, one.faults]).toEqual([[], [], []]);
     expect(Object.values(one.sums.struck).reduce((a, b) => a + b, 0)).toBeGreaterThan(10);

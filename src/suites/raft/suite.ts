@@ -1,8 +1,8 @@
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import { raftProperties } from "../../../properties/raft/index.ts";
-import { type Contradiction, Names } from "../../cluster/etcd/name-checks.ts";
-import { raftConfigContradiction } from "../../cluster/etcd/raft-config.ts";
-import { quorumExcuse, ROLE_NAMES } from "../../cluster/etcd/raft-members.ts";
+import { NameValidator, type ScenarioError } from "../../cluster/etcd/name-checks.ts";
+import { raftConfigError } from "../../cluster/etcd/raft-config.ts";
+import { quorumExemption, ROLE_NAMES } from "../../cluster/etcd/raft-members.ts";
 import { requestId } from "../../harness/run.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
@@ -10,13 +10,13 @@ import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";
-import { disruptiveServer, raftSystem, type Types } from "./system.ts";
+import { disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
 /** How many polls apart a new proposal is made after the heal. */
 const PROBE_POLLS = 5;
 
 /** Raft alone, with every fault of the simulator. */
-export const raftSuite: SuiteOf<Types, RaftScenario> = {
+export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   name: "raft",
   summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
   schema: RaftScenarioSchema,
@@ -47,7 +47,7 @@ export const raftSuite: SuiteOf<Types, RaftScenario> = {
     if (leader !== null) world.request(leader.id, `probe${poll}`, { kind: "propose", command: `probe${poll}` });
   },
   excuse(world) {
-    const quorum = quorumExcuse(world.processes);
+    const quorum = quorumExemption(world.processes);
     if (quorum !== null) return quorum;
     const disruptive = disruptiveServer(world.processes);
     return disruptive === null
@@ -58,7 +58,7 @@ export const raftSuite: SuiteOf<Types, RaftScenario> = {
   simplify: simplerSystems,
 };
 
-function perform(world: World<Types>, operation: RaftOperation, index: number, self: string | null): void {
+function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: number, self: string | null): void {
   const to = operation.to === "self" ? self : world.resolve(operation.to)?.id;
   if (to === undefined || to === null) {
     world.tell(() => `operation ${index}: there is no ${operation.to}`);
@@ -91,10 +91,10 @@ function perform(world: World<Types>, operation: RaftOperation, index: number, s
 /**
  * Why a scenario that fits the schema is impossible: it names a missing member, or its timeouts contradict each other.
  */
-function contradiction({ system, workload, faults, phases }: RaftScenario): Contradiction | null {
-  const members = new Names(memberIdsOf(system));
-  const names = new Names([...memberIdsOf(system), ...ROLE_NAMES]);
-  const inConfig = raftConfigContradiction(system.config);
+function contradiction({ system, workload, faults, phases }: RaftScenario): ScenarioError | null {
+  const members = new NameValidator(memberIdsOf(system));
+  const names = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
+  const inConfig = raftConfigError(system.config);
   if (inConfig !== null) return inConfig;
   for (const [i, operation] of workload.entries()) {
     const named: [string, string][] = [["to", operation.to]];

@@ -2,25 +2,25 @@ import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "../../../models/raft/index.ts";
 import type { Configuration } from "../../../models/raft/types.ts";
 import { runScenario } from "../../harness/run.ts";
-import { check } from "../../harness/schema.ts";
+import { validate } from "../../harness/schema.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import { World } from "../../simulator/world.ts";
 import { type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { raftSuite } from "./suite.ts";
-import { disruptiveServer, raftSystem, type Types } from "./system.ts";
+import { disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
 function scenarioWith(config: object, overrides: object = {}): RaftScenario {
   const system = { voters: 3, config, overrides };
-  const checked = check(RaftScenarioSchema, { suite: "raft", system, phases: { chaosMs: 1000 } });
+  const checked = validate(RaftScenarioSchema, { suite: "raft", system, phases: { chaosMs: 1000 } });
   if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
   return checked.value;
 }
 
 /** Members with these configurations, and the commit index that each knows. */
 function members(
-  known: readonly (readonly [commitIndex: number, configurations: Types["state"]["configurations"]])[],
+  known: readonly (readonly [commitIndex: number, configurations: RaftSuiteTypes["state"]["configurations"]])[],
   scenario = scenarioWith({ preVote: false, checkQuorum: false }),
-): ProcessView<Types>[] {
+): ProcessView<RaftSuiteTypes>[] {
   const { seed, network, disk, clock } = scenario;
   const world = new World(raftSystem(scenario), { seed, network, disk, clock, faultKinds: [] });
   world.start();

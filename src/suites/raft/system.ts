@@ -3,23 +3,23 @@ import { type ChainState, chain, mayCampaign, memberIds, raft } from "../../../m
 import type { Configuration, RaftConfig, RaftTypes } from "../../../models/raft/types.ts";
 import { raftConfigOf } from "../../cluster/etcd/raft-config.ts";
 import {
+  changedRaftFields,
   digestRaftMessage,
   digestRaftState,
   quorumLost,
   RAFT_FIELDS,
-  raftChanged,
   resolveRole,
 } from "../../cluster/etcd/raft-members.ts";
 import type { ProcessView, System } from "../../simulator/system.ts";
 import { memberIdsOf, type RaftScenario } from "./scenario.ts";
 
 /** A Raft member whose application is a chain of hashes over the applied commands. */
-export type Types = RaftTypes<ChainState>;
+export type RaftSuiteTypes = RaftTypes<ChainState>;
 
 const machine = raft(chain);
 
 /** The members of a scenario. Each has a host of its own. */
-export function raftSystem(scenario: RaftScenario): System<Types> {
+export function raftSystem(scenario: RaftScenario): System<RaftSuiteTypes> {
   const { voters, learners, spares } = scenario.system;
   const ids = memberIdsOf(scenario.system);
   const initial: Configuration = {
@@ -40,7 +40,7 @@ export function raftSystem(scenario: RaftScenario): System<Types> {
     digestMessage: (message) => digestRaftMessage(message, digestChain),
     digestState: (state) => digestRaftState(state, digestChain),
     fields: RAFT_FIELDS,
-    changed: raftChanged,
+    changed: changedRaftFields,
     resolve: resolveRole,
     survives: (lost, processes) => quorumLost(lost, processes) === null,
   };
@@ -64,7 +64,7 @@ function digestChain({ hash }: ChainState): number {
  * The member may have the configuration without itself. While it does not know that this is committed, it is right to
  * campaign (thesis 4.2.2).
  */
-export function disruptiveServer(processes: readonly ProcessView<Types>[]): ProcessId | null {
+export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>[]): ProcessId | null {
   const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);
   const committed = up.map(({ state }) => committedConfiguration(state)).reduce((a, b) => (b.index > a.index ? b : a));
   for (const { id, state, config } of up) {
@@ -75,7 +75,10 @@ export function disruptiveServer(processes: readonly ProcessView<Types>[]): Proc
 }
 
 /** The newest configuration that a member knows to be committed. */
-function committedConfiguration({ configurations, commitIndex }: Types["state"]): Types["state"]["configurations"][0] {
+function committedConfiguration({
+  configurations,
+  commitIndex,
+}: RaftSuiteTypes["state"]): RaftSuiteTypes["state"]["configurations"][0] {
   // The first configuration is that of the snapshot or of the boot.
   return configurations.findLast(({ index }) => index <= commitIndex) ?? configurations[0]!;
 }

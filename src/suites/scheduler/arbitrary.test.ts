@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { describeFlaws, readManifests } from "../../cluster/manifests/index.ts";
-import { generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { schedulerScenario } from "./arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS } from "./episodes.ts";
 import { SchedulerScenarioSchema } from "./scenario.ts";
 import { schedulerSuite } from "./suite.ts";
-import { PRIORITIES, pod, WISHES } from "./workloads.ts";
+import { POD_CONSTRAINTS, PRIORITIES, pod } from "./workloads.ts";
 
 const profile = schedulerSuite.profiles["quick"]!;
-const scenarios = Array.from({ length: 150 }, (_, index) => generate(schedulerScenario(profile), 1, index));
+const scenarios = Array.from({ length: 150 }, (_, index) => sampleArbitrary(schedulerScenario(profile), 1, index));
 
 function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): number {
   return scenarios.filter(predicate).length / scenarios.length;
@@ -18,7 +18,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 describe("a generated scenario", () => {
   test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
-      expect(check(SchedulerScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
+      expect(validate(SchedulerScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
         value: scenario,
       });
@@ -31,7 +31,7 @@ describe("a generated scenario", () => {
       const applied = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
       for (const object of [...system.objects, ...applied]) {
         const { flaws, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
-        expect(describeFlaws([...flaws, ...warnings])).toEqual([]);
+        expect(formatDiagnostics([...flaws, ...warnings])).toEqual([]);
       }
     }
   });
@@ -63,6 +63,6 @@ describe("a generated scenario", () => {
 
 test("every constraint changes the pod", () => {
   const plan = { app: "a", friend: "b", cpu: "1", memory: "1Gi", image: "a:1", priority: null, graceSeconds: 1 };
-  const made = WISHES.map((wish) => JSON.stringify(pod("p", { ...plan, wishes: [wish] })));
-  expect(new Set([...made, JSON.stringify(pod("p", { ...plan, wishes: [] }))]).size).toBe(WISHES.length + 1);
+  const made = POD_CONSTRAINTS.map((wish) => JSON.stringify(pod("p", { ...plan, wishes: [wish] })));
+  expect(new Set([...made, JSON.stringify(pod("p", { ...plan, wishes: [] }))]).size).toBe(POD_CONSTRAINTS.length + 1);
 });

@@ -1,21 +1,21 @@
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { settingsWith } from "../../cluster/scenario/settings.ts";
-import { type GivenObjects, givenObjects } from "../../cluster/scenario/user-manifests.ts";
+import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import type { ClusterSetting } from "../kubernetes/episode.ts";
-import { troubled } from "../kubernetes/faults.ts";
+import type { ClusterEpisodeContext } from "../kubernetes/episode.ts";
+import { withFaultsAndOperations } from "../kubernetes/faults.ts";
 import type { OperationKind } from "../kubernetes/operations.ts";
-import { type Pace, REAL, SHORT } from "../kubernetes/paces.ts";
-import { BEHAVIOURS } from "../kubernetes/workloads.ts";
-import { driftMax, weighted } from "../shared/arbitrary.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "../kubernetes/paces.ts";
+import { IMAGE_BEHAVIOURS } from "../kubernetes/workloads.ts";
+import { clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS, type SchedulingEpisodeKind, schedulingEpisode } from "./episodes.ts";
 import { type NodePlan, nodePlans } from "./nodes.ts";
 import type { SchedulerScenario } from "./scenario.ts";
-import { groundwork, KINDS, workloads } from "./workloads.ts";
+import { baseObjects, KINDS, workloadPlans } from "./workloads.ts";
 
 /** Operations that give the scheduler work. */
 const OPERATIONS = [
@@ -36,7 +36,7 @@ interface Swarm {
   readonly operations: readonly OperationKind[];
   readonly episodes: readonly SchedulingEpisodeKind[];
   readonly chaosMs: number;
-  readonly pace: Pace;
+  readonly pace: Timings;
   readonly plans: readonly WorkloadPlan[];
   readonly objects: readonly ManifestSpec[];
   readonly size: Size;
@@ -75,28 +75,28 @@ const size: Arbitrary<Size> = fc.record({
  * @param given the user's own objects, which replace the generated ones
  */
 export function schedulerScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<SchedulerScenario> {
-  const own = given === undefined ? null : givenObjects(given);
+  const own = given === undefined ? null : planUserObjects(given);
   return swarm(profile, own).chain((drawn) => scenarioIn(drawn, profile));
 }
 
-function swarm(profile: Profile, own: GivenObjects | null): Arbitrary<Swarm> {
+function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
   return fc
     .record({
       faults: fc.subarray([...COMMON_FAULTS], { minLength: 0, maxLength: 6 }),
       operations: fc.subarray([...OPERATIONS], { minLength: 0 }),
       episodes: fc.subarray([...SCHEDULING_EPISODE_KINDS], { minLength: 1 }),
       chaosMs: fc.integer({ min: 50, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
-      pace: weighted([12, SHORT], [1, REAL]),
+      pace: weighted([12, SHORT_TIMINGS], [1, REAL_TIMINGS]),
       kinds: fc.subarray([...KINDS], { minLength: 1 }),
       size,
-      driftMax,
+      driftMax: clockDriftMax,
       isHasty: fc.boolean(),
       attemptMaxMs: fc.constantFrom(5, 5, 50, 400),
       bindTimeoutMs: fc.constantFrom(3000, 30_000),
     })
     .chain(({ kinds, size, ...rest }) =>
-      fc.tuple(workloads(kinds), nodePlans(size.nodes)).map(([list, nodes]): Swarm => {
-        const ground = groundwork(size.zones, size.volumes);
+      fc.tuple(workloadPlans(kinds), nodePlans(size.nodes)).map(([list, nodes]): Swarm => {
+        const ground = baseObjects(size.zones, size.volumes);
         const made = list.flatMap(({ plan, beside }) => [plan.given!, ...beside]);
         const ours = own === null ? [...ground, ...made] : [...ground, ...own.objects];
         return { ...rest, size, nodes, plans: own === null ? list.map(({ plan }) => plan) : own.plans, objects: ours };
@@ -112,7 +112,7 @@ function systemOf(drawn: Swarm): ClusterSpec {
       ...rest,
       runtime: "containerd",
       etcdMembers: size.etcd === "external" ? etcdMembers : 0,
-      images: BEHAVIOURS,
+      images: IMAGE_BEHAVIOURS,
       objects,
       nodeOverrides: nodes.map((node, i) => ({ name: `node-${i + 1}`, ...node })),
     }),
@@ -128,6 +128,6 @@ function configOf({ pace: { config }, isHasty, attemptMaxMs, bindTimeoutMs }: Sw
 
 function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<SchedulerScenario> {
   const ground = { suite: "scheduler", system: systemOf(drawn) };
-  const episodeIn = (setting: ClusterSetting) => schedulingEpisode(drawn.episodes, setting);
-  return troubled(ground, drawn, episodeIn, profile) as Arbitrary<SchedulerScenario>;
+  const episodeIn = (setting: ClusterEpisodeContext) => schedulingEpisode(drawn.episodes, setting);
+  return withFaultsAndOperations(ground, drawn, episodeIn, profile) as Arbitrary<SchedulerScenario>;
 }

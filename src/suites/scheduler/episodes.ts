@@ -1,30 +1,30 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { nodeReplaced, nodesClosed, openedInMidAttempt } from "./episodes/nodes.ts";
+import { allNodesUnschedulable, nodeReplaced, uncordonDuringAttempt } from "./episodes/nodes.ts";
 import {
-  friendsComeAndGo,
+  affinityTargetChurn,
   gatedPods,
-  importantPods,
-  leadChanges,
-  podsGoUnseen,
-  requestCutShort,
+  interruptedRequest,
+  missedPodDeletions,
+  preemptingPods,
+  schedulerFailover,
 } from "./episodes/pods.ts";
-import type { ClusterEpisode, ClusterSetting, Maker } from "./episodes/setting.ts";
-import { claimsWait, oneVolumeForTwo } from "./episodes/volumes.ts";
+import type { ClusterEpisode, ClusterEpisodeContext, EpisodeGenerator } from "./episodes/setting.ts";
+import { lateBindingClaims, oneVolumeForTwo } from "./episodes/volumes.ts";
 
 /** The kinds of episode, with the functions that generate them. */
 const KINDS = {
   nodeReplaced,
-  nodesClosed,
-  openedInMidAttempt,
-  requestCutShort,
-  importantPods,
+  nodesClosed: allNodesUnschedulable,
+  openedInMidAttempt: uncordonDuringAttempt,
+  requestCutShort: interruptedRequest,
+  importantPods: preemptingPods,
   gatedPods,
-  friendsComeAndGo,
-  podsGoUnseen,
-  leadChanges,
-  claimsWait,
+  friendsComeAndGo: affinityTargetChurn,
+  podsGoUnseen: missedPodDeletions,
+  leadChanges: schedulerFailover,
+  claimsWait: lateBindingClaims,
   oneVolumeForTwo,
-} as const satisfies Record<string, Maker>;
+} as const satisfies Record<string, EpisodeGenerator>;
 
 export type SchedulingEpisodeKind = keyof typeof KINDS;
 
@@ -33,7 +33,7 @@ export const SCHEDULING_EPISODE_KINDS = Object.keys(KINDS) as readonly Schedulin
 /** Generates an episode of one of these kinds. */
 export function schedulingEpisode(
   kinds: readonly SchedulingEpisodeKind[],
-  setting: ClusterSetting,
+  setting: ClusterEpisodeContext,
 ): Arbitrary<ClusterEpisode> {
   return fc.oneof(...kinds.map((kind) => KINDS[kind](setting)));
 }

@@ -1,6 +1,6 @@
 import { schedulingProperties } from "../../../properties/scheduler/index.ts";
-import { lostProcessesExcuse } from "../../cluster/system/exemptions.ts";
-import { CLUSTER_PARTS, type ClusterSuite } from "../kubernetes/suite-parts.ts";
+import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
+import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-parts.ts";
 import { schedulerScenario } from "./arbitrary.ts";
 import { SchedulerScenarioSchema } from "./scenario.ts";
 
@@ -25,8 +25,8 @@ export const schedulerSuite: ClusterSuite = {
     long: { name: "long", runs: 20_000, chaosMsMax: 180_000, operationsMax: 50, faultsMax: 25, episodesMax: 15 },
   },
   properties: schedulingProperties,
-  ...CLUSTER_PARTS,
+  ...CLUSTER_SUITE_BASE,
   arbitrary: schedulerScenario,
   // Pods that fit nowhere are what this suite is about, so a lack of room is no excuse here.
-  excuse: (world) => lostProcessesExcuse(world.processes),
+  excuse: (world) => lostProcessExemption(world.processes),
 };

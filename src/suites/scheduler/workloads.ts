@@ -26,14 +26,14 @@ const priorityClasses: readonly ManifestSpec[] = Object.entries(PRIORITIES).map(
  * Storage classes. Volumes of `zonal` exist, each in one zone, and are bound when the pod has a node. Volumes of `made` are
  * provisioned when the pod has a node. Volumes of `instant` exist, and are bound at once.
  */
-export const ZONAL = "zonal";
-export const MADE = "made";
-export const INSTANT = "instant";
+export const ZONAL_CLASS = "zonal";
+export const PROVISIONED_CLASS = "made";
+export const IMMEDIATE_CLASS = "instant";
 
 const storageClasses: readonly ManifestSpec[] = [
-  { name: ZONAL, provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
-  { name: MADE, provisioner: "example.com/disks", volumeBindingMode: "WaitForFirstConsumer" },
-  { name: INSTANT, provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "Immediate" },
+  { name: ZONAL_CLASS, provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
+  { name: PROVISIONED_CLASS, provisioner: "example.com/disks", volumeBindingMode: "WaitForFirstConsumer" },
+  { name: IMMEDIATE_CLASS, provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "Immediate" },
 ].map(({ name, ...rest }) => ({
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
@@ -42,13 +42,13 @@ const storageClasses: readonly ManifestSpec[] = [
 }));
 
 /** The first objects of every run: priority classes, storage classes and volumes. */
-export function groundwork(zones: number, volumes: number): readonly ManifestSpec[] {
+export function baseObjects(zones: number, volumes: number): readonly ManifestSpec[] {
   const made = Array.from({ length: volumes }, (_, i) => zonalVolume(`v${i + 1}`, `zone-${(i % zones) + 1}`));
   return [...priorityClasses, ...storageClasses, ...made];
 }
 
 /** A volume that can only be used in a zone. */
-export function zonalVolume(name: string, zone: string, storageClassName = ZONAL): ManifestSpec {
+export function zonalVolume(name: string, zone: string, storageClassName = ZONAL_CLASS): ManifestSpec {
   const matchExpressions = [{ key: ZONE, operator: "In", values: [zone] }];
   return {
     apiVersion: "v1",
@@ -79,7 +79,7 @@ function claimSpec(storageClassName: string) {
 }
 
 /** Constraints of pods on their nodes, besides CPU and memory. */
-export const WISHES = [
+export const POD_CONSTRAINTS = [
   "disk",
   "disks",
   "softDisk",
@@ -95,7 +95,7 @@ export const WISHES = [
   "gpu",
   "hostPort",
 ] as const;
-export type Wish = (typeof WISHES)[number];
+export type PodConstraint = (typeof POD_CONSTRAINTS)[number];
 
 /** The parameters of a workload's pods. */
 export interface PodPlan {
@@ -107,7 +107,7 @@ export interface PodPlan {
   readonly image: string;
   readonly priority: Priority | null;
   readonly graceSeconds: number;
-  readonly wishes: readonly Wish[];
+  readonly wishes: readonly PodConstraint[];
 }
 
 export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
@@ -117,9 +117,9 @@ export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
   priority: weighted<Priority | null>([4, null], [1, "low"], [2, "high"], [1, "urgent"], [1, "patient"]),
   graceSeconds: fc.constantFrom(1, 2, 5),
   wishes: fc.oneof(
-    { weight: 2, arbitrary: fc.constant<Wish[]>([]) },
-    { weight: 3, arbitrary: fc.subarray([...WISHES], { minLength: 1, maxLength: 1 }) },
-    { weight: 2, arbitrary: fc.subarray([...WISHES], { minLength: 2, maxLength: 3 }) },
+    { weight: 2, arbitrary: fc.constant<PodConstraint[]>([]) },
+    { weight: 3, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 1, maxLength: 1 }) },
+    { weight: 2, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 2, maxLength: 3 }) },
   ),
 });
 
@@ -133,7 +133,7 @@ const TOLERATIONS = ["not-ready", "unreachable"].map((key) => ({
 /** The spec of a pod or of a pod template. */
 export function podSpec(plan: PodPlan, more: Fields = {}): Fields {
   const { cpu, memory, image, priority, graceSeconds, wishes } = plan;
-  const has = (wish: Wish) => wishes.includes(wish);
+  const has = (wish: PodConstraint) => wishes.includes(wish);
   const requests = { cpu, memory, ...(has("gpu") ? { [GPU]: 1 } : {}) };
   const limits = has("gpu") ? { limits: { [GPU]: 1 } } : {};
   const container = {
@@ -173,7 +173,7 @@ function spreadOf({ app, wishes }: PodPlan): readonly Fields[] {
 }
 
 function affinityOf({ app, friend, wishes }: PodPlan): Fields {
-  const has = (wish: Wish) => wishes.includes(wish);
+  const has = (wish: PodConstraint) => wishes.includes(wish);
   const term = (of: string, topologyKey: string) => ({ labelSelector: { matchLabels: { app: of } }, topologyKey });
   const soft = (of: string, topologyKey: string) => ({ weight: 10, podAffinityTerm: term(of, topologyKey) });
   const disk = (operator: string, values?: readonly string[]) => ({
@@ -211,7 +211,7 @@ export function pod(name: string, plan: PodPlan, more: Fields = {}): ManifestSpe
 }
 
 /** The fields of a pod's spec that mount a claim. */
-export function mounting(claimName: string): Fields {
+export function claimMountFields(claimName: string): Fields {
   return { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] };
 }
 
@@ -232,11 +232,11 @@ interface Workload {
 const rest = fc.record({
   replicas: fc.integer({ min: 1, max: 6 }),
   budget: weighted([2, null], [1, { maxUnavailable: 1 }], [1, { minAvailable: 1 }]),
-  claims: weighted<string | null>([1, null], [2, ZONAL], [1, MADE]),
+  claims: weighted<string | null>([1, null], [2, ZONAL_CLASS], [1, PROVISIONED_CLASS]),
 });
 
 /** Generates workloads of these kinds, with the names `w1`, `w2` and so on. */
-export function workloads(kinds: readonly (typeof KINDS)[number][]): Arbitrary<readonly Workload[]> {
+export function workloadPlans(kinds: readonly (typeof KINDS)[number][]): Arbitrary<readonly Workload[]> {
   const one = fc.record({
     kind: fc.constantFrom(...kinds),
     pods: podPlan,

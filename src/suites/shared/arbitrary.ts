@@ -12,7 +12,7 @@ export function mostly(value: boolean): Arbitrary<boolean> {
 }
 
 /** Sorts actions by time, and removes those after the end of the chaos. */
-export function inOrder<T extends { readonly atMs: number }>(actions: readonly T[], chaosMs: number): T[] {
+export function inTimeOrder<T extends { readonly atMs: number }>(actions: readonly T[], chaosMs: number): T[] {
   return actions.filter(({ atMs }) => atMs <= chaosMs).sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -49,7 +49,7 @@ export const raftConfig = fc
   });
 
 /** Network, disks and clocks while there are no faults. */
-export const surroundings = {
+export const environmentProfiles = {
   network: fc.record({
     latencyMinUs: fc.constantFrom(100, 200, 1000, 3000),
     latencyJitterUs: fc.constantFrom(50, 300, 1000),
@@ -67,7 +67,7 @@ export const surroundings = {
 };
 
 /** The maximum drift of clocks, within the limit that leases allow. */
-export const driftMax = fc.constantFrom(0, 0, 0.01, 0.04);
+export const clockDriftMax = fc.constantFrom(0, 0, 0.01, 0.04);
 
 export const schedule = weighted<Scenario["schedule"]>(
   [14, { kind: "timed" }],

@@ -9,7 +9,7 @@ export interface Episode<Op extends Operation> {
 }
 
 /** Creates the operations that episodes need. Operations that a run does not use are null. */
-export interface Asking<Op extends Operation> {
+export interface OperationFactory<Op extends Operation> {
   /** Several writes at once. */
   write(atMs: number, to: string, count: number): Op;
   readonly read: ((atMs: number, to: string, on?: FaultPointSpec) => Op) | null;
@@ -19,15 +19,15 @@ export interface Asking<Op extends Operation> {
 }
 
 /** The parameters of episodes. */
-export interface EpisodeSetting<Op extends Operation> {
+export interface EpisodeContext<Op extends Operation> {
   readonly members: readonly string[];
   readonly chaosMs: number;
   readonly electionTimeoutMs: number;
-  readonly asking: Asking<Op>;
+  readonly asking: OperationFactory<Op>;
 }
 
 /** All kinds of episode that work for any Raft cluster, and for which the run has the operations. */
-export function raftEpisodes<Op extends Operation>(setting: EpisodeSetting<Op>): Arbitrary<Episode<Op>>[] {
+export function raftEpisodes<Op extends Operation>(setting: EpisodeContext<Op>): Arbitrary<Episode<Op>>[] {
   const kinds = [isolatedLeader(setting), laggard(setting), relay(setting), crossing(setting), lateVotes(setting)];
   if (setting.asking.read !== null) kinds.push(muffledLeader(setting, setting.asking.read));
   return kinds;
@@ -42,10 +42,10 @@ function isolatedLeader<Op extends Operation>({
   chaosMs,
   members,
   asking,
-}: EpisodeSetting<Op>): Arbitrary<Episode<Op>> {
+}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       lasts: fc.integer({ min: 2, max: 6 }),
       how: fc.constantFrom("both" as const, "both" as const, "in" as const, "out" as const, "pause" as const),
       inFlight: fc.integer({ min: 0, max: 3 }),
@@ -82,10 +82,10 @@ function laggard<Op extends Operation>({
   chaosMs,
   members,
   asking,
-}: EpisodeSetting<Op>): Arbitrary<Episode<Op>> {
+}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       who: fc.constantFrom(...members),
       awayMs: fc.integer({ min: timeout, max: timeout * 8 }),
       crashed: fc.boolean(),
@@ -111,25 +111,25 @@ function laggard<Op extends Operation>({
         ...Array.from({ length: batches }, (_, i) =>
           asking.write(atMs + Math.floor((awayMs * (i + 1)) / (batches + 1)), "leader", 8),
         ),
-        ...(asking.read === null ? [] : [asking.read(atMs + awayMs, "self", ELECTED)]),
+        ...(asking.read === null ? [] : [asking.read(atMs + awayMs, "self", ON_ELECTED)]),
       ],
     }));
 }
 
 /** The moment at which a member has won an election. */
-export const ELECTED: FaultPointSpec = { effect: "note", detail: "election/won", nth: 1, edge: "after" };
+export const ON_ELECTED: FaultPointSpec = { effect: "note", detail: "election/won", nth: 1, edge: "after" };
 
 /**
  * Messages from the leader are lost, and messages to it arrive much later. By then there is a new leader, and clients have sent
  * requests to the old one.
  */
 function muffledLeader<Op extends Operation>(
-  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeSetting<Op>,
-  read: NonNullable<Asking<Op>["read"]>,
+  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
+  read: NonNullable<OperationFactory<Op>["read"]>,
 ): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       cutMs: fc.integer({ min: 1, max: Math.ceil(timeout / 2) }),
       lasts: fc.integer({ min: 3, max: 6 }),
       proposeMs: fc.integer({ min: timeout, max: timeout * 3 }),
@@ -158,10 +158,10 @@ function relay<Op extends Operation>({
   electionTimeoutMs: timeout,
   chaosMs,
   asking,
-}: EpisodeSetting<Op>): Arbitrary<Episode<Op>> {
+}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       legs: fc.array(
         fc.record({
           leadsMs: fc.integer({ min: timeout, max: timeout * 3 }),
@@ -203,10 +203,10 @@ function crossing<Op extends Operation>({
   chaosMs,
   members,
   asking,
-}: EpisodeSetting<Op>): Arbitrary<Episode<Op>> {
+}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       to: fc.constantFrom(...members),
       durationMs: fc.integer({ min: timeout, max: timeout * 4 }),
       loss: fc.constantFrom(0, 0.1, 0.3),
@@ -236,10 +236,10 @@ function lateVotes<Op extends Operation>({
   electionTimeoutMs: timeout,
   chaosMs,
   members,
-}: EpisodeSetting<Op>): Arbitrary<Episode<Op>> {
+}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       goneMs: fc.integer({ min: timeout * 2, max: timeout * 6 }),
       heldMs: fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 3 }),
       from: fc.subarray([...members], { minLength: 1 }),
@@ -261,13 +261,13 @@ function lateVotes<Op extends Operation>({
 }
 
 /** Leadership is transferred while entries are in flight, and the target is paused or does not get the message. */
-export function transferAway<Op extends Operation>(
-  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeSetting<Op>,
-  transfer: NonNullable<Asking<Op>["transfer"]>,
+export function leadershipTransfer<Op extends Operation>(
+  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
+  transfer: NonNullable<OperationFactory<Op>["transfer"]>,
 ): Arbitrary<Episode<Op>> {
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       target: fc.constantFrom(...members),
       inFlight: fc.integer({ min: 0, max: 3 }),
       demoted: fc.integer({ min: 0, max: 5 }),
@@ -289,6 +289,6 @@ export function transferAway<Op extends Operation>(
 }
 
 /** A start time at which there may already be a leader. */
-export function start(chaosMs: number, timeout: number): Arbitrary<number> {
+export function episodeStartMs(chaosMs: number, timeout: number): Arbitrary<number> {
   return fc.integer({ min: Math.min(timeout * 2, chaosMs - 1), max: chaosMs });
 }

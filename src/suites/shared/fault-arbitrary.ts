@@ -3,7 +3,7 @@ import { FAULT_KINDS, type Fault, type FaultPointSpec } from "../../simulator/fa
 import { weighted } from "./arbitrary.ts";
 
 /** An effect of a process at which a fault may strike. */
-export type Point = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
+export type EffectPoint = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
 
 /** Kinds of fault that not every system supports: they need connections, separate files, or voters. */
 const SPECIAL: ReadonlySet<Fault["kind"]> = new Set(["partial", "refuse", "hungDisk", "crashByFile"]);
@@ -12,7 +12,7 @@ const SPECIAL: ReadonlySet<Fault["kind"]> = new Set(["partial", "refuse", "hungD
 export const COMMON_FAULTS: readonly Fault["kind"][] = FAULT_KINDS.filter((kind) => !SPECIAL.has(kind));
 
 /** Effects of a Raft member during which messages or writes are in flight. */
-export const RAFT_POINTS: readonly Point[] = [
+export const RAFT_POINTS: readonly EffectPoint[] = [
   { effect: "send", detail: "requestVote" },
   { effect: "send", detail: "requestVoteReply" },
   { effect: "send", detail: "appendEntries" },
@@ -25,7 +25,7 @@ export const RAFT_POINTS: readonly Point[] = [
 ];
 
 /** The parameters of faults. */
-export interface FaultSetting {
+export interface FaultContext {
   readonly chaosMs: number;
   readonly electionTimeoutMs: number;
   /** All processes. */
@@ -38,13 +38,13 @@ export interface FaultSetting {
   readonly target: Arbitrary<string>;
   /** The same for faults of disks. */
   readonly diskTarget: Arbitrary<string>;
-  readonly points: readonly Point[];
+  readonly points: readonly EffectPoint[];
   /** Possible rates of a clock; 1 is normal speed. */
   readonly clockRates: readonly number[];
 }
 
 /** A fault of one kind. */
-export function faultOf(kind: Fault["kind"], setting: FaultSetting): Arbitrary<Fault> {
+export function faultArbitrary(kind: Fault["kind"], setting: FaultContext): Arbitrary<Fault> {
   const { electionTimeoutMs, processes, target } = setting;
   const atMs = fc.integer({ min: 0, max: setting.chaosMs });
   const process = fc.constantFrom(...processes);
@@ -129,7 +129,7 @@ function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
 }
 
 /** Strikes at a time, or at an effect of a process, which is then the target. */
-function struckAt(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly Point[]) {
+function struckAt(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
   return fc.oneof(
     { weight: 2, arbitrary: fc.record({ atMs, target }) },
     {

@@ -1,22 +1,22 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Operation } from "../../harness/scenario.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { type Asking, type Episode, type EpisodeSetting, start } from "./episodes.ts";
+import { type Episode, type EpisodeContext, episodeStartMs, type OperationFactory } from "./episodes.ts";
 
 /**
  * The leader is cut off, and answers to its last heartbeats arrive late. They prove that it was the leader when it sent the
  * heartbeats, but not that it still is. Clients write to the next leader and read from the old one before it notices that it has
  * lost its quorum (thesis 6.4, 6.4.1).
  */
-export function lateAnswers<Op extends Operation>(
-  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeSetting<Op>,
-  read: NonNullable<Asking<Op>["read"]>,
+export function lateHeartbeatReplies<Op extends Operation>(
+  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
+  read: NonNullable<OperationFactory<Op>["read"]>,
 ): Arbitrary<Episode<Op>> {
   const percent = (min: number, max: number) =>
     fc.integer({ min, max }).map((share) => Math.ceil((timeout * share) / 100));
   return fc
     .record({
-      atMs: start(chaosMs, timeout),
+      atMs: episodeStartMs(chaosMs, timeout),
       cutMs: percent(20, 50),
       lateMs: percent(70, 190),
       writesMs: fc.array(percent(120, 200), { minLength: 2, maxLength: 4 }),

@@ -66,7 +66,7 @@ export function* simplerConfigs<C extends Readonly<Record<string, unknown>>>(
 }
 
 /** The durations of elections and heartbeats, which only make sense together. */
-export const PACE = /^election|^heartbeat/;
+export const ELECTION_TIMINGS = /^election|^heartbeat/;
 
 /** Smaller numbers of members, beginning with the smallest. */
 export function fewerVoters(voters: number): readonly number[] {

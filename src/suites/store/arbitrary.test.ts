@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import { storeScenario } from "./arbitrary.ts";
-import { VALUE } from "./operation-maker.ts";
+import { PLACEHOLDER_VALUE } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, StoreScenarioSchema } from "./scenario.ts";
 import { storeSuite } from "./suite.ts";
 
 const profile = storeSuite.profiles.quick!;
-const scenarios = Array.from({ length: 400 }, (_, index) => generate(storeScenario(profile), 1, index));
+const scenarios = Array.from({ length: 400 }, (_, index) => sampleArbitrary(storeScenario(profile), 1, index));
 
 function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): number {
   return scenarios.filter(predicate).length / scenarios.length;
@@ -33,7 +33,7 @@ function valuesOf(operation: StoreOperation): string[] {
 describe("a generated scenario", () => {
   test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
-      expect(check(StoreScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
+      expect(validate(StoreScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
         value: scenario,
       });
@@ -59,7 +59,7 @@ describe("a generated scenario", () => {
     for (const { workload } of scenarios) {
       const values = workload.flatMap(valuesOf).filter((value) => value !== "100");
       expect(new Set(values).size).toBe(values.length);
-      expect(values).not.toContain(VALUE);
+      expect(values).not.toContain(PLACEHOLDER_VALUE);
     }
   });
 
@@ -108,8 +108,9 @@ describe("a generated scenario", () => {
   });
 
   test("is the same for the same seed and number", () => {
-    for (const index of [0, 17, 399]) expect(generate(storeScenario(profile), 1, index)).toEqual(scenarios[index]);
-    expect(generate(storeScenario(profile), 2, 0)).not.toEqual(scenarios[0]);
+    for (const index of [0, 17, 399])
+      expect(sampleArbitrary(storeScenario(profile), 1, index)).toEqual(scenarios[index]);
+    expect(sampleArbitrary(storeScenario(profile), 2, 0)).not.toEqual(scenarios[0]);
   });
 });
 

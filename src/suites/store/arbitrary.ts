@@ -1,18 +1,26 @@
-import { mix } from "../../cluster/etcd/raft-members.ts";
+import { hashPair } from "../../cluster/etcd/raft-members.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import { FAULT_KINDS, type Fault } from "../../simulator/faults.ts";
-import { driftMax, inOrder, mostly, raftConfig, schedule, surroundings, weighted } from "../shared/arbitrary.ts";
+import {
+  clockDriftMax,
+  environmentProfiles,
+  inTimeOrder,
+  mostly,
+  raftConfig,
+  schedule,
+  weighted,
+} from "../shared/arbitrary.ts";
 import {
   CLOCK_RATES_OF_LEASES,
-  type FaultSetting,
-  faultOf,
-  type Point,
+  type EffectPoint,
+  type FaultContext,
+  faultArbitrary,
   RAFT_POINTS,
 } from "../shared/fault-arbitrary.ts";
-import { EPISODE_KINDS, type EpisodeKind, episode } from "./episodes.ts";
-import { OPERATION_KINDS, type OperationKind, operation } from "./operation-arbitrary.ts";
-import { balances, OperationMaker, type WorkloadScope, withValues } from "./operation-maker.ts";
+import { EPISODE_KINDS, type EpisodeKind, storeEpisode } from "./episodes.ts";
+import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";
+import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
 
 /** The features that a run has (swarm testing). So runs differ in kind, not only in detail. */
@@ -39,7 +47,7 @@ function swarm(profile: Profile): Arbitrary<Swarm> {
     chaosMs: fc.integer({ min: 30, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
     system: systemSpec,
     keys: fc.integer({ min: 2, max: 6 }),
-    driftMax,
+    driftMax: clockDriftMax,
   });
 }
 
@@ -114,19 +122,19 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
   const setting = { ...scope, chaosMs, electionTimeoutMs, doing, asking: doing.asking(true) };
   return fc
     .record({
-      ...surroundings,
-      workload: fc.array(operation(drawn.operations, scope, chaosMs), {
+      ...environmentProfiles,
+      workload: fc.array(storeOperation(drawn.operations, scope, chaosMs), {
         maxLength: profile.operationsMax,
         size: "max",
       }),
       faults:
         drawn.faults.length === 0
           ? fc.constant([])
-          : fc.array(fc.oneof(...drawn.faults.map((kind) => faultOf(kind, faults))), {
+          : fc.array(fc.oneof(...drawn.faults.map((kind) => faultArbitrary(kind, faults))), {
               maxLength: profile.faultsMax,
               size: "max",
             }),
-      episodes: fc.array(episode(drawn.episodes, setting), { maxLength: profile.episodesMax, size: "max" }),
+      episodes: fc.array(storeEpisode(drawn.episodes, setting), { maxLength: profile.episodesMax, size: "max" }),
       stayDown: weighted([3, 0], [1, 1], [1, 2]),
       stayApart: weighted([4, 0], [1, 1], [1, 2]),
       schedule,
@@ -140,7 +148,7 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
       disk,
       clock: { driftMax: drawn.driftMax, skewMaxUs },
       workload: workloadOf([...workload, ...episodes.flatMap((part) => part.workload)], drawn),
-      faults: inOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs).map((fault) =>
+      faults: inTimeOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs).map((fault) =>
         withClients(fault, scope.clients),
       ),
       phases: {
@@ -153,7 +161,9 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
 }
 
 function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm): StoreOperation[] {
-  return withValues(inOrder([...balances(drawn, system.config.electionTimeoutMs * 2), ...drawn], chaosMs));
+  return withUniqueValues(
+    inTimeOrder([...initialBalances(drawn, system.config.electionTimeoutMs * 2), ...drawn], chaosMs),
+  );
 }
 
 /**
@@ -161,13 +171,13 @@ function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm
  * partition decides which clients, as in {@link OperationMaker}.
  */
 function withClients(fault: Fault, clients: readonly string[]): Fault {
-  if (fault.kind !== "partition" || mix(fault.atMs, 11) % 3 === 0) return fault;
+  if (fault.kind !== "partition" || hashPair(fault.atMs, 11) % 3 === 0) return fault;
   if (fault.side.some((id) => clients.includes(id) || id === "self" || id === "holder")) return fault;
-  return { ...fault, side: [...fault.side, ...clients.filter((_, i) => mix(fault.atMs, 12 + i) % 2 === 0)] };
+  return { ...fault, side: [...fault.side, ...clients.filter((_, i) => hashPair(fault.atMs, 12 + i) % 2 === 0)] };
 }
 
 /** Points in the work of a member or a client at which a fault interrupts something. */
-export const STORE_POINTS: readonly Point[] = [
+export const STORE_POINTS: readonly EffectPoint[] = [
   { effect: "persist", detail: "backend" },
   { effect: "send", detail: "forward" },
   { effect: "send", detail: "answer" },
@@ -179,7 +189,7 @@ export const STORE_POINTS: readonly Point[] = [
   { effect: "note", detail: "store/lease/expired" },
 ];
 
-function faultSetting({ system, chaosMs }: Swarm, { members, clients }: WorkloadScope): FaultSetting {
+function faultSetting({ system, chaosMs }: Swarm, { members, clients }: WorkloadScope): FaultContext {
   const leader = fc.constant("leader");
   const member = fc.constantFrom(...members);
   return {

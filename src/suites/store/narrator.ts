@@ -2,18 +2,18 @@ import type { ClientRequest, ClientResponse, StoreWorldTypes } from "../../../mo
 import type { Input } from "../../../models/kernel/index.ts";
 import type { RaftTypes } from "../../../models/raft/types.ts";
 import type { StoreDurable, StoreMessage, StoreRequest, StoreResponse } from "../../../models/store/types.ts";
-import { type Phrase, recordText, tellOfEnd } from "../../cluster/etcd/raft-narration.ts";
+import { type MessageText, narrateMemberExit, recordText } from "../../cluster/etcd/raft-narration.ts";
 import {
   isRaftMessage,
-  quieter,
+  keysAndLeasesOf,
   requestText,
   responseText,
-  StoreTeller,
-  subjectsOf,
+  StoreCallNarrator,
   watchText,
+  weightedForStore,
 } from "../../cluster/etcd/store-narration.ts";
-import { type Narrator, type Told, WEIGHT } from "../../narration/narrator.ts";
-import { quoted, span } from "../../narration/text.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../../narration/narrator.ts";
+import { formatMicros, quoteValue } from "../../narration/text.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
 
 /** The names of those who put requests to processes. */
@@ -21,10 +21,10 @@ const OPERATOR = "user";
 
 /** Tells a run of a store and its clients in the words of etcd's log and `etcdctl`. */
 export class StoreNarrator implements Narrator<StoreWorldTypes> {
-  readonly #store = new StoreTeller();
+  readonly #store = new StoreCallNarrator();
   #sent: StoreMessage | null = null;
 
-  tell({ what, process, atUs }: TraceEntry<StoreWorldTypes>): readonly Told[] {
+  tell({ what, process, atUs }: TraceEntry<StoreWorldTypes>): readonly NarratedLine[] {
     if (process === null) return [];
     const { id, state } = process;
     switch (what.kind) {
@@ -43,7 +43,9 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
         return this.#done(id, what.effect, process.durable, atUs);
       case "words": {
         const durable = process.durable as StoreDurable;
-        return state.kind === "member" ? [...tellOfEnd(id, state.raft, durable.raft), ...leftIn(id, durable)] : [];
+        return state.kind === "member"
+          ? [...narrateMemberExit(id, state.raft, durable.raft), ...leftIn(id, durable)]
+          : [];
       }
       default:
         return [];
@@ -51,7 +53,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
   }
 
   /** Tells of an input. */
-  #taken(id: string, input: Input<StoreWorldTypes>, atUs: number): Told[] {
+  #taken(id: string, input: Input<StoreWorldTypes>, atUs: number): NarratedLine[] {
     if (input.kind === "request") {
       const asked = `${input.id}: ${workText(input.body)}`;
       return [
@@ -72,7 +74,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
     effect: Extract<TraceEntry<StoreWorldTypes>["what"], { kind: "effect" }>["effect"],
     durable: StoreWorldTypes["durable"],
     atUs: number,
-  ): Told[] {
+  ): NarratedLine[] {
     switch (effect.kind) {
       case "send": {
         const { message, to } = effect;
@@ -88,7 +90,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
       case "persist": {
         const { record, sync } = effect;
         if (record.kind !== "backend")
-          return [quieter({ who: id, ...recordText({ record, sync }, (durable as StoreDurable).raft) })];
+          return [weightedForStore({ who: id, ...recordText({ record, sync }, (durable as StoreDurable).raft) })];
         return [{ who: id, ...backendText("writes its backend", record), alike: `${id} writes its backend` }];
       }
       default:
@@ -98,7 +100,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
 }
 
 /** What a member's backend has: an index of the log, and the content that it stands for. */
-function backendText(verb: string, { consistentIndex, content }: NonNullable<StoreDurable["backend"]>): Phrase {
+function backendText(verb: string, { consistentIndex, content }: NonNullable<StoreDurable["backend"]>): MessageText {
   const { revision, consistentIndex: contentIndex } = content;
   const about = [`revision ${revision}`, `index ${consistentIndex}`];
   if (contentIndex === consistentIndex)
@@ -108,7 +110,7 @@ function backendText(verb: string, { consistentIndex, content }: NonNullable<Sto
 }
 
 /** A line about the backend that a member will start with. */
-function leftIn(id: string, { backend }: StoreDurable): Told[] {
+function leftIn(id: string, { backend }: StoreDurable): NarratedLine[] {
   return backend === null ? [] : [{ who: id, ...backendText("has on its disk a backend", backend) }];
 }
 
@@ -127,17 +129,17 @@ function workText(request: StoreRequest | ClientRequest): string {
     case "transfer":
       return `move ${request.amount} from ${request.from} to ${request.to}`;
     case "setAdd":
-      return `add ${quoted(request.element)} to the set ${request.set}`;
+      return `add ${quoteValue(request.element)} to the set ${request.set}`;
     case "setRead":
       return `read the set ${request.set}`;
     case "enqueue":
-      return `put ${quoted(request.value)} into the queue ${request.queue}`;
+      return `put ${quoteValue(request.value)} into the queue ${request.queue}`;
     case "dequeue":
       return `take from the queue ${request.queue}`;
     case "lock":
-      return `lock ${request.name} for ${span(request.holdUs)}, on a lease of ${span(request.ttlUs)}`;
+      return `lock ${request.name} for ${formatMicros(request.holdUs)}, on a lease of ${formatMicros(request.ttlUs)}`;
     case "leaseHold":
-      return `hold a lease of ${span(request.ttlUs)} for ${span(request.keepUs)}, with the keys ${request.keys.join(", ")}`;
+      return `hold a lease of ${formatMicros(request.ttlUs)} for ${formatMicros(request.keepUs)}, with the keys ${request.keys.join(", ")}`;
     case "watch":
       return watchText(request.create);
     case "compactTo":
@@ -150,7 +152,7 @@ function workText(request: StoreRequest | ClientRequest): string {
 function worksOn(request: StoreRequest | ClientRequest): string[] {
   switch (request.kind) {
     case "call":
-      return subjectsOf(request.request);
+      return keysAndLeasesOf(request.request);
     case "increment":
       return [request.key];
     case "transfer":
@@ -170,7 +172,7 @@ function worksOn(request: StoreRequest | ClientRequest): string[] {
     case "compactTo":
       return [];
     default:
-      return subjectsOf(request);
+      return keysAndLeasesOf(request);
   }
 }
 
@@ -179,6 +181,6 @@ function outcomeText(response: StoreResponse | ClientResponse): string {
   const { outcome, code, result, answer } = response;
   if (answer !== null && outcome === "ok") return responseText(answer);
   const why = code === null ? "" : ` (${code})`;
-  const yielded = result === null ? "" : `, ${quoted(result)}`;
+  const yielded = result === null ? "" : `, ${quoteValue(result)}`;
   return `${{ ok: "done", failed: "FAILED", unknown: "it is not known whether it happened" }[outcome]}${why}${yielded}`;
 }

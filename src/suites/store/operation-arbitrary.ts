@@ -1,6 +1,6 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { weighted } from "../shared/arbitrary.ts";
-import { ACCOUNTS, VALUE, type WorkloadScope } from "./operation-maker.ts";
+import { ACCOUNTS, PLACEHOLDER_VALUE, type WorkloadScope } from "./operation-maker.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
 
 /** The kinds of operation that a run may have beside puts. */
@@ -29,7 +29,7 @@ const LOCKS = ["lock/a", "lock/a", "lock/b"] as const;
 const LEASES = [1, 2, 3] as const;
 
 /** A random operation at a random time of the chaos. */
-export function operation(
+export function storeOperation(
   kinds: readonly OperationKind[],
   scope: WorkloadScope,
   chaosMs: number,
@@ -94,16 +94,16 @@ function operationsOf(
       }),
     ),
     set: fc.oneof(
-      by(asked, fc.record({ kind: is("setAdd"), set: is("set"), element: is(VALUE), count })),
+      by(asked, fc.record({ kind: is("setAdd"), set: is("set"), element: is(PLACEHOLDER_VALUE), count })),
       by(asked, fc.record({ kind: is("setRead"), set: is("set") })),
     ),
     queue: fc.oneof(
-      by(asked, fc.record({ kind: is("enqueue"), queue: is("queue"), value: is(VALUE), count })),
+      by(asked, fc.record({ kind: is("enqueue"), queue: is("queue"), value: is(PLACEHOLDER_VALUE), count })),
       by(asked, fc.record({ kind: is("dequeue"), queue: is("queue"), count })),
     ),
     lock: fc.oneof(
       by(asked, fc.record({ kind: is("lock"), ...holding })),
-      by(asked, fc.record({ kind: is("campaign"), value: is(VALUE), ...holding })),
+      by(asked, fc.record({ kind: is("campaign"), value: is(PLACEHOLDER_VALUE), ...holding })),
     ),
     leaseHold: by(
       asked,
@@ -164,7 +164,7 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
   const put = fc.record({
     kind: fc.constant("put" as const),
     key,
-    value: fc.constant(VALUE),
+    value: fc.constant(PLACEHOLDER_VALUE),
     lease,
     prevKv: fc.boolean(),
   });

@@ -1,6 +1,6 @@
-import { mix } from "../../cluster/etcd/raft-members.ts";
+import { hashPair } from "../../cluster/etcd/raft-members.ts";
 import type { FaultPointSpec } from "../../simulator/faults.ts";
-import type { Asking } from "../shared/episodes.ts";
+import type { OperationFactory } from "../shared/episodes.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
 
 /** The processes and keys that the workload of a run uses. */
@@ -13,8 +13,8 @@ export interface WorkloadScope {
   readonly keys: readonly string[];
 }
 
-/** The value of every write until {@link withValues} gives it its own. */
-export const VALUE = "v";
+/** The value of every write until {@link withUniqueValues} gives it its own. */
+export const PLACEHOLDER_VALUE = "v";
 
 /** The accounts between which transfers move money. */
 export const ACCOUNTS = ["account/1", "account/2", "account/3"] as const;
@@ -48,23 +48,33 @@ export class OperationMaker {
   }
 
   key(number: number): string {
-    return pick(this.#scope.keys, mix(number, 1));
+    return pick(this.#scope.keys, hashPair(number, 1));
   }
 
   place(number: number): ClientSession {
     if (this.#session !== null) return this.#session;
     const { clients, sessions } = this.#scope;
-    return { client: pick(clients, mix(number, 2)), session: (mix(number, 3) >>> 1) % sessions };
+    return { client: pick(clients, hashPair(number, 2)), session: (hashPair(number, 3) >>> 1) % sessions };
   }
 
   put(atMs: number, to?: string, count = 1, lease = 0): StoreOperation {
     const place = this.place(atMs);
-    return { kind: "put", atMs, ...place, ...at(to), key: this.key(atMs), value: VALUE, lease, prevKv: false, count };
+    return {
+      kind: "put",
+      atMs,
+      ...place,
+      ...at(to),
+      key: this.key(atMs),
+      value: PLACEHOLDER_VALUE,
+      lease,
+      prevKv: false,
+      count,
+    };
   }
 
   /** Reads one key, or every key with `all`. */
   get(atMs: number, options: { to?: string; revision?: RevisionSpec; serializable?: boolean; all?: boolean } = {}) {
-    const { to, revision = 0, serializable = false, all = mix(atMs, 4) % 3 === 0 } = options;
+    const { to, revision = 0, serializable = false, all = hashPair(atMs, 4) % 3 === 0 } = options;
     const place = this.place(atMs + 1);
     return {
       kind: "get" as const,
@@ -78,7 +88,7 @@ export class OperationMaker {
   /** Puts of several keys, half of the time followed by a delete of the last one. */
   burst(atMs: number, count: number, to?: string): StoreOperation[] {
     const puts = Array.from({ length: count }, (_, i) => this.put(atMs + i, to));
-    return mix(atMs, 10) % 2 === 0 ? puts : [...puts, this.remove(atMs + count - 1)];
+    return hashPair(atMs, 10) % 2 === 0 ? puts : [...puts, this.remove(atMs + count - 1)];
   }
 
   /** Deletes the key that a put at the same time would write. */
@@ -101,8 +111,8 @@ export class OperationMaker {
   /** A transaction that writes one key, and reads another at a revision. */
   writeAndRead(atMs: number, revision: RevisionSpec): StoreOperation {
     const read: TxnOpSpec = { kind: "get", ...get(this.key(atMs + 1), revision, false) };
-    const write: TxnOpSpec = { kind: "put", key: this.key(atMs), value: VALUE, lease: 0, prevKv: false };
-    const success = mix(atMs, 5) % 2 === 0 ? [write, read] : [read, write];
+    const write: TxnOpSpec = { kind: "put", key: this.key(atMs), value: PLACEHOLDER_VALUE, lease: 0, prevKv: false };
+    const success = hashPair(atMs, 5) % 2 === 0 ? [write, read] : [read, write];
     return { kind: "txn", atMs, ...this.place(atMs), compare: [], success, failure: [] };
   }
 
@@ -116,10 +126,10 @@ export class OperationMaker {
       prefix: true,
       rangeEnd: "",
       startRevision,
-      prevKv: mix(atMs, 6) % 2 === 0,
+      prevKv: hashPair(atMs, 6) % 2 === 0,
       filters: [],
-      progressNotify: mix(atMs, 7) % 3 !== 0,
-      fragment: mix(atMs, 8) % 3 === 0,
+      progressNotify: hashPair(atMs, 7) % 3 !== 0,
+      fragment: hashPair(atMs, 8) % 3 === 0,
       forMs: 0,
     };
   }
@@ -131,10 +141,11 @@ export class OperationMaker {
   /**
    * How the episodes that all suites on Raft share make their operations. `transfers`: operators may move leadership.
    */
-  asking(transfers: boolean): Asking<StoreOperation> {
+  asking(transfers: boolean): OperationFactory<StoreOperation> {
     return {
       // Half of the writes for the leader go to whichever member the client asks next, and reach the leader through it.
-      write: (atMs, to, count) => this.put(atMs, to === "leader" && mix(atMs, 9) % 2 === 0 ? undefined : to, count),
+      write: (atMs, to, count) =>
+        this.put(atMs, to === "leader" && hashPair(atMs, 9) % 2 === 0 ? undefined : to, count),
       read: (atMs, to, on?: FaultPointSpec) => ({ ...this.get(atMs, { to }), ...(on === undefined ? {} : { on }) }),
       transfer: transfers ? (atMs, target) => ({ kind: "moveLeader", atMs, to: "leader", target }) : null,
       demote: null,
@@ -146,7 +157,7 @@ export class OperationMaker {
  * Fills the accounts, if the workload has transfers. It is one transaction, so the sum of the accounts is either 0 or
  * complete at any time.
  */
-export function balances(workload: readonly StoreOperation[], atMs: number): StoreOperation[] {
+export function initialBalances(workload: readonly StoreOperation[], atMs: number): StoreOperation[] {
   if (!workload.some(({ kind }) => kind === "transfer")) return [];
   const compare = ACCOUNTS.map((key) => ({ key, target: "version", result: "equal", operand: 0 }) as const);
   const success = ACCOUNTS.map((key) => {
@@ -156,14 +167,14 @@ export function balances(workload: readonly StoreOperation[], atMs: number): Sto
 }
 
 /** Gives each write of a workload a unique value. */
-export function withValues(workload: readonly StoreOperation[]): StoreOperation[] {
+export function withUniqueValues(workload: readonly StoreOperation[]): StoreOperation[] {
   return workload.map((operation, index) => {
     switch (operation.kind) {
       case "put":
-        return operation.value === VALUE ? { ...operation, value: `v${index}` } : operation;
+        return operation.value === PLACEHOLDER_VALUE ? { ...operation, value: `v${index}` } : operation;
       case "txn": {
         const named = (branch: string) => (op: TxnOpSpec, i: number) =>
-          op.kind === "put" && op.value === VALUE ? { ...op, value: `v${index}.${branch}${i}` } : op;
+          op.kind === "put" && op.value === PLACEHOLDER_VALUE ? { ...op, value: `v${index}.${branch}${i}` } : op;
         return {
           ...operation,
           success: operation.success.map(named("s")),

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../harness/schema.ts";
+import { validate } from "../../harness/schema.ts";
 import { type ClientOperation, clientRequest, rangeOf, revisionOf } from "./requests.ts";
 import { StoreScenarioSchema } from "./scenario.ts";
 
 /** The client's request for an operation that is written as in a scenario file. */
 function asked(operation: Readonly<Record<string, unknown>>, number = 0, seen = 9, endpoint: string | null = null) {
   const scenario = { suite: "store", system: { members: 1 }, workload: [operation], phases: { chaosMs: 1 } };
-  const checked = check(StoreScenarioSchema, scenario);
+  const checked = validate(StoreScenarioSchema, scenario);
   if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
   return clientRequest(checked.value.workload[0] as ClientOperation, { number, seen, endpoint });
 }

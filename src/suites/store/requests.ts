@@ -1,13 +1,13 @@
 import type { ClientRequest, StoreWorldTypes } from "../../../models/client/types.ts";
 import { unreachable } from "../../../models/kernel/index.ts";
 import type { KeyRange, Revision, StoreRequest, TxnOp } from "../../../models/store/types.ts";
-import { us } from "../../cluster/etcd/raft-config.ts";
+import { msToUs } from "../../cluster/etcd/raft-config.ts";
 import { requestId } from "../../harness/run.ts";
 import type { World } from "../../simulator/world.ts";
 import { isClientId, type RevisionSpec, type StoreOperation, type TxnOpSpec } from "./scenario.ts";
 
 /** All keys (etcd: `WithFromKey` on the first possible key). */
-export const EVERYTHING: KeyRange = { key: "\0", rangeEnd: "\0" };
+export const ALL_KEYS: KeyRange = { key: "\0", rangeEnd: "\0" };
 
 /** An operation that goes to a client, not to a member. */
 export type ClientOperation = Exclude<StoreOperation, { kind: "defragment" | "moveLeader" }>;
@@ -16,7 +16,7 @@ export type ClientOperation = Exclude<StoreOperation, { kind: "defragment" | "mo
  * Carries out an operation of the workload. It does nothing if the operation names a process that is missing or of the
  * wrong kind.
  */
-export function perform(
+export function performOperation(
   world: World<StoreWorldTypes>,
   operation: StoreOperation,
   index: number,
@@ -116,23 +116,23 @@ export function clientRequest(operation: ClientOperation, asking: Asking): Clien
         kind: "lock",
         session,
         name: operation.name,
-        ttlUs: us(operation.ttlMs),
-        holdUs: us(operation.holdMs),
+        ttlUs: msToUs(operation.ttlMs),
+        holdUs: msToUs(operation.holdMs),
         proclaim: operation.kind === "campaign" ? operation.value : null,
       };
     case "leaseHold":
       return {
         kind: "leaseHold",
         session,
-        ttlUs: us(operation.ttlMs),
+        ttlUs: msToUs(operation.ttlMs),
         keys: operation.keys,
-        keepUs: us(operation.keepMs),
+        keepUs: msToUs(operation.keepMs),
       };
     case "watch": {
       const { prevKv, filters, progressNotify, fragment } = operation;
       const startRevision = revisionOf(operation.startRevision, seen);
       const create = { ...rangeOf(operation), startRevision, prevKv, filters, progressNotify, fragment };
-      return { kind: "watch", session, create, forUs: us(operation.forMs) };
+      return { kind: "watch", session, create, forUs: msToUs(operation.forMs) };
     }
     case "compactTo":
       return { kind: "compactTo", session, keep: operation.keep };
@@ -160,7 +160,7 @@ function storeRequest(operation: Call, { number, seen }: Asking): StoreRequest {
         failure: operation.failure.map((op) => txnOp(op, seen, 0)),
       };
     case "grant":
-      return { kind: "leaseGrant", id: operation.lease, ttlUs: us(operation.ttlMs) };
+      return { kind: "leaseGrant", id: operation.lease, ttlUs: msToUs(operation.ttlMs) };
     case "revoke":
       return { kind: "leaseRevoke", id: operation.lease };
     case "keepAlive":
@@ -211,5 +211,5 @@ export function rangeOf({ key, prefix, rangeEnd }: { key: string; prefix: boolea
     const unit = key.charCodeAt(i);
     if (unit < 0xffff) return { key, rangeEnd: key.slice(0, i) + String.fromCharCode(unit + 1) };
   }
-  return key === "" ? EVERYTHING : { key, rangeEnd: "\0" };
+  return key === "" ? ALL_KEYS : { key, rangeEnd: "\0" };
 }

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { generate } from "../../harness/fast-check.ts";
-import { check } from "../../harness/schema.ts";
+import { sampleArbitrary } from "../../harness/fast-check.ts";
+import { validate } from "../../harness/schema.ts";
 import { storeScenario } from "./arbitrary.ts";
 import { type StoreScenario, StoreScenarioSchema } from "./scenario.ts";
 import { simplerOperations, simplerScenarios, simplerSystems, simplerWorkloads } from "./simplify.ts";
 import { storeSuite } from "./suite.ts";
-import { contradiction } from "./validation.ts";
+import { findScenarioError } from "./validation.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>>): StoreScenario {
-  const checked = check(StoreScenarioSchema, { suite: "store", phases: { chaosMs: 100 }, ...parts });
+  const checked = validate(StoreScenarioSchema, { suite: "store", phases: { chaosMs: 100 }, ...parts });
   if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
   return checked.value;
 }
@@ -143,10 +143,10 @@ describe("simpler operations", () => {
 test("a simpler scenario fits the schema, names no missing process, and is no larger", () => {
   const arbitrary = storeScenario(storeSuite.profiles.quick!);
   for (let index = 0; index < 8; index++) {
-    const before = generate(arbitrary, 2, index);
+    const before = sampleArbitrary(arbitrary, 2, index);
     for (const after of simplerScenarios(before)) {
-      expect(check(StoreScenarioSchema, after)).toEqual({ kind: "fits", value: after });
-      const flaw = contradiction(after);
+      expect(validate(StoreScenarioSchema, after)).toEqual({ kind: "fits", value: after });
+      const flaw = findScenarioError(after);
       // A default may contradict other settings or a session that is in use, and "self" needs an operation that waits
       // for a point. The shrinker checks each candidate, and drops these.
       if (flaw !== null)

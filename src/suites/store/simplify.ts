@@ -1,6 +1,13 @@
 import type * as Schema from "effect/Schema";
-import { check } from "../../harness/schema.ts";
-import { fewerVoters, PACE, type Rename, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
+import { validate } from "../../harness/schema.ts";
+import {
+  ELECTION_TIMINGS,
+  fewerVoters,
+  type Rename,
+  renameBy,
+  simplerConfigs,
+  withRenamed,
+} from "../shared/simplify.ts";
 import {
   clientIdsOf,
   isClientId,
@@ -30,7 +37,7 @@ export function* simplerSystems(scenario: StoreScenario): Iterable<StoreScenario
       yield withSystem(scenario, { ...system, clients: system.clients - 1 }, without(clientIdsOf(system), left - 1));
   }
   const defaults = defaultSystem();
-  for (const config of simplerConfigs(system.config, defaults.config, PACE))
+  for (const config of simplerConfigs(system.config, defaults.config, ELECTION_TIMINGS))
     yield { ...scenario, system: { ...system, config } };
   for (const client of simplerConfigs(system.client, defaults.client))
     yield { ...scenario, system: { ...system, client } };
@@ -102,7 +109,7 @@ function* withDefaults<T extends object>(schema: Schema.ConstraintDecoder<T>, va
   for (const key of Object.keys(value) as (keyof T & string)[]) {
     if (key === "kind" || key === "atMs") continue;
     const { [key]: _, ...rest } = value;
-    const checked = check(schema, rest);
+    const checked = validate(schema, rest);
     if (checked.kind === "flawed") continue;
     if (!(key in checked.value)) yield rest as T;
     else if (JSON.stringify(checked.value[key]) !== JSON.stringify(value[key]))
@@ -128,7 +135,7 @@ function without(ids: readonly string[], gone: number): Rename {
 }
 
 function defaultSystem(): StoreSystemSpec {
-  const checked = check(StoreScenarioSchema, { suite: "store", system: { members: 1 }, phases: { chaosMs: 0 } });
+  const checked = validate(StoreScenarioSchema, { suite: "store", system: { members: 1 }, phases: { chaosMs: 0 } });
   if (checked.kind === "flawed") throw new Error("the defaults of a store scenario do not fit its schema");
   return checked.value.system;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { StoreWorldTypes } from "../../../models/client/types.ts";
-import { type CampaignPlan, runBatch, runsOf, scenarioOf } from "../../harness/campaign.ts";
+import { type CampaignPlan, runBatch, runNumbersOf, scenarioOf } from "../../harness/campaign.ts";
 import { runScenario } from "../../harness/run.ts";
-import { check, renderPath } from "../../harness/schema.ts";
+import { renderPath, validate } from "../../harness/schema.ts";
 import { TraceRecorder } from "../../simulator/trace.ts";
 import { RAFT_POINTS } from "../shared/fault-arbitrary.ts";
 import { STORE_POINTS } from "./arbitrary.ts";
@@ -11,7 +11,7 @@ import { storeSuite } from "./suite.ts";
 import { storeSystem } from "./system.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>> = {}): StoreScenario {
-  const checked = check(StoreScenarioSchema, {
+  const checked = validate(StoreScenarioSchema, {
     suite: "store",
     system: { members: 3 },
     phases: { chaosMs: 6000 },
@@ -81,7 +81,7 @@ describe("the store suite", () => {
   test("a generated run is the same each time", () => {
     const profile = { ...storeSuite.profiles.quick!, chaosMsMax: 8000 };
     const plan: CampaignPlan = { suite: "store", profile, seed: 1, runs: 12, shard: { index: 0, of: 1 } };
-    const [one, two] = [runBatch(storeSuite, plan, runsOf(plan)), runBatch(storeSuite, plan, runsOf(plan))];
+    const [one, two] = [runBatch(storeSuite, plan, runNumbersOf(plan)), runBatch(storeSuite, plan, runNumbersOf(plan))];
     expect(two).toEqual(one);
     expect([one.violations, one.unknown, one.faults]).toEqual([[], [], []]);
     expect(Object.values(one.sums.struck).reduce((a, b) => a + b, 0)).toBeGreaterThan(10);

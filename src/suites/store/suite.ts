@@ -3,16 +3,16 @@ import type { StoreWorldTypes } from "../../../models/client/types.ts";
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import { STORE_NOTES } from "../../../models/store/index.ts";
 import { storeProperties } from "../../../properties/store/index.ts";
-import { quorumExcuse } from "../../cluster/etcd/raft-members.ts";
+import { quorumExemption } from "../../cluster/etcd/raft-members.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
 import { storeScenario } from "./arbitrary.ts";
 import { StoreNarrator } from "./narrator.ts";
-import { EVERYTHING, perform } from "./requests.ts";
+import { ALL_KEYS, performOperation } from "./requests.ts";
 import { isClientId, type StoreScenario, StoreScenarioSchema } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
 import { membersOf, storeSystem } from "./system.ts";
-import { contradiction } from "./validation.ts";
+import { findScenarioError } from "./validation.ts";
 
 /** How many polls apart the clients make probes after the heal. */
 const PROBE_POLLS = 10;
@@ -41,13 +41,13 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   // No operation changes the membership.
   rules: [...RAFT_NOTES.filter((name) => !name.startsWith("configuration/")), ...STORE_NOTES, ...CLIENT_NOTES],
   arbitrary: storeScenario,
-  contradiction,
+  contradiction: findScenarioError,
   system: storeSystem,
-  perform,
+  perform: performOperation,
   probe(world, poll) {
     if (poll % PROBE_POLLS === 0) probe(world, `probe${poll}`);
   },
-  excuse: (world) => quorumExcuse(membersOf(world.processes)) ?? lostEndpoint(world),
+  excuse: (world) => quorumExemption(membersOf(world.processes)) ?? lostEndpoint(world),
   narrator: () => new StoreNarrator(),
   simplify: simplerScenarios,
   simplifyOperation: simplerOperations,
@@ -82,7 +82,7 @@ function probe(world: World<StoreWorldTypes>, id: string): void {
       session: 0,
       request: {
         kind: "range",
-        ...EVERYTHING,
+        ...ALL_KEYS,
         limit: 0,
         revision: 0,
         serializable: false,

@@ -6,9 +6,15 @@ import { storeMember } from "../../../models/store/index.ts";
 import type { MemberConfig, MemberState } from "../../../models/store/types.ts";
 import { COMMANDS } from "../../../properties/store/commands.ts";
 import { CONNECTION_RESET, storeRefusal } from "../../cluster/etcd/connections.ts";
-import { passesDisk } from "../../cluster/etcd/disk-bypass.ts";
-import { raftConfigOf, us } from "../../cluster/etcd/raft-config.ts";
-import { quorumLost, RAFT_FIELDS, type RaftMember, raftChanged, resolveRole } from "../../cluster/etcd/raft-members.ts";
+import { bypassesDisk } from "../../cluster/etcd/disk-bypass.ts";
+import { msToUs, raftConfigOf } from "../../cluster/etcd/raft-config.ts";
+import {
+  changedRaftFields,
+  quorumLost,
+  RAFT_FIELDS,
+  type RaftMember,
+  resolveRole,
+} from "../../cluster/etcd/raft-members.ts";
 import { digestMessage, digestState } from "../../cluster/etcd/store-digest.ts";
 import { fieldBits, type ProcessView, type System } from "../../simulator/system.ts";
 import { clientIdsOf, isClientId, memberIdsOf, type StoreScenario } from "./scenario.ts";
@@ -50,7 +56,7 @@ export function storeSystem(scenario: StoreScenario): System<StoreWorldTypes> {
     connected: (from, to) => isClientId(from) || isClientId(to),
     refusal: storeRefusal,
     reset: (ended, told) => (isClientId(told) && !isClientId(ended) ? CONNECTION_RESET : null),
-    passesDisk,
+    passesDisk: bypassesDisk,
     messageKind: (message) => message.kind,
     digestMessage,
     digestState,
@@ -68,20 +74,20 @@ function memberConfig({ system }: StoreScenario, id: string, initial: Configurat
     kind: "member",
     raft: raftConfigOf(config, id, initial),
     forwardProposals: config.forwardProposals,
-    requestTimeoutUs: us(config.requestTimeoutMs),
-    readRetryIntervalUs: us(config.readRetryIntervalMs),
-    backendBatchIntervalUs: us(config.backendBatchIntervalMs),
+    requestTimeoutUs: msToUs(config.requestTimeoutMs),
+    readRetryIntervalUs: msToUs(config.readRetryIntervalMs),
+    backendBatchIntervalUs: msToUs(config.backendBatchIntervalMs),
     backendBatchLimit: config.backendBatchLimit,
-    scrubDelayUs: us(config.scrubDelayMs),
-    leaseCheckIntervalUs: us(config.leaseCheckIntervalMs),
-    leaseCheckpointIntervalUs: us(config.leaseCheckpointIntervalMs),
-    leaseTtlMinUs: us(config.leaseTtlMinMs),
-    watchSyncIntervalUs: us(config.watchSyncIntervalMs),
-    watchProgressIntervalUs: us(config.watchProgressIntervalMs),
+    scrubDelayUs: msToUs(config.scrubDelayMs),
+    leaseCheckIntervalUs: msToUs(config.leaseCheckIntervalMs),
+    leaseCheckpointIntervalUs: msToUs(config.leaseCheckpointIntervalMs),
+    leaseTtlMinUs: msToUs(config.leaseTtlMinMs),
+    watchSyncIntervalUs: msToUs(config.watchSyncIntervalMs),
+    watchProgressIntervalUs: msToUs(config.watchProgressIntervalMs),
     watchWindow: config.watchWindow,
     watchBatchRevisionsMax: config.watchBatchRevisionsMax,
     watchFragmentEvents: config.watchFragmentEvents,
-    watchStreamTimeoutUs: us(config.watchStreamTimeoutMs),
+    watchStreamTimeoutUs: msToUs(config.watchStreamTimeoutMs),
     txnOpsMax: config.txnOpsMax,
   };
 }
@@ -93,11 +99,11 @@ function clientConfig({ system }: StoreScenario, id: string, endpoints: readonly
     id,
     endpoints,
     sessions: spec.sessions,
-    requestTimeoutUs: us(spec.requestTimeoutMs),
-    backoffUs: us(spec.backoffMs),
-    backoffMaxUs: us(spec.backoffMaxMs),
+    requestTimeoutUs: msToUs(spec.requestTimeoutMs),
+    backoffUs: msToUs(spec.backoffMs),
+    backoffMaxUs: msToUs(spec.backoffMaxMs),
     attemptsMax: spec.attemptsMax,
-    watchSilenceUs: us(spec.watchSilenceMs),
+    watchSilenceUs: msToUs(spec.watchSilenceMs),
     clockDriftBound: config.clockDriftBound,
   };
 }
@@ -143,7 +149,7 @@ function changed(before: StoreWorldTypes["state"], after: StoreWorldTypes["state
 }
 
 function memberChanged(before: MemberState, after: MemberState): number {
-  const raft = raftChanged(before.raft, after.raft);
+  const raft = changedRaftFields(before.raft, after.raft);
   const old = before.server;
   const { server } = after;
   if (old === server) return raft;

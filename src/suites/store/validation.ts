@@ -1,5 +1,5 @@
-import { type Contradiction, Names } from "../../cluster/etcd/name-checks.ts";
-import { raftConfigContradiction } from "../../cluster/etcd/raft-config.ts";
+import { NameValidator, type ScenarioError } from "../../cluster/etcd/name-checks.ts";
+import { raftConfigError } from "../../cluster/etcd/raft-config.ts";
 import { ROLE_NAMES } from "../../cluster/etcd/raft-members.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
 import { CLIENT_ROLE_NAMES } from "./system.ts";
@@ -8,12 +8,12 @@ import { CLIENT_ROLE_NAMES } from "./system.ts";
  * Why a scenario that fits the schema is impossible: it names a missing process, or its durations contradict each
  * other.
  */
-export function contradiction({ system, workload, faults, phases }: StoreScenario): Contradiction | null {
+export function findScenarioError({ system, workload, faults, phases }: StoreScenario): ScenarioError | null {
   const processes = [...memberIdsOf(system), ...clientIdsOf(system)];
-  const members = new Names([...memberIdsOf(system), ...ROLE_NAMES]);
-  const clients = new Names([...clientIdsOf(system), ...CLIENT_ROLE_NAMES]);
-  const all = new Names([...processes, ...ROLE_NAMES, ...CLIENT_ROLE_NAMES]);
-  const inConfig = raftConfigContradiction(system.config) ?? clientConfigContradiction(system);
+  const members = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
+  const clients = new NameValidator([...clientIdsOf(system), ...CLIENT_ROLE_NAMES]);
+  const all = new NameValidator([...processes, ...ROLE_NAMES, ...CLIENT_ROLE_NAMES]);
+  const inConfig = raftConfigError(system.config) ?? clientConfigContradiction(system);
   if (inConfig !== null) return inConfig;
   for (const [index, operation] of workload.entries()) {
     const found = operationContradiction(operation, index, system, members, clients);
@@ -23,12 +23,12 @@ export function contradiction({ system, workload, faults, phases }: StoreScenari
   }
   return (
     all.unknownInFaults(faults) ??
-    new Names(processes).unknownInList(["phases", "stayDown"], phases.stayDown) ??
-    new Names(memberIdsOf(system)).unknownInList(["phases", "stayApart"], phases.stayApart)
+    new NameValidator(processes).unknownInList(["phases", "stayDown"], phases.stayDown) ??
+    new NameValidator(memberIdsOf(system)).unknownInList(["phases", "stayApart"], phases.stayApart)
   );
 }
 
-function clientConfigContradiction({ client }: StoreSystemSpec): Contradiction | null {
+function clientConfigContradiction({ client }: StoreSystemSpec): ScenarioError | null {
   if (client.backoffMaxMs < client.backoffMs)
     return { path: ["system", "client", "backoffMaxMs"], message: "Expected at least backoffMs" };
   return null;
@@ -38,9 +38,9 @@ function operationContradiction(
   operation: StoreOperation,
   index: number,
   { client: { sessions } }: StoreSystemSpec,
-  members: Names,
-  clients: Names,
-): Contradiction | null {
+  members: NameValidator,
+  clients: NameValidator,
+): ScenarioError | null {
   const path = ["workload", index];
   const waits = operation.on !== undefined;
   if ("to" in operation) {

@@ -1,13 +1,13 @@
 import { CollectionCalls } from "../../checkers/formats/collections.ts";
 import type { ModelName } from "../../checkers/formats/models.ts";
 import {
-  givenValue,
-  type ReadHistory,
+  type ParsedHistory,
+  parseGivenValue,
   type ReadOptions,
   readHistory,
   type SearchModelName,
 } from "../../checkers/formats/read.ts";
-import { type FlawedHistory, readCalls } from "../../checkers/formats/source.ts";
+import { type InvalidHistory, readCalls } from "../../checkers/formats/source.ts";
 import { TransactionCalls } from "../../checkers/formats/transactions.ts";
 import type { Call, LinearizabilityEvidence, LinearizabilityVerdict, SearchBounds } from "../../checkers/history.ts";
 import { checkLinearizability } from "../../checkers/linearizability.ts";
@@ -15,11 +15,11 @@ import { nameOfKey } from "../../checkers/models/cells.ts";
 import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../checkers/transactions/check.ts";
 import { ANOMALIES, type IsolationLevel, isAsStrong } from "../../checkers/transactions/levels.ts";
 import type { TransactionLog } from "../../checkers/transactions/log.ts";
-import { explain } from "../../checkers/transactions/words.ts";
+import { explainAnomaly } from "../../checkers/transactions/words.ts";
 import type { HistoryEvidence, HistoryResult } from "../../harness/histories.ts";
 
 /** The verdict on a history, and what led to it. */
-export type Judgement = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;
+export type HistoryVerdict = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;
 
 const TIED = "the verdict depends on the order of events that have the same time";
 const NO_SUCCESS = "no call succeeded, so the history shows nothing";
@@ -28,13 +28,13 @@ const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 
 const LAST_KEPT = 100;
 
 /** Reads a history, and checks it against a model. */
-export function judge(
+export function checkHistory(
   bytes: Uint8Array,
   model: ModelName,
   options: ReadOptions,
   bounds: SearchBounds,
   isolation: IsolationLevel,
-): Judgement | FlawedHistory {
+): HistoryVerdict | InvalidHistory {
   const judged =
     model === "txn"
       ? judgeTransactions(bytes, isolation, options, bounds)
@@ -47,7 +47,11 @@ export function judge(
 }
 
 /** Whether elements of a set or a queue are lost, come twice, or come from nowhere. */
-function judgeCollection(bytes: Uint8Array, model: "set" | "queue", options: ReadOptions): Judgement | FlawedHistory {
+function judgeCollection(
+  bytes: Uint8Array,
+  model: "set" | "queue",
+  options: ReadOptions,
+): HistoryVerdict | InvalidHistory {
   const history = readCalls(bytes, options, (notation) => new CollectionCalls(model, notation));
   if (history.kind === "flawed") return history;
   const { visitor } = history;
@@ -69,12 +73,12 @@ function judgeTransactions(
   demanded: IsolationLevel,
   options: ReadOptions,
   bounds: SearchBounds,
-): Judgement | FlawedHistory {
+): HistoryVerdict | InvalidHistory {
   const { initial, ties } = options;
   const history = readCalls(
     bytes,
     options,
-    (notation) => new TransactionCalls(notation, initial === null ? null : givenValue(initial, notation)),
+    (notation) => new TransactionCalls(notation, initial === null ? null : parseGivenValue(initial, notation)),
   );
   if (history.kind === "flawed") return history;
   const { log } = history.visitor;
@@ -118,7 +122,7 @@ function explained(log: TransactionLog, lines: readonly number[], verdict: Isola
       const where = end === undefined ? `line ${lines[invokedAt]}, no answer` : `lines ${lines[invokedAt]} to ${end}`;
       return `  T${i + 1}: ${where}, process ${process}`;
     }),
-    ...explain(log, anomaly)
+    ...explainAnomaly(log, anomaly)
       .split("\n")
       .map((line) => `  ${line}`),
   ]);
@@ -138,7 +142,7 @@ function judgeOrder(
   model: SearchModelName,
   options: ReadOptions,
   bounds: SearchBounds,
-): Judgement | FlawedHistory {
+): HistoryVerdict | InvalidHistory {
   const history = readHistory(bytes, model, options);
   if (history.kind === "flawed") return history;
   const verdict = decide(bytes, history, model, options, bounds);
@@ -155,7 +159,7 @@ function factsOf({
   failed,
   unanswered,
   warnings,
-}: Omit<ReadHistory, "model" | "calls" | "unchecked">) {
+}: Omit<ParsedHistory, "model" | "calls" | "unchecked">) {
   return {
     format,
     operations,
@@ -173,7 +177,7 @@ function factsOf({
 /** Checks a history. If some order of events with equal times explains it, and another does not, nothing is decided. */
 function decide(
   bytes: Uint8Array,
-  history: ReadHistory,
+  history: ParsedHistory,
   model: SearchModelName,
   options: ReadOptions,
   bounds: SearchBounds,
@@ -189,7 +193,7 @@ function decide(
 /** If a read found a value that nobody wrote, the register may have had it from the beginning. */
 function firstValueHint(
   { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
-  { model, calls }: ReadHistory,
+  { model, calls }: ParsedHistory,
 ): string | null {
   const about = calls.filter(({ op }) => model.partition?.(op) === partition);
   for (const { call } of stuck) {
@@ -217,7 +221,7 @@ function quoted(value: string): string {
 
 function evidenceOf(
   { partition, longest, stuck }: LinearizabilityEvidence<unknown>,
-  { lines, calls, model }: ReadHistory,
+  { lines, calls, model }: ParsedHistory,
 ): HistoryEvidence {
   const row = ({ process, op, invokedAt, returnedAt }: Call<unknown>) => ({
     process,

@@ -7,7 +7,7 @@ const PART_MAX = 0.75;
 const PART_FULL = 0.9;
 
 /** Watches how much memory objects take, from now on. */
-export class HeapWatch {
+export class HeapMonitor {
   readonly #before = getHeapStatistics().used_heap_size;
   readonly #bytesMax: number;
   #collect: (() => void) | null = null;

@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { type BuildFailure, build } from "esbuild";
 
 /** The parts of a package.json that tell how a project runs. */
-export interface Manifest {
+export interface PackageJson {
   readonly name?: string;
   readonly type?: string;
   readonly main?: string;
@@ -13,7 +13,7 @@ export interface Manifest {
 }
 
 /** A program of a project, with what its own files show. */
-export interface Service {
+export interface DetectedService {
   /** Its main file, relative to the project. */
   readonly file: string;
   /** Whether it waits for clients. */
@@ -51,23 +51,26 @@ const USUAL_NAMES = ["server", "index", "main", "app"];
  *
  * @param project its directory
  */
-export async function servicesIn(project: string, { scripts = {}, main }: Manifest): Promise<readonly Service[]> {
+export async function detectServices(
+  project: string,
+  { scripts = {}, main }: PackageJson,
+): Promise<readonly DetectedService[]> {
   const started = SCRIPTS.flatMap((name) =>
     (scripts[name] ?? "").split(/\s+/).filter((word) => /^[\w./@-]+$/.test(word)),
   );
   const sourcesOf = (paths: readonly string[]) => paths.flatMap((path) => sourceOf(project, path) ?? []);
   const named = sourcesOf([...started, main ?? "."]);
-  const found: Service[] = [];
+  const found: DetectedService[] = [];
   const seen = new Set<string>();
   for (const file of [...named, ...filesThatListen(project)]) {
-    const service = seen.has(file) ? null : await serviceOf(project, file).catch(() => null);
+    const service = seen.has(file) ? null : await inspectProgram(project, file).catch(() => null);
     if (service?.listens !== true) continue;
     // The others are parts of this one, unless they start by themselves.
     for (const part of service.parts) seen.add(part);
     found.push(service);
   }
   const [first] = sourcesOf(started);
-  return found.length > 0 || first === undefined ? found : [await serviceOf(project, first)];
+  return found.length > 0 || first === undefined ? found : [await inspectProgram(project, first)];
 }
 
 /**
@@ -75,10 +78,10 @@ export async function servicesIn(project: string, { scripts = {}, main }: Manife
  *
  * @throws Error that names file and line of what cannot be read
  */
-export async function serviceOf(
+export async function inspectProgram(
   project: string,
   file: string,
-): Promise<Service & { /** Its own files. */ readonly parts: readonly string[] }> {
+): Promise<DetectedService & { /** Its own files. */ readonly parts: readonly string[] }> {
   const { metafile } = await build({
     entryPoints: [resolve(project, file)],
     absWorkingDir: resolve(project),

@@ -5,7 +5,7 @@ const NOTICED_MS = 10_000;
  * Remembers to which nodes load balancers send the requests of clients outside. A node is useful while it is up and, under the
  * traffic policy Local, has a ready endpoint.
  */
-export class Balancers {
+export class LoadBalancers {
   /** When a load balancer will next leave out a node, if nothing else changes. */
   changesAtMs = Number.POSITIVE_INFINITY;
   /** By Service and node: since when the node has been useless; null: it is useful. */

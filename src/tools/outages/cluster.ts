@@ -3,15 +3,15 @@ import type { ControllerSettings } from "../../../models/controllers/types.ts";
 import type { KubeObject, Node, Service } from "../../../models/machinery/kinds/index.ts";
 import { podRequests, requestOf } from "../../../models/machinery/pods.ts";
 import { Cluster, type ClusterOptions } from "../../cluster/index.ts";
-import { placesNeeded, podSpecOf, podsWanted } from "../../cluster/manifests/index.ts";
+import { desiredPodCount, podSpecOf, topologyNeeded } from "../../cluster/manifests/index.ts";
 import { scenarioWith } from "../../cluster/scenario/scenario.ts";
-import { settingsFor } from "../../cluster/system/optional-controllers.ts";
+import { controllerSettingsFor } from "../../cluster/system/optional-controllers.ts";
 import { clusterSystem } from "../../cluster/system/system.ts";
 import { withNetwork } from "../../cluster/system/with-network.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import type { ProcessSpec } from "../../simulator/system.ts";
 import { World } from "../../simulator/world.ts";
-import { someProxies } from "./trial.ts";
+import { sampleProxies } from "./trial.ts";
 
 /** The version whose behaviour the models have. */
 const KUBERNETES_VERSION = "v1.36.3";
@@ -34,12 +34,12 @@ const NODES_MAX = 200;
 export const PODS_MAX = 5000;
 
 /** How many pods the objects ask for; of a DaemonSet, one. */
-export function podsAskedFor(objects: readonly KubeObject[]): number {
-  return objects.reduce((sum, object) => sum + (podSpecOf(object) === null ? 0 : podsWanted(object)), 0);
+export function totalDesiredPods(objects: readonly KubeObject[]): number {
+  return objects.reduce((sum, object) => sum + (podSpecOf(object) === null ? 0 : desiredPodCount(object)), 0);
 }
 
 /** A cluster for these objects, at Kubernetes' own durations, with the given nodes or as many as are needed. */
-export function clusterFor(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
+export function clusterSpecFor(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
   return {
     runtime: "containerd",
     kubernetesVersion: KUBERNETES_VERSION,
@@ -49,7 +49,11 @@ export function clusterFor(objects: readonly KubeObject[], nodes: readonly Node[
       ORDINARY,
     ],
     config: {
-      controllers: { "service-lb-controller": {}, "persistentvolume-attach-detach": {}, ...settingsFor(objects) },
+      controllers: {
+        "service-lb-controller": {},
+        "persistentvolume-attach-detach": {},
+        ...controllerSettingsFor(objects),
+      },
     },
     ...(nodes.length > 0 ? givenNodes(nodes) : largeEnough(objects)),
   };
@@ -58,17 +62,17 @@ export function clusterFor(objects: readonly KubeObject[], nodes: readonly Node[
 /** Kinds that only some clusters use. People may add them at any time. */
 const OPTIONAL = [{ kind: "ResourceQuota" }, { kind: "LimitRange" }, { kind: "HorizontalPodAutoscaler" }];
 
-/** {@link clusterFor}, for people who go on to add objects of any kind. */
-export function clusterToUse(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
-  const { config, ...system } = clusterFor(objects, nodes);
-  const controllers = settingsFor(OPTIONAL, config?.controllers as ControllerSettings);
+/** {@link clusterSpecFor}, for people who go on to add objects of any kind. */
+export function interactiveClusterSpec(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
+  const { config, ...system } = clusterSpecFor(objects, nodes);
+  const controllers = controllerSettingsFor(OPTIONAL, config?.controllers as ControllerSettings);
   // Several commands of kubectl may wait for something at the same time.
   return { ...system, config: { ...config, controllers, kubectl: { sessions: 20 } } };
 }
 
 /** Starts a cluster for these objects. */
 export function startClusterFor(objects: readonly KubeObject[], nodes: readonly Node[]): Cluster {
-  const scenario = scenarioWith({ system: clusterFor(objects, nodes) });
+  const scenario = scenarioWith({ system: clusterSpecFor(objects, nodes) });
   const { seed, network, disk, clock } = scenario;
   const networked = withNetwork(clusterSystem(scenario.system), { onNodes: [], outside: [] });
   const system = { ...networked, processes: neededOf(networked.processes, objects) };
@@ -87,7 +91,7 @@ function neededOf(
   objects: readonly KubeObject[],
 ): readonly ProcessSpec<ClusterTypes>[] {
   const isLocal = objects.some((object) => (object as Service).spec?.externalTrafficPolicy === "Local");
-  const proxies = someProxies(processes);
+  const proxies = sampleProxies(processes);
   return processes.filter(({ id, config: { kind } }) =>
     kind === "proxy" ? isLocal || proxies.has(id) : kind !== "trafficClient" && kind !== "dns",
   );
@@ -95,7 +99,7 @@ function neededOf(
 
 /** A plain cluster of three zones that has room for all pods, even if a zone is lost. */
 function largeEnough(objects: readonly KubeObject[]): ClusterOptions {
-  const needed = placesNeeded(objects);
+  const needed = topologyNeeded(objects);
   const zones = Math.max(ZONES, Math.min(10, needed.zones));
   // One node more than pods that must not share one, so that a lost node can be replaced.
   const count = Math.min(NODES_MAX, Math.max(zones * NODES_A_ZONE, needed.nodes + 1));
@@ -104,7 +108,7 @@ function largeEnough(objects: readonly KubeObject[]): ClusterOptions {
     const spec = podSpecOf(object);
     if (spec === null) continue;
     const requests = podRequests({ apiVersion: "v1", kind: "Pod", metadata: { name: "" }, spec });
-    const times = object.kind === "DaemonSet" ? count : podsWanted(object);
+    const times = object.kind === "DaemonSet" ? count : desiredPodCount(object);
     cpu += times * requestOf(requests, "cpu");
     memory += times * requestOf(requests, "memory");
     pods += times;

@@ -1,13 +1,13 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
-import { nameOf, shown } from "./names.ts";
-import type { Finding } from "./result.ts";
+import { displayName, objectNameOf } from "./names.ts";
+import type { CheckFinding } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
 export const SHORT_DEADLINE = "short-deadline";
 
 /** Finds Deployments that come up only after they have been reported as failed. */
-export class Deadlines {
+export class ProgressDeadlines {
   readonly #startMs: number;
   readonly #missed = new Map<string, { readonly after: number; readyAfter: number }>();
 
@@ -18,7 +18,7 @@ export class Deadlines {
   observe(trial: Trial): void {
     const seconds = Math.round((trial.nowMs - this.#startMs) / 1000);
     for (const deployment of trial.objects<Deployment>("deployments")) {
-      const name = shown(nameOf(deployment));
+      const name = displayName(objectNameOf(deployment));
       const { conditions, availableReplicas = 0 } = deployment.status ?? {};
       const missed = this.#missed.get(name);
       if (missed === undefined) {
@@ -29,10 +29,10 @@ export class Deadlines {
     }
   }
 
-  findings(trial: Trial): readonly Finding[] {
+  findings(trial: Trial): readonly CheckFinding[] {
     return trial.objects<Deployment>("deployments").flatMap((deployment) => {
-      const name = nameOf(deployment);
-      const { after = 0, readyAfter = 0 } = this.#missed.get(shown(name)) ?? {};
+      const name = objectNameOf(deployment);
+      const { after = 0, readyAfter = 0 } = this.#missed.get(displayName(name)) ?? {};
       const { progressDeadlineSeconds: deadline } = deployment.spec;
       const text = `is reported as failed after ${after} s, and is ready after ${readyAfter} s: kubectl rollout status gives up too early (spec.progressDeadlineSeconds: ${deadline})`;
       return readyAfter === 0 ? [] : [{ ...name, id: SHORT_DEADLINE, text }];

@@ -6,7 +6,7 @@ import type { WorkloadFigures } from "./result.ts";
 const TEMPLATE = "spec.template.spec";
 
 /** The field of a workload that decides what an incident did to it; empty if it did nothing. */
-export function decidedBy(
+export function decidingField(
   { name, strikes }: Incident,
   object: KubeObject,
   { wanted, readyMin, belowWantedSeconds, recoveredAfterSeconds }: Omit<WorkloadFigures, "decidedBy">,

@@ -4,14 +4,14 @@ import type { PersistentVolume, Pod } from "../../../models/machinery/kinds/inde
 import type { Trial } from "./trial.ts";
 
 /** A disk that a node has. */
-export interface Disk {
+export interface AttachedDisk {
   /** `namespace/name` of its claim. */
   readonly claim: string;
   readonly node: string;
 }
 
 /** All disks that are attached to a node. Directories of a host and shares of a network are none. */
-export function disksOf(trial: Trial): readonly Disk[] {
+export function attachedDisks(trial: Trial): readonly AttachedDisk[] {
   const attachments = trial
     .objects<VolumeAttachment>(ATTACHMENTS)
     .filter(({ spec, status }) => spec.attacher !== NO_ATTACHER && status?.attached === true);
@@ -24,7 +24,7 @@ export function disksOf(trial: Trial): readonly Disk[] {
 }
 
 /** The disk that a pod needs and another node still has; null if there is none. */
-export function diskElsewhere(pod: Pod, disks: readonly Disk[]): Disk | null {
+export function diskOnOtherNode(pod: Pod, disks: readonly AttachedDisk[]): AttachedDisk | null {
   const { nodeName = "" } = pod.spec;
   if (nodeName === "" || disks.length === 0) return null;
   const claims = indexValues("byClaim", pod);

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { describeFlaws } from "../../cluster/manifests/index.ts";
+import { formatDiagnostics } from "../../cluster/manifests/index.ts";
 import { renderFix } from "./fix/report.ts";
-import { renderCalm, renderIncidents } from "./render.ts";
-import { junit, markdown } from "./reports.ts";
+import { renderIncidents, renderSteadyState } from "./render.ts";
+import { checkAsJunit, checkAsMarkdown } from "./reports.ts";
 import type { CheckResult, IncidentResult } from "./result.ts";
 
 /** Every text that can come from a manifest has both forms of a terminal's escape. */
@@ -36,12 +36,12 @@ const result: CheckResult = {
 };
 
 test.each([
-  ["the calm cluster", () => renderCalm(result)],
+  ["the calm cluster", () => renderSteadyState(result)],
   ["the incidents", () => renderIncidents(result)],
   ["the fix", () => renderFix(fix, [incident], undefined)],
-  ["Markdown", () => markdown(result, problems)],
-  ["JUnit", () => junit(result, problems)],
-  ["a warning", () => describeFlaws([{ file: text, line: 1, column: 1, field: "", message: text }]).join("")],
+  ["Markdown", () => checkAsMarkdown(result, problems)],
+  ["JUnit", () => checkAsJunit(result, problems)],
+  ["a warning", () => formatDiagnostics([{ file: text, line: 1, column: 1, field: "", message: text }]).join("")],
 ])("no control character gets into the report: %s", (_, render) => {
   const report = render();
   expect(report).toContain("\\u001b");

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { decoded, shownPath } from "../../cluster/manifests/files.ts";
-import type { Flaw } from "../../harness/schema.ts";
+import { decodeFileText, displayPath } from "../../cluster/manifests/files.ts";
+import type { ValidationError } from "../../harness/schema.ts";
 import { SourceDocument } from "../../loader/document.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { didYouMean } from "../../narration/nearest.ts";
@@ -31,7 +31,7 @@ interface Known {
  * @param named a file that is to be read instead
  * @throws UsageError with file, line and field of each mistake
  */
-export function expectationsFor(
+export function loadExpectations(
   paths: readonly string[],
   files: readonly string[],
   named: string | undefined,
@@ -48,10 +48,10 @@ export function expectationsFor(
 }
 
 function expectationsIn(file: string, known: Known, isWhole: boolean): readonly Expectation[] {
-  const document = new SourceDocument(shownPath(file), textOf(file));
-  const flaws: Flaw[] = [];
+  const document = new SourceDocument(displayPath(file), textOf(file));
+  const flaws: ValidationError[] = [];
   const found: Expectation[] = [];
-  const reject = (path: Flaw["path"], message: string) => void flaws.push({ path, message });
+  const reject = (path: ValidationError["path"], message: string) => void flaws.push({ path, message });
   const figuresAt = (path: readonly string[], value: unknown, service: string, incident: string) => {
     for (const [key, given] of entriesOf(value)) {
       const figure = FIGURES[key];
@@ -85,7 +85,7 @@ function expectationsIn(file: string, known: Known, isWhole: boolean): readonly 
 /** YAML takes a `*` without quotes for an alias. */
 function textOf(file: string): string {
   try {
-    return decoded(readFileSync(file)).replace(/^(\s*)\*(\s*:)/gm, '$1"*"$2');
+    return decodeFileText(readFileSync(file)).replace(/^(\s*)\*(\s*:)/gm, '$1"*"$2');
   } catch {
     throw new UsageError(`${file}: cannot be read: expected a file with expectations`);
   }

@@ -1,10 +1,10 @@
 import type { Node } from "../../../models/machinery/kinds/index.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
-import { incidentsNamed } from "./incident-names.ts";
-import { type IncidentResult, loadCalmly, type Ordeal, ordealsOf } from "./index.ts";
+import { parseIncidentNames } from "./incident-names.ts";
+import { applyManifests, type Experiment, type IncidentResult, planExperiments } from "./index.ts";
 
 /** What a worker needs to take its share of incidents. */
-export interface OrdealsTask {
+export interface ExperimentsTask {
   readonly manifests: Manifests;
   readonly nodes: readonly Node[];
   /** Their names. */
@@ -15,14 +15,14 @@ export interface OrdealsTask {
 }
 
 /** A result, and the number of its ordeal. */
-export type Tried = readonly [number, IncidentResult];
+export type NumberedResult = readonly [number, IncidentResult];
 
 /** Tries what no other thread has taken, until nothing is left. */
-export function* takeTurns(
-  ordeals: readonly Ordeal[],
+export function* runUnclaimedExperiments(
+  ordeals: readonly Experiment[],
   taken: SharedArrayBuffer,
   tell: (incident: string, target: string) => void,
-): Generator<Tried> {
+): Generator<NumberedResult> {
   const counter = new Int32Array(taken);
   for (let i = Atomics.add(counter, 0, 1); i < ordeals.length; i = Atomics.add(counter, 0, 1)) {
     const { incident, target, tryOut } = ordeals[i]!;
@@ -32,7 +32,13 @@ export function* takeTurns(
 }
 
 /** Takes a worker's share. The same manifests give the same calm cluster in every thread, and so the same list. */
-export function takeShare({ manifests, nodes, incidents, isFilmed, taken }: OrdealsTask): readonly Tried[] {
-  const ordeals = ordealsOf(loadCalmly(manifests, nodes), manifests, incidentsNamed(incidents), isFilmed);
-  return [...takeTurns(ordeals, taken, () => {})];
+export function performExperimentsTask({
+  manifests,
+  nodes,
+  incidents,
+  isFilmed,
+  taken,
+}: ExperimentsTask): readonly NumberedResult[] {
+  const ordeals = planExperiments(applyManifests(manifests, nodes), manifests, parseIncidentNames(incidents), isFilmed);
+  return [...runUnclaimedExperiments(ordeals, taken, () => {})];
 }

@@ -2,17 +2,17 @@ import type { EndpointSlice, KubeObject, PodDisruptionBudget } from "../../../mo
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { decidedBy } from "./deciding-fields.ts";
-import { disksOf } from "./disks.ts";
-import type { Incident, Target } from "./incidents.ts";
+import { decidingField } from "./deciding-fields.ts";
+import { attachedDisks } from "./disks.ts";
+import type { Incident, IncidentTarget } from "./incidents.ts";
 import { isIngress } from "./ingress.ts";
 import { podsOf, SERVING_KINDS, servicesWithPods, whyNotRunning } from "./loaded.ts";
-import { Meter, type Watched } from "./meter.ts";
-import { nameOf, shown } from "./names.ts";
-import { type Front, Reach } from "./reach.ts";
-import type { Blocked, IncidentResult } from "./result.ts";
-import { Camera, type Sight, sightOfNode, sightOfPod, sightOfService } from "./status-history.ts";
-import type { Calm } from "./steady-state.ts";
+import { type MeasuredSubjects, OutageMeter } from "./meter.ts";
+import { displayName, objectNameOf } from "./names.ts";
+import { type EntryPoint, Reachability } from "./reach.ts";
+import type { BlockedOperation, IncidentResult } from "./result.ts";
+import { nodeStatusOf, podStatusOf, type Status, StatusRecorder, serviceStatusOf } from "./status-history.ts";
+import type { SteadyState } from "./steady-state.ts";
 import { Timeline } from "./timeline.ts";
 import type { Trial } from "./trial.ts";
 
@@ -30,17 +30,17 @@ const TOLERATION_SECONDS = 300;
 const CALM_SECONDS = 10;
 
 /** The services that answer and the workloads that run in the calm cluster. */
-export function watchedIn({ trial, loaded }: Calm, objects: readonly KubeObject[]): Watched {
-  const reach = new Reach(trial);
-  const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(shown));
+export function subjectsToMeasure({ trial, loaded }: SteadyState, objects: readonly KubeObject[]): MeasuredSubjects {
+  const reach = new Reachability(trial);
+  const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
   return {
     services: [...servicesWithPods(trial), ...objects.filter(isIngress)].filter(
       (front) => reach.answeredShare(front) > 0,
     ),
     workloads: objects
-      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(shown(nameOf(object))))
+      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayName(objectNameOf(object))))
       .map((object) => {
-        const name = nameOf(object);
+        const name = objectNameOf(object);
         // It has as many as it wants, whoever says how many that is.
         return { object, name, wanted: podsOf(trial, name).filter(isPodReady).length };
       })
@@ -48,7 +48,7 @@ export function watchedIn({ trial, loaded }: Calm, objects: readonly KubeObject[
   };
 }
 
-export interface OrdealOptions {
+export interface ExperimentOptions {
   /** The incident strikes after this time. */
   readonly phaseMs: number;
   /** Whether to keep what happened to each service, node and pod. */
@@ -56,23 +56,23 @@ export interface OrdealOptions {
 }
 
 /** Lets an incident strike a copy of the calm cluster, and measures until everything is as before or nothing changes. */
-export function tryOut(
+export function runExperiment(
   calm: Trial,
   incident: Incident,
-  target: Target,
-  watched: Watched,
-  { phaseMs, isFilmed }: OrdealOptions,
+  target: IncidentTarget,
+  watched: MeasuredSubjects,
+  { phaseMs, isFilmed }: ExperimentOptions,
 ): IncidentResult {
   const trial = calm.copy();
   trial.run(phaseMs);
   const start = trial.nowMs;
-  const meter = new Meter(watched, start);
-  const timeline = new Timeline(start, trial.pods, trial.nodes, disksOf(trial));
+  const meter = new OutageMeter(watched, start);
+  const timeline = new Timeline(start, trial.pods, trial.nodes, attachedDisks(trial));
   timeline.add(start, target.name, incident.name);
-  const camera = isFilmed ? new Camera() : null;
+  const camera = isFilmed ? new StatusRecorder() : null;
   const allAnswered = watched.services.map(() => 1);
   camera?.take(-CALM_SECONDS, sightsOf(trial, watched.services, allAnswered));
-  const blocked: Blocked[] = [];
+  const blocked: BlockedOperation[] = [];
   meter.sample(trial, trial.pods);
   const course = incident.course(trial, target, blocked);
   const quietMs = QUIET_MS + (target.nodes.length === 0 ? 0 : 1000 * longestToleration(watched));
@@ -86,7 +86,7 @@ export function tryOut(
     else {
       const { pods, nodes } = trial;
       meter.sample(trial, pods);
-      timeline.observe(nowMs, pods, nodes, disksOf(trial));
+      timeline.observe(nowMs, pods, nodes, attachedDisks(trial));
       camera?.take((nowMs - start) / 1000, sightsOf(trial, watched.services, meter.shares));
       const state = JSON.stringify([timeline.moments.length, trial.lost.size, pods.length]);
       if (state !== before) changedAt = nowMs;
@@ -105,7 +105,7 @@ export function tryOut(
     services: meter.services,
     workloads: meter.workloads.map((figures, i) => ({
       ...figures,
-      decidedBy: decidedBy(incident, watched.workloads[i]!.object, figures),
+      decidedBy: decidingField(incident, watched.workloads[i]!.object, figures),
     })),
     blocked,
     timeline: timeline.moments,
@@ -113,18 +113,18 @@ export function tryOut(
   };
 }
 
-function sightsOf(trial: Trial, services: readonly Front[], shares: readonly number[]): readonly Sight[] {
-  const reach = new Reach(trial);
+function sightsOf(trial: Trial, services: readonly EntryPoint[], shares: readonly number[]): readonly Status[] {
+  const reach = new Reachability(trial);
   const slices = trial.objects<EndpointSlice>("endpointslices");
   return [
-    ...services.map((service, i) => sightOfService(service, slices, shares[i]!)),
-    ...trial.nodes.map((node) => sightOfNode(node, !trial.lost.has(node.metadata.name))),
-    ...trial.pods.map((pod) => sightOfPod(pod, reach.isWorking(pod))),
+    ...services.map((service, i) => serviceStatusOf(service, slices, shares[i]!)),
+    ...trial.nodes.map((node) => nodeStatusOf(node, !trial.lost.has(node.metadata.name))),
+    ...trial.pods.map((pod) => podStatusOf(pod, reach.isWorking(pod))),
   ];
 }
 
 /** How long pods stay bound to a node that is lost. */
-function longestToleration({ workloads }: Watched): number {
+function longestToleration({ workloads }: MeasuredSubjects): number {
   const seconds = workloads.flatMap(({ object }) =>
     (podSpecOf(object)?.tolerations ?? []).map(({ tolerationSeconds }) => tolerationSeconds ?? 0),
   );
@@ -132,14 +132,14 @@ function longestToleration({ workloads }: Watched): number {
 }
 
 /** Why a drain or a rollout has not ended. */
-function whatBlocks(trial: Trial, { workload, nodes }: Target): readonly Blocked[] {
+function whatBlocks(trial: Trial, { workload, nodes }: IncidentTarget): readonly BlockedOperation[] {
   if (workload !== null) {
     const object = { kind: workload.kind, metadata: workload } as unknown as KubeObject;
     const pending = podsOf(trial, workload).length > 0 ? whyNotRunning(trial, object) : null;
     return [
       {
-        what: `rollout of ${shown(workload)}`,
-        by: shown(workload),
+        what: `rollout of ${displayName(workload)}`,
+        by: displayName(workload),
         reason: pending ?? "the new version never arrives",
       },
     ];
@@ -154,6 +154,6 @@ function whatBlocks(trial: Trial, { workload, nodes }: Target): readonly Blocked
     if (held === undefined || (status?.disruptionsAllowed ?? 0) > 0) return [];
     const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
     const reason = `the budget needs ${desiredHealthy} healthy pods and has ${currentHealthy}, so that pod ${held.metadata.name} is never evicted`;
-    return [{ what: `drain of ${held.spec.nodeName}`, by: shown(nameOf(budget)), reason }];
+    return [{ what: `drain of ${held.spec.nodeName}`, by: displayName(objectNameOf(budget)), reason }];
   });
 }

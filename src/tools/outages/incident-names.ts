@@ -1,14 +1,14 @@
 import { UsageError } from "../../loader/usage-error.ts";
-import { INCIDENTS, type Incident, together } from "./index.ts";
+import { combineIncidents, INCIDENTS, type Incident } from "./index.ts";
 
 /** `node-lost`, or two that happen together: `node-drained+rollout`. */
-export function incidentsNamed(names: readonly string[] | undefined): readonly Incident[] {
+export function parseIncidentNames(names: readonly string[] | undefined): readonly Incident[] {
   return names === undefined
     ? INCIDENTS
     : names.map((name) => {
         const [first, second, ...more] = name.split("+").map((part) => incidentNamed(part.trim()));
         if (more.length > 0) throw new UsageError(`--incidents ${name}: expected at most two that happen together`);
-        return second === undefined ? first! : together(first!, second);
+        return second === undefined ? first! : combineIncidents(first!, second);
       });
 }
 

@@ -5,23 +5,23 @@ import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { resolveClusterRole } from "../../cluster/system/roles.ts";
 import { BROKEN_REGISTRY, isMaster, NEW_VERSION, ZONE } from "./cluster.ts";
 import { podsOf } from "./loaded.ts";
-import { shown } from "./names.ts";
-import type { Blocked, ObjectName } from "./result.ts";
+import { displayName } from "./names.ts";
+import type { BlockedOperation, ObjectName } from "./result.ts";
 import { isNodeReady, type Trial } from "./trial.ts";
 
 /** Where an incident strikes: some nodes, or one workload. */
-export interface Target {
+export interface IncidentTarget {
   readonly name: string;
   readonly nodes: readonly string[];
   readonly workload: ObjectName | null;
   /** Other targets for which everything is the same. */
   readonly equal: readonly string[];
   /** The targets of both incidents of a pair. */
-  readonly parts?: readonly Target[];
+  readonly parts?: readonly IncidentTarget[];
 }
 
 /** What an incident does. It yields conditions, and goes on when they hold. */
-export type Course = Generator<() => boolean, void>;
+export type IncidentScript = Generator<() => boolean, void>;
 
 export interface Incident {
   readonly name: string;
@@ -30,7 +30,7 @@ export interface Incident {
   readonly strikes: "node" | "zone" | "master" | "workload" | "cluster";
   /** Both incidents, if they happen together. */
   readonly pair?: readonly [Incident, Incident];
-  readonly course: (trial: Trial, target: Target, blocked: Blocked[]) => Course;
+  readonly course: (trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]) => IncidentScript;
 }
 
 const SECOND_MS = 1000;
@@ -41,24 +41,24 @@ const after = (trial: Trial, ms: number) => {
   return () => trial.nowMs >= end;
 };
 
-function* lost(trial: Trial, { nodes }: Target): Course {
+function* lost(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   for (const node of nodes) trial.losePower(node);
   yield after(trial, SECOND_MS);
 }
 
-function* restarted(trial: Trial, { nodes }: Target): Course {
+function* restarted(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   for (const node of nodes) trial.losePower(node);
   yield after(trial, 2 * MINUTE_MS);
   for (const node of nodes) trial.powerOn(node);
 }
 
-function* cutOff(trial: Trial, { nodes }: Target): Course {
+function* cutOff(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   for (const node of nodes) trial.cutOff(node, 10 * MINUTE_MS);
   yield after(trial, 10 * MINUTE_MS);
 }
 
 /** kubectl drain --ignore-daemonsets --delete-emptydir-data; without --force it refuses pods that nothing would replace. */
-function* drained(trial: Trial, { nodes }: Target, blocked: Blocked[]): Course {
+function* drained(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of nodes) {
     const bare = trial.pods.find(
       ({ metadata, spec }) => spec.nodeName === node && controllerOf({ metadata } as Pod) === null,
@@ -75,7 +75,7 @@ function* drained(trial: Trial, { nodes }: Target, blocked: Blocked[]): Course {
   }
 }
 
-function* upgraded(trial: Trial, target: Target, blocked: Blocked[]): Course {
+function* upgraded(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of target.nodes) {
     const one = { ...target, nodes: [node] };
     yield* drained(trial, one, blocked);
@@ -85,7 +85,7 @@ function* upgraded(trial: Trial, target: Target, blocked: Blocked[]): Course {
   }
 }
 
-function* killed(trial: Trial, { workload }: Target): Course {
+function* killed(trial: Trial, { workload }: IncidentTarget): IncidentScript {
   const [pod] = podsOf(trial, workload!);
   if (pod === undefined) return;
   const { name, namespace = "default" } = pod.metadata;
@@ -93,15 +93,15 @@ function* killed(trial: Trial, { workload }: Target): Course {
   yield after(trial, SECOND_MS);
 }
 
-function* rollout(trial: Trial, { workload }: Target): Course {
+function* rollout(trial: Trial, { workload }: IncidentTarget): IncidentScript {
   yield* rolledOut(trial, workload!, NEW_VERSION);
 }
 
-function* brokenRollout(trial: Trial, { workload }: Target): Course {
+function* brokenRollout(trial: Trial, { workload }: IncidentTarget): IncidentScript {
   yield* rolledOut(trial, workload!, `${BROKEN_REGISTRY}/new-version:2`);
 }
 
-function* rolledOut(trial: Trial, workload: ObjectName, image: string): Course {
+function* rolledOut(trial: Trial, workload: ObjectName, image: string): IncidentScript {
   let answer: ReturnType<Trial["kubectl"]>;
   // While a master is lost, a write may fail, and people try again.
   do {
@@ -159,7 +159,7 @@ export const INCIDENTS: readonly Incident[] = [
 ];
 
 /** Two incidents at the same time, such as a drain during a rollout. */
-export function together(one: Incident, other: Incident): Incident {
+export function combineIncidents(one: Incident, other: Incident): Incident {
   return {
     name: `${one.name}+${other.name}`,
     summary: `At the same time: ${one.summary} ${other.summary}`,
@@ -184,7 +184,7 @@ function pairsOf(
   [one, other]: readonly [Incident, Incident],
   calm: Trial,
   workloads: readonly ObjectName[],
-): readonly Target[] {
+): readonly IncidentTarget[] {
   const others = targetsOf(other, calm, workloads);
   return targetsOf(one, calm, workloads).flatMap((first) =>
     others.flatMap((second) => {
@@ -205,7 +205,11 @@ function pairsOf(
 const ROLLED: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** The targets of an incident that differ, as far as these workloads are concerned. */
-export function targetsOf(incident: Incident, calm: Trial, workloads: readonly ObjectName[]): readonly Target[] {
+export function targetsOf(
+  incident: Incident,
+  calm: Trial,
+  workloads: readonly ObjectName[],
+): readonly IncidentTarget[] {
   const { name, strikes, pair } = incident;
   if (pair !== undefined) return pairsOf(pair, calm, workloads);
   const pods = calm.pods;
@@ -213,8 +217,8 @@ export function targetsOf(incident: Incident, calm: Trial, workloads: readonly O
   /** Which workloads have how many pods on some nodes. */
   const loadOf = (nodes: readonly string[]) =>
     placed.map((places) => places.filter((node) => nodes.includes(node)).length).join();
-  const groups = new Map<string, Target>();
-  const add = (target: Omit<Target, "equal">, load: string) => {
+  const groups = new Map<string, IncidentTarget>();
+  const add = (target: Omit<IncidentTarget, "equal">, load: string) => {
     const known = groups.get(load);
     groups.set(
       load,
@@ -247,7 +251,7 @@ export function targetsOf(incident: Incident, calm: Trial, workloads: readonly O
     case "workload":
       for (const workload of workloads)
         if (name === "pod-killed" ? workload.kind !== "DaemonSet" : ROLLED.includes(workload.kind))
-          add({ name: shown(workload), nodes: [], workload }, shown(workload));
+          add({ name: displayName(workload), nodes: [], workload }, displayName(workload));
   }
   return [...groups.values()];
 }

@@ -1,34 +1,34 @@
 import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
-import { ignoredIn, type Manifests, podSpecOf } from "../../cluster/manifests/index.ts";
+import { ignoredFieldsIn, type Manifests, podSpecOf } from "../../cluster/manifests/index.ts";
 import { withoutSecrets } from "../../cluster/scenario/secrets.ts";
-import { PODS_MAX, podsAskedFor } from "./cluster.ts";
-import { disksOf } from "./disks.ts";
-import { tryOut, watchedIn } from "./experiment.ts";
-import { type Incident, type Target, targetsOf } from "./incidents.ts";
+import { PODS_MAX, totalDesiredPods } from "./cluster.ts";
+import { attachedDisks } from "./disks.ts";
+import { runExperiment, subjectsToMeasure } from "./experiment.ts";
+import { type Incident, type IncidentTarget, targetsOf } from "./incidents.ts";
 import { isIngress } from "./ingress.ts";
 import { podsOf } from "./loaded.ts";
-import { nameOf, shown } from "./names.ts";
-import { acrossPhases, PHASES_MS } from "./phases.ts";
-import type { Finding, IncidentResult, LoadedObject } from "./result.ts";
-import { type Calm, calmRun } from "./steady-state.ts";
+import { displayName, objectNameOf } from "./names.ts";
+import { PHASES_MS, worstOfPhases } from "./phases.ts";
+import type { CheckFinding, IncidentResult, LoadedObject } from "./result.ts";
+import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 import type { Trial } from "./trial.ts";
 
-export { PODS_MAX, podsAskedFor } from "./cluster.ts";
+export { PODS_MAX, totalDesiredPods } from "./cluster.ts";
 export type { Expectation, LimitedFigure } from "./expectations.ts";
-export { INCIDENTS, type Incident, together } from "./incidents.ts";
+export { combineIncidents, INCIDENTS, type Incident } from "./incidents.ts";
 export { problemsIn } from "./problems.ts";
-export { renderCalm, renderIncidents } from "./render.ts";
-export { junit, markdown } from "./reports.ts";
+export { renderIncidents, renderSteadyState } from "./render.ts";
+export { checkAsJunit, checkAsMarkdown } from "./reports.ts";
 export type * from "./result.ts";
-export type { Calm } from "./steady-state.ts";
+export type { SteadyState } from "./steady-state.ts";
 
 /** Applies manifests to a cluster without any fault, and says what became of each object. */
-export function loadCalmly({ objects: read, flaws }: Manifests, nodes: readonly Node[]): Calm {
+export function applyManifests({ objects: read, flaws }: Manifests, nodes: readonly Node[]): SteadyState {
   const objects = read.map(({ object }) => withoutSecrets(object));
   const idle = objects.flatMap(notSimulated);
   const isIdle = new Set(idle.map(({ object }) => object));
-  const calm = calmRun(
+  const calm = reachSteadyState(
     objects.filter((object) => !isIdle.has(object)),
     nodes,
     flaws.flatMap(({ object }) => object ?? []),
@@ -36,7 +36,7 @@ export function loadCalmly({ objects: read, flaws }: Manifests, nodes: readonly 
   const refused = new Map<string, LoadedObject>();
   for (const { object, message } of flaws) {
     if (object === undefined) continue;
-    const key = shown(object);
+    const key = displayName(object);
     const reason = [refused.get(key)?.reason ?? [], message].flat().join("; ");
     refused.set(key, { ...object, state: "refused", reason });
   }
@@ -54,7 +54,7 @@ const MOVES_DISKS: readonly string[] = ["node-drained", "pod-killed", "rollout"]
 const PHASED_NODES_MAX = 12;
 
 /** An incident, and one thing that it can strike. */
-export interface Ordeal {
+export interface Experiment {
   readonly incident: string;
   readonly target: string;
   /** Lets it happen in a copy of the calm cluster. */
@@ -66,13 +66,13 @@ export interface Ordeal {
  *
  * @param isFilmed whether to keep what happened to each service, node and pod
  */
-export function ordealsOf(
-  calm: Calm,
+export function planExperiments(
+  calm: SteadyState,
   { objects }: Manifests,
   incidents: readonly Incident[],
   isFilmed = false,
-): readonly Ordeal[] {
-  const watched = watchedIn(
+): readonly Experiment[] {
+  const watched = subjectsToMeasure(
     calm,
     objects.map(({ object }) => object),
   );
@@ -82,36 +82,36 @@ export function ordealsOf(
       incident: incident.name,
       target: target.name,
       tryOut: () =>
-        acrossPhases(
+        worstOfPhases(
           phasesFor(incident, target, calm.trial).map((phaseMs) =>
-            tryOut(calm.trial, incident, target, watched, { phaseMs, isFilmed }),
+            runExperiment(calm.trial, incident, target, watched, { phaseMs, isFilmed }),
           ),
         ),
     })),
   );
 }
 
-function phasesFor({ name }: Incident, target: Target, trial: Trial): readonly number[] {
+function phasesFor({ name }: Incident, target: IncidentTarget, trial: Trial): readonly number[] {
   const depends = DEPENDS_ON_HEARTBEATS.includes(name) || (MOVES_DISKS.includes(name) && hasDisks(trial, target));
   return depends && trial.nodes.length <= PHASED_NODES_MAX ? PHASES_MS : [0];
 }
 
-function hasDisks(trial: Trial, { nodes, workload }: Target): boolean {
-  const disks = disksOf(trial);
+function hasDisks(trial: Trial, { nodes, workload }: IncidentTarget): boolean {
+  const disks = attachedDisks(trial);
   if (disks.length === 0) return false;
   const claims = workload === null ? [] : podsOf(trial, workload).flatMap((pod) => indexValues("byClaim", pod));
   return disks.some(({ claim, node }) => nodes.includes(node) || claims.includes(claim));
 }
 
 /** What is wrong with these objects although nothing fails: what does not start, and budgets and Services that do not work. */
-export function wrongWithoutFaults(objects: readonly KubeObject[]): readonly string[] {
-  if (podsAskedFor(objects) > PODS_MAX) return [];
-  const { loaded, findings } = calmRun(objects, []);
+export function steadyStateProblems(objects: readonly KubeObject[]): readonly string[] {
+  if (totalDesiredPods(objects) > PODS_MAX) return [];
+  const { loaded, findings } = reachSteadyState(objects, []);
   const idle = loaded.filter(({ state }) => state !== "running");
   const broken = findings.filter(({ id }) => id === "no-drain" || id === "no-pods-behind");
   return [
-    ...idle.map((object) => `${shown(object)} is ${object.state}: ${object.reason}`),
-    ...broken.map((finding) => `${shown(finding)} ${finding.text}`),
+    ...idle.map((object) => `${displayName(object)} is ${object.state}: ${object.reason}`),
+    ...broken.map((finding) => `${displayName(finding)} ${finding.text}`),
   ];
 }
 
@@ -120,24 +120,24 @@ function notSimulated(object: KubeObject): readonly { readonly object: KubeObjec
   const whole = ignoredHere(object).find(({ field }) => field === "");
   return whole === undefined
     ? []
-    : [{ object, loaded: { ...nameOf(object), state: "not simulated", reason: whole.why } }];
+    : [{ object, loaded: { ...objectNameOf(object), state: "not simulated", reason: whole.why } }];
 }
 
 /** Only `check` has an ingress controller. */
 function ignoredHere(object: KubeObject) {
-  return isIngress(object) ? [] : ignoredIn(object);
+  return isIngress(object) ? [] : ignoredFieldsIn(object);
 }
 
-function ignoredFields(object: KubeObject): readonly Finding[] {
+function ignoredFields(object: KubeObject): readonly CheckFinding[] {
   return ignoredHere(object).map(({ field, why }) => ({
-    ...nameOf(object),
+    ...objectNameOf(object),
     id: "field-not-simulated",
     text: `${field} is not simulated: ${why}`,
   }));
 }
 
 /** Whether anything ran that a verdict could be about. */
-export function hasWorkloads({ loaded }: Pick<Calm, "loaded">, objects: readonly KubeObject[]): boolean {
-  const running = new Set(loaded.filter(({ state }) => state === "running").map(shown));
-  return objects.some((object) => podSpecOf(object) !== null && running.has(shown(nameOf(object))));
+export function hasWorkloads({ loaded }: Pick<SteadyState, "loaded">, objects: readonly KubeObject[]): boolean {
+  const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
+  return objects.some((object) => podSpecOf(object) !== null && running.has(displayName(objectNameOf(object))));
 }

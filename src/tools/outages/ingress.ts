@@ -1,6 +1,6 @@
 import type { KubeObject, Service } from "../../../models/machinery/kinds/index.ts";
-import { nameOf, shown } from "./names.ts";
-import type { Finding } from "./result.ts";
+import { displayName, objectNameOf } from "./names.ts";
+import type { CheckFinding } from "./result.ts";
 
 /** A port of a Service to which an Ingress sends requests, by its name or number. */
 export interface Backend {
@@ -46,9 +46,9 @@ function flawOf({ metadata }: Ingress, { service: name, port }: Backend, service
   return `sends requests to port ${port} of Service ${name}, which has no such port`;
 }
 
-export function flawsOfIngress(ingress: Ingress, services: readonly Service[]): readonly Finding[] {
+export function ingressFindings(ingress: Ingress, services: readonly Service[]): readonly CheckFinding[] {
   const flaws = backendsOf(ingress).map((backend) => flawOf(ingress, backend, services));
-  return flaws.filter((text) => text !== null).map((text) => ({ ...nameOf(ingress), id: "no-backend", text }));
+  return flaws.filter((text) => text !== null).map((text) => ({ ...objectNameOf(ingress), id: "no-backend", text }));
 }
 
 export function portOf({ spec: { ports = [] } }: Service, wanted: Backend["port"]) {
@@ -56,10 +56,10 @@ export function portOf({ spec: { ports = [] } }: Service, wanted: Backend["port"
 }
 
 /** How a Service or an Ingress is named in results: most are Services. */
-export function shownFront(front: {
+export function entryPointName(front: {
   readonly kind?: string;
   readonly namespace: string;
   readonly name: string;
 }): string {
-  return shown({ kind: "Service", ...front });
+  return displayName({ kind: "Service", ...front });
 }

@@ -2,22 +2,24 @@ import { findCondition, isConditionTrue } from "../../../models/machinery/condit
 import type { Deployment, Job, KubeObject, Pod, ReplicaSet, Service } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
-import { podsWanted } from "../../cluster/manifests/index.ts";
-import { diskElsewhere, disksOf } from "./disks.ts";
-import { nameOf, shown } from "./names.ts";
+import { desiredPodCount } from "../../cluster/manifests/index.ts";
+import { attachedDisks, diskOnOtherNode } from "./disks.ts";
+import { displayName, objectNameOf } from "./names.ts";
 import type { ObjectName } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
 /** Kinds that should have pods all the time. */
 export const SERVING_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Pod"];
 
-/** The pods of all workloads, by their {@link shown} names. A Deployment has those of its ReplicaSets. */
+/** The pods of all workloads, by their {@link displayName} names. A Deployment has those of its ReplicaSets. */
 export function podsByWorkload(trial: Trial, pods = trial.pods): ReadonlyMap<string, readonly Pod[]> {
-  const aboveSets = new Map(trial.objects<ReplicaSet>("replicasets").map((set) => [shown(nameOf(set)), ownerOf(set)]));
+  const aboveSets = new Map(
+    trial.objects<ReplicaSet>("replicasets").map((set) => [displayName(objectNameOf(set)), ownerOf(set)]),
+  );
   const byName = new Map<string, Pod[]>();
   for (const pod of pods) {
     const owner = ownerOf(pod);
-    for (const name of [shown({ ...nameOf(pod), kind: "Pod" }), owner, aboveSets.get(owner ?? "")]) {
+    for (const name of [displayName({ ...objectNameOf(pod), kind: "Pod" }), owner, aboveSets.get(owner ?? "")]) {
       if (name === null || name === undefined) continue;
       const known = byName.get(name);
       if (known === undefined) byName.set(name, [pod]);
@@ -29,23 +31,23 @@ export function podsByWorkload(trial: Trial, pods = trial.pods): ReadonlyMap<str
 
 function ownerOf(object: KubeObject): string | null {
   const owner = controllerOf(object);
-  return owner === null ? null : shown({ ...nameOf(object), kind: owner.kind, name: owner.name });
+  return owner === null ? null : displayName({ ...objectNameOf(object), kind: owner.kind, name: owner.name });
 }
 
 /** The pods of a workload, through its ReplicaSets if it has some. */
 export function podsOf(trial: Trial, workload: ObjectName, pods = trial.pods): readonly Pod[] {
-  return podsByWorkload(trial, pods).get(shown(workload)) ?? [];
+  return podsByWorkload(trial, pods).get(displayName(workload)) ?? [];
 }
 
 /** Why a workload does not run yet, in the words of the scheduler, the kubelet or the API; null if it does. */
 export function whyNotRunning(trial: Trial, object: KubeObject): string | null {
-  const pods = podsOf(trial, nameOf(object));
+  const pods = podsOf(trial, objectNameOf(object));
   if (object.kind === "Job") {
     const { status, spec } = trial.objects<Job>("jobs").find((job) => isSame(job, object)) ?? (object as Job);
     if (isConditionTrue(status?.conditions, "Complete") || spec.suspend === true) return null;
   }
   if (object.kind === "CronJob") return null;
-  const wanted = object.kind === "DaemonSet" ? pods.length : podsWanted(object);
+  const wanted = object.kind === "DaemonSet" ? pods.length : desiredPodCount(object);
   const waiting = pods.filter((pod) => !isPodReady(pod) && !isPodTerminal(pod));
   const ready = pods.filter(isPodReady).length;
   if (ready >= wanted && waiting.length === 0) return null;
@@ -69,7 +71,7 @@ function whyWaiting(pod: Pod, trial: Trial): string {
     const hint = missing.map(([key, value]) => `; no node has the label ${key}=${value}`).join("");
     return `${scheduled?.message || "the scheduler has not tried it yet"}${hint}`;
   }
-  const disk = diskElsewhere(pod, disksOf(trial));
+  const disk = diskOnOtherNode(pod, attachedDisks(trial));
   if (disk !== null)
     return `pod ${metadata.name} waits for the disk of claim ${disk.claim}, which ${disk.node} still has`;
   const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];

@@ -1,16 +1,16 @@
 import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
-import { Balancers } from "./balancers.ts";
+import { LoadBalancers } from "./balancers.ts";
 import { isIngress } from "./ingress.ts";
 import { podsByWorkload } from "./loaded.ts";
-import { nameOf, shown } from "./names.ts";
-import { type Front, Reach } from "./reach.ts";
+import { displayName, objectNameOf } from "./names.ts";
+import { type EntryPoint, Reachability } from "./reach.ts";
 import type { ObjectName, ServiceFigures, WorkloadFigures } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
 /** What is watched during an incident: services that answered, and workloads that had all their pods. */
-export interface Watched {
+export interface MeasuredSubjects {
   /** With the Ingresses. */
-  readonly services: readonly Front[];
+  readonly services: readonly EntryPoint[];
   readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
 }
 
@@ -87,17 +87,17 @@ function rounded(seconds: number): number {
 }
 
 /** Measures services and workloads during an incident. */
-export class Meter {
-  readonly #watched: Watched;
+export class OutageMeter {
+  readonly #watched: MeasuredSubjects;
   readonly #services: readonly Series[];
   readonly #workloads: readonly Series[];
 
   readonly #startMs: number;
-  readonly #balancers = new Balancers();
-  #reach: Reach | null = null;
+  readonly #balancers = new LoadBalancers();
+  #reach: Reachability | null = null;
   #pods: readonly Pod[] = [];
 
-  constructor(watched: Watched, startMs: number) {
+  constructor(watched: MeasuredSubjects, startMs: number) {
     this.#watched = watched;
     this.#startMs = startMs;
     this.#services = watched.services.map(() => new Series(1));
@@ -106,7 +106,7 @@ export class Meter {
 
   sample(trial: Trial, pods: readonly Pod[]): void {
     const at = (trial.nowMs - this.#startMs) / 1000;
-    const reach = new Reach(trial, this.#reach);
+    const reach = new Reachability(trial, this.#reach);
     this.#reach = reach;
     this.#balancers.changesAtMs = Number.POSITIVE_INFINITY;
     for (const [i, service] of this.#watched.services.entries())
@@ -119,10 +119,10 @@ export class Meter {
     else this.#sampleWorkloads(trial, reach, at);
   }
 
-  #sampleWorkloads(trial: Trial, reach: Reach, at: number): void {
+  #sampleWorkloads(trial: Trial, reach: Reachability, at: number): void {
     const byWorkload = podsByWorkload(trial, this.#pods);
     for (const [i, { name, wanted }] of this.#watched.workloads.entries()) {
-      const working = (byWorkload.get(shown(name)) ?? []).filter((pod) => reach.isWorking(pod)).length;
+      const working = (byWorkload.get(displayName(name)) ?? []).filter((pod) => reach.isWorking(pod)).length;
       // Nobody misses the pod of a DaemonSet on a node that is lost.
       const excused = name.kind === "DaemonSet" ? trial.lost.size : 0;
       this.#workloads[i]!.add(Math.min(wanted, working + excused), at);
@@ -152,7 +152,7 @@ export class Meter {
 
   get services(): readonly ServiceFigures[] {
     return this.#watched.services.map((service, i) => {
-      const { namespace, name } = nameOf(service);
+      const { namespace, name } = objectNameOf(service);
       const { noneSeconds, belowSeconds, lowest, missingShare, wholeAfterSeconds } = this.#services[i]!;
       return {
         ...(isIngress(service) ? ({ kind: "Ingress" } as const) : {}),

@@ -1,14 +1,14 @@
 import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
-import { lossIn } from "./worst.ts";
+import { totalDowntime } from "./worst.ts";
 
 /** Nodes report every ten seconds, and what a lost one costs depends on when it did so last. Times are in milliseconds. */
 export const PHASES_MS: readonly number[] = [0, 3300, 6700];
 
 /** One result for several phases: the worst of each figure, with the best beside it, and the timeline of the worst phase. */
-export function acrossPhases(results: readonly IncidentResult[]): IncidentResult {
+export function worstOfPhases(results: readonly IncidentResult[]): IncidentResult {
   const [first, ...others] = results as readonly [IncidentResult, ...IncidentResult[]];
   if (others.length === 0) return first;
-  const worst = results.reduce((one, other) => (lossIn(other, 1) > lossIn(one, 1) ? other : one));
+  const worst = results.reduce((one, other) => (totalDowntime(other, 1) > totalDowntime(one, 1) ? other : one));
   return {
     ...worst,
     services: worst.services.map((figures, i) => {

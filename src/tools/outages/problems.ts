@@ -1,7 +1,7 @@
 import { type Expectation, expectationFor, type LimitedFigure } from "./expectations.ts";
-import { shown } from "./names.ts";
-import type { CheckResult, IncidentResult, Problem } from "./result.ts";
-import { type Peak, peaksOf } from "./worst.ts";
+import { displayName } from "./names.ts";
+import type { CheckProblem, CheckResult, IncidentResult } from "./result.ts";
+import { type PeakFigures, peaksOf } from "./worst.ts";
 
 /** Differences that come from chance alone, such as the moment of a heartbeat, are not worse. */
 const TOLERANCES = { outageSeconds: 10, recoveredAfterSeconds: 10, failedShare: 0.05 };
@@ -18,12 +18,12 @@ export function problemsIn(
   { loaded, incidents }: Pick<CheckResult, "loaded" | "incidents">,
   expectations: readonly Expectation[],
   baseline: CheckResult | null,
-): readonly Problem[] {
-  const before = new Set((baseline?.loaded ?? []).map((object) => `${shown(object)} ${object.state}`));
+): readonly CheckProblem[] {
+  const before = new Set((baseline?.loaded ?? []).map((object) => `${displayName(object)} ${object.state}`));
   const idle = loaded
     .filter(({ state }) => state === "refused" || state === "not started")
-    .filter((object) => !before.has(`${shown(object)} ${object.state}`))
-    .map((object) => ({ subject: shown(object), incident: "", text: `${object.state}: ${object.reason}` }));
+    .filter((object) => !before.has(`${displayName(object)} ${object.state}`))
+    .map((object) => ({ subject: displayName(object), incident: "", text: `${object.state}: ${object.reason}` }));
   const known = new Map(peaksOf(baseline?.incidents ?? []).map((peak) => [`${peak.service} ${peak.incident}`, peak]));
   const peaks = peaksOf(incidents);
   return [
@@ -44,11 +44,11 @@ export function problemsIn(
 }
 
 function problemOf(
-  peak: Peak,
+  peak: PeakFigures,
   figure: LimitedFigure,
   expected: Expectation | null,
   before: number | null,
-): readonly Problem[] {
+): readonly CheckProblem[] {
   // Without an expectation, only an outage that got worse counts.
   const most = expected?.most ?? (before !== null && figure === "outageSeconds" ? 0 : Number.POSITIVE_INFINITY);
   const value = peak[figure];
@@ -77,7 +77,7 @@ function amount(figure: LimitedFigure, value: number): string {
 }
 
 /** An expectation that was never compared with anything must not pass. */
-function unmeasured(expectations: readonly Expectation[], peaks: readonly Peak[]): readonly Problem[] {
+function unmeasured(expectations: readonly Expectation[], peaks: readonly PeakFigures[]): readonly CheckProblem[] {
   const measured = new Set(peaks.map(({ service }) => service));
   const names = new Set(expectations.map(({ service }) => service).filter((name) => name !== "*"));
   return [...names]
@@ -89,9 +89,12 @@ function unmeasured(expectations: readonly Expectation[], peaks: readonly Peak[]
     }));
 }
 
-function newlyBlocked(incidents: readonly IncidentResult[], before: readonly IncidentResult[]): readonly Problem[] {
+function newlyBlocked(
+  incidents: readonly IncidentResult[],
+  before: readonly IncidentResult[],
+): readonly CheckProblem[] {
   const known = new Set(before.flatMap(({ incident, blocked }) => blocked.map(({ by }) => `${incident} ${by}`)));
-  const found = new Map<string, Problem>();
+  const found = new Map<string, CheckProblem>();
   for (const { incident, blocked } of incidents)
     for (const { what, by, reason } of blocked)
       if (!known.has(`${incident} ${by}`) && !found.has(`${incident} ${by}`))

@@ -6,13 +6,13 @@ import type { PortRule, Target } from "../../../models/proxy/index.ts";
 import { listenerAt } from "../../../models/runtime/packets.ts";
 import type { RuntimeConfig, RuntimeState } from "../../../models/runtime/types.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import { Balancers } from "./balancers.ts";
+import { LoadBalancers } from "./balancers.ts";
 import { type Backend, backendsOf, isIngress, portOf } from "./ingress.ts";
 
 type View = ProcessView<ClusterTypes>;
 
 /** A cluster to which clients send requests. */
-export interface Reachable {
+export interface RoutedCluster {
   readonly world: { readonly processes: readonly View[]; readonly now: Micros };
   /** Nodes without power or network. */
   readonly lost: ReadonlySet<string>;
@@ -22,11 +22,11 @@ export interface Reachable {
 }
 
 /** A Service or an Ingress: where clients send requests. */
-export type Front = KubeObject;
+export type EntryPoint = KubeObject;
 
 /** What requests would meet at one moment, from the tables of all proxies and the programs that run. */
-export class Reach {
-  readonly #trial: Reachable;
+export class Reachability {
+  readonly #trial: RoutedCluster;
   readonly #runtimes = new Map<string, { readonly state: RuntimeState; readonly config: RuntimeConfig }>();
   readonly #proxies: readonly View[];
   /** Whether a program answers, by node, address and port. */
@@ -37,7 +37,7 @@ export class Reach {
   readonly #whole: WeakSet<PortRule>;
 
   /** @param before an earlier look at the same trial: this one then costs less */
-  constructor(trial: Reachable, before: Reach | null = null) {
+  constructor(trial: RoutedCluster, before: Reachability | null = null) {
     this.#trial = trial;
     const { processes } = trial.world;
     for (const process of processes)
@@ -48,7 +48,7 @@ export class Reach {
     this.#whole = before !== null && this.hasSamePrograms ? before.#whole : new WeakSet();
   }
 
-  #hasProgramsOf(before: Reach): boolean {
+  #hasProgramsOf(before: Reachability): boolean {
     if (before.#runtimes.size !== this.#runtimes.size) return false;
     for (const [node, { state }] of this.#runtimes) {
       const old = before.#runtimes.get(node)?.state;
@@ -74,7 +74,7 @@ export class Reach {
    *
    * @param balancers what load balancers remember; left out: they know everything at once
    */
-  answeredShare(front: Front, balancers = new Balancers()): number {
+  answeredShare(front: EntryPoint, balancers = new LoadBalancers()): number {
     if (isIngress(front)) {
       const shares = backendsOf(front)
         .map((backend) => this.#throughIngress(front, backend))
@@ -99,7 +99,7 @@ export class Reach {
   }
 
   /** The share over all nodes to which a load balancer sends requests, or clients of node ports. */
-  #fromOutside(service: Service, balancers: Balancers): number {
+  #fromOutside(service: Service, balancers: LoadBalancers): number {
     const { type, externalTrafficPolicy } = service.spec;
     if (type !== "LoadBalancer" && type !== "NodePort") return 1;
     const { name, namespace = "", uid = "" } = service.metadata;

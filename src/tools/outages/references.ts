@@ -1,6 +1,6 @@
 import type { Container, Json, KubeObject, PodSpec } from "../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import type { Finding, ObjectName } from "./result.ts";
+import type { CheckFinding, ObjectName } from "./result.ts";
 
 /** A ConfigMap or Secret that a pod needs before its containers start. */
 interface Reference {
@@ -52,7 +52,7 @@ function referencesIn(spec: PodSpec): readonly Reference[] {
  *
  * @param refused what the API did not take; everything else that is not among the objects is taken to exist
  */
-export function missingFor(
+export function missingReferenceOf(
   object: KubeObject,
   objects: readonly KubeObject[],
   refused: readonly ObjectName[],
@@ -77,13 +77,16 @@ function keysOf(object: KubeObject): readonly string[] {
 }
 
 /** ConfigMaps and Secrets that somebody else has to create. */
-export function referredOnly(objects: readonly KubeObject[], refused: readonly ObjectName[]): readonly Finding[] {
+export function externalReferences(
+  objects: readonly KubeObject[],
+  refused: readonly ObjectName[],
+): readonly CheckFinding[] {
   const nameOf = (kind: string, namespace: string, name: string) => `${kind} ${namespace || "default"}/${name}`;
   const known = new Set([
     ...objects.map(({ kind, metadata }) => nameOf(kind, metadata.namespace ?? "", metadata.name)),
     ...refused.map(({ kind, namespace, name }) => nameOf(kind, namespace, name)),
   ]);
-  const found = new Map<string, Finding>();
+  const found = new Map<string, CheckFinding>();
   for (const object of objects) {
     const { namespace = "" } = object.metadata;
     for (const { kind, name } of referencesIn(podSpecOf(object) ?? { containers: [] })) {
@@ -91,11 +94,12 @@ export function referredOnly(objects: readonly KubeObject[], refused: readonly O
       if (known.has(key)) continue;
       const near = objects.find((one) => one.kind === kind && one.metadata.name === name)?.metadata.namespace;
       const text = `is needed, but among the manifests there is only one in namespace ${near}: it is taken to exist (--namespace says where objects go that name none)`;
-      const finding = near === undefined ? { id: "taken-to-exist", text: TAKEN } : { id: "other-namespace", text };
+      const finding =
+        near === undefined ? { id: "taken-to-exist", text: ASSUMED_TO_EXIST } : { id: "other-namespace", text };
       found.set(key, { kind, namespace, name, ...finding });
     }
   }
   return [...found.values()];
 }
 
-export const TAKEN = "is not among the manifests: it is taken to exist";
+export const ASSUMED_TO_EXIST = "is not among the manifests: it is taken to exist";

@@ -1,21 +1,28 @@
-import { listed, printable } from "../../narration/text.ts";
-import { counted, table, wrapped } from "../../reporters/format.ts";
-import { type Paint, PLAIN } from "../../reporters/text.ts";
+import { joinNames, printable } from "../../narration/text.ts";
+import { formatTable, pluralize, wrapText } from "../../reporters/format.ts";
+import { type Colors, NO_COLORS } from "../../reporters/text.ts";
 import { serviceCell, workloadCell } from "./cells.ts";
-import { shown } from "./names.ts";
-import type { CheckResult, Finding, IncidentResult, LoadedObject, Problem, ServiceFigures } from "./result.ts";
-import { lossIn, type Worst, worstOf } from "./worst.ts";
+import { displayName } from "./names.ts";
+import type {
+  CheckFinding,
+  CheckProblem,
+  CheckResult,
+  IncidentResult,
+  LoadedObject,
+  ServiceFigures,
+} from "./result.ts";
+import { totalDowntime, type WorstFigures, worstFiguresOf } from "./worst.ts";
 
 const WIDTH = 100;
 
 /** What became of each object in a calm cluster, for a terminal. */
-export function renderCalm(
+export function renderSteadyState(
   { loaded, findings }: Pick<CheckResult, "loaded" | "findings">,
-  paint: Paint = PLAIN,
+  paint: Colors = NO_COLORS,
 ): string {
   const running = loaded.filter(({ state }) => state === "running");
   const lines = [
-    `Without any fault, ${running.length} of ${counted(loaded.length, "object")} ${running.length === 1 ? "is" : "are"} there and running.`,
+    `Without any fault, ${running.length} of ${pluralize(loaded.length, "object")} ${running.length === 1 ? "is" : "are"} there and running.`,
     ...alike(
       loaded.filter(({ state }) => state !== "running"),
       paint,
@@ -26,7 +33,7 @@ export function renderCalm(
 }
 
 /** What each incident costs at worst, how it comes to that, and what decides it. */
-export function renderIncidents({ loaded, incidents, problems = [] }: CheckResult, paint: Paint = PLAIN): string {
+export function renderIncidents({ loaded, incidents, problems = [] }: CheckResult, paint: Colors = NO_COLORS): string {
   if (incidents.length === 0) return "";
   const lines = [
     ...costs(incidents),
@@ -35,7 +42,7 @@ export function renderIncidents({ loaded, incidents, problems = [] }: CheckResul
     ...decisions(incidents),
     ...failures(problems, loaded, paint),
     "",
-    hanging(ASSUMPTIONS),
+    hangingIndent(ASSUMPTIONS),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -45,19 +52,22 @@ const ASSUMPTIONS =
 
 function costs(incidents: readonly IncidentResult[]): readonly string[] {
   const names = [...new Set(incidents.map(({ incident }) => incident))];
-  const services = worstOf(incidents, "services");
+  const services = worstFiguresOf(incidents, "services");
   return [
     ...(services.length === 0 ? [] : ["", ...serviceMatrix(names, services)]),
     "",
     "Seconds with too few pods:",
-    ...matrix("WORKLOAD", names, worstOf(incidents, "workloads"), workloadCell),
+    ...matrix("WORKLOAD", names, worstFiguresOf(incidents, "workloads"), workloadCell),
   ];
 }
 
 export const SERVICE_CELLS = "Seconds without any answer; 20 (50 %): for 20 s, half of the requests fail:";
 
 /** What each incident does to services. */
-export function serviceMatrix(incidents: readonly string[], rows: readonly Worst<ServiceFigures>[]): readonly string[] {
+export function serviceMatrix(
+  incidents: readonly string[],
+  rows: readonly WorstFigures<ServiceFigures>[],
+): readonly string[] {
   return [SERVICE_CELLS, ...matrix("SERVICE", incidents, rows, serviceCell)];
 }
 
@@ -65,14 +75,14 @@ export function serviceMatrix(incidents: readonly string[], rows: readonly Worst
 function matrix<F>(
   title: string,
   incidents: readonly string[],
-  rows: readonly Worst<F>[],
+  rows: readonly WorstFigures<F>[],
   cellOf: (figures: F) => string,
 ): readonly string[] {
   if (rows.length === 0) return [];
   const cut = (name: string) => name.indexOf("-") + 1;
   const beginnings = incidents.map((name) => name.slice(0, cut(name)));
   return [
-    table([
+    formatTable([
       ...(beginnings.every((beginning) => beginning === "") ? [] : [["", ...beginnings]]),
       [title, ...incidents.map((name) => name.slice(cut(name)))],
       ...rows.map((row) => [printable(row.name), ...cellsOf(row, incidents, cellOf)]),
@@ -81,33 +91,33 @@ function matrix<F>(
 }
 
 /** A heading, and a row for each service with the worst of each incident. */
-export function rowsOf(incidents: readonly IncidentResult[]): readonly (readonly string[])[] {
+export function matrixRows(incidents: readonly IncidentResult[]): readonly (readonly string[])[] {
   const names = [...new Set(incidents.map(({ incident }) => incident))];
-  const rows = worstOf(incidents, "services").map((row) => [row.name, ...cellsOf(row, names, serviceCell)]);
+  const rows = worstFiguresOf(incidents, "services").map((row) => [row.name, ...cellsOf(row, names, serviceCell)]);
   return [["service", ...names], ...rows];
 }
 
 /** A cell for each incident; it is empty where the incident did not strike. */
-function cellsOf<F>({ byIncident }: Worst<F>, incidents: readonly string[], cellOf: (figures: F) => string) {
+function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[], cellOf: (figures: F) => string) {
   const figures = new Map(byIncident);
   return incidents.map((incident) => (figures.has(incident) ? cellOf(figures.get(incident)!) : ""));
 }
 
 /** How it comes to that, for the worst target of each incident. */
-function stories(incidents: readonly IncidentResult[], paint: Paint): readonly string[] {
+function stories(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
   const worst = new Map<string, IncidentResult>();
   for (const result of incidents) {
     const known = worst.get(result.incident);
     if (lossOf(result) > (known === undefined ? 0 : lossOf(known))) worst.set(result.incident, result);
   }
   return [...worst.values()].flatMap(({ incident, target, equalTargets, timeline }) => {
-    const equal = equalTargets.length === 0 ? "" : `, as for ${counted(equalTargets.length, "other")}`;
+    const equal = equalTargets.length === 0 ? "" : `, as for ${pluralize(equalTargets.length, "other")}`;
     const moments = timeline.slice(1).map(({ atSeconds, what }) => `${atSeconds} s ${what}`);
     const shownMoments = moments.length > MOMENTS_MAX ? [...moments.slice(0, MOMENTS_MAX), "…"] : moments;
     return [
       "",
       `${paint.doubtful(incident)}: ${printable(target)}${equal}`,
-      hanging(printable(shownMoments.join(" · "))),
+      hangingIndent(printable(shownMoments.join(" · "))),
     ];
   });
 }
@@ -115,24 +125,28 @@ function stories(incidents: readonly IncidentResult[], paint: Paint): readonly s
 const MOMENTS_MAX = 8;
 
 /** Seconds with too few pods only count between incidents that do the same to services. */
-const lossOf = (result: IncidentResult) => lossIn(result, 1000);
+const lossOf = (result: IncidentResult) => totalDowntime(result, 1000);
 
-function blockades(incidents: readonly IncidentResult[], paint: Paint): readonly string[] {
+function blockades(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
   // That a broken version never arrives is no news.
   const all = incidents.flatMap(({ incident, blocked }) => (incident === "rollout-broken" ? [] : blocked));
   const lines = all.map(({ what, by, reason }) =>
-    hanging(`${paint.bad("blocked")}: ${printable(`${what}, by ${by}: ${reason}`)}`),
+    hangingIndent(`${paint.bad("blocked")}: ${printable(`${what}, by ${by}: ${reason}`)}`),
   );
   return lines.length === 0 ? [] : ["", ...new Set(lines)];
 }
 
 /** What is worse than expected. What does not start has been told before. */
-function failures(problems: readonly Problem[], loaded: readonly LoadedObject[], paint: Paint): readonly string[] {
-  const known = new Set(loaded.filter(({ state }) => state !== "running").map(shown));
+function failures(
+  problems: readonly CheckProblem[],
+  loaded: readonly LoadedObject[],
+  paint: Colors,
+): readonly string[] {
+  const known = new Set(loaded.filter(({ state }) => state !== "running").map(displayName));
   const lines = problems
     .filter(({ incident, subject }) => incident !== "" || !known.has(subject))
     .map(({ incident, subject, text }) =>
-      hanging(`${paint.bad(incident || "without any fault")}: ${printable(`${subject}: ${text}`)}`),
+      hangingIndent(`${paint.bad(incident || "without any fault")}: ${printable(`${subject}: ${text}`)}`),
     );
   return lines.length === 0 ? [] : ["", "Not as expected:", ...lines];
 }
@@ -143,37 +157,37 @@ function decisions(incidents: readonly IncidentResult[]): readonly string[] {
   for (const { workloads } of incidents)
     for (const workload of workloads)
       if (workload.decidedBy !== "")
-        fields.set(workload.decidedBy, (fields.get(workload.decidedBy) ?? new Set()).add(shown(workload)));
+        fields.set(workload.decidedBy, (fields.get(workload.decidedBy) ?? new Set()).add(displayName(workload)));
   if (fields.size === 0) return [];
   return [
     "",
     "What decides it:",
-    ...[...fields].map(([field, names]) => hanging(printable(`${field}: ${listed([...names], 8)}`))),
+    ...[...fields].map(([field, names]) => hangingIndent(printable(`${field}: ${joinNames([...names], 8)}`))),
   ];
 }
 
 /** A paragraph whose first line stands out. */
-export function hanging(text: string): string {
-  return wrapped(text, WIDTH, "    ").slice(2);
+export function hangingIndent(text: string): string {
+  return wrapText(text, WIDTH, "    ").slice(2);
 }
 
 /** What is taken to exist shares one paragraph; everything else has its own. */
-function told(findings: readonly Finding[]): readonly string[] {
+function told(findings: readonly CheckFinding[]): readonly string[] {
   const taken = findings.filter(({ id }) => id === "taken-to-exist");
   const others = findings.filter(({ id }) => id !== "taken-to-exist");
-  const names = listed(taken.map(shown), 12);
+  const names = joinNames(taken.map(displayName), 12);
   const are = taken.length === 1 ? "is not among the manifests: it is" : "are not among the manifests: they are";
   return [
-    ...(taken.length === 0 ? [] : [hanging(`${printable(names)} ${are} taken to exist`)]),
-    ...others.map((finding) => hanging(`${printable(shown(finding))} ${printable(finding.text)}`)),
+    ...(taken.length === 0 ? [] : [hangingIndent(`${printable(names)} ${are} taken to exist`)]),
+    ...others.map((finding) => hangingIndent(`${printable(displayName(finding))} ${printable(finding.text)}`)),
   ];
 }
 
 /** A paragraph for each object; those of one kind that are not simulated for the same reason share one. */
-function alike(objects: readonly LoadedObject[], paint: Paint): readonly string[] {
+function alike(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
   const groups = new Map<string, LoadedObject[]>();
   for (const object of objects) {
-    const key = object.state === "not simulated" ? `${object.kind} ${object.reason}` : shown(object);
+    const key = object.state === "not simulated" ? `${object.kind} ${object.reason}` : displayName(object);
     groups.set(key, [...(groups.get(key) ?? []), object]);
   }
   return [...groups.values()].map((group) => {
@@ -181,6 +195,6 @@ function alike(objects: readonly LoadedObject[], paint: Paint): readonly string[
     const names = group.map(({ namespace, name }) => (namespace === "" ? name : `${namespace}/${name}`));
     const painted = state === "not simulated" ? paint.doubtful(state) : paint.bad(state);
     const verb = group.length === 1 ? "is" : "are";
-    return hanging(`${printable(`${kind} ${listed(names, 4)}`)} ${verb} ${painted}: ${printable(reason)}`);
+    return hangingIndent(`${printable(`${kind} ${joinNames(names, 4)}`)} ${verb} ${painted}: ${printable(reason)}`);
   });
 }

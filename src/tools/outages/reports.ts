@@ -1,31 +1,31 @@
 import { printable } from "../../narration/text.ts";
-import { escaped } from "../../reporters/junit.ts";
-import { cell } from "../../reporters/markdown.ts";
+import { escapeXml } from "../../reporters/junit.ts";
+import { markdownCell } from "../../reporters/markdown.ts";
 import { fixAsMarkdown } from "./fix/report.ts";
-import { shownFront } from "./ingress.ts";
-import { shown } from "./names.ts";
-import { rowsOf, SERVICE_CELLS } from "./render.ts";
-import type { CheckResult, Problem } from "./result.ts";
+import { entryPointName } from "./ingress.ts";
+import { displayName } from "./names.ts";
+import { matrixRows, SERVICE_CELLS } from "./render.ts";
+import type { CheckProblem, CheckResult } from "./result.ts";
 
 /** JUnit XML with a test case for each object that should run, and for each service in each incident. */
-export function junit({ loaded, incidents }: CheckResult, problems: readonly Problem[]): string {
+export function checkAsJunit({ loaded, incidents }: CheckResult, problems: readonly CheckProblem[]): string {
   const names = [...new Set(incidents.map(({ incident }) => incident))];
-  const services = [...new Set(incidents.flatMap((one) => one.services.map(shownFront)))];
+  const services = [...new Set(incidents.flatMap((one) => one.services.map(entryPointName)))];
   const cases = [
     ...loaded
       .filter(({ state }) => state !== "not simulated")
-      .map((object) => ({ subject: shown(object), incident: "" })),
+      .map((object) => ({ subject: displayName(object), incident: "" })),
     ...services.flatMap((service) => names.map((incident) => ({ subject: service, incident }))),
   ];
   const isCase = new Set(cases.map(({ subject, incident }) => `${incident} ${subject}`));
   const others = problems.filter(({ subject, incident }) => !isCase.has(`${incident} ${subject}`));
   const elements = [...cases, ...others].map(({ subject, incident }) => {
     const failures = problems.filter((one) => one.subject === subject && one.incident === incident);
-    const head = `    <testcase classname="${escaped(incident || "calm")}" name="${escaped(printable(subject))}" time="0"`;
+    const head = `    <testcase classname="${escapeXml(incident || "calm")}" name="${escapeXml(printable(subject))}" time="0"`;
     const message = failures.map(({ text }) => text).join("; ");
     return failures.length === 0
       ? `${head}/>`
-      : `${head}><failure message="${escaped(printable(message))}"/></testcase>`;
+      : `${head}><failure message="${escapeXml(printable(message))}"/></testcase>`;
   });
   const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
   return [
@@ -40,18 +40,18 @@ export function junit({ loaded, incidents }: CheckResult, problems: readonly Pro
 }
 
 /** Markdown for the comment of a pull request. */
-export function markdown(result: CheckResult, problems: readonly Problem[]): string {
+export function checkAsMarkdown(result: CheckResult, problems: readonly CheckProblem[]): string {
   const { incidents, findings } = result;
-  const [head, ...rows] = rowsOf(incidents);
-  const line = (cells: readonly string[]) => `| ${cells.map(cell).join(" | ")} |`;
+  const [head, ...rows] = matrixRows(incidents);
+  const line = (cells: readonly string[]) => `| ${cells.map(markdownCell).join(" | ")} |`;
   return [
     `### seatrial check: ${problems.length === 0 ? "nothing to object" : `${problems.length} to look at`}`,
     "",
     ...problems.map(
       ({ subject, incident, text }) =>
-        `- **${cell(subject)}**${incident === "" ? "" : ` (${incident})`}: ${cell(text)}`,
+        `- **${markdownCell(subject)}**${incident === "" ? "" : ` (${incident})`}: ${markdownCell(text)}`,
     ),
-    ...findings.map((finding) => `- ${cell(shown(finding))} ${cell(finding.text)}`),
+    ...findings.map((finding) => `- ${markdownCell(displayName(finding))} ${markdownCell(finding.text)}`),
     ...(head === undefined || rows.length === 0
       ? []
       : ["", SERVICE_CELLS, "", line(head), line(head.map(() => "---")).replaceAll("\\", ""), ...rows.map(line)]),

@@ -1,21 +1,21 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { Film } from "./status-history.ts";
+import type { StatusHistory } from "./status-history.ts";
 
 /** The result of `seatrial check`. `--json` writes it as it is. */
 export interface CheckResult {
   /** `unknown`: nothing could be simulated. */
   readonly verdict: "holds" | "violated" | "unknown";
   readonly loaded: readonly LoadedObject[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly CheckFinding[];
   readonly incidents: readonly IncidentResult[];
   /** Why the verdict is `violated`. */
-  readonly problems?: readonly Problem[];
+  readonly problems?: readonly CheckProblem[];
   /** With `--fix`: what keeps the services up. */
   readonly fix?: Fix;
 }
 
 /** Something that does not start, is refused, or is worse than expected. */
-export interface Problem {
+export interface CheckProblem {
   /** `Service shop/web` */
   readonly subject: string;
   /** Empty for what is wrong without any fault. */
@@ -62,7 +62,7 @@ export interface LoadedObject extends ObjectName {
 }
 
 /** Something that people should know, whatever happens. */
-export interface Finding extends ObjectName {
+export interface CheckFinding extends ObjectName {
   readonly id: string;
   readonly text: string;
 }
@@ -75,10 +75,10 @@ export interface IncidentResult {
   readonly equalTargets: readonly string[];
   readonly services: readonly ServiceFigures[];
   readonly workloads: readonly WorkloadFigures[];
-  readonly blocked: readonly Blocked[];
-  readonly timeline: readonly Moment[];
+  readonly blocked: readonly BlockedOperation[];
+  readonly timeline: readonly TimelineEntry[];
   /** Only for pages. */
-  readonly film?: Film;
+  readonly film?: StatusHistory;
 }
 
 export interface ServiceFigures {
@@ -112,13 +112,13 @@ export interface WorkloadFigures extends ObjectName {
   readonly decidedBy: string;
 }
 
-export interface Blocked {
+export interface BlockedOperation {
   readonly what: string;
   readonly by: string;
   readonly reason: string;
 }
 
-export interface Moment {
+export interface TimelineEntry {
   readonly atSeconds: number;
   readonly what: string;
 }

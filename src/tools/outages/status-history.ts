@@ -1,39 +1,42 @@
 import type { EndpointSlice, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
 import { isIngress } from "./ingress.ts";
-import type { Front } from "./reach.ts";
+import type { EntryPoint } from "./reach.ts";
 import { isNodeReady } from "./trial.ts";
 
 /** How something is: `part` is in between, `gone` is no longer there. */
-export type Tone = "good" | "part" | "bad" | "leaving" | "gone";
+export type HealthLevel = "good" | "part" | "bad" | "leaving" | "gone";
 
 /** How something in a cluster is at one moment. */
-export interface Sight {
+export interface Status {
   readonly kind: "service" | "node" | "pod";
   readonly name: string;
-  readonly tone: Tone;
+  readonly tone: HealthLevel;
   readonly text: string;
 }
 
 /** A service, a node or a pod over time: what it was from each of these moments on. */
-export interface Track extends Pick<Sight, "kind" | "name"> {
-  readonly changes: readonly (Pick<Sight, "tone" | "text"> & { readonly atSeconds: number })[];
+export interface StatusSeries extends Pick<Status, "kind" | "name"> {
+  readonly changes: readonly (Pick<Status, "tone" | "text"> & { readonly atSeconds: number })[];
 }
 
 /** What happened to the services, nodes and pods of a cluster. */
-export interface Film {
+export interface StatusHistory {
   readonly untilSeconds: number;
   /** Only those that have changed. */
-  readonly tracks: readonly Track[];
+  readonly tracks: readonly StatusSeries[];
   /** How many have not. */
   readonly unchanged: number;
 }
 
 /** Looks at a cluster again and again, and remembers changes. */
-export class Camera {
-  readonly #tracks = new Map<string, { kind: Sight["kind"]; name: string; changes: Track["changes"][number][] }>();
+export class StatusRecorder {
+  readonly #tracks = new Map<
+    string,
+    { kind: Status["kind"]; name: string; changes: StatusSeries["changes"][number][] }
+  >();
 
-  take(atSeconds: number, sights: readonly Sight[]): void {
+  take(atSeconds: number, sights: readonly Status[]): void {
     const missing = new Set(this.#tracks.keys());
     for (const { kind, name, tone, text } of sights) {
       const key = `${kind} ${name}`;
@@ -49,7 +52,7 @@ export class Camera {
     }
   }
 
-  film(untilSeconds: number): Film {
+  film(untilSeconds: number): StatusHistory {
     const all = [...this.#tracks.values()];
     const first = Math.min(...all.map(({ changes }) => changes[0]!.atSeconds));
     const tracks = all.filter(({ changes }) => changes.length > 1 || changes[0]!.atSeconds > first);
@@ -58,7 +61,7 @@ export class Camera {
 }
 
 /** @param hasPower whether it can be reached; what the API says of a lost node is late */
-export function sightOfNode(node: Node, hasPower: boolean): Sight {
+export function nodeStatusOf(node: Node, hasPower: boolean): Status {
   const { name } = node.metadata;
   const cordoned = node.spec?.unschedulable === true ? ", cordoned" : "";
   if (!hasPower)
@@ -69,10 +72,10 @@ export function sightOfNode(node: Node, hasPower: boolean): Sight {
 }
 
 /** @param runs whether its programs run, on a node that can be reached */
-export function sightOfPod(pod: Pod, runs: boolean): Sight {
+export function podStatusOf(pod: Pod, runs: boolean): Status {
   const { name, namespace = "default", deletionTimestamp } = pod.metadata;
   const { nodeName = "" } = pod.spec;
-  const as = (tone: Tone, text: string): Sight => ({
+  const as = (tone: HealthLevel, text: string): Status => ({
     ...{ kind: "pod", name: `${namespace}/${name}`, tone },
     text: nodeName === "" ? text : `${text} on ${nodeName}`,
   });
@@ -87,7 +90,11 @@ export function sightOfPod(pod: Pod, runs: boolean): Sight {
  *
  * @param answeredShare the share of requests that get an answer; null: nobody sends any
  */
-export function sightOfService(front: Front, slices: readonly EndpointSlice[], answeredShare: number | null): Sight {
+export function serviceStatusOf(
+  front: EntryPoint,
+  slices: readonly EndpointSlice[],
+  answeredShare: number | null,
+): Status {
   const { namespace = "default", name } = front.metadata;
   const endpoints = slices
     .filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SERVICE_NAME] === name)

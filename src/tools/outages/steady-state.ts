@@ -7,24 +7,24 @@ import type {
   Service,
 } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { podSpecOf, surroundingsOf } from "../../cluster/manifests/index.ts";
+import { podSpecOf, prerequisitesOf } from "../../cluster/manifests/index.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { inOrderOfKinds } from "../../cluster/scenario/user-manifests.ts";
+import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
 import { startClusterFor } from "./cluster.ts";
-import { Deadlines } from "./deadlines.ts";
-import { flawsOfIngress, isIngress } from "./ingress.ts";
+import { ProgressDeadlines } from "./deadlines.ts";
+import { ingressFindings, isIngress } from "./ingress.ts";
 import { servicesWithPods, whyNotRunning } from "./loaded.ts";
-import { nameOf } from "./names.ts";
-import { Reach } from "./reach.ts";
-import { missingFor, referredOnly, TAKEN } from "./references.ts";
-import type { Finding, LoadedObject, ObjectName } from "./result.ts";
+import { objectNameOf } from "./names.ts";
+import { Reachability } from "./reach.ts";
+import { ASSUMED_TO_EXIST, externalReferences, missingReferenceOf } from "./references.ts";
+import type { CheckFinding, LoadedObject, ObjectName } from "./result.ts";
 import { isNodeReady, Trial } from "./trial.ts";
 
 /** A cluster in which the manifests have been applied, and everything that can run does. */
-export interface Calm {
+export interface SteadyState {
   readonly trial: Trial;
   readonly loaded: readonly LoadedObject[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly CheckFinding[];
 }
 
 const STEP_MS = 2000;
@@ -40,34 +40,34 @@ const QUIET_MS = 45_000;
  *
  * @param flawed objects that are not among them, because the API refuses them
  */
-export function calmRun(
+export function reachSteadyState(
   objects: readonly KubeObject[],
   nodes: readonly Node[],
   flawed: readonly ObjectName[] = [],
-): Calm {
-  const surroundings = surroundingsOf(objects);
+): SteadyState {
+  const surroundings = prerequisitesOf(objects);
   const trial = new Trial(startClusterFor(objects, nodes));
   trial.cluster.runUntil(() => trial.nodes.length > 0 && trial.nodes.every(isNodeReady), NODES_MS, 1000);
   for (const { metadata, spec } of nodes)
     if (spec?.unschedulable === true) trial.kubectl({ kind: "cordon", node: metadata.name });
   const others = objects.filter((object) => podSpecOf(object) === null);
   const refusals = new Map(applied(trial, [...surroundings, ...others]));
-  const refused = [...flawed, ...[...refusals.keys()].map(nameOf)];
+  const refused = [...flawed, ...[...refusals.keys()].map(objectNameOf)];
   // The kubelet does not look for ConfigMaps and Secrets here, so workloads that lack one are not even applied.
-  const missing = new Map(objects.map((object) => [object, missingFor(object, objects, refused)]));
+  const missing = new Map(objects.map((object) => [object, missingReferenceOf(object, objects, refused)]));
   const workloads = objects.filter((object) => podSpecOf(object) !== null && missing.get(object) === null);
   for (const [object, reason] of applied(trial, workloads)) refusals.set(object, reason);
-  const deadlines = new Deadlines(trial.nowMs);
+  const deadlines = new ProgressDeadlines(trial.nowMs);
   settle(trial, workloads, deadlines);
   const loaded = objects.map((object): LoadedObject => {
     const refusal = refusals.get(object);
-    if (refusal !== undefined) return { ...nameOf(object), state: "refused", reason: refusal };
+    if (refusal !== undefined) return { ...objectNameOf(object), state: "refused", reason: refusal };
     const reason = podSpecOf(object) === null ? null : (missing.get(object) ?? whyNotRunning(trial, object));
-    return { ...nameOf(object), state: reason === null ? "running" : "not started", reason: reason ?? "" };
+    return { ...objectNameOf(object), state: reason === null ? "running" : "not started", reason: reason ?? "" };
   });
   const findings = [
     ...surroundings.map(taken),
-    ...referredOnly(objects, refused),
+    ...externalReferences(objects, refused),
     ...deadlines.findings(trial),
     ...findingsIn(trial),
     ...strayIngresses(trial, objects),
@@ -77,7 +77,7 @@ export function calmRun(
 
 /** Applies the objects one by one. Returns those that were refused, with the message of the API. */
 function applied(trial: Trial, objects: readonly KubeObject[]): ReadonlyMap<KubeObject, string> {
-  const inOrder = inOrderOfKinds(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
+  const inOrder = inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
   const answers = inOrder.map((object) => ({
     object,
     answer: trial.kubectl({ kind: "apply", objects: [object as unknown as ManifestSpec] }),
@@ -93,7 +93,7 @@ function applied(trial: Trial, objects: readonly KubeObject[]): ReadonlyMap<Kube
 }
 
 /** Waits until all pods are ready, or nothing has changed for a while. */
-function settle(trial: Trial, workloads: readonly KubeObject[], deadlines: Deadlines): void {
+function settle(trial: Trial, workloads: readonly KubeObject[], deadlines: ProgressDeadlines): void {
   const quietMs = QUIET_MS + 1000 * Math.max(0, ...workloads.map(slowestProbe));
   const end = trial.nowMs + START_MS;
   let before = "";
@@ -120,7 +120,7 @@ function isScaled(trial: Trial): boolean {
 }
 
 function servicesAnswer(trial: Trial): boolean {
-  const reach = new Reach(trial);
+  const reach = new Reachability(trial);
   return servicesWithPods(trial).every((service) => reach.answeredShare(service) === 1);
 }
 
@@ -133,24 +133,24 @@ function slowestProbe(object: KubeObject): number {
   return Math.max(0, ...delays);
 }
 
-function taken(object: KubeObject): Finding {
-  return { ...nameOf(object), id: "taken-to-exist", text: TAKEN };
+function taken(object: KubeObject): CheckFinding {
+  return { ...objectNameOf(object), id: "taken-to-exist", text: ASSUMED_TO_EXIST };
 }
 
-function strayIngresses(trial: Trial, objects: readonly KubeObject[]): readonly Finding[] {
+function strayIngresses(trial: Trial, objects: readonly KubeObject[]): readonly CheckFinding[] {
   const services = trial.objects<Service>("services");
-  return objects.filter(isIngress).flatMap((ingress) => flawsOfIngress(ingress, services));
+  return objects.filter(isIngress).flatMap((ingress) => ingressFindings(ingress, services));
 }
 
 /** What is wrong without any fault. */
-function findingsIn(trial: Trial): readonly Finding[] {
-  const reach = new Reach(trial);
+function findingsIn(trial: Trial): readonly CheckFinding[] {
+  const reach = new Reachability(trial);
   const silent = servicesWithPods(trial)
     .filter((service) => reach.answeredShare(service) === 0)
     .map((service: Service) => {
       const labels = Object.entries(service.spec.selector ?? {}).map(([key, value]) => `${key}=${value}`);
       return {
-        ...nameOf(service),
+        ...objectNameOf(service),
         id: "no-pods-behind",
         text: `answers nothing: no ready pod has ${labels.join(", ")}`,
       };
@@ -167,7 +167,7 @@ function findingsIn(trial: Trial): readonly Finding[] {
           ? "its only pod: no drain of that pod's node"
           : `its ${expectedPods} pods: no drain of their nodes`;
       return {
-        ...nameOf(budget),
+        ...objectNameOf(budget),
         id: "no-drain",
         text: `lets nobody evict ${what} ever ends`,
       };

@@ -1,9 +1,9 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { listed } from "../../narration/text.ts";
-import { type Disk, diskElsewhere } from "./disks.ts";
-import type { Moment } from "./result.ts";
+import { joinNames } from "../../narration/text.ts";
+import { type AttachedDisk, diskOnOtherNode } from "./disks.ts";
+import type { TimelineEntry } from "./result.ts";
 
 interface Seen {
   readonly ready: boolean;
@@ -17,10 +17,10 @@ export class Timeline {
   readonly #moments: { readonly atSeconds: number; readonly subjects: string[]; readonly verb: string }[] = [];
   #pods: ReadonlyMap<string, Seen & { readonly name: string }>;
   #nodes: ReadonlyMap<string, string>;
-  #disks: readonly Disk[];
+  #disks: readonly AttachedDisk[];
   readonly #waiting = new Set<string>();
 
-  constructor(startMs: number, pods: readonly Pod[], nodes: readonly Node[], disks: readonly Disk[]) {
+  constructor(startMs: number, pods: readonly Pod[], nodes: readonly Node[], disks: readonly AttachedDisk[]) {
     this.#start = startMs;
     this.#disks = disks;
     this.#pods = podsSeen(pods);
@@ -34,7 +34,7 @@ export class Timeline {
     else if (!last.subjects.includes(subject)) last.subjects.push(subject);
   }
 
-  observe(atMs: number, pods: readonly Pod[], nodes: readonly Node[], disks: readonly Disk[]): void {
+  observe(atMs: number, pods: readonly Pod[], nodes: readonly Node[], disks: readonly AttachedDisk[]): void {
     const nodesNow = nodesSeen(nodes);
     for (const [name, ready] of nodesNow)
       if (this.#nodes.get(name) !== ready)
@@ -56,8 +56,8 @@ export class Timeline {
   }
 
   /** A disk moves, or a pod waits for one that another node still has. */
-  #observeDisks(atMs: number, pods: readonly Pod[], disks: readonly Disk[]): void {
-    const has = (list: readonly Disk[], { claim, node }: Disk) =>
+  #observeDisks(atMs: number, pods: readonly Pod[], disks: readonly AttachedDisk[]): void {
+    const has = (list: readonly AttachedDisk[], { claim, node }: AttachedDisk) =>
       list.some((one) => one.claim === claim && one.node === node);
     for (const disk of this.#disks) if (!has(disks, disk)) this.add(atMs, diskOf(disk), `detached from ${disk.node}`);
     for (const disk of disks) if (!has(this.#disks, disk)) this.add(atMs, diskOf(disk), `attached to ${disk.node}`);
@@ -66,22 +66,22 @@ export class Timeline {
     for (const pod of pods) {
       const { uid = "", name, deletionTimestamp } = pod.metadata;
       if (this.#waiting.has(uid) || deletionTimestamp !== undefined) continue;
-      const elsewhere = diskElsewhere(pod, disks);
+      const elsewhere = diskOnOtherNode(pod, disks);
       if (elsewhere === null || isPodReady(pod)) continue;
       this.#waiting.add(uid);
       this.add(atMs, name, `waits, because ${elsewhere.node} still has its disk`);
     }
   }
 
-  get moments(): readonly Moment[] {
+  get moments(): readonly TimelineEntry[] {
     return this.#moments.map(({ atSeconds, subjects, verb }) => ({
       atSeconds,
-      what: `${listed(subjects, 3)} ${verb}`,
+      what: `${joinNames(subjects, 3)} ${verb}`,
     }));
   }
 }
 
-function diskOf({ claim }: Disk): string {
+function diskOf({ claim }: AttachedDisk): string {
   return `disk ${claim.slice(claim.indexOf("/") + 1)}`;
 }
 

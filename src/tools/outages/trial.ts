@@ -27,9 +27,9 @@ export class Trial {
       this.#answers.set(id, response as KubectlResponse);
     };
     const { world } = cluster;
-    this.proxies = someProxies(world.processes);
+    this.proxies = sampleProxies(world.processes);
     const onStep: Observer<ClusterTypes>["onStep"] = (process, before, after) => {
-      if (after.kind === "proxy" ? !this.proxies.has(process.id) : !matters(before, after)) return;
+      if (after.kind === "proxy" ? !this.proxies.has(process.id) : !affectsAvailability(before, after)) return;
       this.changes++;
       world.stopped = true;
     };
@@ -115,7 +115,7 @@ export class Trial {
 const PROXIES_MAX = 8;
 
 /** All proxies of a small cluster, some in each part of a large one. */
-export function someProxies(
+export function sampleProxies(
   processes: readonly Pick<ProcessView<ClusterTypes>, "id" | "config">[],
 ): ReadonlySet<string> {
   const all = processes.filter(({ config }) => config.kind === "proxy").map(({ id }) => id);
@@ -128,7 +128,7 @@ export function someProxies(
 const WATCHED: readonly string[] = ["pods", "nodes", "endpointslices", ATTACHMENTS];
 
 /** Whether a step changes what requests meet, or what the API says of pods and nodes. */
-export function matters(before: ClusterTypes["state"], after: ClusterTypes["state"]): boolean {
+export function affectsAvailability(before: ClusterTypes["state"], after: ClusterTypes["state"]): boolean {
   if (after.kind !== "apiServer" || before.kind !== "apiServer") return true;
   return after.caches.some(
     ({ resource, objects }, i) => WATCHED.includes(resource) && objects !== before.caches[i]?.objects,

@@ -1,8 +1,8 @@
-import { shown } from "./names.ts";
+import { displayName } from "./names.ts";
 import type { IncidentResult, ObjectName, ServiceFigures, WorkloadFigures } from "./result.ts";
 
 /** The figures of one service or workload, of the worst target of each incident. */
-export interface Worst<F> {
+export interface WorstFigures<F> {
   readonly name: string;
   readonly byIncident: readonly (readonly [incident: string, figures: F])[];
 }
@@ -10,14 +10,14 @@ export interface Worst<F> {
 type Figures = { readonly services: ServiceFigures; readonly workloads: WorkloadFigures };
 
 /** The worst that each incident does to each service or workload, over all its targets. */
-export function worstOf<K extends keyof Figures>(
+export function worstFiguresOf<K extends keyof Figures>(
   incidents: readonly IncidentResult[],
   of: K,
-): readonly Worst<Figures[K]>[] {
+): readonly WorstFigures<Figures[K]>[] {
   const all = new Map<string, Map<string, Figures[K]>>();
   for (const result of incidents)
     for (const figures of result[of] as readonly Figures[K][]) {
-      const name = calledIn(figures);
+      const name = subjectName(figures);
       const known = all.get(name) ?? new Map<string, Figures[K]>();
       const worst = known.get(result.incident);
       if (worst === undefined || isWorse(badness(figures), badness(worst))) known.set(result.incident, figures);
@@ -27,8 +27,8 @@ export function worstOf<K extends keyof Figures>(
 }
 
 /** `shop/web` for a Service, and `Ingress shop/web` or `Deployment shop/web` for everything else. */
-export function calledIn(figures: ServiceFigures | WorkloadFigures): string {
-  return figures.kind === undefined ? `${figures.namespace}/${figures.name}` : shown(figures as ObjectName);
+export function subjectName(figures: ServiceFigures | WorkloadFigures): string {
+  return figures.kind === undefined ? `${figures.namespace}/${figures.name}` : displayName(figures as ObjectName);
 }
 
 /** What counts first comes first. */
@@ -49,13 +49,13 @@ function isWorse(one: readonly number[], other: readonly number[]): boolean {
  *
  * @param perSilence how many seconds with too few pods count as one without answers
  */
-export function lossIn({ services, workloads }: IncidentResult, perSilence: number): number {
+export function totalDowntime({ services, workloads }: IncidentResult, perSilence: number): number {
   const silent = services.reduce((sum, { outageSeconds, failedShare }) => sum + outageSeconds + failedShare, 0);
   return silent + workloads.reduce((sum, { belowWantedSeconds }) => sum + belowWantedSeconds, 0) / perSilence;
 }
 
 /** The worst of each figure of a service in an incident. They may come from different targets. */
-export interface Peak {
+export interface PeakFigures {
   /** `shop/web` or `Ingress shop/web` */
   readonly service: string;
   readonly incident: string;
@@ -66,14 +66,14 @@ export interface Peak {
   readonly recoveredAfterSeconds: number;
 }
 
-export function peaksOf(incidents: readonly IncidentResult[]): readonly Peak[] {
-  const peaks = new Map<string, Peak>();
+export function peaksOf(incidents: readonly IncidentResult[]): readonly PeakFigures[] {
+  const peaks = new Map<string, PeakFigures>();
   for (const { incident, services } of incidents)
     for (const figures of services) {
       const { failedShare, recoveredAfterSeconds } = figures;
       const isForEver = figures.outageSeconds > 0 && recoveredAfterSeconds === null;
       const outageSeconds = isForEver ? Number.POSITIVE_INFINITY : figures.outageSeconds;
-      const service = calledIn(figures);
+      const service = subjectName(figures);
       const known = peaks.get(`${service} ${incident}`);
       const recovered = recoveredAfterSeconds ?? Number.POSITIVE_INFINITY;
       peaks.set(`${service} ${incident}`, {

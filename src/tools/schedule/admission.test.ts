@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { KubeObject, PersistentVolumeClaim, Pod } from "../../../models/machinery/kinds/index.ts";
-import { admitted } from "./admission.ts";
+import { applyAdmission } from "./admission.ts";
 
 const object = (kind: string, name: string, fields: object, annotations: object = {}): KubeObject =>
   ({ apiVersion: "v1", kind, metadata: { name, annotations }, ...fields }) as KubeObject;
@@ -21,7 +21,7 @@ describe("the priority of a pod", () => {
     ["is the system's", { priorityClassName: "system-node-critical" }, { priority: 2_000_001_000 }],
     ["is not known", { priorityClassName: "gone" }, {}],
   ])("%s", (_, spec, expected) => {
-    const [, , , found] = admitted([...classes, pod(spec)]);
+    const [, , , found] = applyAdmission([...classes, pod(spec)]);
     const { priority, preemptionPolicy } = (found as Pod).spec;
     expect({ priority, preemptionPolicy }).toEqual({ priority: undefined, preemptionPolicy: undefined, ...expected });
   });
@@ -31,8 +31,12 @@ describe("the class of a claim", () => {
   const isDefault = { "storageclass.kubernetes.io/is-default-class": "true" };
   const classes = [object("StorageClass", "b", {}, isDefault), object("StorageClass", "a", {}, isDefault)];
   const classGiven = (spec: object, annotations: object = {}, known: readonly KubeObject[] = classes) =>
-    (admitted([object("PersistentVolumeClaim", "c", { spec }, annotations), ...known])[0] as PersistentVolumeClaim).spec
-      .storageClassName;
+    (
+      applyAdmission([
+        object("PersistentVolumeClaim", "c", { spec }, annotations),
+        ...known,
+      ])[0] as PersistentVolumeClaim
+    ).spec.storageClassName;
 
   test("is the default class if it names none and has no volume", () => {
     expect(classGiven({})).toBe("a");

@@ -10,9 +10,9 @@ import type {
 import { annotationOf } from "../../../models/machinery/meta.ts";
 
 /** Adds what admission in an API server would add to objects from files. */
-export function admitted(objects: readonly KubeObject[]): readonly KubeObject[] {
-  const priorities = ofKind<PriorityClass>(objects, "PriorityClass");
-  const storage = defaultClassOf(ofKind<StorageClass>(objects, "StorageClass"));
+export function applyAdmission(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const priorities = objectsOfKind<PriorityClass>(objects, "PriorityClass");
+  const storage = defaultClassOf(objectsOfKind<StorageClass>(objects, "StorageClass"));
   return objects.map((object) => {
     if (object.kind === "Pod") return withPriority(object as Pod, priorities);
     if (object.kind === "PersistentVolumeClaim" && storage !== null)
@@ -21,7 +21,7 @@ export function admitted(objects: readonly KubeObject[]): readonly KubeObject[] 
   });
 }
 
-export function ofKind<O extends KubeObject>(objects: readonly KubeObject[], kind: O["kind"]): readonly O[] {
+export function objectsOfKind<O extends KubeObject>(objects: readonly KubeObject[], kind: O["kind"]): readonly O[] {
   return objects.filter((object) => object.kind === kind) as unknown as readonly O[];
 }
 

@@ -6,7 +6,7 @@ import { type PodInfo, podInfoOf } from "../../../models/scheduler/framework/pod
 import type { Candidate } from "../../../models/scheduler/framework/preemption.ts";
 import type { Profile } from "../../../models/scheduler/framework/profile.ts";
 import { type Snapshot, snapshotOf, withoutPod, withPod } from "../../../models/scheduler/framework/snapshot.ts";
-import { admitted, ofKind } from "./admission.ts";
+import { applyAdmission, objectsOfKind } from "./admission.ts";
 
 export interface Placement {
   readonly pod: PodInfo;
@@ -32,9 +32,9 @@ export interface Placements {
  * ones. If every plugin is asked and no pod waits, each pod on a node is tried again as if only it had no node.
  */
 export function placePods(given: readonly KubeObject[], profiles: readonly Profile[], allPlugins: boolean): Placements {
-  const objects = admitted(given);
-  const nodes = ofKind<Node>(objects, "Node");
-  const pods = ofKind<Pod>(objects, "Pod").filter((pod) => !isPodTerminal(pod));
+  const objects = applyAdmission(given);
+  const nodes = objectsOfKind<Node>(objects, "Node");
+  const pods = objectsOfKind<Pod>(objects, "Pod").filter((pod) => !isPodTerminal(pod));
   const isAssigned = ({ spec }: Pod) => (spec.nodeName ?? "") !== "";
   const waiting = pods.filter((pod) => !isAssigned(pod) && pod.metadata.deletionTimestamp === undefined);
   const profileOf = ({ spec }: Pod) =>

@@ -1,5 +1,5 @@
-import { table } from "../../reporters/format.ts";
-import type { Paint } from "../../reporters/text.ts";
+import { formatTable } from "../../reporters/format.ts";
+import type { Colors } from "../../reporters/text.ts";
 import type { NodeResult, PodResult } from "./result.ts";
 
 /** Short names of plugins, for the headings of columns. */
@@ -10,7 +10,7 @@ const SHORT: Readonly<Record<string, string>> = {
 };
 
 /** A row for each pod: its node, or why it has none. */
-export function renderPods(pods: readonly PodResult[], paint: Paint): string {
+export function renderPods(pods: readonly PodResult[], paint: Colors): string {
   const rows = pods.map(({ namespace, name, priority, node, message, victims, nominatedNode }) => [
     `${namespace}/${name}`,
     String(priority),
@@ -21,7 +21,7 @@ export function renderPods(pods: readonly PodResult[], paint: Paint): string {
 }
 
 /** The answer of each node, and the score of each plugin. */
-export function renderExplanation(pod: PodResult, paint: Paint): string {
+export function renderExplanation(pod: PodResult, paint: Colors): string {
   return `\n${pod.namespace}/${pod.name}${heading(pod)}\n${explanation(pod, paint)}`;
 }
 
@@ -30,7 +30,7 @@ function heading({ node, qosClass, notScoring }: PodResult): string {
   return ` (${qosClass}) ${node === null ? "has no node" : `goes to ${node}`}${quiet}`;
 }
 
-function explanation({ nodes, node: chosen }: PodResult, paint: Paint): string {
+function explanation({ nodes, node: chosen }: PodResult, paint: Colors): string {
   const entries = Object.entries(nodes);
   if (entries.length === 0) return "  not tried\n";
   const plugins = Object.keys(entries.find(([, { scores }]) => scores !== null)?.[1].scores ?? {});
@@ -67,5 +67,5 @@ function ownAnswers(name: string, filters: NodeResult["filters"]): readonly (rea
 }
 
 function lines(rows: readonly (readonly string[])[]): string {
-  return `${table(rows)}\n`;
+  return `${formatTable(rows)}\n`;
 }

@@ -18,7 +18,7 @@ import { controllerOf } from "../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { storageClass } from "../../cluster/manifests/index.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { ofKind } from "./admission.ts";
+import { objectsOfKind } from "./admission.ts";
 
 /** It is used if the files have no class at all. */
 const STANDARD_CLASS = storageClass("standard", true);
@@ -28,7 +28,7 @@ const PODS = strategyFor(resourceOfKind("v1", "Pod"));
 /** Adds the pods, and their claims, that controllers would create for workloads that have no pods yet. */
 export function withPodsOfWorkloads(objects: readonly KubeObject[]): readonly KubeObject[] {
   const owners = ownersOfPods(objects);
-  const nodes = ofKind<Node>(objects, "Node");
+  const nodes = objectsOfKind<Node>(objects, "Node");
   const made = objects
     .filter((object) => !owners.has(keyOf(object.kind, object.metadata)))
     .flatMap((object) => (controllerOf(object) === null ? madeFor(withUid(object), nodes) : []))
@@ -50,7 +50,7 @@ function keyOf(kind: string, { namespace, name }: { readonly namespace?: string;
 function ownersOfPods(objects: readonly KubeObject[]): ReadonlySet<string> {
   const byKey = new Map(objects.map((object) => [keyOf(object.kind, object.metadata), object]));
   const owners = new Set<string>();
-  for (const pod of ofKind<Pod>(objects, "Pod"))
+  for (const pod of objectsOfKind<Pod>(objects, "Pod"))
     for (let at: KubeObject | undefined = pod; at !== undefined; ) {
       const owner = controllerOf(at);
       if (owner === null) break;

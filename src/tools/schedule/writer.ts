@@ -1,9 +1,9 @@
 import { closeSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
-import { reasonOf } from "../../cluster/manifests/files.ts";
+import { describeFsError } from "../../cluster/manifests/files.ts";
 import { NODE_VERSION, VERSION } from "../../loader/project.ts";
-import { isReplaceable, makeDirectory, partOf } from "../../loader/writing.ts";
+import { isReplaceable, makeDirectory, temporaryPathOf } from "../../loader/writing.ts";
 import type { PodResult } from "./result.ts";
 
 /**
@@ -19,7 +19,7 @@ export class ResultWriter {
 
   constructor(file: string) {
     this.#file = file;
-    this.#part = isReplaceable(file) ? partOf(file) : file;
+    this.#part = isReplaceable(file) ? temporaryPathOf(file) : file;
     this.#attempt(() => {
       makeDirectory(dirname(file));
       this.#descriptor = openSync(this.#part, "w");
@@ -60,7 +60,7 @@ export class ResultWriter {
     try {
       write();
     } catch (error) {
-      this.#failure = reasonOf(error);
+      this.#failure = describeFsError(error);
     }
   }
 }

@@ -5,32 +5,32 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Namespace, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
-import { objectsOf } from "../../cluster/system/exemptions.ts";
+import { cachedObjects } from "../../cluster/system/exemptions.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import { GROUP } from "./control/group.ts";
+import { CONTROL_API_GROUP } from "./control/group.ts";
 
 /** Resources that change all the time, or only tell of other changes. */
 const MURMUR: readonly string[] = ["leases", "events"];
 
 /** Whether anybody but the components themselves cares about changes of this resource. */
-export function isOfInterest(resource: string): boolean {
-  return !MURMUR.includes(resource) && !resource.endsWith(`.${GROUP}`);
+export function isClientVisible(resource: string): boolean {
+  return !MURMUR.includes(resource) && !resource.endsWith(`.${CONTROL_API_GROUP}`);
 }
 
-export function isWriting({ verb }: ApiRequest): boolean {
+export function isWriteRequest({ verb }: ApiRequest): boolean {
   return verb !== "get" && verb !== "list";
 }
 
 /** What a step of an API server shows: something new, or only that a CronJob is due. */
-export type News = "nothing" | "change" | "schedule";
+export type ApiActivity = "nothing" | "change" | "schedule";
 
-export function newsIn(before: ApiServerState, after: ApiServerState): News {
+export function activityIn(before: ApiServerState, after: ApiServerState): ApiActivity {
   // It has its first list, and answers from now on.
   if (before.reflector.phase !== after.reflector.phase) return "change";
-  let news: News = "nothing";
+  let news: ApiActivity = "nothing";
   for (const [i, cache] of after.caches.entries()) {
     const old = before.caches[i];
-    if (cache === old || cache.objects === old?.objects || !isOfInterest(cache.resource)) continue;
+    if (cache === old || cache.objects === old?.objects || !isClientVisible(cache.resource)) continue;
     for (const event of changesAfter(before.reflector.revision, cache)) {
       if (cache.resource === "jobs" && isScheduled(event)) news = "schedule";
       else if (cache.resource !== "nodes" || !isHeartbeat(event)) return "change";
@@ -66,9 +66,9 @@ function withoutTimes(node: unknown): string {
 /** Whether the cluster has reached what its objects ask for, so that only clients and the calendar can change anything. */
 export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
   return (
-    objectsOf<Node>(processes, "nodes").every(({ status }) => isConditionTrue(status?.conditions, "Ready")) &&
-    objectsOf<Namespace>(processes, "namespaces").every(({ status }) => status?.phase !== "Terminating") &&
-    objectsOf<Pod>(processes, "pods").every(
+    cachedObjects<Node>(processes, "nodes").every(({ status }) => isConditionTrue(status?.conditions, "Ready")) &&
+    cachedObjects<Namespace>(processes, "namespaces").every(({ status }) => status?.phase !== "Terminating") &&
+    cachedObjects<Pod>(processes, "pods").every(
       (pod) =>
         pod.metadata.deletionTimestamp === undefined &&
         // A task that runs will end.

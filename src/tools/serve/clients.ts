@@ -110,7 +110,7 @@ const PING_US = 10_000_000;
  * All clients outside the simulation, with a load balancer between them and the API servers: each connection goes to one server. It
  * breaks when the server ends, or is silent for ten seconds.
  */
-export const clients: Machine<ClientsTypes> = {
+export const clientsMachine: Machine<ClientsTypes> = {
   boot(_durable, { servers }) {
     const state: ClientsState = {
       kind: "clients",

@@ -12,27 +12,27 @@ import type {
 import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import {
+  type ApiBackend,
   customResources,
-  type Executor,
   type HttpRequest,
   type ServedResource,
   type Watcher,
 } from "../../cluster/http/index.ts";
-import { objectsOf } from "../../cluster/system/exemptions.ts";
+import { cachedObjects } from "../../cluster/system/exemptions.ts";
 import { KUBECTL } from "../../cluster/system/process-ids.ts";
 import { requestId } from "../../harness/run.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import type { Observer, ProcessView } from "../../simulator/system.ts";
 import { World } from "../../simulator/world.ts";
-import { isOfInterest, isWriting, type News, newsIn } from "./changes.ts";
+import { type ApiActivity, activityIn, isClientVisible, isWriteRequest } from "./changes.ts";
 import type { ClientRequest, ClientResponse } from "./clients.ts";
-import { CONNECTION } from "./connection.ts";
-import { GROUP } from "./control/group.ts";
-import type { Meddling } from "./control/interceptor.ts";
+import { CONNECTION_HEADER } from "./connection.ts";
+import { CONTROL_API_GROUP } from "./control/group.ts";
+import type { RequestInterceptor } from "./control/interceptor.ts";
 import { EventWriter } from "./events.ts";
-import { perform, type ServedEvent, type ServedScenario } from "./suite.ts";
+import { applyServedEvent, type ServedEvent, type ServedScenario } from "./suite.ts";
 import { type ServedTypes, servedSystem } from "./system.ts";
-import { Watches } from "./watches.ts";
+import { ClientWatches } from "./watches.ts";
 
 /** An event without its time, which is that of the moment at which it happens. */
 type Happening = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
@@ -56,13 +56,13 @@ const WATCH_SECONDS = 10_000_000;
 const WATCH_SECONDS_DEFAULT = 3600;
 
 /** Calls an admission webhook. It never fails, but tells how the call has ended. */
-export type Reviewer = (call: ReviewCall, review: Json) => Promise<ReviewOutcome>;
+export type WebhookCaller = (call: ReviewCall, review: Json) => Promise<ReviewOutcome>;
 
 /**
  * A simulated cluster, and the clients outside that use its API. What they ask for happens at the cluster's present time. All of it is
  * recorded, so that a run of the recording does the same.
  */
-export class ServedCluster implements Executor {
+export class ServedCluster implements ApiBackend {
   readonly world: World<ServedTypes>;
   /** When anything of interest has last changed, in virtual time. */
   changedAt: Micros = 0;
@@ -75,7 +75,7 @@ export class ServedCluster implements Executor {
   /** When a client was last at work, by its own clock. */
   busyAtUs: Micros = 0;
   /** Trouble with the requests of clients. */
-  meddlings: () => readonly Meddling[] = () => [];
+  meddlings: () => readonly RequestInterceptor[] = () => [];
   /** Called when the kubectl of the simulation has an answer. */
   readonly whenCommanded = new Set<(id: RequestId, response: KubectlResponse) => void>();
   /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
@@ -84,11 +84,11 @@ export class ServedCluster implements Executor {
   /** The monotonic clock of the clients. */
   readonly clockUs: () => Micros;
   readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
-  readonly #watches = new Watches();
+  readonly #watches = new ClientWatches();
   /** How many admission webhooks are being called. Meanwhile, the cluster's time stands still. */
   reviewing = 0;
   /** Calls admission webhooks. Left out: all calls fail. */
-  reviewer: Reviewer = async () => ({ kind: "failed", message: "nobody calls webhooks" });
+  reviewer: WebhookCaller = async () => ({ kind: "failed", message: "nobody calls webhooks" });
   /** The calendar time of the clients. Left out: they have the cluster's. */
   clientsWallUs = (): Micros => this.wallUs();
   readonly #writer = new EventWriter();
@@ -138,7 +138,7 @@ export class ServedCluster implements Executor {
   }
 
   objects<O extends KubeObject>(resource: string): readonly O[] {
-    return objectsOf<O>(this.processes, resource);
+    return cachedObjects<O>(this.processes, resource);
   }
 
   /** Whether an API server answers, so that the objects are known. */
@@ -166,7 +166,7 @@ export class ServedCluster implements Executor {
   /** Something comes from outside. */
   happen(event: Happening): RequestId {
     const index = this.#events++;
-    const atUs = this.world.act(() => perform(this.world, { ...event, atMs: 0 } as ServedEvent, index));
+    const atUs = this.world.act(() => applyServedEvent(this.world, { ...event, atMs: 0 } as ServedEvent, index));
     this.#record({ ...event, atMs: atUs / 1000 } as ServedEvent);
     if (this.#events % CHECKPOINT_EVENTS === 0) this.checkpoint();
     return requestId(index, 0);
@@ -178,7 +178,7 @@ export class ServedCluster implements Executor {
     let hash = "";
     const atUs = this.world.act(() => {
       hash = this.world.hash.digest();
-      perform(this.world, { kind: "checkpoint", atMs: 0, hash }, index);
+      applyServedEvent(this.world, { kind: "checkpoint", atMs: 0, hash }, index);
     });
     this.#record({ kind: "checkpoint", atMs: atUs / 1000, hash });
   }
@@ -205,23 +205,23 @@ export class ServedCluster implements Executor {
     this.requests++;
     const meddlings = this.meddlings();
     for (const meddling of meddlings) meddling.before(request);
-    const isControl = isWriting(request) && request.resource.endsWith(`.${GROUP}`);
+    const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
     const done = (response: ApiResponse | null) => {
       // Until then, the caches of the API servers have the object, too.
       if (isControl) this.pass(this.world.now + KNOWN_US);
       if (isControl) this.whenControlled();
       answer(response);
     };
-    this.#call(String(http.headers[CONNECTION]), request, done, meddlings);
+    this.#call(String(http.headers[CONNECTION_HEADER]), request, done, meddlings);
   }
 
   #call(
     connection: string,
     request: ApiRequest,
     answer: (response: ApiResponse | null) => void,
-    meddlings: readonly Meddling[] = [],
+    meddlings: readonly RequestInterceptor[] = [],
   ): void {
-    const isWrite = isWriting(request) && isOfInterest(request.resource);
+    const isWrite = isWriteRequest(request) && isClientVisible(request.resource);
     if (isWrite) this.busyAtUs = this.clockUs();
     const from = this.world.now;
     const id = this.#ask({ kind: "call", connection, user: USER, request });
@@ -229,7 +229,7 @@ export class ServedCluster implements Executor {
     for (const meddling of meddlings) meddling.during(id, request);
     while (this.#calls.has(id) && this.world.now < from + ANSWER_US) this.pass(this.world.now + ANSWER_STEP_US);
     // Nothing follows from such a change, so time would stand still before those who watch hear of it.
-    if (isWriting(request) && !isWrite) this.pass(this.world.now + KNOWN_US);
+    if (isWriteRequest(request) && !isWrite) this.pass(this.world.now + KNOWN_US);
     // What a controller says in a status is the end of something, not the beginning.
     const isCause = isWrite && !("subresource" in request && request.subresource === "status");
     if (isCause) this.causedAt = this.world.now;
@@ -239,7 +239,7 @@ export class ServedCluster implements Executor {
     const seconds = request.timeoutSeconds === 0 ? WATCH_SECONDS_DEFAULT : request.timeoutSeconds;
     const id = this.#ask({
       kind: "watch",
-      connection: String(http.headers[CONNECTION]),
+      connection: String(http.headers[CONNECTION_HEADER]),
       user: USER,
       request: { ...request, timeoutSeconds: WATCH_SECONDS },
     });
@@ -273,7 +273,7 @@ export class ServedCluster implements Executor {
   }
 
   /** A cluster in the state of this one, to see what comes next. `tell` hears of it. */
-  forecast(tell: (news: News) => void): World<ServedTypes> {
+  forecast(tell: (news: ApiActivity) => void): World<ServedTypes> {
     const copy = this.world.copy();
     copy.observe([newsObserver(tell)]);
     return copy;
@@ -334,11 +334,11 @@ export class ServedCluster implements Executor {
   }
 }
 
-function newsObserver(tell: (news: News) => void): Observer<ServedTypes> {
+function newsObserver(tell: (news: ApiActivity) => void): Observer<ServedTypes> {
   return {
     concerns: { changes: ["caches"] },
     onStep(_process, before, after) {
-      if (before.kind === "apiServer" && after.kind === "apiServer") tell(newsIn(before, after));
+      if (before.kind === "apiServer" && after.kind === "apiServer") tell(activityIn(before, after));
     },
   };
 }

@@ -1,7 +1,7 @@
 /** A simulated cluster for clients outside the simulation. */
 export { ServedCluster } from "./cluster.ts";
 export { bareFaults } from "./control/bare.ts";
-export type { Control } from "./control/control.ts";
-export { Pace, type Speed } from "./pace.ts";
-export { startServed } from "./start.ts";
-export { type ServedEvent, type ServedScenario, servedScenario, withEssentials } from "./suite.ts";
+export type { FaultController } from "./control/control.ts";
+export { ClockPacer, type Speed } from "./pace.ts";
+export { startServedCluster } from "./start.ts";
+export { type ServedEvent, type ServedScenario, servedScenario, withNamespaceDefaults } from "./suite.ts";

@@ -2,7 +2,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { World } from "../../simulator/world.ts";
 import { isSettled } from "./changes.ts";
 import type { ServedCluster } from "./cluster.ts";
-import { Control } from "./control/control.ts";
+import { FaultController } from "./control/control.ts";
 import type { ServedTypes } from "./system.ts";
 
 /** How time passes: as fast as there is something to do, or so many times as fast as the clock of the clients. */
@@ -29,10 +29,10 @@ const REQUESTS_US = 10_000;
 const LOOK_MS = 50;
 
 /** Decides how the time of a cluster passes while clients use it. */
-export class Pace {
+export class ClockPacer {
   readonly #cluster: ServedCluster;
   /** What clients ask for by Faults and Clocks. */
-  readonly control: Control;
+  readonly control: FaultController;
   readonly #speedGiven: Speed;
   /** How time passes at present. */
   #speed: Speed;
@@ -57,7 +57,7 @@ export class Pace {
    */
   constructor(cluster: ServedCluster, speed: Speed, ownUs: Micros) {
     this.#cluster = cluster;
-    this.control = new Control(cluster);
+    this.control = new FaultController(cluster);
     this.#speedGiven = speed;
     this.#speed = speed;
     this.#from = { ownUs, virtualUs: cluster.world.now };

@@ -5,7 +5,7 @@ import type { Deployment, Event, Node, Pod } from "../../../models/machinery/kin
 import { runScenario } from "../../harness/run.ts";
 import { bareFaults } from "./control/bare.ts";
 import { servedSuite } from "./suite.ts";
-import { Served } from "./testing.ts";
+import { TestCluster } from "./testing.ts";
 
 const web = {
   apiVersion: "apps/v1",
@@ -19,7 +19,7 @@ const web = {
 };
 
 test("a deployment is there at once, then the cluster's clock waits for the client's, and a replay does the same", () => {
-  const served = new Served();
+  const served = new TestCluster();
   const { cluster } = served;
   const seconds = () => cluster.world.now / 1e6;
   const start = seconds();
@@ -51,7 +51,7 @@ const configMap = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", meta
 test("a Fault takes a node from the cluster until it is deleted, and its pods are replaced", () => {
   // After 5 s without a lease, a node is not ready, and 5 s later, its pods are evicted.
   const controllers = { "node-lifecycle": { nodeMonitorGraceUs: 5_000_000 } };
-  const served = new Served({ nodes: 2, config: { controllers, kubelet: { leaseRenewMs: 1000 } } });
+  const served = new TestCluster({ nodes: 2, config: { controllers, kubelet: { leaseRenewMs: 1000 } } });
   const { cluster } = served;
   const spec = { ...web.spec, replicas: 1 };
   const hasty = [
@@ -73,7 +73,7 @@ test("a Fault takes a node from the cluster until it is deleted, and its pods ar
 });
 
 test("an API server ends after a write, and the client gets no answer; an update meets a conflict; watches lag", () => {
-  const served = new Served({ nodes: 0 });
+  const served = new TestCluster({ nodes: 0 });
   served.create("faults.seatrial.io", fault("crash", { apiServerCrash: { during: "create", resource: "configmaps" } }));
   expect(served.create("configmaps", configMap("a"))).toBeNull();
   served.until(() => served.cluster.isReachable);
@@ -92,7 +92,7 @@ test("an API server ends after a write, and the client gets no answer; an update
 });
 
 test("a Fault that asks for something impossible says what is wrong, or is refused", () => {
-  const served = new Served({ nodes: 1 });
+  const served = new TestCluster({ nodes: 1 });
   for (const [spec, message] of [
     [{ nodeLost: { node: "x" } }, 'there is no node "x": expected one of node-1'],
     [{ cut: { between: ["clients"], and: ["x"] } }, /^nothing is called "x": expected control-plane, .*node-1/],
@@ -109,7 +109,7 @@ test("a Fault that asks for something impossible says what is wrong, or is refus
 });
 
 test("watches begin, and hear of Events, while the cluster's clock waits for the client's", () => {
-  const served = new Served({ nodes: 0 });
+  const served = new TestCluster({ nodes: 0 });
   served.create("configmaps", configMap("a"));
   served.until(() => served.nowUs > 1_000_000);
   const first = Array.from({ length: 30 }, () => [...served.watched("configmaps")]);
@@ -122,7 +122,7 @@ test("watches begin, and hear of Events, while the cluster's clock waits for the
 });
 
 test("a bare cluster has nobody who acts on objects, until a Fault is deleted", () => {
-  const served = new Served({ nodes: 0 }, "ahead", bareFaults());
+  const served = new TestCluster({ nodes: 0 }, "ahead", bareFaults());
   const sets = () => served.cluster.objects("replicasets").length;
   served.create("deployments", web);
   served.until(() => served.nowUs > 1_000_000);
@@ -132,7 +132,7 @@ test("a bare cluster has nobody who acts on objects, until a Fault is deleted", 
 });
 
 test("a Clock lets time pass at once, pauses it, and gives it a speed", () => {
-  const served = new Served({ nodes: 0 });
+  const served = new TestCluster({ nodes: 0 });
   const { world } = served.cluster;
   const clock = (name: string, spec: object) => {
     const object = { apiVersion: "seatrial.io/v1", kind: "Clock", metadata: { name }, spec };
@@ -156,7 +156,7 @@ test("a Clock lets time pass at once, pauses it, and gives it a speed", () => {
 });
 
 test("a cluster whose control plane has lost power is there again soon after the power", () => {
-  const served = new Served({ nodes: 0 });
+  const served = new TestCluster({ nodes: 0 });
   const isDefined = () => served.cluster.custom().some(({ plural }) => plural === "faults");
   expect(isDefined()).toBe(true);
   const spec = { simulated: { kind: "crash", target: "master-1", downMs: 0 } };

@@ -2,11 +2,11 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { storageClass, surroundingsOf } from "../../cluster/manifests/index.ts";
+import { prerequisitesOf, storageClass } from "../../cluster/manifests/index.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { inOrderOfKinds } from "../../cluster/scenario/user-manifests.ts";
+import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
 import { ServedCluster } from "./cluster.ts";
-import { definitions } from "./control/definitions.ts";
+import { controlCrds } from "./control/definitions.ts";
 import type { ServedEvent, ServedScenario } from "./suite.ts";
 
 const STEP_US = 100_000;
@@ -16,7 +16,7 @@ const STEP_US = 100_000;
  *
  * @param time the calendar time at which it starts
  */
-export function startServed(
+export function startServedCluster(
   scenario: ServedScenario,
   record: (event: ServedEvent) => void,
   clockUs: () => Micros,
@@ -27,11 +27,11 @@ export function startServed(
   cluster.happen({ kind: "clock", time });
   while (!isReady(cluster, scenario.system.nodes)) cluster.pass(cluster.world.now + STEP_US);
   const isDefaultGiven = objects.some(({ kind }) => kind === "StorageClass");
-  const surroundings = [...surroundingsOf(objects), ...(isDefaultGiven ? [] : [storageClass("standard", true)])];
+  const surroundings = [...prerequisitesOf(objects), ...(isDefaultGiven ? [] : [storageClass("standard", true)])];
   const unique = new Map([...surroundings, ...objects].map((object) => [identityOf(object), object]));
   cluster.hasEvents = true;
-  for (const definition of definitions()) created(cluster, definition);
-  const refusals = inOrder([...unique.values()]).flatMap((object) => created(cluster, object));
+  for (const definition of controlCrds()) createObject(cluster, definition);
+  const refusals = inOrder([...unique.values()]).flatMap((object) => createObject(cluster, object));
   return Object.assign(cluster, { refusals });
 }
 
@@ -50,11 +50,11 @@ function identityOf({ apiVersion, kind, metadata: { namespace = "", name } }: Ku
 }
 
 function inOrder(objects: readonly KubeObject[]): readonly KubeObject[] {
-  return inOrderOfKinds(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
+  return inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
 }
 
 /** Creates an object. Returns why the API refuses it, if it does. */
-function created(cluster: ServedCluster, object: KubeObject): readonly string[] {
+function createObject(cluster: ServedCluster, object: KubeObject): readonly string[] {
   const { name: resource } = resourceOfKind(object.apiVersion, object.kind);
   const { namespace = "" } = object.metadata;
   const at = { resource, namespace, name: "", subresource: "", dryRun: false } as const;

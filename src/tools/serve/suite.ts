@@ -3,25 +3,25 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import type { Property } from "../../checkers/property.ts";
-import { BUILT_IN } from "../../cluster/http/index.ts";
+import { BUILT_IN_RESOURCES } from "../../cluster/http/index.ts";
 import type { ClusterOptions } from "../../cluster/index.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import { OperationSchema } from "../../cluster/scenario/operations.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import { perform as performCommand } from "../../cluster/system/requests.ts";
+import { performOperation as performCommand } from "../../cluster/system/requests.ts";
 import { fc } from "../../harness/fast-check.ts";
 import { requestId } from "../../harness/run.ts";
 import { FaultSchema, type Scenario } from "../../harness/scenario.ts";
-import { defaulting, described, fitting, whole, within } from "../../harness/schema.ts";
+import { decode, described, integer, numberIn, withDefault } from "../../harness/schema.ts";
 import type { AnySuite, Suite } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientRequest } from "./clients.ts";
-import { troubleOf } from "./control/injection.ts";
+import { namedFaultsOf } from "./control/injection.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 
 /** A recording may be of any length. */
-const Time = within(0, 1e12);
+const Time = numberIn(0, 1e12);
 const at = { atMs: described(Time, "When it happened, in milliseconds of virtual time.") };
 
 /** What came to a cluster from outside while it was served. */
@@ -58,21 +58,21 @@ export type ServedScenario = Scenario<ClusterSpec, ServedEvent>;
 const schema = Schema.Struct({
   ...clusterFields,
   suite: Schema.Literal("served"),
-  workload: defaulting(Schema.Array(EventSchema), []),
+  workload: withDefault(Schema.Array(EventSchema), []),
   phases: Schema.Struct({
     chaosMs: described(Time, "How long the cluster was served, in milliseconds of virtual time."),
-    settleMs: defaulting(whole(0, 0), 0),
-    stayDown: defaulting(Schema.Array(Schema.String), []),
+    settleMs: withDefault(integer(0, 0), 0),
+    stayDown: withDefault(Schema.Array(Schema.String), []),
   }),
 });
 
 /** The beginning of a recording: a cluster to which nothing has come yet. */
 export function servedScenario(system: object): ServedScenario {
-  return fitting(schema, { suite: "served", system, phases: { chaosMs: 0 } }, "a served cluster");
+  return decode(schema, { suite: "served", system, phases: { chaosMs: 0 } }, "a served cluster");
 }
 
 /** What can be in a namespace, besides the resources that every cluster of the simulation has. */
-const OTHERS = BUILT_IN.filter(
+const OTHERS = BUILT_IN_RESOURCES.filter(
   ({ name, namespaced, verbs }) =>
     namespaced && verbs.includes("deletecollection") && !RESOURCES.some((known) => known.name === name),
 ).map(({ name }) => name);
@@ -81,7 +81,7 @@ const OTHERS = BUILT_IN.filter(
  * A cluster whose namespaces have what clients expect in each, the default service account and the authority of the API, and are
  * deleted with all that clients have put into them.
  */
-export function withEssentials(system: ClusterOptions, authority: string): ClusterOptions {
+export function withNamespaceDefaults(system: ClusterOptions, authority: string): ClusterOptions {
   const { config } = system;
   const controllers = {
     ...config?.controllers,
@@ -94,7 +94,7 @@ export function withEssentials(system: ClusterOptions, authority: string): Clust
 }
 
 /** Lets something come to the cluster from outside. `index` is its place in the recording. */
-export function perform(world: World<ServedTypes>, event: ServedEvent, index: number): void {
+export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, index: number): void {
   const ask = (body: ClientRequest) => world.request(CLIENTS, requestId(index, 0), body);
   switch (event.kind) {
     case "clock": {
@@ -106,10 +106,10 @@ export function perform(world: World<ServedTypes>, event: ServedEvent, index: nu
       ask(event.body as ClientRequest);
       return;
     case "fault":
-      troubleOf(world).begin(event.name, event.fault);
+      namedFaultsOf(world).begin(event.name, event.fault);
       return;
     case "heal":
-      troubleOf(world).end(event.name);
+      namedFaultsOf(world).end(event.name);
       return;
     case "command":
       performCommand(world as unknown as World<ClusterTypes>, event.operation, index);
@@ -146,7 +146,7 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
   arbitrary: () => fc.constant(servedScenario({})),
   contradiction: () => null,
   system: ({ system }) => servedSystem(system),
-  perform,
+  perform: applyServedEvent,
   probe: () => {},
   excuse: () => null,
   narrator: () => new ClusterNarrator() as never,

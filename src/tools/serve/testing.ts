@@ -2,30 +2,30 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import {
-  Pace,
+  ClockPacer,
   type ServedCluster,
   type ServedEvent,
   type ServedScenario,
   type Speed,
   servedScenario,
-  startServed,
+  startServedCluster,
 } from "./index.ts";
 
 const HTTP = { method: "", url: "", headers: {}, body: "" };
 
 /** A served cluster whose clients are the test. Their clock goes only when the test says so. */
-export class Served {
+export class TestCluster {
   readonly scenario: ServedScenario;
   readonly events: ServedEvent[] = [];
   readonly cluster: ServedCluster;
-  readonly pace: Pace;
+  readonly pace: ClockPacer;
   nowUs: Micros = 0;
 
   constructor(system: object = { nodes: 1 }, speed: Speed = "ahead", objects: readonly KubeObject[] = []) {
     this.scenario = servedScenario(system);
     const record = (event: ServedEvent) => void this.events.push(event);
-    this.cluster = startServed(this.scenario, record, () => this.nowUs, "2026-12-23T07:00:00Z", objects);
-    this.pace = new Pace(this.cluster, speed, this.nowUs);
+    this.cluster = startServedCluster(this.scenario, record, () => this.nowUs, "2026-12-23T07:00:00Z", objects);
+    this.pace = new ClockPacer(this.cluster, speed, this.nowUs);
   }
 
   /** Makes a request, and lets the clients' time pass until there is an answer. */

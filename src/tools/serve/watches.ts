@@ -14,7 +14,7 @@ interface OpenWatch {
 type Told = Extract<ClientResponse, { readonly kind: "events" | "end" | "broken" }>;
 
 /** The watches of clients outside, some of which may lag behind. */
-export class Watches {
+export class ClientWatches {
   readonly #open = new Map<RequestId, OpenWatch>();
   /** Those that wait for their first message, which tells whether they are open, and what there is. */
   readonly #silent = new Set<RequestId>();

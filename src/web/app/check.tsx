@@ -1,12 +1,12 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
 import { serviceCell, workloadCell } from "../../tools/outages/cells.ts";
-import { shown } from "../../tools/outages/names.ts";
+import { displayName } from "../../tools/outages/names.ts";
 import type { IncidentResult, LoadedObject, ServiceFigures, WorkloadFigures } from "../../tools/outages/result.ts";
-import { worstOf } from "../../tools/outages/worst.ts";
+import { worstFiguresOf } from "../../tools/outages/worst.ts";
 import type { CheckData } from "../data.ts";
 import { FixView } from "./fix.tsx";
-import { Incident } from "./incident.tsx";
+import { IncidentView } from "./incident.tsx";
 
 /** Shows what incidents do to somebody's manifests. */
 export function startCheck(data: CheckData): void {
@@ -30,10 +30,13 @@ interface Line {
 
 function Check({ data: { paths, result, problems, summaries } }: { readonly data: CheckData }) {
   const { incidents, loaded, findings, fix } = result;
-  const fixed = linesOf([...worstOf(fix?.incidents ?? [], "services"), ...worstOf(fix?.incidents ?? [], "workloads")]);
+  const fixed = linesOf([
+    ...worstFiguresOf(fix?.incidents ?? [], "services"),
+    ...worstFiguresOf(fix?.incidents ?? [], "workloads"),
+  ]);
   const names = [...new Set(incidents.map(({ incident }) => incident))];
-  const services = linesOf(worstOf(incidents, "services"));
-  const workloads = linesOf(worstOf(incidents, "workloads"));
+  const services = linesOf(worstFiguresOf(incidents, "services"));
+  const workloads = linesOf(worstFiguresOf(incidents, "workloads"));
   const [cell, setCell] = useState(() => worstCell([...services, ...workloads]));
   const silent = services.filter(({ cells }) => [...cells.values()].some((figures) => toneOf(figures) === "bad"));
   const others = loaded.filter(({ state }) => state !== "running");
@@ -78,7 +81,7 @@ function Check({ data: { paths, result, problems, summaries } }: { readonly data
         <span>20 (50 %): for 20 s, half of the requests fail</span>
       </p>
       {cell !== null && (
-        <Incident
+        <IncidentView
           key={`${cell.subject} ${cell.incident} ${cell.isFixed}`}
           subject={cell.subject}
           isFixed={cell.isFixed}
@@ -90,7 +93,7 @@ function Check({ data: { paths, result, problems, summaries } }: { readonly data
   );
 }
 
-function linesOf(worst: ReturnType<typeof worstOf>): readonly Line[] {
+function linesOf(worst: ReturnType<typeof worstFiguresOf>): readonly Line[] {
   return worst.map(({ name, byIncident }) => ({ subject: name, cells: new Map(byIncident) }));
 }
 
@@ -206,9 +209,9 @@ function Notes({ running, others, findings, problems }: NotesProperties) {
       .map(({ subject, incident, text }) => ({ isBad: true, text: `${incident}: ${subject} gives ${text}` })),
     ...others.map((object) => ({
       isBad: object.state !== "not simulated",
-      text: `${shown(object)} is ${object.state}: ${object.reason}`,
+      text: `${displayName(object)} is ${object.state}: ${object.reason}`,
     })),
-    ...findings.map((finding) => ({ isBad: false, text: `${shown(finding)} ${finding.text}` })),
+    ...findings.map((finding) => ({ isBad: false, text: `${displayName(finding)} ${finding.text}` })),
   ];
   const bad = lines.filter(({ isBad }) => isBad);
   return (

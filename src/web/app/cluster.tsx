@@ -1,15 +1,15 @@
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { type Sight, sightOfNode, sightOfPod } from "../../tools/outages/status-history.ts";
-import type { ClusterAt } from "../cluster.ts";
+import { nodeStatusOf, podStatusOf, type Status } from "../../tools/outages/status-history.ts";
+import type { ClusterSnapshot } from "../cluster.ts";
 
 /** The nodes of a cluster with their pods, as an operator knows them. */
-export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonly cluster: ClusterAt }) {
+export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonly cluster: ClusterSnapshot }) {
   const known = new Set(nodes.map(({ metadata }) => metadata.name));
   const elsewhere = pods.filter(({ spec }) => !known.has(spec.nodeName ?? ""));
-  const sightsOf = (some: readonly Pod[]) => some.map((pod) => sightOfPod(pod, running.has(pod.metadata.uid ?? "")));
+  const sightsOf = (some: readonly Pod[]) => some.map((pod) => podStatusOf(pod, running.has(pod.metadata.uid ?? "")));
   const boxOf = (node: Node) => {
     const { name } = node.metadata;
-    const { tone, text } = sightOfNode(node, up.has(name));
+    const { tone, text } = nodeStatusOf(node, up.has(name));
     return (
       <Box
         key={name}
@@ -28,9 +28,9 @@ export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonl
   );
 }
 
-interface BoxProperties extends Pick<Sight, "tone" | "text"> {
+interface BoxProperties extends Pick<Status, "tone" | "text"> {
   readonly title: string;
-  readonly pods: readonly Sight[];
+  readonly pods: readonly Status[];
 }
 
 function Box({ title, tone, text, pods }: BoxProperties) {

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { type Call, lastSiteOf, type Site, stackOf } from "../code/calls.ts";
 import type { CodeFinder, StepCode } from "../code/rules.ts";
 import { definitionAround, type Location, withComment } from "../code/sources.ts";
-import type { Origin } from "../code/steps.ts";
+import type { LineOrigin } from "../code/steps.ts";
 import { secondsText } from "./view.ts";
 
 /** `models/raft/read.ts:85` */
@@ -28,7 +28,7 @@ export function StepPanel({ finder, first }: StepProperties) {
     setCode(next);
     setSite(next.site);
   };
-  const link = (origin: Origin, text: string) => (
+  const link = (origin: LineOrigin, text: string) => (
     <button type="button" class="link" onClick={() => open(finder.codeOf(origin))}>
       {text}
     </button>

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Recording, Row } from "../recording.ts";
-import { after, type View } from "./view.ts";
+import { countRowsUntil, type View } from "./view.ts";
 
 const ROW = 24;
 /** A story has few lines, and room for long ones. Many lanes leave less width, so that a line needs more height. */
@@ -147,8 +147,8 @@ function Lines({ view: { rows, lanes, places }, recording, first, last, width, l
         .filter((fault) => fault.fromUs <= toUs && fault.toUs >= fromUs)
         .flatMap((fault) =>
           fault.targets.map((id) => {
-            const start = Math.max(0, y(after(rows, fault.fromUs) - 1));
-            const end = Math.min(height, y(after(rows, fault.toUs)) - rowHeight / 2);
+            const start = Math.max(0, y(countRowsUntil(rows, fault.fromUs) - 1));
+            const end = Math.min(height, y(countRowsUntil(rows, fault.toUs)) - rowHeight / 2);
             if (end <= start) return null;
             return (
               <rect class="fault" key={id} x={x(id) - lane / 2 + 2} y={start} width={lane - 4} height={end - start} />
@@ -170,7 +170,7 @@ function Lines({ view: { rows, lanes, places }, recording, first, last, width, l
               <line
                 class="message"
                 x1={x(row.who)}
-                y1={Math.min(y(after(rows, row.sentUs!) - 1), at - rowHeight / 3)}
+                y1={Math.min(y(countRowsUntil(rows, row.sentUs!) - 1), at - rowHeight / 3)}
                 x2={x(row.whom!)}
                 y2={at}
               />

@@ -1,6 +1,6 @@
-import { listed } from "../../narration/text.ts";
+import { joinNames } from "../../narration/text.ts";
 import { yamlOf } from "../../tools/outages/fix/patches.ts";
-import { shown } from "../../tools/outages/names.ts";
+import { displayName } from "../../tools/outages/names.ts";
 import type { Fix } from "../../tools/outages/result.ts";
 
 /** What `check --fix` has found: the changes, what they leave, and the patches. */
@@ -21,11 +21,11 @@ export function FixView({ fix: { workloads, patches, resources, isSmallest } }: 
       <div class="columns">
         <ul class="notes">
           {helped.map((workload) => (
-            <li key={shown(workload)}>
-              <b>{shown(workload)}:</b> {workload.changes.join("; ")}
+            <li key={displayName(workload)}>
+              <b>{displayName(workload)}:</b> {workload.changes.join("; ")}
             </li>
           ))}
-          {unblocked.size > 0 && <li>No longer blocked: {listed([...unblocked], 8)}.</li>}
+          {unblocked.size > 0 && <li>No longer blocked: {joinNames([...unblocked], 8)}.</li>}
           {[...new Set(helped.flatMap(({ cautions }) => cautions))].map((text) => (
             <li key={text} class="facts">
               {text}
@@ -33,9 +33,9 @@ export function FixView({ fix: { workloads, patches, resources, isSmallest } }: 
           ))}
           {!isSmallest && <li class="facts">The search ran out of time, so some changes may not be needed.</li>}
           {rest.map((workload) => (
-            <li key={shown(workload)}>
+            <li key={displayName(workload)}>
               <details>
-                <summary>What remains for {shown(workload)}</summary>
+                <summary>What remains for {displayName(workload)}</summary>
                 {workload.left.map((text) => (
                   <p key={text}>{text}</p>
                 ))}

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
-import { shown } from "../../tools/outages/names.ts";
+import { displayName } from "../../tools/outages/names.ts";
 import type { IncidentResult } from "../../tools/outages/result.ts";
-import { FilmView } from "./status-history.tsx";
+import { StatusHistoryView } from "./status-history.tsx";
 
 interface Properties {
   /** The service or workload that the reader asks about. */
@@ -14,7 +14,7 @@ interface Properties {
 }
 
 /** What one incident did: in words, and as bars over time. */
-export function Incident({ subject, isFixed, summary, results }: Properties) {
+export function IncidentView({ subject, isFixed, summary, results }: Properties) {
   const [chosen, setChosen] = useState(0);
   const [first] = results;
   const { incident, target, equalTargets, film, timeline, workloads, blocked } = results[chosen] ?? first!;
@@ -66,15 +66,15 @@ export function Incident({ subject, isFixed, summary, results }: Properties) {
               <h3>What decides it in the manifests</h3>
               <ul class="notes">
                 {deciding.map((workload) => (
-                  <li key={shown(workload)}>
-                    {shown(workload)}: <code>{workload.decidedBy}</code>
+                  <li key={displayName(workload)}>
+                    {displayName(workload)}: <code>{workload.decidedBy}</code>
                   </li>
                 ))}
               </ul>
             </>
           )}
         </div>
-        {film !== undefined && <FilmView film={film} atSeconds={at} onMove={setAt} />}
+        {film !== undefined && <StatusHistoryView film={film} atSeconds={at} onMove={setAt} />}
       </div>
     </section>
   );

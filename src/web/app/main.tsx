@@ -2,21 +2,21 @@ import { render } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { check, renderPath } from "../../harness/schema.ts";
+import { renderPath, validate } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import type { Probes } from "../code/calls.ts";
 import { CodeFinder } from "../code/rules.ts";
 import { type Sources, unpackSources } from "../code/sources.ts";
 import type { PageData } from "../data.ts";
-import { type Filter, NO_FILTER, placesPassing, termsOf } from "../filter.ts";
+import { type Filter, matchingRowIndexes, NO_FILTER, searchTermsOf } from "../filter.ts";
 import { fragmentOf, parseFragment } from "../link.ts";
-import { isVerdict, type Recording, type Row, record, recordInSlices, unpacked } from "../recording.ts";
+import { isViolationRow, type Recording, type Row, recordInSlices, recordRun, unpackRecording } from "../recording.ts";
 import { Diagram } from "./diagram.tsx";
 import { Overview, type Span, spanAround } from "./overview.tsx";
-import { Side } from "./side.tsx";
+import { SidePanel } from "./side.tsx";
 import { EarlyStory, Summary } from "./summary.tsx";
 import { Toolbar } from "./toolbar.tsx";
-import { after, DETAILS, type Detail, type View, viewOf } from "./view.ts";
+import { countRowsUntil, DETAIL_LEVELS, type Detail, type View, visibleRowsOf } from "./view.ts";
 
 /**
  * Shows a run of the scenario, and lets people change it.
@@ -24,7 +24,7 @@ import { after, DETAILS, type Detail, type View, viewOf } from "./view.ts";
  * @param suites empty: the run needs more than a browser, and the page has its recording
  * @param probes null: the script has none, and the page cannot show the code behind an event
  */
-export function start(suites: readonly AnySuite[], data: PageData, probes: Probes | null = null): void {
+export function startRunPage(suites: readonly AnySuite[], data: PageData, probes: Probes | null = null): void {
   const root = document.getElementById("app")!;
   const suite = suiteIn(suites, data);
   const run = suite === null ? null : recordInSlices(suite, data.scenario, probes);
@@ -38,7 +38,7 @@ export function start(suites: readonly AnySuite[], data: PageData, probes: Probe
     );
   const goOn = () => {
     try {
-      const slice = run?.next() ?? { done: true as const, value: unpacked(data.recorded!) };
+      const slice = run?.next() ?? { done: true as const, value: unpackRecording(data.recorded!) };
       if (slice.done === true) {
         render(<App {...{ suite, data, probes }} first={slice.value} />, root);
         return;
@@ -68,7 +68,7 @@ function suiteIn(suites: readonly AnySuite[], { suite: wanted, properties }: Pag
 
 /** The place of the violation, or of the last event. */
 function placeToSee({ rows }: Recording): number {
-  const verdict = rows.findIndex(isVerdict);
+  const verdict = rows.findIndex(isViolationRow);
   return verdict < 0 ? rows.length - 1 : verdict;
 }
 
@@ -82,7 +82,7 @@ const STEPS: Readonly<Record<string, number>> = {
 const ADDRESS_DELAY_MS = 150;
 
 /** A scenario with its run. */
-export interface Shown {
+export interface DisplayedRun {
   readonly scenario: Scenario;
   readonly recording: Recording;
 }
@@ -95,8 +95,8 @@ interface AppProperties {
 }
 
 function App({ suite, data, probes, first }: AppProperties) {
-  const original: Shown = useMemo(() => ({ scenario: data.scenario, recording: first }), [data, first]);
-  const [changed, setChanged] = useState<Shown | null>(null);
+  const original: DisplayedRun = useMemo(() => ({ scenario: data.scenario, recording: first }), [data, first]);
+  const [changed, setChanged] = useState<DisplayedRun | null>(null);
   const [showsChanged, setShowsChanged] = useState(false);
   const shown = showsChanged && changed !== null ? changed : original;
   const { recording } = shown;
@@ -108,7 +108,7 @@ function App({ suite, data, probes, first }: AppProperties) {
   const [place, setPlace] = useState(opening.place);
   const views = useMemo(() => viewsOf(recording, filter), [recording, filter]);
   // A search that finds nothing at one level of detail goes on at the next.
-  const levels = Object.keys(DETAILS) as Detail[];
+  const levels = Object.keys(DETAIL_LEVELS) as Detail[];
   const detail = levels.slice(levels.indexOf(wanted)).find((one) => views.get(one)?.rows.length) ?? "all";
   const view = views.get(detail)!;
   const at = view.indexOf(place);
@@ -157,7 +157,7 @@ function App({ suite, data, probes, first }: AppProperties) {
     return () => removeEventListener("hashchange", follow);
   }, [first]);
 
-  const moveTo = (us: Micros) => setPlace(view.places[Math.max(0, after(view.rows, us) - 1)] ?? 0);
+  const moveTo = (us: Micros) => setPlace(view.places[Math.max(0, countRowsUntil(view.rows, us) - 1)] ?? 0);
   const goTo = (target: Row) => {
     const isOfChanged = changed?.recording.rows.includes(target) ?? false;
     const of = isOfChanged ? changed!.recording : first;
@@ -171,7 +171,7 @@ function App({ suite, data, probes, first }: AppProperties) {
     const flaw = flawIn(suite!, scenario);
     if (flaw !== null) return flaw;
     try {
-      const recording = record(suite!, scenario, probes);
+      const recording = recordRun(suite!, scenario, probes);
       setChanged({ scenario, recording });
       setShowsChanged(true);
       setPlace(placeToSee(recording));
@@ -183,7 +183,7 @@ function App({ suite, data, probes, first }: AppProperties) {
   const toggle = () => {
     setShowsChanged(!showsChanged);
     const other = showsChanged ? original.recording : changed!.recording;
-    setPlace(Math.max(0, after(other.rows, atUs) - 1));
+    setPlace(Math.max(0, countRowsUntil(other.rows, atUs) - 1));
   };
 
   return (
@@ -206,10 +206,10 @@ function App({ suite, data, probes, first }: AppProperties) {
       <Diagram
         {...{ view, recording, at }}
         isStory={detail === "story"}
-        terms={termsOf(filter.query)}
+        terms={searchTermsOf(filter.query)}
         onSelect={(index) => setPlace(view.places[index]!)}
       />
-      <Side
+      <SidePanel
         {...{ suite, data, original, changed, recording, finder, tab, link }}
         place={chosen}
         onTab={setTab}
@@ -235,19 +235,19 @@ function useFinder(suite: AnySuite | null, data: PageData, probes: Probes | null
 
 /** The lines that pass a filter, at each level of detail that the run has. */
 function viewsOf(recording: Recording, filter: Filter): ReadonlyMap<Detail, View> {
-  const places = placesPassing(recording, filter);
-  const levels = (Object.keys(DETAILS) as Detail[]).filter((one) => one !== "story" || recording.story.size > 0);
-  return new Map(levels.map((one) => [one, viewOf(recording, one, places)]));
+  const places = matchingRowIndexes(recording, filter);
+  const levels = (Object.keys(DETAIL_LEVELS) as Detail[]).filter((one) => one !== "story" || recording.story.size > 0);
+  return new Map(levels.map((one) => [one, visibleRowsOf(recording, one, places)]));
 }
 
 /** The level of detail and the filter, changed as little as it takes to show a line. */
 function revealing(recording: Recording, place: number, detail: Detail, filter: Filter) {
-  const levels = Object.keys(DETAILS) as Detail[];
-  const shows = (one: Detail) => place >= 0 && viewOf(recording, one, [place]).rows.length > 0;
+  const levels = Object.keys(DETAIL_LEVELS) as Detail[];
+  const shows = (one: Detail) => place >= 0 && visibleRowsOf(recording, one, [place]).rows.length > 0;
   return {
     place,
     detail: levels.slice(levels.indexOf(detail)).find(shows) ?? "all",
-    filter: placesPassing(recording, filter).includes(place) ? filter : NO_FILTER,
+    filter: matchingRowIndexes(recording, filter).includes(place) ? filter : NO_FILTER,
   };
 }
 
@@ -261,7 +261,7 @@ function openingOf(fragment: string, recording: Recording) {
 
 /** What is wrong with a scenario that somebody has edited; null: nothing. */
 function flawIn(suite: AnySuite, scenario: Scenario): string | null {
-  const checked = check(suite.schema, scenario);
+  const checked = validate(suite.schema, scenario);
   const flaws = checked.kind === "flawed" ? checked.flaws : [suite.contradiction(scenario)];
   const lines = flaws.flatMap((flaw) => (flaw === null ? [] : [`${renderPath(flaw.path)}: ${flaw.message}`]));
   return lines.length === 0 ? null : lines.join("\n");

@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
 import { stringify } from "yaml";
 import type { ObjectLine } from "../objects.ts";
-import { nameOf } from "../parts.ts";
+import { manifestLabel } from "../parts.ts";
 
 /** Objects below their owners, each with the columns of `kubectl get`, and as YAML on request. */
 export function ObjectsView({ lines }: { readonly lines: readonly ObjectLine[] }) {
   return (
     <ul class="objects" aria-label="Objects">
       {lines.map((line) => (
-        <ObjectItem key={nameOf(line.object)} {...line} />
+        <ObjectItem key={manifestLabel(line.object)} {...line} />
       ))}
     </ul>
   );
@@ -20,7 +20,7 @@ function ObjectItem({ object, depth, isNamed, figures }: ObjectLine) {
     <li class={isNamed ? "named" : ""} style={{ marginLeft: `${depth * 16}px` }}>
       <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
         <summary>
-          <b>{nameOf(object)?.replace(" default/", " ")}</b>{" "}
+          <b>{manifestLabel(object)?.replace(" default/", " ")}</b>{" "}
           {figures.map(([column, value]) => (
             <span key={column} class="figure">
               <small>{column}</small> {value}{" "}

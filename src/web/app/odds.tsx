@@ -1,13 +1,21 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { runScenario } from "../../harness/run.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { type Branch, isCertain, nextBranch, oddsOf, rowBetween, steepestIn, withRuns } from "../branches.ts";
+import {
+  addBranch,
+  type Branch,
+  isMostlyViolated,
+  nextBranch,
+  rowBetween,
+  steepestRise,
+  violationRate,
+} from "../branches.ts";
 import type { Row } from "../recording.ts";
-import type { Shown } from "./main.tsx";
+import type { DisplayedRun } from "./main.tsx";
 
 interface Properties {
   readonly suite: AnySuite;
-  readonly shown: Shown;
+  readonly shown: DisplayedRun;
   /** The chosen event. */
   readonly event: number;
   /** Runs what was changed last. Returns whether another run is shown from then on. */
@@ -22,7 +30,7 @@ const RUNS = 100;
 const RUNS_A_MOMENT = 10;
 
 /** How likely the violation is, if chance is different from some moment on. Where the odds jump, there is the cause. */
-export function Odds({ suite, shown, event, onStart, onGoTo }: Properties) {
+export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properties) {
   const [branches, setBranches] = useState<readonly Branch[]>([]);
   const [last, setLast] = useState<number | null>(null);
   const [isBusy, setIsBusy] = useState(false);
@@ -66,7 +74,7 @@ export function Odds({ suite, shown, event, onStart, onGoTo }: Properties) {
           if (turn.current !== mine) return;
           const seed = 1 + (all.find((one) => one.afterEvent === afterEvent)?.runs ?? 0);
           const violated = Number(isViolated(suite, current.current, afterEvent, seed));
-          next(made + 1, withRuns(all, { afterEvent, runs: 1, violated }));
+          next(made + 1, addBranch(all, { afterEvent, runs: 1, violated }));
         });
     };
     next(0, known);
@@ -128,7 +136,7 @@ export function Odds({ suite, shown, event, onStart, onGoTo }: Properties) {
   );
 }
 
-function isViolated(suite: AnySuite, { scenario }: Shown, afterEvent: number, seed: number): boolean {
+function isViolated(suite: AnySuite, { scenario }: DisplayedRun, afterEvent: number, seed: number): boolean {
   const { verdict } =
     afterEvent === 0
       ? runScenario(suite, { ...scenario, seed })
@@ -141,8 +149,8 @@ interface FindingProperties extends Pick<Properties, "shown" | "onGoTo"> {
 }
 
 function Finding({ branches, shown: { recording }, onGoTo }: FindingProperties) {
-  const jump = steepestIn(branches);
-  if (jump === null || isCertain(branches))
+  const jump = steepestRise(branches);
+  if (jump === null || isMostlyViolated(branches))
     return (
       <p class="finding">
         Chance does not decide it: with other latencies, most runs fail as well. Look at the faults, the operations and
@@ -151,7 +159,7 @@ function Finding({ branches, shown: { recording }, onGoTo }: FindingProperties) 
     );
   const [before, after] = jump;
   const row = rowBetween(recording, before.afterEvent, after.afterEvent);
-  const percent = (branch: Branch) => `${Math.round(oddsOf(branch) * 100)} %`;
+  const percent = (branch: Branch) => `${Math.round(violationRate(branch) * 100)} %`;
   return (
     <p class="finding">
       The odds rise most here: before, {percent(before)} of the runs fail, and after it {percent(after)}.{" "}
@@ -179,7 +187,7 @@ interface ChartProperties {
 
 function Chart({ branches, events, event }: ChartProperties) {
   const x = (at: number) => LEFT + (at / Math.max(1, events)) * (WIDTH - LEFT - EDGE);
-  const y = (branch: Branch) => HEIGHT - BELOW - oddsOf(branch) * (HEIGHT - BELOW - EDGE);
+  const y = (branch: Branch) => HEIGHT - BELOW - violationRate(branch) * (HEIGHT - BELOW - EDGE);
   const words = branches.map((one) => `after event ${one.afterEvent}: ${one.violated} of ${one.runs}`).join("; ");
   return (
     <svg class="chart" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label={`Violated runs. ${words}`}>

@@ -1,18 +1,18 @@
 import { useMemo } from "preact/hooks";
 import { differencesBetween } from "../differences.ts";
 import { firstDifference, type Row } from "../recording.ts";
-import type { Shown } from "./main.tsx";
+import type { DisplayedRun } from "./main.tsx";
 
 interface Properties {
-  readonly original: Shown;
-  readonly changed: Shown;
+  readonly original: DisplayedRun;
+  readonly changed: DisplayedRun;
   readonly onGoTo: (row: Row) => void;
 }
 
 const SHOWN_MAX = 40;
 
 /** What came of a change, and what the two runs do not share. */
-export function Outcome({ original, changed, onGoTo }: Properties) {
+export function WhatIfOutcome({ original, changed, onGoTo }: Properties) {
   const { verdict } = changed.recording.result;
   const first = useMemo(() => firstDifference(original.recording, changed.recording), [original, changed]);
   const differences = useMemo(
@@ -25,7 +25,7 @@ export function Outcome({ original, changed, onGoTo }: Properties) {
       : verdict.kind === "holds"
         ? "Everything holds."
         : `Undecided: ${verdict.reason}.`;
-  const timeOf = ({ recording: { times } }: Shown) => times[first ?? 0] ?? Number.POSITIVE_INFINITY;
+  const timeOf = ({ recording: { times } }: DisplayedRun) => times[first ?? 0] ?? Number.POSITIVE_INFINITY;
   const firstUs = Math.min(timeOf(original), timeOf(changed));
   return (
     <div class="outcome">

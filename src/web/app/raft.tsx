@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { entryAt } from "../../../models/raft/log.ts";
 import type { Index } from "../../../models/raft/types.ts";
-import type { Concealed } from "../changes.ts";
+import type { RedactingReplacer } from "../changes.ts";
 import { entryText, firstConflict, indexesIn, indexesToShow, type Member, roleOf } from "../raft.ts";
 
 interface Properties {
@@ -11,7 +11,7 @@ interface Properties {
   readonly text: string;
   /** The processes of the chosen line. */
   readonly actors: readonly ProcessId[];
-  readonly concealed: Concealed;
+  readonly concealed: RedactingReplacer;
 }
 
 /** The number of colours for terms in the style sheet. */

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { parse, stringify } from "yaml";
 import type { Scenario } from "../../harness/scenario.ts";
-import { type Path, partsOf } from "../parts.ts";
+import { editablePartsOf, type Path } from "../parts.ts";
 
 interface Properties {
   readonly scenario: Scenario;
@@ -10,7 +10,7 @@ interface Properties {
 
 /** Shows any manifest or setting of a scenario as YAML, to be edited. */
 export function Settings({ scenario, onEdit }: Properties) {
-  const parts = partsOf(scenario);
+  const parts = editablePartsOf(scenario);
   const [chosen, setChosen] = useState(0);
   const [texts, setTexts] = useState<Readonly<Record<number, string>>>({});
   const [flaw, setFlaw] = useState<string | null>(null);

@@ -2,29 +2,29 @@ import { useMemo, useState } from "preact/hooks";
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { count } from "../../reporters/format.ts";
-import { clusterAt, filmOf } from "../cluster.ts";
+import { formatCount } from "../../reporters/format.ts";
+import { clusterAt, statusHistoryOf } from "../cluster.ts";
 import type { Site } from "../code/calls.ts";
 import type { CodeFinder } from "../code/rules.ts";
 import type { Location } from "../code/sources.ts";
 import type { PageData } from "../data.ts";
 import { objectsNamedIn } from "../objects.ts";
 import { membersAt } from "../raft.ts";
-import { isVerdict, type Recording, type Row } from "../recording.ts";
+import { isViolationRow, type Recording, type Row } from "../recording.ts";
 import { ClusterView } from "./cluster.tsx";
 import { locationOf, locationText, PropertyPanel, StepPanel } from "./code.tsx";
-import type { Shown } from "./main.tsx";
+import type { DisplayedRun } from "./main.tsx";
 import { ObjectsView } from "./objects.tsx";
 import { RaftPanel } from "./raft.tsx";
 import { StatePanel } from "./state.tsx";
-import { FilmView } from "./status-history.tsx";
+import { StatusHistoryView } from "./status-history.tsx";
 import { WhatIf } from "./what-if.tsx";
 
 interface Properties {
   readonly suite: AnySuite | null;
   readonly data: PageData;
-  readonly original: Shown;
-  readonly changed: Shown | null;
+  readonly original: DisplayedRun;
+  readonly changed: DisplayedRun | null;
   /** The run that is shown. */
   readonly recording: Recording;
   /** The place of the chosen line. */
@@ -45,7 +45,7 @@ const TABS = { cluster: "Cluster", raft: "Raft", state: "Processes", code: "Code
 type Tab = keyof typeof TABS;
 
 /** Everything about the chosen event: the cluster, the processes, the code, and what would happen otherwise. */
-export function Side(properties: Properties) {
+export function SidePanel(properties: Properties) {
   const { suite, data, original, changed, recording, place, finder, link, onTab, onGoTo, onMove, onRun } = properties;
   const row = recording.rows[place] ?? null;
   const event = row?.event ?? 0;
@@ -63,13 +63,13 @@ export function Side(properties: Properties) {
   const tabs = (Object.keys(TABS) as Tab[]).filter((tab) => tab === "state" || tab === "whatIf" || has[tab]);
   const tab = tabs.find((one) => one === properties.tab) ?? tabs[0]!;
   const isCluster = tab === "cluster";
-  const film = useMemo(() => (isCluster ? filmOf(recording) : null), [recording, isCluster]);
+  const film = useMemo(() => (isCluster ? statusHistoryOf(recording) : null), [recording, isCluster]);
   const objects = useMemo(
     () => (isCluster ? objectsNamedIn(`${violation?.explanation ?? ""} ${row?.what ?? ""}`, recording, event) : []),
     [isCluster, violation, row, recording, event],
   );
 
-  const isViolation = row !== null && isVerdict(row);
+  const isViolation = row !== null && isViolationRow(row);
   // The rule behind a violation is that of the step at which it showed.
   const stepPlace = isViolation ? (recording.violating?.at(-1) ?? -1) : place;
   const origin = recording.origins?.[stepPlace] ?? null;
@@ -120,7 +120,11 @@ export function Side(properties: Properties) {
           {film !== null && (
             <>
               <h2>Over the whole run</h2>
-              <FilmView film={film} atSeconds={(row?.atUs ?? 0) / 1e6} onMove={(seconds) => onMove(seconds * 1e6)} />
+              <StatusHistoryView
+                film={film}
+                atSeconds={(row?.atUs ?? 0) / 1e6}
+                onMove={(seconds) => onMove(seconds * 1e6)}
+              />
             </>
           )}
         </section>
@@ -202,7 +206,7 @@ function EventLink({ link, event }: { readonly link: string; readonly event: num
     <>
       <dt>Event</dt>
       <dd>
-        {count(event)} ·{" "}
+        {formatCount(event)} ·{" "}
         <a href={link} onClick={copy}>
           copy a link to it
         </a>{" "}

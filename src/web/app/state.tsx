@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { WEIGHT } from "../../narration/narrator.ts";
-import { quoted } from "../../narration/text.ts";
-import { byTopic, type Change, type Concealed, changesBetween, fieldsOf } from "../changes.ts";
+import { quoteValue } from "../../narration/text.ts";
+import { changesBetween, fieldsOf, type RedactingReplacer, type StateChange, sortByRelevance } from "../changes.ts";
 import { countUpTo, type Recording, type Row, stateAfter } from "../recording.ts";
 
 interface Properties {
@@ -12,7 +12,7 @@ interface Properties {
   readonly chosen: ProcessId | null;
   readonly onChoose: (id: ProcessId | null) => void;
   readonly onGoTo: (row: Row) => void;
-  readonly concealed: Concealed;
+  readonly concealed: RedactingReplacer;
   /** What the violation is about, in words: changes of that come first. */
   readonly topic: string;
 }
@@ -48,7 +48,7 @@ export function StatePanel({ recording, row, chosen, onChoose, onGoTo, concealed
       <Log {...{ recording, row, id, onGoTo }} />
       <Changes
         title={isRestarted ? "What its restart changed" : "What its last step changed"}
-        changes={byTopic(changes, topic)}
+        changes={sortByRelevance(changes, topic)}
       />
       {sender !== null && <Sent {...{ recording, concealed, topic }} id={sender} event={row.sentEvent!} />}
       {now !== null && (
@@ -112,11 +112,14 @@ function Sent({ recording, concealed, topic, id, event }: SentProperties) {
   const changes = now === null || before === null ? [] : changesBetween(before, now, concealed, CHANGES_MAX);
   const seconds = ((recording.times[event] ?? 0) / 1e6).toFixed(3);
   return (
-    <Changes title={`What ${id} had changed when it sent this, at ${seconds} s`} changes={byTopic(changes, topic)} />
+    <Changes
+      title={`What ${id} had changed when it sent this, at ${seconds} s`}
+      changes={sortByRelevance(changes, topic)}
+    />
   );
 }
 
-function Changes({ title, changes }: { readonly title: string; readonly changes: readonly Change[] }) {
+function Changes({ title, changes }: { readonly title: string; readonly changes: readonly StateChange[] }) {
   if (changes.length === 0) return null;
   const lines = changes.map((change) => <ChangeLine key={change.path} {...change} />);
   const more = changes.length - CHANGES_SHOWN;
@@ -136,11 +139,11 @@ function Changes({ title, changes }: { readonly title: string; readonly changes:
   );
 }
 
-function ChangeLine({ path, before, after }: Change) {
+function ChangeLine({ path, before, after }: StateChange) {
   return (
     <li>
-      {path}: {before !== undefined && <del>{quoted(before, 60)}</del>}{" "}
-      {after === undefined ? "removed" : <code>{quoted(after, 120)}</code>}
+      {path}: {before !== undefined && <del>{quoteValue(before, 60)}</del>}{" "}
+      {after === undefined ? "removed" : <code>{quoteValue(after, 120)}</code>}
     </li>
   );
 }
@@ -148,7 +151,7 @@ function ChangeLine({ path, before, after }: Change) {
 interface FieldsProperties {
   readonly value: unknown;
   readonly before: unknown;
-  readonly concealed: Concealed;
+  readonly concealed: RedactingReplacer;
 }
 
 /** How many fields or items are listed at once. */

@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import { counted } from "../../reporters/format.ts";
-import type { Film, Track } from "../../tools/outages/status-history.ts";
+import { pluralize } from "../../reporters/format.ts";
+import type { StatusHistory, StatusSeries } from "../../tools/outages/status-history.ts";
 import { countUpTo } from "../recording.ts";
 
 interface Properties {
-  readonly film: Film;
+  readonly film: StatusHistory;
   readonly atSeconds: number;
   readonly onMove: (seconds: number) => void;
 }
@@ -14,7 +14,7 @@ const GROUPS = { service: "Services", node: "Nodes", pod: "Pods" } as const;
 const PODS_MAX = 25;
 
 /** Services, nodes and pods over time: a bar for each, and in words what it is at the chosen moment. */
-export function FilmView({ film, atSeconds, onMove }: Properties) {
+export function StatusHistoryView({ film, atSeconds, onMove }: Properties) {
   const [showsAll, setShowsAll] = useState(false);
   const [first] = film.tracks.map(({ changes }) => changes[0]!.atSeconds).sort((a, b) => a - b);
   const fromSeconds = Math.min(0, first ?? 0);
@@ -65,7 +65,7 @@ export function FilmView({ film, atSeconds, onMove }: Properties) {
       </p>
       {film.unchanged > 0 && (
         <p class="facts">
-          {counted(film.unchanged, "other service, node or pod", "other services, nodes and pods")} did not change.
+          {pluralize(film.unchanged, "other service, node or pod", "other services, nodes and pods")} did not change.
         </p>
       )}
     </div>
@@ -100,7 +100,7 @@ function Axis({ fromSeconds, untilSeconds }: Pick<BarProperties, "fromSeconds" |
 const WIDTH = 1000;
 
 interface BarProperties extends Omit<Properties, "film"> {
-  readonly track: Track;
+  readonly track: StatusSeries;
   readonly fromSeconds: number;
   readonly untilSeconds: number;
 }

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { shortened } from "../../narration/text.ts";
+import { truncate } from "../../narration/text.ts";
 import type { PageData } from "../data.ts";
 import type { Recording } from "../recording.ts";
 
@@ -92,5 +92,5 @@ function evidenceText(evidence: Readonly<Record<string, unknown>>): string {
   const words = Object.entries(evidence).map(
     ([name, value]) => `${name} ${typeof value === "string" ? value : JSON.stringify(value)}`,
   );
-  return shortened(words.join("; ") || "none", 600);
+  return truncate(words.join("; ") || "none", 600);
 }

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { count } from "../../reporters/format.ts";
+import { formatCount } from "../../reporters/format.ts";
 import { type Filter, isFiltering, NO_FILTER, objectNamesIn } from "../filter.ts";
 import type { Recording } from "../recording.ts";
-import { DETAILS, type Detail, type View } from "./view.ts";
+import { DETAIL_LEVELS, type Detail, type View } from "./view.ts";
 
 interface Properties {
   readonly recording: Recording;
@@ -57,7 +57,7 @@ export function Toolbar({ recording, views, detail, filter, onDetail, onFilter, 
       <div>
         {[...views].map(([one, { rows }]) => (
           <button type="button" key={one} aria-pressed={detail === one} onClick={() => onDetail(one)}>
-            {DETAILS[one]} <small>{count(rows.length)}</small>
+            {DETAIL_LEVELS[one]} <small>{formatCount(rows.length)}</small>
           </button>
         ))}
         {children}

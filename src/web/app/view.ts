@@ -6,7 +6,7 @@ import { countUpTo, type Recording, type Row } from "../recording.ts";
 export type Detail = "story" | "changes" | "all";
 
 /** From the fewest lines to the most. */
-export const DETAILS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
+export const DETAIL_LEVELS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
 
 /** The rows that are shown, and a lane for each process in them. */
 export interface View {
@@ -19,7 +19,7 @@ export interface View {
 }
 
 /** @param among the places of the rows that pass a filter */
-export function viewOf(
+export function visibleRowsOf(
   recording: Recording,
   detail: Detail,
   among: readonly number[] = [...recording.rows.keys()],
@@ -41,7 +41,7 @@ export function viewOf(
 }
 
 /** How many rows are at or before a time. */
-export function after(rows: readonly Row[], us: Micros): number {
+export function countRowsUntil(rows: readonly Row[], us: Micros): number {
   return countUpTo(rows, us, ({ atUs }) => atUs);
 }
 

@@ -2,22 +2,22 @@ import { useMemo, useState } from "preact/hooks";
 import type { Scenario } from "../../harness/scenario.ts";
 import { renderPath } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { type ActionTold, faultsTold, operationsTold } from "../actions.ts";
+import { type DescribedAction, describeFaults, describeOperations } from "../actions.ts";
 import type { PageData } from "../data.ts";
 import { type Path, withPart } from "../parts.ts";
 import type { Row } from "../recording.ts";
-import type { Shown } from "./main.tsx";
-import { Odds } from "./odds.tsx";
-import { Outcome } from "./outcome.tsx";
+import type { DisplayedRun } from "./main.tsx";
+import { ViolationOdds } from "./odds.tsx";
+import { WhatIfOutcome } from "./outcome.tsx";
 import { Settings } from "./settings.tsx";
 import { secondsText } from "./view.ts";
 
 interface Properties {
   readonly suite: AnySuite;
   readonly data: PageData;
-  readonly original: Shown;
+  readonly original: DisplayedRun;
   /** The last changed run; null: there is none yet. */
-  readonly changed: Shown | null;
+  readonly changed: DisplayedRun | null;
   /** The chosen event. */
   readonly event: number;
   readonly onGoTo: (row: Row) => void;
@@ -43,7 +43,10 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
   const [flaw, setFlaw] = useState<string | null>(null);
   const edited = Object.values(edits).reduce((all, { path, value }) => withPart(all, path, value), data.scenario);
 
-  const told = useMemo(() => ({ faults: faultsTold(original), workload: operationsTold(original) }), [original]);
+  const told = useMemo(
+    () => ({ faults: describeFaults(original), workload: describeOperations(original) }),
+    [original],
+  );
 
   const draft = (): Scenario => {
     const kept = <A extends { readonly atMs: number }>(part: Part, actions: readonly A[]) =>
@@ -145,14 +148,14 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
         </button>
       </p>
       {flaw !== null && <pre class="violated">{flaw}</pre>}
-      {changed !== null && flaw === null && <Outcome {...{ original, changed, onGoTo }} />}
-      <Odds {...{ suite, shown, event, onGoTo }} onStart={() => isDraft && run()} />
+      {changed !== null && flaw === null && <WhatIfOutcome {...{ original, changed, onGoTo }} />}
+      <ViolationOdds {...{ suite, shown, event, onGoTo }} onStart={() => isDraft && run()} />
     </section>
   );
 }
 
 /** Actions in the order in which they took place. `i` is the position in the scenario. */
-function inOrderOfRun<A extends { readonly atMs: number }>(actions: readonly A[], told: readonly ActionTold[]) {
+function inOrderOfRun<A extends { readonly atMs: number }>(actions: readonly A[], told: readonly DescribedAction[]) {
   const all = actions.map((action, i) => ({ action, i, ...told[i]! }));
   const timeOf = ({ action, row }: (typeof all)[number]) => row?.atUs ?? action.atMs * 1000;
   return all.sort((a, b) => timeOf(a) - timeOf(b));

@@ -1,6 +1,6 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
-import { type Change, changeOf } from "../../reporters/coverage/gaps.ts";
+import { type BaselineChange, changeOf } from "../../reporters/coverage/gaps.ts";
 import { codeShares, fraction, missedOf, percent, shareOf } from "../../reporters/coverage/share.ts";
 import { allFiles, compareGaps, filesByComponent, keyOfFile, type Totals } from "../../reporters/coverage/totals.ts";
 import { type Content, html, type Markup } from "./html.ts";
@@ -52,7 +52,7 @@ function areUnused(files: readonly FileCoverage[], { unused }: CodeContext): boo
 }
 
 /** Whether some files have more uncovered lines and branches than in the baseline, still some, or no longer any. */
-function changeOfFiles(files: readonly FileCoverage[], { before }: CodeContext): Change | null {
+function changeOfFiles(files: readonly FileCoverage[], { before }: CodeContext): BaselineChange | null {
   if (before === undefined) return null;
   const missed = (some: readonly FileCoverage[]): number => {
     const { lines, branches } = codeShares(some);

@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import type { Growth } from "../../reporters/coverage/growth.ts";
-import { count } from "../../reporters/format.ts";
+import type { CoverageGrowth } from "../../reporters/coverage/growth.ts";
+import { formatCount } from "../../reporters/format.ts";
 import { html, type Markup } from "./html.ts";
 import type { Section } from "./widgets.ts";
 
@@ -21,7 +21,7 @@ function pathOf(positions: readonly number[], runs: number): string {
 }
 
 /** All behaviours of a suite as one small curve. */
-export function renderSparkline({ situations, rules, cells, runs }: Growth): Markup {
+export function renderSparkline({ situations, rules, cells, runs }: CoverageGrowth): Markup {
   const path = pathOf(
     [...situations, ...rules, ...cells].sort((a, b) => a - b),
     runs,
@@ -29,16 +29,16 @@ export function renderSparkline({ situations, rules, cells, runs }: Growth): Mar
   return html`<svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><path class="area" d="${path}V100Z"/><path class="cells" d="${path}"/></svg>`;
 }
 
-function renderChart(suite: string, growth: Growth): Markup {
+function renderChart(suite: string, growth: CoverageGrowth): Markup {
   const series = SERIES.filter(([key]) => growth[key].length > 0);
-  return html`<figure class="card"><figcaption><b>${suite}</b><span>Runs since the last new one: <b>${count(growth.runsSinceNew)}</b></span></figcaption>
+  return html`<figure class="card"><figcaption><b>${suite}</b><span>Runs since the last new one: <b>${formatCount(growth.runsSinceNew)}</b></span></figcaption>
 <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="Distinct behaviours of ${suite} by run"><path class="grid" d="M0 0H100M0 50H100M0 100H100"/>
 ${series.map(([key]) => html`<path class="${key}" d="${pathOf(growth[key], growth.runs)}"/>`)}</svg>
-<p class="axis"><span>0</span><span>generated runs</span><span>${count(growth.runs)}</span></p>
-<p class="legend">${series.map(([key, label]) => html`<span class="${key}">${count(growth[key].length)} ${label}</span>`)}</p></figure>`;
+<p class="axis"><span>0</span><span>generated runs</span><span>${formatCount(growth.runs)}</span></p>
+<p class="legend">${series.map(([key, label]) => html`<span class="${key}">${formatCount(growth[key].length)} ${label}</span>`)}</p></figure>`;
 }
 
-export function growthSection({ suites }: CampaignResult, growths: readonly (Growth | null)[]): Section | null {
+export function growthSection({ suites }: CampaignResult, growths: readonly (CoverageGrowth | null)[]): Section | null {
   const charts = suites.flatMap((suite, i) => {
     const growth = growths[i] ?? null;
     return growth === null ? [] : [renderChart(suite.suite, growth)];

@@ -1,8 +1,8 @@
-import { causeOf } from "../../harness/cause.ts";
+import { causeKeyOf } from "../../harness/cause.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import { findSuite } from "../../reporters/coverage/gaps.ts";
 import { groupBy } from "../../reporters/coverage/rules.ts";
-import { count, counted } from "../../reporters/format.ts";
+import { formatCount, pluralize } from "../../reporters/format.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderCommand, renderFolded, type Section } from "./widgets.ts";
 
@@ -12,7 +12,7 @@ type Failure = CampaignResult["violations"][number];
 const ITEMS_MAX = 50;
 
 function keyOf(failure: Failure): string {
-  return `${failure.suite} ${causeOf(failure)}`;
+  return `${failure.suite} ${causeKeyOf(failure)}`;
 }
 
 export function failuresSection(
@@ -41,14 +41,15 @@ ${renderExplanation(failure, result)}${renderStory(failure, i < 3)}${renderComma
 }
 
 function describeOccurrence({ run, occurrences }: Failure): string {
-  return run === null ? "by a corpus file" : `in ${counted(occurrences, "run")}, first in run ${run}`;
+  return run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
 }
 
 function renderExplanation(failure: Failure, result: CampaignResult): Markup {
   const { suite, property, explanation, shrinkExecutions, actionsBefore, actionsAfter } = failure;
   const source = findSuite(result, suite)?.properties.find(({ id }) => id === property)?.source;
   const shrunk =
-    shrinkExecutions > 0 && ` Shrunk from ${count(actionsBefore)} to ${count(actionsAfter)} faults and operations.`;
+    shrinkExecutions > 0 &&
+    ` Shrunk from ${formatCount(actionsBefore)} to ${formatCount(actionsAfter)} faults and operations.`;
   return html`<p class="explanation">${explanation}</p>
 <p class="note">Suite ${suite}, violated ${describeOccurrence(failure)}.${shrunk}${source ? html`<br>Source: ${source}` : null}</p>`;
 }
@@ -77,7 +78,8 @@ function renderLinks({ page, scenarioFile }: Failure, linkTo: (path: string) => 
 function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup {
   const obstacle = whyUnchecked(failure, result);
   const suite = findSuite(result, failure.suite);
-  const now = obstacle ?? `Not seen in ${counted((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
+  const now =
+    obstacle ?? `Not seen in ${pluralize((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
   return html`<article class="card earlier"><h3>${failure.property}${obstacle === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
 <p>${failure.explanation}</p><p class="note">Violated in the baseline ${describeOccurrence(failure)}. ${now}</p>${renderCommand(failure.replay)}</article>`;
 }
@@ -95,7 +97,7 @@ export function undecidedSection({ suites }: CampaignResult): Section | null {
   const items = suites.flatMap(({ suite, unknown }) =>
     [...groupBy(unknown, ({ reason }) => reason)].map(([reason, runs]) => {
       const first = runs[0]!.run === null ? "a corpus file" : `run ${runs[0]!.run}`;
-      const where = runs.length === 1 ? first : `${first} and ${count(runs.length - 1)} more`;
+      const where = runs.length === 1 ? first : `${first} and ${formatCount(runs.length - 1)} more`;
       return html`<div class="item"><b>${suite}</b>, ${where}: ${reason}${renderCommand(runs[0]!.replay ?? null)}</div>`;
     }),
   );
@@ -127,5 +129,5 @@ export function errorsSection({ faults }: CampaignResult): Section | null {
 }
 
 function describeLimit(items: number): Content {
-  return items > ITEMS_MAX && ` These are the first ${ITEMS_MAX} of ${count(items)}; the JSON result has all.`;
+  return items > ITEMS_MAX && ` These are the first ${ITEMS_MAX} of ${formatCount(items)}; the JSON result has all.`;
 }

@@ -1,5 +1,5 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { count, counted } from "../../reporters/format.ts";
+import { formatCount, pluralize } from "../../reporters/format.ts";
 import { FaultSchema } from "../../simulator/fault-kinds.ts";
 import { html } from "./html.ts";
 import type { Section } from "./widgets.ts";
@@ -23,7 +23,7 @@ export function faultsSection({ suites }: CampaignResult): Section {
   );
   const rows = kinds.map(
     (kind) =>
-      html`<tr><th scope="row">${kind}</th>${suites.map(({ faults }) => html`<td class="number">${faults[kind] ? count(faults[kind]) : html`<span class="faint">–</span>`}</td>`)}<td class="wide prose">${describeFault(kind)}</td></tr>`,
+      html`<tr><th scope="row">${kind}</th>${suites.map(({ faults }) => html`<td class="number">${faults[kind] ? formatCount(faults[kind]) : html`<span class="faint">–</span>`}</td>`)}<td class="wide prose">${describeFault(kind)}</td></tr>`,
   );
   const head = html`<tr><th>Fault</th>${suites.map(({ suite }) => html`<th class="number">${suite}</th>`)}<th class="wide">Effect</th></tr>`;
   return {
@@ -44,8 +44,8 @@ export function exemptionsSection({ suites }: CampaignResult): Section | null {
     .map(({ suite, excused, excuses, runs, corpus }) => {
       const reasons = Object.entries(excuses)
         .sort((a, b) => b[1] - a[1])
-        .map(([excuse, times]) => html`<p class="note">${counted(times, "run")}: ${excuse}</p>`);
-      return html`<div class="item"><b>${suite}</b>: ${count(excused)} of ${counted(runs + corpus, "run")}${reasons}</div>`;
+        .map(([excuse, times]) => html`<p class="note">${pluralize(times, "run")}: ${excuse}</p>`);
+      return html`<div class="item"><b>${suite}</b>: ${formatCount(excused)} of ${pluralize(runs + corpus, "run")}${reasons}</div>`;
     });
   if (items.length === 0) return null;
   return {

@@ -1,10 +1,10 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
-import { type Change, changeOf } from "../../reporters/coverage/gaps.ts";
+import { type BaselineChange, changeOf } from "../../reporters/coverage/gaps.ts";
 import {
   compareText,
   groupBy,
-  isTaken,
-  MESSAGES,
+  isRuleHit,
+  MESSAGES_COMPONENT,
   mergeRuleRows,
   type RuleRow,
   ruleRowsOf,
@@ -12,7 +12,7 @@ import {
 } from "../../reporters/coverage/rules.ts";
 import { fraction, missedOf } from "../../reporters/coverage/share.ts";
 import { ruleShare } from "../../reporters/coverage/totals.ts";
-import { count } from "../../reporters/format.ts";
+import { formatCount } from "../../reporters/format.ts";
 import { describeFault } from "./faults.ts";
 import { type Content, html, Markup } from "./html.ts";
 import { renderBadge, renderBar, renderChange, type Section, toneOf } from "./widgets.ts";
@@ -63,16 +63,16 @@ ${shown.map(renderHeatMap)}<p class="note item nothing" hidden>No rule matches.<
 
 function renderHeatMap({ name, columns, rows, before }: HeatMap, index: number): Markup {
   const used = usedColumns(columns, rows);
-  const wasTaken = new Map(before?.map((row) => [`${row.component} ${row.name}`, isTaken(row)]));
-  const changeOfRow = (row: RuleRow): Change | null =>
+  const wasTaken = new Map(before?.map((row) => [`${row.component} ${row.name}`, isRuleHit(row)]));
+  const changeOfRow = (row: RuleRow): BaselineChange | null =>
     before === undefined || row.kind !== "rule"
       ? null
-      : changeOf(isTaken(row), wasTaken.get(`${row.component} ${row.name}`));
+      : changeOf(isRuleHit(row), wasTaken.get(`${row.component} ${row.name}`));
   const groups = [...groupBy(rows, ({ component }) => component)]
     .map(([component, group]) => ({ component, group, share: ruleShare(group) }))
     .sort(
       (a, b) =>
-        Number(a.component === MESSAGES) - Number(b.component === MESSAGES) ||
+        Number(a.component === MESSAGES_COMPONENT) - Number(b.component === MESSAGES_COMPONENT) ||
         Number(a.share.total === 0) - Number(b.share.total === 0) ||
         missedOf(b.share) - missedOf(a.share) ||
         compareText(a.component, b.component),
@@ -93,7 +93,7 @@ function renderComponent(
   component: string,
   rows: readonly RuleRow[],
   columns: readonly number[],
-  changes: readonly (Change | null)[],
+  changes: readonly (BaselineChange | null)[],
   isOpen: boolean,
 ): Markup {
   const share = ruleShare(rows);
@@ -118,19 +118,22 @@ function renderComponent(
 function renderRules(
   rows: readonly RuleRow[],
   columns: readonly number[],
-  changeOfRow: (row: RuleRow) => Change | null,
+  changeOfRow: (row: RuleRow) => BaselineChange | null,
 ): Content {
-  const sorted = [...rows.filter((row) => !isTaken(row)), ...rows.filter(isTaken)];
+  const sorted = [...rows.filter((row) => !isRuleHit(row)), ...rows.filter(isRuleHit)];
   const rendered = sorted.slice(0, ROWS_MAX).map((row) => {
     const { name, component, counts } = row;
     const label = name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name;
-    const cells = isTaken(row)
+    const cells = isRuleHit(row)
       ? renderHits(counts, columns)
       : html`<td class="never" colspan="${Math.max(columns.length, 1)}">never taken`;
     return html`<tr data-name="${name}"><th colspan="2">${label}${renderChange(changeOfRow(row))}${cells}`;
   });
   const rest = sorted.length - ROWS_MAX;
-  return [rendered, rest > 0 && html`<tr data-name=""><th colspan="2">${count(rest)} more are in the JSON result`];
+  return [
+    rendered,
+    rest > 0 && html`<tr data-name=""><th colspan="2">${formatCount(rest)} more are in the JSON result`,
+  ];
 }
 
 /** The colour of a cell is the number of digits of its count. */

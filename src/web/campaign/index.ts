@@ -1,8 +1,8 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
-import { growthOf } from "../../reporters/coverage/growth.ts";
+import { coverageGrowthOf } from "../../reporters/coverage/growth.ts";
 import { allFiles, campaignTotals } from "../../reporters/coverage/totals.ts";
-import { counted, duration } from "../../reporters/format.ts";
+import { formatSeconds, pluralize } from "../../reporters/format.ts";
 import { codeSection } from "./code.ts";
 import { growthSection } from "./curves.ts";
 import { errorsSection, failuresSection, undecidedSection } from "./failures.ts";
@@ -30,7 +30,7 @@ export function renderCampaignPage(
   { baseline, sourceOf, linkTo }: CampaignPageOptions,
 ): string {
   const totals = campaignTotals("total", result, allFiles(result));
-  const growths = result.suites.map((suite) => growthOf(suite, result.shard));
+  const growths = result.suites.map((suite) => coverageGrowthOf(suite, result.shard));
   const first = [
     failuresSection(result, baseline, linkTo),
     errorsSection(result),
@@ -57,7 +57,7 @@ export function renderCampaignPage(
 <body><div class="top"><div><b>seatrial</b><span class="note">${describeSettings(result)}</span><nav>${links}</nav></div></div>
 <main>${renderHeader(result, totals, baseline)}
 ${first.map(renderSection)}<div class="columns">${sideBySide.map(renderSection)}</div>${last.map(renderSection)}</main>
-<footer class="note">Took ${duration(result.wallSeconds)} with ${counted(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && ` · hash of all runs ${result.hash}`}</footer>
+<footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && ` · hash of all runs ${result.hash}`}</footer>
 </body></html>
 `.text;
 }

@@ -1,10 +1,10 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { caveatsOf } from "../../harness/verdict.ts";
 import { describeChanges, gapsOf } from "../../reporters/coverage/gaps.ts";
-import type { Growth } from "../../reporters/coverage/growth.ts";
+import type { CoverageGrowth } from "../../reporters/coverage/growth.ts";
 import { percent, type Share } from "../../reporters/coverage/share.ts";
 import { suiteTotals, type Totals } from "../../reporters/coverage/totals.ts";
-import { count, counted, duration, short } from "../../reporters/format.ts";
+import { formatCount, formatSeconds, pluralize, shortNumber } from "../../reporters/format.ts";
 import { renderSparkline } from "./curves.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";
@@ -20,7 +20,7 @@ ${renderFigures(result, totals)}
 </header>
 ${reasons.length > 0 && html`<div class="reasons">${renderFolded(reasons, 6)}</div>`}
 ${caveatsOf(result).map((caveat) => html`<p class="part">${caveat}</p>`)}
-${baseline !== undefined && html`<p class="note">Baseline: profile ${baseline.profile}, seed ${baseline.seed}, ${counted(baseline.runs, "run")}. ${describeChanges(gapsOf(result, baseline))}</p>`}`;
+${baseline !== undefined && html`<p class="note">Baseline: profile ${baseline.profile}, seed ${baseline.seed}, ${pluralize(baseline.runs, "run")}. ${describeChanges(gapsOf(result, baseline))}</p>`}`;
 }
 
 function describeOutcome({ suites, violations, knownFindings, faults }: CampaignResult): Content {
@@ -30,9 +30,9 @@ function describeOutcome({ suites, violations, knownFindings, faults }: Campaign
   const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
   const findings = new Set(knownFindings.map(({ id }) => id)).size;
   const link = (number: number, noun: string, id: string): Content =>
-    number > 0 && html`, <a href="#${id}">${counted(number, noun)}</a>`;
+    number > 0 && html`, <a href="#${id}">${pluralize(number, noun)}</a>`;
   return [
-    `${counted(properties.size, "property", "properties")} checked`,
+    `${pluralize(properties.size, "property", "properties")} checked`,
     link(violations.length, "failure", "failures"),
     link(undecided, "undecided run", "undecided"),
     link(faults.length, "internal error", "errors"),
@@ -46,9 +46,9 @@ function renderFigures({ runs, virtualSeconds, suites }: CampaignResult, totals:
   const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
   return html`<dl class="figures">${[
-    figure(count(runs), runs === 1 ? "run" : "runs"),
-    figure(duration(virtualSeconds), "simulated"),
-    figure(count(faults), "faults injected"),
+    figure(formatCount(runs), runs === 1 ? "run" : "runs"),
+    figure(formatSeconds(virtualSeconds), "simulated"),
+    figure(formatCount(faults), "faults injected"),
     share(totals.situations, "of situations"),
     share(totals.rules, "of rules"),
     share(totals.lines, "of lines"),
@@ -69,7 +69,7 @@ export function describeSettings({ profile, seed, schedule, manifests, shard }: 
 export function suitesSection(
   { suites }: CampaignResult,
   totals: Totals,
-  growths: readonly (Growth | null)[],
+  growths: readonly (CoverageGrowth | null)[],
 ): Section {
   const measures = (["situations", "rules", "lines"] as const).filter((measure) => totals[measure].total > 0);
   const hasCurves = growths.some((growth) => growth !== null);
@@ -81,7 +81,7 @@ export function suitesSection(
       growth !== null &&
       html`<a class="trend" href="#growth">${renderSparkline(growth)}<small>${describeLastNew(growth.runsSinceNew)}</small></a>`;
     return html`<tr><th scope="row">${suite.suite}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
-<td class="number">${count(suite.runs)}</td><td class="number wide">${count(suite.corpus)}</td><td class="number wide">${short(suite.events)}</td>
+<td class="number">${formatCount(suite.runs)}</td><td class="number wide">${formatCount(suite.corpus)}</td><td class="number wide">${shortNumber(suite.events)}</td>
 ${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${hasCurves && html`<td class="wide">${curve}</td>`}</tr>`;
   };
   const head = html`<tr><th>Suite</th><th>Verdict</th><th class="number">Runs</th>
@@ -95,5 +95,5 @@ ${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurv
 }
 
 function describeLastNew(runsSinceNew: number): string {
-  return runsSinceNew === 0 ? "in the last run" : `${counted(runsSinceNew, "run")} ago`;
+  return runsSinceNew === 0 ? "in the last run" : `${pluralize(runsSinceNew, "run")} ago`;
 }

@@ -1,7 +1,7 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { isLivenessUnchecked } from "../../harness/verdict.ts";
 import { groupBy } from "../../reporters/coverage/rules.ts";
-import { nameOfFinding, sightings } from "../../reporters/known.ts";
+import { describeOccurrences, nameOfFinding } from "../../reporters/known.ts";
 import { html, type Markup } from "./html.ts";
 import { renderBadge, renderCommand, type Section, type Tone } from "./widgets.ts";
 
@@ -55,7 +55,7 @@ export function findingsSection({ knownFindings }: CampaignResult): Section | nu
     const finding = bySuite[0]!;
     const seen = bySuite.map(
       (each) =>
-        html`<p class="note">Seen in ${sightings(each)} of ${each.suite}. Violates ${each.properties.join(", ")}.</p>${renderCommand(each.replay)}`,
+        html`<p class="note">Seen in ${describeOccurrences(each)} of ${each.suite}. Violates ${each.properties.join(", ")}.</p>${renderCommand(each.replay)}`,
     );
     return html`<details class="item"><summary>${finding.title} <small>${nameOfFinding(finding)}</small></summary>
 <p>Affects ${finding.affects}. Reference: ${finding.reference}</p>${seen}</details>`;

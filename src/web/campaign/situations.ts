@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
 import { changeOf, findSuite, isRequired } from "../../reporters/coverage/gaps.ts";
-import { count, counted } from "../../reporters/format.ts";
+import { formatCount, pluralize } from "../../reporters/format.ts";
 import { html } from "./html.ts";
 import { renderBadge, renderBar, renderChange, renderFolded, type Section } from "./widgets.ts";
 
@@ -26,8 +26,8 @@ export function situationsSection(result: CampaignResult, baseline: CampaignResu
       const first = suite.firstReached?.[id];
       const total = suite.runs + suite.corpus;
       return html`<details class="situation"><summary><span>${area !== undefined && html`<small>${area}/</small>`}${name}${required}${renderChange(change)}</span>
-${runs === 0 ? renderBadge("never", "part") : html`<span class="rate">${count(runs)}<small>/${count(total)}</small></span>`}</summary>
-<p><code>${id}</code></p>${renderBar(rate)}<p class="note">Reached in ${count(runs)} of ${counted(total, "run")} of ${suite.suite}${first !== undefined && first >= 0 && `, first in run ${first}`}.
+${runs === 0 ? renderBadge("never", "part") : html`<span class="rate">${formatCount(runs)}<small>/${formatCount(total)}</small></span>`}</summary>
+<p><code>${id}</code></p>${renderBar(rate)}<p class="note">Reached in ${formatCount(runs)} of ${pluralize(total, "run")} of ${suite.suite}${first !== undefined && first >= 0 && `, first in run ${first}`}.
 ${suite.properties.find((property) => property.id === id)?.source}</p></details>`;
     });
   return {

@@ -1,5 +1,5 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import type { Change } from "../../reporters/coverage/gaps.ts";
+import type { BaselineChange } from "../../reporters/coverage/gaps.ts";
 import { fraction, missedOf, percent, type Share } from "../../reporters/coverage/share.ts";
 import { type Content, html, type Markup } from "./html.ts";
 
@@ -31,9 +31,9 @@ export function renderBadge(text: string, tone: Tone): Markup {
   return html`<span class="badge ${tone}">${text}</span>`;
 }
 
-const TONE_OF_CHANGE: Readonly<Record<Change, Tone>> = { new: "bad", ongoing: "faint", resolved: "good" };
+const TONE_OF_CHANGE: Readonly<Record<BaselineChange, Tone>> = { new: "bad", ongoing: "faint", resolved: "good" };
 
-export function renderChange(change: Change | null | undefined): Content {
+export function renderChange(change: BaselineChange | null | undefined): Content {
   return change != null && html` ${renderBadge(change, TONE_OF_CHANGE[change])}`;
 }
 

@@ -3,15 +3,15 @@ import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { ProcessSpec } from "../../simulator/system.ts";
 import type { Row } from "../recording.ts";
 import { allCalls, type Call, callTreeOf, lastSiteOf, type Probes, probesSince, type Site } from "./calls.ts";
-import { matching, notesIn, type RuleTaken, siteOfEffect, siteOfStep, type TextSite } from "./sites.ts";
+import { matchingLines, type RuleTaken, rulesTakenIn, siteOfEffect, siteOfStep, type TextSite } from "./sites.ts";
 import { definitionAround, type Location, type Sources } from "./sources.ts";
-import type { Origin, StepTaken } from "./steps.ts";
+import type { LineOrigin, RecordedStep } from "./steps.ts";
 
 /** The code that ran in a step. */
 export interface StepCode {
-  readonly step: StepTaken;
+  readonly step: RecordedStep;
   /** The earlier step that took the request which this one answers. */
-  readonly request: Origin | null;
+  readonly request: LineOrigin | null;
   readonly rules: readonly RuleTaken[];
   /** The statement to look at first; null: no function with probes ran. */
   readonly site: Site | null;
@@ -50,11 +50,11 @@ export class CodeFinder {
   }
 
   /** @param row the line about it, if there is one; its words choose between the rules of a step */
-  codeOf(origin: Origin, row: Pick<Row, "what" | "sentEvent"> | null = null): StepCode {
+  codeOf(origin: LineOrigin, row: Pick<Row, "what" | "sentEvent"> | null = null): StepCode {
     const step = this.#stepOf(origin);
     const { roots, effects } = this.#run(step);
     const sites = this.#sitesIn(roots);
-    const names = step.how.kind === "boot" ? step.notes : notesIn(effects);
+    const names = step.how.kind === "boot" ? step.notes : rulesTakenIn(effects);
     const rules = [...new Set(names)].map((name) => ({ name, site: this.#siteOfNote(name, sites) }));
     const ran = { step, roots, effects, sites, rules };
     const site = origin.effect === null ? siteOfStep(ran, row) : siteOfEffect(ran, origin.effect, row?.what ?? "");
@@ -63,9 +63,9 @@ export class CodeFinder {
   }
 
   /** The step that has made an effect. That is the last one before it, unless an fsync hangs. */
-  #stepOf({ step, effect }: Origin): StepTaken {
+  #stepOf({ step, effect }: LineOrigin): RecordedStep {
     if (effect === null) return step;
-    let one: StepTaken | null = step;
+    let one: RecordedStep | null = step;
     for (let back = 0; one?.how.kind === "step" && back < STEPS_BACK_MAX; back++, one = one.previous)
       if (this.#run(one).effects.some((other) => deepEqual(other, effect))) return one;
     return step;
@@ -86,7 +86,7 @@ export class CodeFinder {
     return call === undefined ? null : lastSiteOf(call);
   }
 
-  #run({ process, how }: StepTaken): { readonly roots: readonly Call[]; readonly effects: readonly AnyEffect[] } {
+  #run({ process, how }: RecordedStep): { readonly roots: readonly Call[]; readonly effects: readonly AnyEffect[] } {
     const rootsOf = (probes: Int32Array | null) =>
       callTreeOf(probes ?? new Int32Array(), this.#sources.functions).roots;
     if (how.kind === "boot") {
@@ -116,7 +116,7 @@ export class CodeFinder {
   #siteOfNote(name: string, sites: readonly TextSite[]): Site | null {
     const { key, folder } = this.#notes.get(name) ?? { key: null, folder: "" };
     const mention = key === null ? null : new RegExp(`[nN]ote\\w*[.(]${key}\\b`);
-    const found = matching(sites, (text) => text.includes(`"${name}"`) || mention?.test(text) === true);
+    const found = matchingLines(sites, (text) => text.includes(`"${name}"`) || mention?.test(text) === true);
     return found.find(({ call }) => call.function.path.startsWith(folder)) ?? found[0] ?? null;
   }
 }

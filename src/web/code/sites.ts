@@ -4,7 +4,7 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { Row } from "../recording.ts";
 import { allCalls, type Call, lastSiteOf, type Site, stackOf } from "./calls.ts";
-import type { StepTaken } from "./steps.ts";
+import type { RecordedStep } from "./steps.ts";
 
 type AnyEffect = Effect<MachineTypes>;
 
@@ -22,7 +22,7 @@ export interface TextSite extends Site {
 
 /** A step that has run with probes. */
 interface Ran {
-  readonly step: StepTaken;
+  readonly step: RecordedStep;
   readonly roots: readonly Call[];
   readonly effects: readonly AnyEffect[];
   readonly sites: readonly TextSite[];
@@ -35,7 +35,7 @@ export function siteOfStep(ran: Ran, row: Pick<Row, "what" | "sentEvent"> | null
   // `commits entry 5`. Shorter verbs are parts of too many names.
   const verb = /^([a-z]{6,})s /.exec(row?.what ?? "")?.[1] ?? "";
   const named = callNamed(isArrival ? inputKindOf(ran.step) : verb, ran.roots);
-  const [noted] = notedIn(ran, notesIn(ran.effects));
+  const [noted] = notedIn(ran, rulesTakenIn(ran.effects));
   const request = ran.effects.find((effect) => requestIn(effect) !== null);
   if (named !== null) return noted?.call === named ? noted : lastSiteOf(named);
   return noted ?? (request === undefined ? null : siteOfRequest(ran, request)) ?? handlerOf(ran);
@@ -44,7 +44,7 @@ export function siteOfStep(ran: Ran, row: Pick<Row, "what" | "sentEvent"> | null
 /** For a line about an effect: the statement that makes it, or else the last rule before it. */
 export function siteOfEffect(ran: Ran, effect: AnyEffect, what: string): Site | null {
   const at = ran.effects.findIndex((other) => deepEqual(other, effect));
-  const noted = notedIn(ran, notesIn(ran.effects.slice(0, at + 1))).toReversed();
+  const noted = notedIn(ran, rulesTakenIn(ran.effects.slice(0, at + 1))).toReversed();
   const request = siteOfRequest(ran, effect);
   if (request === null)
     return siteOfContent(ran, effect) ?? siteOfOperation(ran, effect, what) ?? noted[0] ?? handlerOf(ran);
@@ -66,12 +66,12 @@ function outsideShared(site: Site): Site {
     : site;
 }
 
-export function notesIn(effects: readonly AnyEffect[]): readonly string[] {
+export function rulesTakenIn(effects: readonly AnyEffect[]): readonly string[] {
   return effects.flatMap((effect) => (effect.kind === "note" ? [effect.name] : []));
 }
 
 /** The lines of these statements that match, apart from comments. */
-export function matching(sites: readonly TextSite[], matches: (text: string) => boolean): readonly Site[] {
+export function matchingLines(sites: readonly TextSite[], matches: (text: string) => boolean): readonly Site[] {
   return sites.flatMap(({ call, line, lines }) => {
     const at = lines.findIndex((text) => !/^\s*(\/\/|\/?\*)/.test(text) && matches(text));
     return at < 0 ? [] : [{ call, line: line + at }];
@@ -109,7 +109,7 @@ function siteOfContent({ sites }: Ran, effect: AnyEffect): Site | null {
   const { message, response, record } = effect as Partial<Record<"message" | "response" | "record", unknown>>;
   const kind = kindOf(message ?? response ?? record);
   if (kind === "" || ENVELOPES.includes(kind)) return null;
-  const found = matching(sites, (text) => text.includes(`kind: "${kind}"`)).filter(isInModel);
+  const found = matchingLines(sites, (text) => text.includes(`kind: "${kind}"`)).filter(isInModel);
   return new Set(found.map(({ call, line }) => `${call.function.path}:${line}`)).size === 1 ? found[0]! : null;
 }
 
@@ -148,7 +148,7 @@ function largestOf(calls: readonly Call[]): Call | null {
   return calls.reduce<Call | null>((best, call) => (best === null || sizeOf(call) > sizeOf(best) ? call : best), null);
 }
 
-function inputKindOf({ how }: StepTaken): string {
+function inputKindOf({ how }: RecordedStep): string {
   if (how.kind === "boot") return "";
   const { input } = how;
   return input.kind === "timer" ? input.name : kindOf(input.kind === "receive" ? input.message : input.body);

@@ -1,10 +1,10 @@
 import type { Effect, Input, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
-import type { Told } from "../../narration/narrator.ts";
+import type { NarratedLine } from "../../narration/narrator.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
 import { type Probes, probesSince } from "./calls.ts";
 
 /** A step of a process, or its start. */
-export interface StepTaken {
+export interface RecordedStep {
   readonly process: ProcessId;
   readonly atUs: Micros;
   /** A step is pure, so it can run again. A start keeps its probes. */
@@ -12,25 +12,25 @@ export interface StepTaken {
     | { readonly kind: "step"; readonly before: unknown; readonly input: Input<MachineTypes> }
     | { readonly kind: "boot"; readonly probes: Int32Array | null };
   /** The step that sent its message. */
-  readonly sender: Origin | null;
+  readonly sender: LineOrigin | null;
   /** The step before it, of the same process. */
-  readonly previous: StepTaken | null;
+  readonly previous: RecordedStep | null;
   /** The names of the rules that it took. */
   readonly notes: string[];
 }
 
 /** The step that made a line of a run. */
-export interface Origin {
-  readonly step: StepTaken;
+export interface LineOrigin {
+  readonly step: RecordedStep;
   /** Null: the line is about the step as a whole. */
   readonly effect: Effect<MachineTypes> | null;
   /** For an answer to a client: the step that took the request. */
-  readonly request?: Origin | undefined;
+  readonly request?: LineOrigin | undefined;
 }
 
 interface Request {
-  readonly told: Told;
-  readonly origin: Origin;
+  readonly told: NarratedLine;
+  readonly origin: LineOrigin;
 }
 
 /** How many requests of each process are remembered, at least. */
@@ -39,11 +39,11 @@ const REQUESTS_MAX = 500;
 /** Follows a run, and knows the step behind each of its lines. */
 export class StepLog {
   readonly #probes: Probes;
-  readonly #last = new Map<ProcessId, StepTaken>();
-  readonly #sent = new WeakMap<object, Origin>();
+  readonly #last = new Map<ProcessId, RecordedStep>();
+  readonly #sent = new WeakMap<object, LineOrigin>();
   readonly #requests = new Map<ProcessId, Request[]>();
-  readonly #asked = new Map<RequestId, Origin>();
-  #current: Origin | null = null;
+  readonly #asked = new Map<RequestId, LineOrigin>();
+  #current: LineOrigin | null = null;
   /** The number of probes at the end of the last entry. */
   #count: number;
 
@@ -58,7 +58,7 @@ export class StepLog {
   }
 
   /** Returns the origin of each line about the entry; null for a line that no step made. */
-  take(entry: TraceEntry, told: readonly Told[]): readonly (Origin | null)[] {
+  take(entry: TraceEntry, told: readonly NarratedLine[]): readonly (LineOrigin | null)[] {
     const origin = this.#originOf(entry);
     this.#current = origin;
     this.#count = this.#probes.count;
@@ -72,10 +72,10 @@ export class StepLog {
     });
   }
 
-  #originOf({ process, what, atUs, text }: TraceEntry): Origin | null {
+  #originOf({ process, what, atUs, text }: TraceEntry): LineOrigin | null {
     if (process === null) return null;
     const previous = this.#last.get(process.id) ?? null;
-    const begin = (how: StepTaken["how"], sender: Origin | null): Origin => {
+    const begin = (how: RecordedStep["how"], sender: LineOrigin | null): LineOrigin => {
       const step = { process: process.id, atUs, how, sender, previous, notes: [] };
       this.#last.set(process.id, step);
       return { step, effect: null };
@@ -112,9 +112,9 @@ export class StepLog {
    * A write to a cluster has its line when the store commits it. The rule behind it is that of the client, so this finds the client's
    * latest request about the same object, with the same verb if there is one.
    */
-  #requestOf({ who, whom, what, about }: Told): Origin | null {
+  #requestOf({ who, whom, what, about }: NarratedLine): LineOrigin | null {
     const verb = what.split(" ", 1)[0]!;
-    let best: { readonly origin: Origin; readonly score: number } | null = null;
+    let best: { readonly origin: LineOrigin; readonly score: number } | null = null;
     for (const { told, origin } of this.#requests.get(who) ?? []) {
       if (told.whom !== whom || !told.about.some((name) => about.includes(name))) continue;
       const score = (told.about[0] === about[0] ? 2 : 0) + (told.what.includes(`${verb} `) ? 1 : 0);

@@ -1,19 +1,19 @@
-import type { News, NodeSight, PodSight, Tone } from "./protocol.ts";
-import type { Seen } from "./status.ts";
+import type { FeedEvent, NodeSummary, PodSummary, Tone } from "./protocol.ts";
+import type { ObservedStatus } from "./status.ts";
 
 interface Known {
-  readonly pod: PodSight;
+  readonly pod: PodSummary;
   readonly node: string;
 }
 
 /** Puts into words what has changed between two looks at a cluster. */
-export class Reporter {
+export class StatusChangeNarrator {
   #pods: ReadonlyMap<string, Known> = new Map();
-  #nodes: ReadonlyMap<string, NodeSight> = new Map();
+  #nodes: ReadonlyMap<string, NodeSummary> = new Map();
   #services: ReadonlyMap<string, number> = new Map();
 
-  compare(atMs: number, { nodes, waiting, services }: Seen): readonly News[] {
-    const news: News[] = [];
+  compare(atMs: number, { nodes, waiting, services }: ObservedStatus): readonly FeedEvent[] {
+    const news: FeedEvent[] = [];
     const tell = (who: string, what: string, tone: Tone) => void news.push({ atMs, who, what, tone });
     for (const node of nodes) {
       const before = this.#nodes.get(node.name);
@@ -54,7 +54,7 @@ function changeOf(before: Known | null, { pod, node }: Known): string | null {
   return status === pod.status ? `${pod.ready} ready` : `${pod.status}, ${pod.ready} ready`;
 }
 
-function nameOf({ namespace, name }: PodSight): string {
+function nameOf({ namespace, name }: PodSummary): string {
   return shortened(`${namespace}/${name}`);
 }
 

@@ -1,19 +1,19 @@
 import type { Incident } from "./incidents.ts";
-import type { Sight } from "./protocol.ts";
+import type { ClusterSummary } from "./protocol.ts";
 
 /** What people do on the page: type a line, or begin an incident. */
-export type Deed = { readonly line: string } | { readonly incident: Incident };
+export type UserAction = { readonly line: string } | { readonly incident: Incident };
 
 /** A question that the cluster answers. */
 export interface Experiment {
   readonly question: string;
   readonly speed: number;
   /** What to do for it in this cluster; none: it has nothing to try it with. */
-  deedsIn(sight: Sight): readonly Deed[];
+  deedsIn(sight: ClusterSummary): readonly UserAction[];
 }
 
 /** A node with pods that run, and one of them. */
-function busyNode({ nodes }: Sight) {
+function busyNode({ nodes }: ClusterSummary) {
   for (const { name, pods } of nodes) {
     const pod = pods.find(({ tone }) => tone === "good");
     if (pod !== undefined) return { node: name, pod };
@@ -22,12 +22,12 @@ function busyNode({ nodes }: Sight) {
 }
 
 /** Breaks something of the first busy node. */
-const onNode = (incidentOf: (host: string) => Incident) => (sight: Sight) => {
+const onNode = (incidentOf: (host: string) => Incident) => (sight: ClusterSummary) => {
   const busy = busyNode(sight);
   return busy === null ? [] : [{ incident: incidentOf(busy.node) }];
 };
 
-const processNamed = (sight: Sight, beginning: string) =>
+const processNamed = (sight: ClusterSummary, beginning: string) =>
   sight.masters.filter(({ id, isUp }) => isUp && id.startsWith(beginning));
 
 export const EXPERIMENTS: readonly Experiment[] = [

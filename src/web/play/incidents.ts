@@ -13,7 +13,7 @@ export type Incident =
   | { readonly kind: "process"; readonly process: string };
 
 /** The fault of a scenario that an incident is. */
-export function faultOf(incident: Incident, atMs: number, durationMs: number): Fault {
+export function incidentToFault(incident: Incident, atMs: number, durationMs: number): Fault {
   switch (incident.kind) {
     case "power":
       return { kind: "crash", atMs, target: incident.host, downMs: durationMs, torn: false };

@@ -1,32 +1,32 @@
 import type { KubectlCommand } from "../../cluster/index.ts";
 import type { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
-import { faultOf, type Incident, incidentText } from "./incidents.ts";
+import { type Incident, incidentText, incidentToFault } from "./incidents.ts";
 
 /** A scenario without what people do while it runs. Fields with their defaults may be left out. */
-export type Opening = Pick<typeof NetworkScenarioSchema.Encoded, "title" | "seed" | "system">;
+export type InitialScenario = Pick<typeof NetworkScenarioSchema.Encoded, "title" | "seed" | "system">;
 
 /** An operation as a scenario file has it. */
 type Operation = KubectlCommand & { readonly atMs: number; readonly session: number };
 
 /** An incident, with what ends it. */
-export interface Lasting {
+export interface ActiveIncident {
   readonly incident: Incident;
   readonly end: () => void;
 }
 
-interface Begun extends Lasting {
+interface Begun extends ActiveIncident {
   readonly fromMs: number;
   /** Null: it lasts. */
   toMs: number | null;
 }
 
 /** Remembers what people do to a cluster, as a scenario. */
-export class Journal {
-  readonly #opening: Opening;
+export class ScenarioRecorder {
+  readonly #opening: InitialScenario;
   readonly #operations: Operation[] = [];
   readonly #incidents: Begun[] = [];
 
-  constructor(opening: Opening) {
+  constructor(opening: InitialScenario) {
     this.#opening = opening;
   }
 
@@ -48,12 +48,12 @@ export class Journal {
     for (const one of this.#lasting()) if (isSame(one.incident, incident)) one.toMs = atMs;
   }
 
-  get lasting(): readonly Lasting[] {
+  get lasting(): readonly ActiveIncident[] {
     return this.#lasting();
   }
 
   /** The incident that lasts and is the same; null: there is none. */
-  find(incident: Incident): Lasting | null {
+  find(incident: Incident): ActiveIncident | null {
     return this.#lasting().find((one) => isSame(one.incident, incident)) ?? null;
   }
 
@@ -73,7 +73,7 @@ export class Journal {
       phases: { chaosMs: nowMs, settleMs: 600_000 },
       workload: this.#operations,
       faults: this.#incidents.map(({ incident, fromMs, toMs }) =>
-        faultOf(incident, fromMs, inMicros((toMs ?? nowMs + 1) - fromMs)),
+        incidentToFault(incident, fromMs, inMicros((toMs ?? nowMs + 1) - fromMs)),
       ),
     };
   }

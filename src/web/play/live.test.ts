@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { Served } from "../../tools/serve/testing.ts";
+import { TestCluster } from "../../tools/serve/testing.ts";
 import { LiveCluster } from "./live.ts";
-import type { Report, Request } from "./protocol.ts";
+import type { PageRequest, PageUpdate } from "./protocol.ts";
 
 test("a page of a served cluster shows Faults of clients, breaks things as Faults, and has a console", () => {
-  const served = new Served({ nodes: 1 });
+  const served = new TestCluster({ nodes: 1 });
   const live = new LiveCluster(served.cluster, served.pace.control);
-  const ask = (request: Request) => live.handle(request) as Extract<Report, { readonly kind: "state" }>;
+  const ask = (request: PageRequest) => live.handle(request) as Extract<PageUpdate, { readonly kind: "state" }>;
   const look = () => ask({ kind: "advance", ms: 0, eventsMax: 0 });
   expect(look().sight?.nodes.map(({ status }) => status)).toEqual(["Ready"]);
   expect(look().sight).toBeNull();

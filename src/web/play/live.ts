@@ -2,16 +2,16 @@ import type { RequestId } from "../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject, Service } from "../../../models/machinery/kinds/index.ts";
 import type { KubectlCommand } from "../../cluster/index.ts";
-import { type ClusterView, completionsOf } from "../../cluster/kubectl/index.ts";
+import { completionsOf, type KubectlContext } from "../../cluster/kubectl/index.ts";
 import { OperationSchema } from "../../cluster/scenario/operations.ts";
-import { fitting } from "../../harness/schema.ts";
-import { Balancers } from "../../tools/outages/balancers.ts";
-import type { Control, ServedCluster } from "../../tools/serve/index.ts";
-import { Reporter } from "./events.ts";
-import { faultOf, type Incident, incidentText } from "./incidents.ts";
-import type { News, Report, Request, Sight } from "./protocol.ts";
-import { look, mastersOf, remembered, workloadsOf } from "./status.ts";
-import { Tasks } from "./tasks.ts";
+import { decode } from "../../harness/schema.ts";
+import { LoadBalancers } from "../../tools/outages/balancers.ts";
+import type { FaultController, ServedCluster } from "../../tools/serve/index.ts";
+import { StatusChangeNarrator } from "./events.ts";
+import { type Incident, incidentText, incidentToFault } from "./incidents.ts";
+import type { ClusterSummary, FeedEvent, PageRequest, PageUpdate } from "./protocol.ts";
+import { appendSample, controlPlaneSummary, summarizeCluster, workloadsOf } from "./status.ts";
+import { CommandRunner } from "./tasks.ts";
 
 const FAULTS = "faults.seatrial.io";
 /** The annotation of a Fault that somebody has begun in the page. */
@@ -23,12 +23,12 @@ const STEP_US = 50_000;
 /** A cluster that clients use, for a page that shows it and takes part. */
 export class LiveCluster {
   readonly #cluster: ServedCluster;
-  readonly #control: Control;
+  readonly #control: FaultController;
   readonly #sessions: number;
-  readonly #view: ClusterView;
-  readonly #tasks: Tasks;
-  readonly #reporter = new Reporter();
-  readonly #histories = new Map<string, Sight["services"][number]["history"]>();
+  readonly #view: KubectlContext;
+  readonly #tasks: CommandRunner;
+  readonly #reporter = new StatusChangeNarrator();
+  readonly #histories = new Map<string, ClusterSummary["services"][number]["history"]>();
   /** Faults that are over, and are deleted as soon as an API server runs. */
   readonly #over = new Set<string>();
   readonly #answered = (id: RequestId, response: KubectlResponse) => this.#tasks.answered(id, response);
@@ -36,7 +36,7 @@ export class LiveCluster {
   #shown = "";
   #editor = "";
 
-  constructor(cluster: ServedCluster, control: Control) {
+  constructor(cluster: ServedCluster, control: FaultController) {
     this.#cluster = cluster;
     this.#control = control;
     const { config } = cluster.world.process("kubectl");
@@ -48,7 +48,7 @@ export class LiveCluster {
       objects: <O extends KubeObject>(resource: string) => cluster.objects<O>(resource),
       file: (path: string) => (path === "editor.yaml" || path === "-" ? this.#editor : null),
     };
-    this.#tasks = new Tasks(this.#view, (command, task) => this.#ask(command, task));
+    this.#tasks = new CommandRunner(this.#view, (command, task) => this.#ask(command, task));
     cluster.whenCommanded.add(this.#answered);
   }
 
@@ -58,7 +58,7 @@ export class LiveCluster {
   }
 
   /** Does what the page asks for, and tells it what there is to show. */
-  handle(request: Request): Report {
+  handle(request: PageRequest): PageUpdate {
     switch (request.kind) {
       case "line":
         this.#type(request.id, request.text);
@@ -82,22 +82,22 @@ export class LiveCluster {
     return this.#report();
   }
 
-  #report(): Report {
+  #report(): PageUpdate {
     const { world, changedAt, isReachable } = this.#cluster;
     if (isReachable) this.#forgetWhatIsOver();
     const faults = this.#faults();
-    const masters = mastersOf(this.#cluster.processes);
+    const masters = controlPlaneSummary(this.#cluster.processes);
     const shown = JSON.stringify([changedAt, faults, masters]);
     const [sight, news] = shown === this.#shown ? [null, []] : this.#look(faults, masters);
     this.#shown = shown;
     return { kind: "state", nowMs: world.now / 1000, events: world.events, sight, news, printed: this.#tasks.taken() };
   }
 
-  #look(faults: Faults, masters: Sight["masters"]): readonly [Sight, readonly News[]] {
+  #look(faults: Faults, masters: ClusterSummary["masters"]): readonly [ClusterSummary, readonly FeedEvent[]] {
     const { processes, world } = this.#cluster;
     const nowMs = world.now / 1000;
     const hosts = faults.incidents.flatMap((incident) => (incident.kind === "network" ? [incident.host] : []));
-    const seen = look(
+    const seen = summarizeCluster(
       {
         world: { processes, now: world.now },
         lost: new Set(hosts),
@@ -108,11 +108,11 @@ export class LiveCluster {
             ? (this.#cluster.objects<Service>(resource).map(headless) as readonly KubeObject[] as readonly O[])
             : this.#cluster.objects<O>(resource),
       },
-      new Balancers(),
+      new LoadBalancers(),
     );
     const services = seen.services.map((service) => {
       const key = `${service.namespace}/${service.name}`;
-      const history = remembered(this.#histories.get(key) ?? [], nowMs, service.share);
+      const history = appendSample(this.#histories.get(key) ?? [], nowMs, service.share);
       this.#histories.set(key, history);
       return { ...service, history };
     });
@@ -131,7 +131,7 @@ export class LiveCluster {
 
   #ask(command: KubectlCommand, task: number): { readonly id: RequestId } {
     const given = { ...command, session: task % this.#sessions };
-    const operation = fitting(OperationSchema, given, "a command for kubectl");
+    const operation = decode(OperationSchema, given, "a command for kubectl");
     return { id: this.#cluster.happen({ kind: "command", operation }) };
   }
 
@@ -146,7 +146,7 @@ export class LiveCluster {
     }
     const annotations = { [INCIDENT]: JSON.stringify(incident) };
     // It lasts until somebody ends it.
-    const spec = { simulated: faultOf(incident, 0, 0) };
+    const spec = { simulated: incidentToFault(incident, 0, 0) };
     const object = { apiVersion: "seatrial.io/v1", kind: "Fault", metadata: { name, annotations }, spec };
     const at = { resource: FAULTS, namespace: "", name: "", subresource: "", dryRun: false } as const;
     this.#cluster.note({ verb: "create", ...at, object: object as unknown as KubeObject });

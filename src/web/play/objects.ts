@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { RESOURCES, resourceNamed } from "../../../models/machinery/resources.ts";
 import type { StoreState } from "../../../models/store/types.ts";
 import { STORED_OBJECTS } from "../../../properties/cluster/stored-objects.ts";
-import { objectsOf } from "../../cluster/system/exemptions.ts";
+import { cachedObjects } from "../../cluster/system/exemptions.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 
 type View = ProcessView<ClusterTypes>;
@@ -35,7 +35,7 @@ export function whyUnreachable(processes: readonly View[], lost: ReadonlySet<str
  * works on: these are read from the store, as are all while no server runs.
  */
 export function objectsIn<O extends KubeObject>(processes: readonly View[], resource: ResourceName): readonly O[] {
-  if (CACHED.has(resource) && processes.some(serves)) return objectsOf<O>(processes, resource);
+  if (CACHED.has(resource) && processes.some(serves)) return cachedObjects<O>(processes, resource);
   let latest: StoreState | null = null;
   for (const { state } of processes)
     if (state?.kind === "member" && state.raft.application.revision > (latest?.revision ?? 0))

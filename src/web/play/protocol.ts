@@ -2,7 +2,7 @@ import type { PageData } from "../data.ts";
 import type { Incident } from "./incidents.ts";
 
 /** What the page asks of the cluster behind it. */
-export type Request =
+export type PageRequest =
   /** Lets time pass, but no more than this number of events: the page has to stay smooth. */
   | { readonly kind: "advance"; readonly ms: number; readonly eventsMax: number }
   /** A line of the console. `id` names its output. */
@@ -19,15 +19,15 @@ export type Request =
   | { readonly kind: "review" };
 
 /** What the cluster tells the page. */
-export type Report =
+export type PageUpdate =
   | {
       readonly kind: "state";
       readonly nowMs: number;
       readonly events: number;
       /** Null: it is as before. */
-      readonly sight: Sight | null;
-      readonly news: readonly News[];
-      readonly printed: readonly Printed[];
+      readonly sight: ClusterSummary | null;
+      readonly news: readonly FeedEvent[];
+      readonly printed: readonly ConsoleOutput[];
     }
   | { readonly kind: "completions"; readonly text: string; readonly words: readonly string[] }
   | { readonly kind: "saved"; readonly text: string; readonly outcome: string; readonly isSame: boolean }
@@ -38,7 +38,7 @@ export type Report =
 export type Tone = "good" | "part" | "bad" | "leaving";
 
 /** Output of a line. */
-export interface Printed {
+export interface ConsoleOutput {
   readonly id: number;
   readonly text: string;
   readonly isError: boolean;
@@ -49,14 +49,14 @@ export interface Printed {
 }
 
 /** Something that has happened, in words. */
-export interface News {
+export interface FeedEvent {
   readonly atMs: number;
   readonly who: string;
   readonly what: string;
   readonly tone: Tone;
 }
 
-export interface PodSight {
+export interface PodSummary {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
@@ -69,26 +69,26 @@ export interface PodSight {
   readonly isUnnoticed: boolean;
 }
 
-export interface NodeSight {
+export interface NodeSummary {
   readonly name: string;
   readonly zone: string;
   readonly status: string;
   readonly tone: Tone;
   readonly isCordoned: boolean;
-  readonly pods: readonly PodSight[];
+  readonly pods: readonly PodSummary[];
 }
 
 /** The share of requests that a service has answered from a time on. */
-export type Answered = readonly [fromMs: number, share: number];
+export type AvailabilitySample = readonly [fromMs: number, share: number];
 
-export interface ServiceSight {
+export interface ServiceSummary {
   readonly namespace: string;
   readonly name: string;
   readonly share: number;
-  readonly history: readonly Answered[];
+  readonly history: readonly AvailabilitySample[];
 }
 
-export interface WorkloadSight {
+export interface WorkloadSummary {
   readonly kind: string;
   readonly resource: string;
   readonly namespace: string;
@@ -99,7 +99,7 @@ export interface WorkloadSight {
 }
 
 /** A process of the control plane. */
-export interface ProcessSight {
+export interface ProcessSummary {
   readonly id: string;
   readonly host: string;
   readonly isUp: boolean;
@@ -107,13 +107,13 @@ export interface ProcessSight {
 }
 
 /** The cluster at a moment, as far as the page shows it. */
-export interface Sight {
-  readonly nodes: readonly NodeSight[];
+export interface ClusterSummary {
+  readonly nodes: readonly NodeSummary[];
   /** Pods on no node. */
-  readonly waiting: readonly PodSight[];
-  readonly services: readonly ServiceSight[];
-  readonly workloads: readonly WorkloadSight[];
-  readonly masters: readonly ProcessSight[];
+  readonly waiting: readonly PodSummary[];
+  readonly services: readonly ServiceSummary[];
+  readonly workloads: readonly WorkloadSummary[];
+  readonly masters: readonly ProcessSummary[];
   /** Incidents that last. */
   readonly incidents: readonly Incident[];
   /** The names of Faults that clients have created in a served cluster. */

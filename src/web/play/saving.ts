@@ -5,7 +5,7 @@ import type { TraceEntry } from "../../simulator/trace.ts";
 import { networkSuite } from "../../suites/network/suite.ts";
 
 /** What a run of a saved scenario comes to. */
-export interface Replayed {
+export interface SavedScenarioResult {
   /** The verdict, in a sentence. */
   readonly outcome: string;
   /** As `seatrial replay` prints it. */
@@ -18,7 +18,7 @@ export interface Replayed {
 const HEAL = "heal";
 
 /** Runs a scenario as `seatrial replay` does. */
-export function replayed(scenario: NetworkScenario): Replayed {
+export function replaySavedScenario(scenario: NetworkScenario): SavedScenarioResult {
   let hashThen: number | null = null;
   const tell = ({ what, hash, text }: TraceEntry) => {
     if (hashThen === null && what.kind === "words" && text() === HEAL) hashThen = hash;
@@ -34,7 +34,7 @@ export function replayed(scenario: NetworkScenario): Replayed {
 }
 
 /** A scenario file. */
-export function scenarioText(scenario: object, { outcome, hash }: Replayed): string {
+export function scenarioText(scenario: object, { outcome, hash }: SavedScenarioResult): string {
   const head = [
     "Recorded with seatrial play. To see it again:",
     "  npx seatrial replay FILE --html page.html",

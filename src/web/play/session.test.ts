@@ -1,19 +1,19 @@
 import { expect, test } from "vitest";
 import { EXPERIMENTS } from "./experiments.ts";
 import type { Incident } from "./incidents.ts";
-import type { News, Report, Request, Sight } from "./protocol.ts";
-import { replayed } from "./saving.ts";
+import type { ClusterSummary, FeedEvent, PageRequest, PageUpdate } from "./protocol.ts";
+import { replaySavedScenario } from "./saving.ts";
 import { Session } from "./session.ts";
 
 /** A page without a browser. */
 class Page {
   readonly session = new Session({ title: "a test", seed: 7, system: { nodes: 2, runtime: "containerd" } });
-  readonly news: News[] = [];
-  sight!: Sight;
+  readonly news: FeedEvent[] = [];
+  sight!: ClusterSummary;
   printed = "";
   #lines = 0;
 
-  send(request: Request): Report {
+  send(request: PageRequest): PageUpdate {
     const report = this.session.handle(request);
     if (report.kind !== "state") return report;
     this.sight = report.sight ?? this.sight;
@@ -79,7 +79,7 @@ test("what people do to a living cluster becomes a scenario that runs to the sam
     { kind: "partition" },
     { kind: "partial" },
   ]);
-  expect(replayed(scenario).hashThen).toBe(hash);
+  expect(replaySavedScenario(scenario).hashThen).toBe(hash);
 });
 
 test("without an API server, the cluster is still seen, and kubectl says why it does nothing", () => {

@@ -3,27 +3,27 @@ import type { Micros, RequestId } from "../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { KubectlCommand } from "../../cluster/index.ts";
-import { type ClusterView, completionsOf } from "../../cluster/kubectl/index.ts";
+import { completionsOf, type KubectlContext } from "../../cluster/kubectl/index.ts";
 import { type NetworkScenario, NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import { requestId } from "../../harness/run.ts";
-import { fitting } from "../../harness/schema.ts";
+import { decode } from "../../harness/schema.ts";
 import { TimedAgenda } from "../../simulator/agenda.ts";
-import { FAULT_KINDS, FaultInjector, type Strike } from "../../simulator/faults.ts";
+import { type ActiveFault, FAULT_KINDS, FaultInjector } from "../../simulator/faults.ts";
 import type { WorldEvent } from "../../simulator/process.ts";
 import { World } from "../../simulator/world.ts";
 import { networkSuite } from "../../suites/network/suite.ts";
-import { Balancers } from "../../tools/outages/balancers.ts";
-import { matters, someProxies } from "../../tools/outages/trial.ts";
-import { type PageData, rulesOf } from "../data.ts";
-import { Reporter } from "./events.ts";
-import { faultOf, type Incident, incidentText, repairText } from "./incidents.ts";
-import { Journal, type Opening } from "./journal.ts";
+import { LoadBalancers } from "../../tools/outages/balancers.ts";
+import { affectsAvailability, sampleProxies } from "../../tools/outages/trial.ts";
+import { describeProperties, type PageData } from "../data.ts";
+import { StatusChangeNarrator } from "./events.ts";
+import { type Incident, incidentText, incidentToFault, repairText } from "./incidents.ts";
+import { type InitialScenario, ScenarioRecorder } from "./journal.ts";
 import { objectsIn, whyUnreachable } from "./objects.ts";
-import type { Answered, News, Report, Request, Sight, Tone } from "./protocol.ts";
-import { replayed, scenarioText } from "./saving.ts";
-import { look, mastersOf, remembered, type Seen, workloadsOf } from "./status.ts";
-import { Tasks } from "./tasks.ts";
+import type { AvailabilitySample, ClusterSummary, FeedEvent, PageRequest, PageUpdate, Tone } from "./protocol.ts";
+import { replaySavedScenario, scenarioText } from "./saving.ts";
+import { appendSample, controlPlaneSummary, type ObservedStatus, summarizeCluster, workloadsOf } from "./status.ts";
+import { CommandRunner } from "./tasks.ts";
 
 /** Changes that come within this time are looked at together. */
 const TOGETHER_US = 50_000;
@@ -42,28 +42,28 @@ export class Session {
   readonly #world: World<ClusterTypes>;
   readonly #faults: FaultInjector<ClusterTypes>;
   readonly #proxies: ReadonlySet<string>;
-  readonly #view: ClusterView;
-  readonly #tasks: Tasks;
-  readonly #reporter = new Reporter();
-  readonly #balancers = new Balancers();
-  readonly #journal: Journal;
-  readonly #histories = new Map<string, readonly Answered[]>();
-  #seen: Seen = { nodes: [], waiting: [], services: [] };
-  #news: News[] = [];
+  readonly #view: KubectlContext;
+  readonly #tasks: CommandRunner;
+  readonly #reporter = new StatusChangeNarrator();
+  readonly #balancers = new LoadBalancers();
+  readonly #journal: ScenarioRecorder;
+  readonly #histories = new Map<string, readonly AvailabilitySample[]>();
+  #seen: ObservedStatus = { nodes: [], waiting: [], services: [] };
+  #news: FeedEvent[] = [];
   #hasChanged = true;
   /** Whether the page has what was seen last. */
   #isShown = false;
   #editor = "";
 
-  constructor(opening: Opening) {
+  constructor(opening: InitialScenario) {
     const config = { ...opening.system?.config, kubectl: { ...opening.system?.config?.kubectl, sessions: SESSIONS } };
-    this.#journal = new Journal({ ...opening, system: { ...opening.system, config } });
-    this.#scenario = fitting(NetworkScenarioSchema, this.#journal.scenarioAt(0), "a cluster");
+    this.#journal = new ScenarioRecorder({ ...opening, system: { ...opening.system, config } });
+    this.#scenario = decode(NetworkScenarioSchema, this.#journal.scenarioAt(0), "a cluster");
     const { seed, network, disk, clock } = this.#scenario;
     const system = networkSuite.system(this.#scenario);
     this.#world = new World(system, { seed, network, disk, clock, faultKinds: FAULT_KINDS, agenda: this.#agenda });
     this.#faults = new FaultInjector(this.#world);
-    this.#proxies = someProxies(this.#world.processes);
+    this.#proxies = sampleProxies(this.#world.processes);
     const world = this.#world;
     this.#view = {
       get wallUs() {
@@ -72,7 +72,7 @@ export class Session {
       objects: <O extends KubeObject>(resource: string) => objectsIn<O>(world.processes, resource),
       file: (path: string) => (path === "editor.yaml" || path === "-" ? this.#editor : null),
     };
-    this.#tasks = new Tasks(this.#view, (command, task) => this.#ask(command, task));
+    this.#tasks = new CommandRunner(this.#view, (command, task) => this.#ask(command, task));
     this.#world.observe([
       {
         onReply: (_, id, response) => {
@@ -83,7 +83,8 @@ export class Session {
       {
         concerns: { changes: ["caches", "kernel", "containers"] },
         onStep: (process, before, after) => {
-          if (after.kind === "proxy" ? this.#proxies.has(process.id) : matters(before, after)) this.#notice();
+          if (after.kind === "proxy" ? this.#proxies.has(process.id) : affectsAvailability(before, after))
+            this.#notice();
         },
       },
     ]);
@@ -91,7 +92,7 @@ export class Session {
   }
 
   /** Does what the page asks for, and tells it what there is to show. */
-  handle(request: Request): Report {
+  handle(request: PageRequest): PageUpdate {
     switch (request.kind) {
       case "advance":
         this.#run(this.#world.now + Math.round(request.ms * 1000), request.eventsMax);
@@ -120,7 +121,7 @@ export class Session {
 
   /** What people have done so far. */
   get scenario(): NetworkScenario {
-    return fitting(NetworkScenarioSchema, this.#journal.scenarioAt(this.#world.now / 1000), "the scenario");
+    return decode(NetworkScenarioSchema, this.#journal.scenarioAt(this.#world.now / 1000), "the scenario");
   }
 
   /** 32 bits of the hash of all events so far. */
@@ -128,7 +129,7 @@ export class Session {
     return this.#world.hash.low;
   }
 
-  #report(): Report {
+  #report(): PageUpdate {
     const { now, events } = this.#world;
     const sight = this.#isShown ? null : this.#sight();
     this.#isShown = true;
@@ -137,18 +138,24 @@ export class Session {
     return { kind: "state", nowMs: now / 1000, events, sight, news, printed: this.#tasks.taken() };
   }
 
-  #sight(): Sight {
+  #sight(): ClusterSummary {
     const { processes } = this.#world;
     return {
       ...this.#seen,
       services: this.#seen.services.map((service) => ({ ...service, history: this.#historyOf(service) })),
       workloads: workloadsOf(this.#view),
-      masters: mastersOf(processes),
+      masters: controlPlaneSummary(processes),
       incidents: this.#journal.lasting.map(({ incident }) => incident),
     };
   }
 
-  #historyOf({ namespace, name }: { readonly namespace: string; readonly name: string }): readonly Answered[] {
+  #historyOf({
+    namespace,
+    name,
+  }: {
+    readonly namespace: string;
+    readonly name: string;
+  }): readonly AvailabilitySample[] {
     return this.#histories.get(`${namespace}/${name}`) ?? [];
   }
 
@@ -184,7 +191,7 @@ export class Session {
     this.#isShown = false;
     const { processes, now } = world;
     this.#balancers.changesAtMs = Number.POSITIVE_INFINITY;
-    this.#seen = look(
+    this.#seen = summarizeCluster(
       {
         world: { processes, now },
         lost: this.#journal.lost,
@@ -196,7 +203,7 @@ export class Session {
     const nowMs = now / 1000;
     for (const service of this.#seen.services) {
       const key = `${service.namespace}/${service.name}`;
-      this.#histories.set(key, remembered(this.#historyOf(service), nowMs, service.share));
+      this.#histories.set(key, appendSample(this.#historyOf(service), nowMs, service.share));
     }
     this.#news.push(...this.#reporter.compare(nowMs, this.#seen));
     this.#tasks.goOn();
@@ -245,7 +252,7 @@ export class Session {
 
   #ask(command: KubectlCommand, task: number): { readonly id: RequestId } | { readonly flaw: string } {
     const session = task % SESSIONS;
-    const operation = fitting(OperationSchema, { ...command, session }, "a command for kubectl") as ClusterOperation;
+    const operation = decode(OperationSchema, { ...command, session }, "a command for kubectl") as ClusterOperation;
     const flaw = networkSuite.contradiction({ ...this.#scenario, workload: [operation] });
     if (flaw !== null) return { flaw: flaw.message };
     const index = this.#journal.nextIndex;
@@ -261,9 +268,9 @@ export class Session {
       this.#tell(repairText(incident), "good");
       return;
     }
-    const begun: { strike: Strike | null } = { strike: null };
+    const begun: { strike: ActiveFault | null } = { strike: null };
     const atUs = this.#act(() => {
-      begun.strike = this.#faults.strike(faultOf(incident, 0, 0), null);
+      begun.strike = this.#faults.strike(incidentToFault(incident, 0, 0), null);
     });
     this.#journal.addIncident(incident, atUs / 1000, begun.strike?.end ?? null);
     if (begun.strike !== null) this.#tell(incidentText(incident), "bad");
@@ -280,13 +287,13 @@ export class Session {
       title: this.#scenario.title ?? "",
       suite: name,
       summary,
-      rules: rulesOf(properties),
+      rules: describeProperties(properties),
       scenario: this.scenario,
     };
   }
 
-  #save(): Report {
-    const again = replayed(this.scenario);
+  #save(): PageUpdate {
+    const again = replaySavedScenario(this.scenario);
     const written = this.#journal.scenarioAt(this.#world.now / 1000);
     return {
       kind: "saved",

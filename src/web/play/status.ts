@@ -3,10 +3,18 @@ import type { Deployment, KubeObject, Node, Pod } from "../../../models/machiner
 import { nodeCells } from "../../cluster/http/tables/nodes.ts";
 import { podCells } from "../../cluster/http/tables/pods.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import type { Balancers } from "../../tools/outages/balancers.ts";
+import type { LoadBalancers } from "../../tools/outages/balancers.ts";
 import { servicesWithPods } from "../../tools/outages/loaded.ts";
-import { Reach, type Reachable } from "../../tools/outages/reach.ts";
-import type { Answered, NodeSight, PodSight, ProcessSight, ServiceSight, Tone, WorkloadSight } from "./protocol.ts";
+import { Reachability, type RoutedCluster } from "../../tools/outages/reach.ts";
+import type {
+  AvailabilitySample,
+  NodeSummary,
+  PodSummary,
+  ProcessSummary,
+  ServiceSummary,
+  Tone,
+  WorkloadSummary,
+} from "./protocol.ts";
 
 const withoutAge = () => "";
 
@@ -14,15 +22,15 @@ const withoutAge = () => "";
 const TONES: readonly Tone[] = ["bad", "part", "leaving", "good"];
 
 /** What the page shows of nodes, pods and services at one moment. */
-export interface Seen {
-  readonly nodes: readonly NodeSight[];
-  readonly waiting: readonly PodSight[];
-  readonly services: readonly Omit<ServiceSight, "history">[];
+export interface ObservedStatus {
+  readonly nodes: readonly NodeSummary[];
+  readonly waiting: readonly PodSummary[];
+  readonly services: readonly Omit<ServiceSummary, "history">[];
 }
 
 /** @param balancers what load balancers remember */
-export function look(cluster: Reachable, balancers: Balancers): Seen {
-  const reach = new Reach(cluster);
+export function summarizeCluster(cluster: RoutedCluster, balancers: LoadBalancers): ObservedStatus {
+  const reach = new Reachability(cluster);
   const running = new Set(
     cluster.world.processes
       .filter(({ config, status }) => config.kind === "runtime" && status === "up")
@@ -34,7 +42,7 @@ export function look(cluster: Reachable, balancers: Balancers): Seen {
     return cluster.lost.has(nodeName) && running.has(nodeName) ? "out of reach" : "dead";
   };
   const pods = cluster.objects<Pod>("pods").map((pod) => ({ pod, sight: sightOfPod(pod, truthOf(pod)) }));
-  const nodes = cluster.objects<Node>("nodes").map((node): NodeSight => {
+  const nodes = cluster.objects<Node>("nodes").map((node): NodeSummary => {
     const { name, labels = {} } = node.metadata;
     const status = String(nodeCells(node, withoutAge)[1]).split(",")[0]!;
     const own = pods
@@ -58,7 +66,7 @@ export function look(cluster: Reachable, balancers: Balancers): Seen {
 }
 
 /** @param truth why it does not work, whatever the API says; null: it works */
-function sightOfPod(pod: Pod, truth: "dead" | "out of reach" | null): PodSight {
+function sightOfPod(pod: Pod, truth: "dead" | "out of reach" | null): PodSummary {
   const { uid = "", namespace = "default", name, deletionTimestamp } = pod.metadata;
   const [, ready, status] = podCells(pod, withoutAge).map(String) as [string, string, string];
   const [some, all] = ready.split("/");
@@ -80,7 +88,11 @@ function sightOfPod(pod: Pod, truth: "dead" | "out of reach" | null): PodSight {
 const INGRESSES = "ingresses.networking.k8s.io";
 
 /** Adds a share to a history, if it differs from the last one. Only the last changes are kept. */
-export function remembered(history: readonly Answered[], atMs: number, share: number): readonly Answered[] {
+export function appendSample(
+  history: readonly AvailabilitySample[],
+  atMs: number,
+  share: number,
+): readonly AvailabilitySample[] {
   return history.at(-1)?.[1] === share ? history : [...history.slice(-HISTORY_MAX), [atMs, share]];
 }
 
@@ -88,9 +100,9 @@ const HISTORY_MAX = 500;
 
 const WORKLOADS = ["deployments", "statefulsets", "daemonsets"];
 
-export function workloadsOf(cluster: Pick<Reachable, "objects">): readonly WorkloadSight[] {
+export function workloadsOf(cluster: Pick<RoutedCluster, "objects">): readonly WorkloadSummary[] {
   return WORKLOADS.flatMap((resource) =>
-    cluster.objects<Deployment & KubeObject>(resource).map(({ kind, metadata, spec, status }): WorkloadSight => {
+    cluster.objects<Deployment & KubeObject>(resource).map(({ kind, metadata, spec, status }): WorkloadSummary => {
       const { numberReady, desiredNumberScheduled } = (status ?? {}) as Readonly<Record<string, number>>;
       const images = spec.template.spec.containers.map(({ image }) => image ?? "");
       const { namespace = "default", name } = metadata;
@@ -103,7 +115,7 @@ export function workloadsOf(cluster: Pick<Reachable, "objects">): readonly Workl
 const MASTERS: readonly string[] = ["member", "apiServer", "controllerManager", "scheduler"];
 
 /** The processes of the control plane. */
-export function mastersOf(processes: readonly ProcessView<ClusterTypes>[]): readonly ProcessSight[] {
+export function controlPlaneSummary(processes: readonly ProcessView<ClusterTypes>[]): readonly ProcessSummary[] {
   return processes
     .filter(({ config }) => MASTERS.includes(config.kind))
     .map(({ id, host, status, state }) => {

@@ -2,36 +2,42 @@ import type { RequestId } from "../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { KubectlCommand } from "../../cluster/index.ts";
-import { type Answer, answerTo, type ClusterView, type Following, type Step } from "../../cluster/kubectl/index.ts";
-import type { Printed } from "./protocol.ts";
+import {
+  type CommandResult,
+  type CommandStep,
+  type KubectlContext,
+  type OutputStream,
+  runCommandLine,
+} from "../../cluster/kubectl/index.ts";
+import type { ConsoleOutput } from "./protocol.ts";
 
 /** A line of the console that has not ended. */
 interface Task {
   readonly id: number;
-  readonly following: Following | null;
-  readonly steps: Step[];
+  readonly following: OutputStream | null;
+  readonly steps: CommandStep[];
   /** The step that kubectl works on. */
-  waiting: { readonly request: RequestId; readonly step: Step; readonly before: KubeObject | null } | null;
+  waiting: { readonly request: RequestId; readonly step: CommandStep; readonly before: KubeObject | null } | null;
 }
 
 /** Gives kubectl a command. Returns the id of the request, or what is wrong with it. */
 type Ask = (command: KubectlCommand, task: number) => { readonly id: RequestId } | { readonly flaw: string };
 
 /** Carries out the lines of a console while the cluster runs. */
-export class Tasks {
-  readonly #view: ClusterView;
+export class CommandRunner {
+  readonly #view: KubectlContext;
   readonly #ask: Ask;
   readonly #answers = new Map<RequestId, KubectlResponse>();
   #tasks: readonly Task[] = [];
-  #printed: Printed[] = [];
+  #printed: ConsoleOutput[] = [];
 
-  constructor(view: ClusterView, ask: Ask) {
+  constructor(view: KubectlContext, ask: Ask) {
     this.#view = view;
     this.#ask = ask;
   }
 
   begin(id: number, line: string): void {
-    const answer: Answer = answerTo(line, this.#view);
+    const answer: CommandResult = runCommandLine(line, this.#view);
     switch (answer.kind) {
       case "printed":
       case "failed":
@@ -73,7 +79,7 @@ export class Tasks {
   }
 
   /** What was printed since the last call. */
-  taken(): readonly Printed[] {
+  taken(): readonly ConsoleOutput[] {
     const printed = this.#printed;
     this.#printed = [];
     return printed;
@@ -105,7 +111,7 @@ export class Tasks {
     }
   }
 
-  #tell({ id, steps }: Task, step: Step, before: KubeObject | null, response: KubectlResponse): void {
+  #tell({ id, steps }: Task, step: CommandStep, before: KubeObject | null, response: KubectlResponse): void {
     const isLast = steps.length === 0;
     if (response.kind === "done") {
       const text = step.says(before, this.#objectOf(step));
@@ -116,7 +122,7 @@ export class Tasks {
     } else this.#print(id, "Unable to connect to the server: it gives no answer", true, isLast);
   }
 
-  #objectOf({ about: { resource, namespace, name } }: Step): KubeObject | null {
+  #objectOf({ about: { resource, namespace, name } }: CommandStep): KubeObject | null {
     const isMeant = ({ metadata }: KubeObject) =>
       metadata.name === name && (namespace === "" || (metadata.namespace ?? "default") === namespace);
     return this.#view.objects(resource).find(isMeant) ?? null;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { askedBy, customResources } from "../index.ts";
+import { customResources, parseApiRequest } from "../index.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are looked at as they come
 type Loose = any;
@@ -34,7 +34,7 @@ const custom = customResources([
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
 
 function get(url: string, accept = "application/json"): Loose {
-  const asked = askedBy({ method: "GET", url, headers: { accept }, body: "" }, custom);
+  const asked = parseApiRequest({ method: "GET", url, headers: { accept }, body: "" }, custom);
   if (asked.kind !== "answered") throw new Error(`${url} is no document`);
   return asked.response.status === 200 ? JSON.parse(asked.response.body) : asked.response.status;
 }

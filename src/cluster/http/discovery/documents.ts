@@ -1,6 +1,6 @@
 import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse } from "../http.ts";
 import { openapiDocument } from "./openapi.ts";
-import { BUILT_IN, type KindName, type ServedResource } from "./resources.ts";
+import { BUILT_IN_RESOURCES, type KindName, type ServedResource } from "./resources.ts";
 
 /** The version of Kubernetes whose behaviour the models have. */
 const VERSION = {
@@ -21,7 +21,7 @@ const HEALTH = ["healthz", "livez", "readyz"];
  * @param parts the parts of the path, decoded
  * @param custom the custom resources that are defined
  */
-export function documentAt(
+export function discoveryDocumentAt(
   http: HttpRequest,
   parts: readonly string[],
   custom: readonly ServedResource[],
@@ -30,7 +30,7 @@ export function documentAt(
   if (HEALTH.includes(first)) return health(http, parts);
   if (first === "openapi") return openapiDocument(parts.slice(1), custom);
   if (parts.length > 1 && first !== "api" && first !== "apis") return null;
-  const all = [...BUILT_IN, ...custom];
+  const all = [...BUILT_IN_RESOURCES, ...custom];
   switch (first) {
     case "":
       return jsonResponse(200, { paths: pathsOf(all) });

@@ -27,7 +27,7 @@ const OWN: Readonly<Record<string, readonly [model: string, schema: JsonSchema]>
 };
 
 /** The schemas of structs, with those of all structs in their fields. */
-export class Schemas {
+export class SchemaCollector {
   readonly all: Record<string, JsonSchema> = {};
   readonly #prefix: string;
 

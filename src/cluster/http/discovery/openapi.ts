@@ -1,7 +1,7 @@
 import { type Struct, structNamed, structOfKind } from "../../../../models/machinery/types/index.ts";
 import { type HttpResponse, jsonResponse } from "../http.ts";
-import { type JsonSchema, Schemas } from "./openapi-schemas.ts";
-import { BUILT_IN, type ServedResource } from "./resources.ts";
+import { type JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
+import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
 
 /**
  * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. They have no
@@ -11,7 +11,7 @@ import { BUILT_IN, type ServedResource } from "./resources.ts";
  */
 export function openapiDocument(parts: readonly string[], custom: readonly ServedResource[]): HttpResponse | null {
   const [version, ...rest] = parts;
-  const all = [...BUILT_IN, ...custom];
+  const all = [...BUILT_IN_RESOURCES, ...custom];
   if (version === "v2" && rest.length === 0) return jsonResponse(200, version2(all));
   if (version !== "v3") return null;
   if (rest.length === 0) return jsonResponse(200, { paths: pathsOf(all) });
@@ -48,7 +48,7 @@ function version2(resources: readonly ServedResource[]): object {
 // ---- Schemas
 
 function schemasOf(resources: readonly ServedResource[], prefix: string): Readonly<Record<string, JsonSchema>> {
-  const schemas = new Schemas(prefix);
+  const schemas = new SchemaCollector(prefix);
   schemas.reference(structNamed("meta.v1.DeleteOptions"));
   schemas.reference(structNamed("meta.v1.Status"), kindsIn("", "v1", "Status"));
   for (const resource of resources) {
@@ -76,7 +76,13 @@ function kindsIn(group: string, version: string, kind: string): JsonSchema {
   return { "x-kubernetes-group-version-kind": [{ group, version, kind }] };
 }
 
-function listSchema(schemas: Schemas, item: JsonSchema, group: string, version: string, kind: string): JsonSchema {
+function listSchema(
+  schemas: SchemaCollector,
+  item: JsonSchema,
+  group: string,
+  version: string,
+  kind: string,
+): JsonSchema {
   const metadata = schemas.reference(structNamed("meta.v1.ListMeta"));
   return {
     type: "object",
@@ -89,7 +95,7 @@ function listSchema(schemas: Schemas, item: JsonSchema, group: string, version: 
 const TYPE_META = { apiVersion: { type: "string" }, kind: { type: "string" } };
 
 /** The schema of a definition, with the fields that every object has. */
-function customSchema(schemas: Schemas, { group, version, kind, defined }: ServedResource): JsonSchema {
+function customSchema(schemas: SchemaCollector, { group, version, kind, defined }: ServedResource): JsonSchema {
   const schema = defined?.schema ?? { type: "object", "x-kubernetes-preserve-unknown-fields": true };
   const metadata = schemas.reference(metaStruct());
   const properties = { ...(schema["properties"] as object | undefined), ...TYPE_META, metadata };

@@ -22,7 +22,7 @@ export interface ServedResource extends ResourceInfo {
   readonly categories: readonly string[];
   readonly subresources: readonly SubresourceInfo[];
   /** For a custom resource: what its definition says. */
-  readonly defined?: Defined;
+  readonly defined?: CustomDefinition;
 }
 
 export interface SubresourceInfo {
@@ -31,7 +31,7 @@ export interface SubresourceInfo {
   readonly verbs: readonly string[];
 }
 
-export interface Defined {
+export interface CustomDefinition {
   readonly definition: KubeObject;
   readonly listKind: string;
   /** The version in which the API server has the objects. */
@@ -50,7 +50,7 @@ nodes,,Cluster,NodeMetrics,get+list,,
 pods,,Namespaced,PodMetrics,get+list,,`;
 
 /** The built-in resources, in the order in which a server lists them. */
-export const BUILT_IN: readonly ServedResource[] = builtIn(TABLE + METRICS);
+export const BUILT_IN_RESOURCES: readonly ServedResource[] = builtIn(TABLE + METRICS);
 
 function builtIn(table: string): readonly ServedResource[] {
   const found: ServedResource[] = [];
@@ -153,7 +153,7 @@ function definedBy(definition: Definition): readonly ServedResource[] {
   const stored = versions.find(({ storage }) => storage === true) ?? versions[0];
   const { plural = "", kind = "", singular = kind.toLowerCase(), shortNames = [], categories = [] } = names;
   const served = versions.filter((version) => version.served !== false);
-  return served.toSorted(byPriority).map(({ name, schema, subresources }) => {
+  return served.toSorted(compareVersions).map(({ name, schema, subresources }) => {
     const written = ["get", "patch", "update"];
     const own = { group, version: name, kind };
     const scale = { group: "autoscaling", version: "v1", kind: "Scale" };
@@ -205,7 +205,7 @@ export function undefinedResource(name: string, { apiVersion, kind, metadata }: 
 }
 
 /** Stable versions come before beta and alpha, and higher numbers first (apimachinery version.CompareKubeAwareVersionStrings). */
-export function byPriority(one: { readonly name: string }, two: { readonly name: string }): number {
+export function compareVersions(one: { readonly name: string }, two: { readonly name: string }): number {
   const [a, b] = [rankOf(one.name), rankOf(two.name)];
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return b[i]! - a[i]!;
   return one.name < two.name ? -1 : 1;

@@ -1,6 +1,6 @@
 import type { TableColumn } from "./table.ts";
 
-export const NAME: TableColumn = {
+export const NAME_COLUMN: TableColumn = {
   name: "Name",
   type: "string",
   format: "name",
@@ -8,7 +8,7 @@ export const NAME: TableColumn = {
   priority: 0,
 };
 
-export const AGE: TableColumn = {
+export const AGE_COLUMN: TableColumn = {
   name: "Age",
   type: "string",
   format: "",
@@ -17,7 +17,10 @@ export const AGE: TableColumn = {
 };
 
 /** The columns of a kind that only shows its name and its creation (apiserver pkg/registry/rest/table.go). */
-export const PLAIN: readonly TableColumn[] = [NAME, { ...AGE, name: "Created At", type: "date" }];
+export const DEFAULT_COLUMNS: readonly TableColumn[] = [
+  NAME_COLUMN,
+  { ...AGE_COLUMN, name: "Created At", type: "date" },
+];
 
 /** The columns of built-in kinds (kubernetes pkg/printers/internalversion/printers.go). */
 const TEXT = `
@@ -333,8 +336,8 @@ function columnsIn(text: string): typeof COLUMNS {
 }
 
 function columnIn(line: string): TableColumn {
-  if (line === "NAME") return NAME;
-  if (line === "AGE") return AGE;
+  if (line === "NAME") return NAME_COLUMN;
+  if (line === "AGE") return AGE_COLUMN;
   const [name = "", kind = ""] = line.split(" | ");
   const [type = "", format = ""] = kind.replace(" wide", "").split("/");
   return { name, type, format, description: "", priority: kind.endsWith(" wide") ? 1 : 0 };

@@ -1,7 +1,7 @@
 import { jsonpath } from "json-p3";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { wallOf } from "../../../../models/machinery/time.ts";
-import { AGE, NAME } from "./columns.ts";
+import { AGE_COLUMN, NAME_COLUMN } from "./columns.ts";
 import type { Age, Cell, TableColumn } from "./table.ts";
 
 /** A column that a CustomResourceDefinition asks for (`additionalPrinterColumns`). */
@@ -18,7 +18,7 @@ interface Definition extends KubeObject {
   };
 }
 
-const DEFAULT: readonly PrinterColumn[] = [{ ...AGE, type: "date", jsonPath: ".metadata.creationTimestamp" }];
+const DEFAULT: readonly PrinterColumn[] = [{ ...AGE_COLUMN, type: "date", jsonPath: ".metadata.creationTimestamp" }];
 
 /**
  * Columns and cells of custom resources (apiextensions-apiserver pkg/registry/customresource/tableconvertor).
@@ -37,9 +37,9 @@ export function customTable(definition: KubeObject | undefined, version: string)
     description,
     priority,
   }));
-  const finders = added.map(({ jsonPath }) => valuesAt(jsonPath));
+  const finders = added.map(({ jsonPath }) => compileJsonPath(jsonPath));
   return {
-    columns: [NAME, ...columns],
+    columns: [NAME_COLUMN, ...columns],
     cells: (object: KubeObject, age: Age): readonly Cell[] => [
       object.metadata.name,
       ...columns.map(({ type }, i) => cellOf(type, finders[i]!(object)[0] ?? null, age)),
@@ -48,7 +48,7 @@ export function customTable(definition: KubeObject | undefined, version: string)
 }
 
 /** A function for the values at a path, such as `.status.phase`. There are none at a path with a mistake. */
-export function valuesAt(path: string): (object: KubeObject) => readonly Cell[] {
+export function compileJsonPath(path: string): (object: KubeObject) => readonly Cell[] {
   try {
     const query = jsonpath.compile(standardPath(path));
     return (object) => query.query(object as never).values() as unknown as readonly Cell[];

@@ -3,7 +3,7 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { agesAt } from "./age.ts";
-import { COLUMNS, PLAIN } from "./columns.ts";
+import { COLUMNS, DEFAULT_COLUMNS } from "./columns.ts";
 import { customTable } from "./custom.ts";
 import * as network from "./network.ts";
 import * as nodes from "./nodes.ts";
@@ -13,7 +13,7 @@ import type { Age, Cell, Table, TableColumn, TableMeta } from "./table.ts";
 import * as workloads from "./workloads.ts";
 
 export { agesAt, humanDuration } from "./age.ts";
-export { valuesAt } from "./custom.ts";
+export { compileJsonPath } from "./custom.ts";
 export type { Cell, Table, TableColumn, TableMeta, TableRow } from "./table.ts";
 export { labelsText, quantityText, selectorText } from "./text.ts";
 
@@ -111,7 +111,7 @@ function printerOf({ apiVersion, kind, definition }: TableRequest): {
 } {
   if (definition === undefined && isBuiltIn(apiVersion)) {
     const cells = CELLS[kind];
-    return cells === undefined ? { columns: PLAIN, cells: plainCells } : { columns: COLUMNS[kind]!, cells };
+    return cells === undefined ? { columns: DEFAULT_COLUMNS, cells: plainCells } : { columns: COLUMNS[kind]!, cells };
   }
   return customTable(definition, apiVersion.slice(apiVersion.indexOf("/") + 1));
 }

@@ -1,5 +1,5 @@
 import type { HorizontalPodAutoscaler, Quantity } from "../../../../models/machinery/kinds/index.ts";
-import { firstOf, quantityText } from "./text.ts";
+import { quantityText, truncatedList } from "./text.ts";
 
 interface Amount {
   readonly averageUtilization?: number;
@@ -21,7 +21,7 @@ export function metricsText(scaler: HorizontalPodAutoscaler): string {
   const { wanted, found } = metricsOf(scaler);
   return wanted.length === 0
     ? "<none>"
-    : firstOf(
+    : truncatedList(
         wanted.map((one, i) => metricText(one, found[i])),
         2,
         ", ",

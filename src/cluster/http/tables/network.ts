@@ -1,7 +1,7 @@
 import type { EndpointSlice, KubeObject, LabelSelector, Service } from "../../../../models/machinery/kinds/index.ts";
 import { annotationOf } from "../../../../models/machinery/meta.ts";
 import type { Age, Cell } from "./table.ts";
-import { firstOf, labelsText, selectorText } from "./text.ts";
+import { labelsText, selectorText, truncatedList } from "./text.ts";
 
 interface LoadBalancer {
   readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[];
@@ -51,8 +51,8 @@ export function endpointSliceCells(slice: EndpointSlice, age: Age): readonly Cel
   return [
     slice.metadata.name,
     slice.addressType,
-    firstOf(ports, 3) || "<unset>",
-    firstOf(addresses, 3) || "<unset>",
+    truncatedList(ports, 3) || "<unset>",
+    truncatedList(addresses, 3) || "<unset>",
     age(slice.metadata.creationTimestamp),
   ];
 }
@@ -72,7 +72,7 @@ export function endpointsCells({ metadata, subsets = [] }: Endpoints, age: Age):
           addresses.map(({ ip }) => (ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`)),
         ),
   );
-  return [metadata.name, subsets.length === 0 ? "<none>" : firstOf(all, 3), age(metadata.creationTimestamp)];
+  return [metadata.name, subsets.length === 0 ? "<none>" : truncatedList(all, 3), age(metadata.creationTimestamp)];
 }
 
 interface Ingress extends KubeObject {

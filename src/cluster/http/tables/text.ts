@@ -32,7 +32,7 @@ export function quantityText(quantity: Quantity | undefined): string {
 }
 
 /** The first items of a list, and how many more there are. */
-export function firstOf(items: readonly string[], most: number, separator = ","): string {
+export function truncatedList(items: readonly string[], most: number, separator = ","): string {
   const text = items.slice(0, most).join(separator);
   return items.length > most ? `${text} + ${items.length - most} more...` : text;
 }

@@ -1,25 +1,25 @@
 import type { EndpointSlice, Event, KubeObject, Node, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
 import { agesAt, labelsText } from "../../http/tables/index.ts";
-import { FLAG } from "../flags.ts";
-import { objectsMeant, pickedIn } from "../resources.ts";
-import { type Answer, type ClusterView, CommandError, type Given } from "../types.ts";
+import { KUBECTL_FLAGS } from "../flags.ts";
+import { parseResourceArgs, selectObjects } from "../resources.ts";
+import { CommandError, type CommandResult, type KubectlContext, type ParsedCommand } from "../types.ts";
 import { describeNode } from "./node.ts";
 import { describePod } from "./pod.ts";
-import { Sheet } from "./sheet.ts";
+import { DescribeWriter } from "./sheet.ts";
 import * as workloads from "./workloads.ts";
 
-export const DESCRIBE_FLAGS = [FLAG.allNamespaces, FLAG.namespace, FLAG.selector];
+export const DESCRIBE_FLAGS = [KUBECTL_FLAGS.allNamespaces, KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.selector];
 
 /** kubectl describe (kubectl pkg/describe/describe.go). A name may also be the beginning of one. */
-export function describe(given: Given): Answer {
+export function kubectlDescribe(given: ParsedCommand): CommandResult {
   const { words, view } = given;
   if (words.length === 0) throw new CommandError("error: You must specify the type of resource to describe");
-  const texts = pickedIn(view, words).flatMap((picked) => {
-    const { objects, missing } = objectsMeant(given, picked);
+  const texts = parseResourceArgs(view, words).flatMap((picked) => {
+    const { objects, missing } = selectObjects(given, picked);
     const [name] = picked.names ?? [];
     const like =
       missing.length > 0 && picked.names?.length === 1
-        ? objectsMeant(given, { ...picked, names: null }).objects.filter(({ metadata }) =>
+        ? selectObjects(given, { ...picked, names: null }).objects.filter(({ metadata }) =>
             metadata.name.startsWith(name!),
           )
         : [];
@@ -33,7 +33,7 @@ export function describe(given: Given): Answer {
   return { kind: "printed", text: texts.join("\n\n\n") || "No resources found" };
 }
 
-function sheetOf(object: KubeObject, view: ClusterView): Sheet {
+function sheetOf(object: KubeObject, view: KubectlContext): DescribeWriter {
   const age = agesAt(view.wallUs);
   switch (object.kind) {
     case "Pod":
@@ -57,7 +57,7 @@ function sheetOf(object: KubeObject, view: ClusterView): Sheet {
   }
 }
 
-function describeEvents(sheet: Sheet, { metadata }: KubeObject, view: ClusterView): void {
+function describeEvents(sheet: DescribeWriter, { metadata }: KubeObject, view: KubectlContext): void {
   const age = agesAt(view.wallUs);
   const events = view.objects<Event>("events").filter(({ involvedObject }) => involvedObject.uid === metadata.uid);
   if (events.length === 0) {
@@ -71,8 +71,8 @@ function describeEvents(sheet: Sheet, { metadata }: KubeObject, view: ClusterVie
     sheet.line([type, reason, age(lastTimestamp), source?.component, message.trim()].join("\t"), 1);
 }
 
-function describeService({ metadata, spec }: Service, view: ClusterView): Sheet {
-  const sheet = new Sheet();
+function describeService({ metadata, spec }: Service, view: KubectlContext): DescribeWriter {
+  const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
   sheet.field("Namespace", metadata.namespace);
   sheet.labels("Labels", metadata.labels);
@@ -106,10 +106,10 @@ function describeService({ metadata, spec }: Service, view: ClusterView): Sheet 
 }
 
 /** All fields of an object, for kinds without words of their own (describe.go, genericDescriber). */
-function describeFields(object: KubeObject): Sheet {
+function describeFields(object: KubeObject): DescribeWriter {
   const { metadata, ...others } = object;
   const { name, namespace, labels, annotations, ...rest } = metadata;
-  const sheet = new Sheet();
+  const sheet = new DescribeWriter();
   sheet.field("Name", name);
   sheet.field("Namespace", namespace);
   sheet.labels("Labels", labels);
@@ -118,7 +118,7 @@ function describeFields(object: KubeObject): Sheet {
   return sheet;
 }
 
-function describeContent(sheet: Sheet, content: object, level: number): void {
+function describeContent(sheet: DescribeWriter, content: object, level: number): void {
   for (const [field, value] of Object.entries(content).toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     const title = titleOf(field);
     if (typeof value !== "object" || value === null) {

@@ -3,12 +3,16 @@ import { isPodTerminal, podRequests, requestOf } from "../../../../models/machin
 import { formatQuantity, milliValue } from "../../../../models/machinery/quantity.ts";
 import { quantityText } from "../../http/tables/index.ts";
 import { rolesOf } from "../../http/tables/nodes.ts";
-import type { ClusterView } from "../types.ts";
-import { dateText, Sheet } from "./sheet.ts";
+import type { KubectlContext } from "../types.ts";
+import { DescribeWriter, dateText } from "./sheet.ts";
 
-export function describeNode(node: Node, view: ClusterView, age: (time: string | undefined) => string): Sheet {
+export function describeNode(
+  node: Node,
+  view: KubectlContext,
+  age: (time: string | undefined) => string,
+): DescribeWriter {
   const { metadata, spec = {}, status = {} } = node;
-  const sheet = new Sheet();
+  const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
   sheet.field("Roles", rolesOf(node).join(",") || "<none>");
   sheet.labels("Labels", metadata.labels);
@@ -56,12 +60,17 @@ export function describeNode(node: Node, view: ClusterView, age: (time: string |
   return sheet;
 }
 
-function describeList(sheet: Sheet, name: string, list: ResourceList = {}): void {
+function describeList(sheet: DescribeWriter, name: string, list: ResourceList = {}): void {
   sheet.line(`${name}:`);
   for (const resource of Object.keys(list).toSorted()) sheet.field(resource, quantityText(list[resource]), 1);
 }
 
-function describePods(sheet: Sheet, node: Node, view: ClusterView, age: (time: string | undefined) => string): void {
+function describePods(
+  sheet: DescribeWriter,
+  node: Node,
+  view: KubectlContext,
+  age: (time: string | undefined) => string,
+): void {
   const { allocatable = {} } = node.status ?? {};
   const pods = view
     .objects<Pod>("pods")

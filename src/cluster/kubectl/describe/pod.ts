@@ -12,11 +12,11 @@ import type {
 import { controllerOf } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal, qosClass } from "../../../../models/machinery/pods.ts";
 import { quantityText } from "../../http/tables/index.ts";
-import { dateText, Sheet } from "./sheet.ts";
+import { DescribeWriter, dateText } from "./sheet.ts";
 
-export function describePod(pod: Pod, age: (time: string) => string): Sheet {
+export function describePod(pod: Pod, age: (time: string) => string): DescribeWriter {
   const { metadata, spec, status = {} } = pod;
-  const sheet = new Sheet();
+  const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
   sheet.field("Namespace", metadata.namespace);
   sheet.some("Priority", spec.priority);
@@ -52,7 +52,7 @@ export function describePod(pod: Pod, age: (time: string) => string): Sheet {
   return sheet;
 }
 
-export function describeTemplate(sheet: Sheet, { metadata, spec }: PodTemplateSpec): void {
+export function describeTemplate(sheet: DescribeWriter, { metadata, spec }: PodTemplateSpec): void {
   sheet.line("Pod Template:");
   sheet.labels("Labels", metadata?.labels, 1);
   sheet.some("Service Account", spec.serviceAccountName, 1);
@@ -67,7 +67,7 @@ export function describeTemplate(sheet: Sheet, { metadata, spec }: PodTemplateSp
 
 /** @param statuses null: the containers are those of a template */
 function describeContainers(
-  sheet: Sheet,
+  sheet: DescribeWriter,
   title: string,
   containers: readonly Container[],
   statuses: readonly ContainerStatus[] | null,
@@ -102,14 +102,14 @@ function describeContainers(
   }
 }
 
-function describeStatus(sheet: Sheet, { state, lastState, ready, restartCount }: ContainerStatus): void {
+function describeStatus(sheet: DescribeWriter, { state, lastState, ready, restartCount }: ContainerStatus): void {
   describeState(sheet, "State", state ?? {});
   if (lastState?.terminated !== undefined) describeState(sheet, "Last State", lastState);
   sheet.field("Ready", ready ? "True" : "False", 2);
   sheet.field("Restart Count", restartCount, 2);
 }
 
-function describeState(sheet: Sheet, name: string, { running, terminated, waiting }: ContainerState): void {
+function describeState(sheet: DescribeWriter, name: string, { running, terminated, waiting }: ContainerState): void {
   if (running !== undefined) {
     sheet.field(name, "Running", 2);
     sheet.field("Started", dateText(running.startedAt), 3);
@@ -126,7 +126,7 @@ function describeState(sheet: Sheet, name: string, { running, terminated, waitin
   }
 }
 
-function describeResources(sheet: Sheet, { limits = {}, requests = {} }: ResourceRequirements = {}): void {
+function describeResources(sheet: DescribeWriter, { limits = {}, requests = {} }: ResourceRequirements = {}): void {
   for (const [name, list] of [
     ["Limits", limits],
     ["Requests", requests],
@@ -167,7 +167,7 @@ function probeText(probe: Probe): string {
   return grpc === undefined ? `unknown ${times}` : `grpc <pod>:${grpc.port} ${grpc.service ?? ""} ${times}`;
 }
 
-function describeVolumes(sheet: Sheet, volumes: readonly Volume[], level: number): void {
+function describeVolumes(sheet: DescribeWriter, volumes: readonly Volume[], level: number): void {
   if (volumes.length === 0) {
     sheet.field("Volumes", "<none>", level);
     return;

@@ -1,9 +1,9 @@
 import type { Condition, StringMap, Time } from "../../../../models/machinery/kinds/index.ts";
 import { calendarOf, wallOf } from "../../../../models/machinery/time.ts";
-import { aligned } from "../align.ts";
+import { alignColumns } from "../align.ts";
 
 /** The lines of `kubectl describe`, whose values stand below each other (kubectl pkg/describe/describe.go, PrefixWriter). */
-export class Sheet {
+export class DescribeWriter {
   readonly #lines: string[] = [];
 
   /** @param level how far the line is indented, in steps of two spaces */
@@ -45,7 +45,7 @@ export class Sheet {
   }
 
   toString(): string {
-    return aligned(this.#lines, { cellMin: 0, padding: 2 });
+    return alignColumns(this.#lines, { cellMin: 0, padding: 2 });
   }
 }
 

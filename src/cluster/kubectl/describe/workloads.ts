@@ -9,13 +9,13 @@ import type {
 } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isControlledBy } from "../../../../models/machinery/meta.ts";
 import { selectorText } from "../../http/tables/index.ts";
-import type { ClusterView } from "../types.ts";
+import type { KubectlContext } from "../types.ts";
 import { describeTemplate } from "./pod.ts";
-import { dateText, Sheet } from "./sheet.ts";
+import { DescribeWriter, dateText } from "./sheet.ts";
 
-function begun(object: KubeObject, selector: string): Sheet {
+function begun(object: KubeObject, selector: string): DescribeWriter {
   const { metadata } = object;
-  const sheet = new Sheet();
+  const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
   sheet.field("Namespace", metadata.namespace);
   sheet.field("CreationTimestamp", dateText(metadata.creationTimestamp));
@@ -27,7 +27,7 @@ function begun(object: KubeObject, selector: string): Sheet {
   return sheet;
 }
 
-function podsStatus(sheet: Sheet, object: KubeObject, view: ClusterView): void {
+function podsStatus(sheet: DescribeWriter, object: KubeObject, view: KubectlContext): void {
   const phases = view
     .objects<Pod>("pods")
     .filter((pod) => isControlledBy(pod, object))
@@ -37,7 +37,7 @@ function podsStatus(sheet: Sheet, object: KubeObject, view: ClusterView): void {
   sheet.field("Pods Status", `${running} Running / ${waiting} Waiting / ${succeeded} Succeeded / ${failed} Failed`);
 }
 
-export function describeDeployment(deployment: Deployment, view: ClusterView): Sheet {
+export function describeDeployment(deployment: Deployment, view: KubectlContext): DescribeWriter {
   const { spec, status } = deployment;
   const sheet = begun(deployment, selectorText(spec.selector));
   const { updatedReplicas = 0, replicas = 0, availableReplicas = 0, unavailableReplicas = 0 } = status ?? {};
@@ -69,7 +69,7 @@ export function revisionOf({ metadata }: KubeObject): number {
   return Number(metadata.annotations?.["deployment.kubernetes.io/revision"] ?? 0);
 }
 
-export function describeReplicaSet(set: ReplicaSet, view: ClusterView): Sheet {
+export function describeReplicaSet(set: ReplicaSet, view: KubectlContext): DescribeWriter {
   const { spec, status } = set;
   const sheet = begun(set, selectorText(spec.selector));
   sheet.field("Replicas", `${status?.replicas ?? 0} current / ${spec.replicas ?? 0} desired`);
@@ -79,7 +79,7 @@ export function describeReplicaSet(set: ReplicaSet, view: ClusterView): Sheet {
   return sheet;
 }
 
-export function describeStatefulSet(set: StatefulSet, view: ClusterView): Sheet {
+export function describeStatefulSet(set: StatefulSet, view: KubectlContext): DescribeWriter {
   const { spec, status } = set;
   const sheet = begun(set, selectorText(spec.selector));
   sheet.field("Replicas", `${spec.replicas ?? 0} desired | ${status?.replicas ?? 0} total`);
@@ -89,7 +89,7 @@ export function describeStatefulSet(set: StatefulSet, view: ClusterView): Sheet 
   return sheet;
 }
 
-export function describeDaemonSet(set: DaemonSet, view: ClusterView): Sheet {
+export function describeDaemonSet(set: DaemonSet, view: KubectlContext): DescribeWriter {
   const { spec, status } = set;
   const sheet = begun(set, selectorText(spec.selector));
   sheet.line(`Desired Number of Nodes Scheduled: ${status?.desiredNumberScheduled ?? 0}`);
@@ -102,7 +102,7 @@ export function describeDaemonSet(set: DaemonSet, view: ClusterView): Sheet {
   return sheet;
 }
 
-export function describeJob(job: Job): Sheet {
+export function describeJob(job: Job): DescribeWriter {
   const { spec, status = {} } = job;
   const sheet = begun(job, selectorText(spec.selector));
   sheet.some("Parallelism", spec.parallelism);

@@ -1,13 +1,13 @@
-import { type Call, type Commands, float, SYNTAX, scan, whole } from "../call.ts";
-import { Failure, MapOf, OK, Pairs, type Reply } from "../reply.ts";
-import { decimal } from "./strings.ts";
+import { type CommandCall, type Commands, parseDouble, parseInteger, SYNTAX_ERROR, scanReply } from "../call.ts";
+import { ErrorReply, MapReply, OK, Pairs, type Reply } from "../reply.ts";
+import { formatDecimal } from "./strings.ts";
 
-const read = ({ args, store }: Call) => store.read(args[0]!, "hash") ?? new Map<string, string>();
-const make = ({ args, store }: Call) => store.make(args[0]!, "hash", () => new Map());
+const read = ({ args, store }: CommandCall) => store.read(args[0]!, "hash") ?? new Map<string, string>();
+const make = ({ args, store }: CommandCall) => store.make(args[0]!, "hash", () => new Map());
 
-function put(call: Call, command: string): number {
+function put(call: CommandCall, command: string): number {
   const [key, ...fields] = call.args as [string, ...string[]];
-  if (fields.length % 2 === 1) throw new Failure(`ERR wrong number of arguments for '${command}' command`);
+  if (fields.length % 2 === 1) throw new ErrorReply(`ERR wrong number of arguments for '${command}' command`);
   const hash = make(call);
   const before = hash.size;
   for (let i = 0; i < fields.length; i += 2) hash.set(fields[i]!, fields[i + 1]!);
@@ -15,7 +15,7 @@ function put(call: Call, command: string): number {
   return hash.size - before;
 }
 
-function add(call: Call, sum: (before: string) => string): string {
+function add(call: CommandCall, sum: (before: string) => string): string {
   const [key, field] = call.args as [string, string];
   const text = sum(read(call).get(field) ?? "0");
   make(call).set(field, text);
@@ -24,7 +24,7 @@ function add(call: Call, sum: (before: string) => string): string {
 }
 
 /** Some items by chance: each at most once, or, for a negative count, any number of times. */
-export function drawn<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
+export function randomSample<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
   if (count < 0)
     return items.length === 0 ? [] : Array.from({ length: -count }, () => items[Math.floor(random() * items.length)]!);
   const left = [...items];
@@ -34,16 +34,16 @@ export function drawn<T>(items: readonly T[], count: number, random: () => numbe
   );
 }
 
-function randomField(call: Call): Reply {
+function randomField(call: CommandCall): Reply {
   const [, count, withValues] = call.args;
   const fields = [...read(call)];
   if (count === undefined) return fields[Math.floor(call.random() * fields.length)]?.[0] ?? null;
-  if (withValues !== undefined && withValues.toUpperCase() !== "WITHVALUES") throw new Failure(SYNTAX);
-  const some = drawn(fields, whole(count), call.random);
+  if (withValues !== undefined && withValues.toUpperCase() !== "WITHVALUES") throw new ErrorReply(SYNTAX_ERROR);
+  const some = randomSample(fields, parseInteger(count), call.random);
   return withValues === undefined ? some.map(([field]) => field) : new Pairs(some);
 }
 
-export const HASHES: Commands = {
+export const HASH_COMMANDS: Commands = {
   HSET: [-3, (call) => put(call, "hset")],
   HMSET: [
     -3,
@@ -55,7 +55,7 @@ export const HASHES: Commands = {
   HSETNX: [3, (call) => (read(call).has(call.args[1]!) ? 0 : put(call, "hsetnx"))],
   HGET: [2, (call) => read(call).get(call.args[1]!) ?? null],
   HMGET: [-2, (call) => call.args.slice(1).map((field) => read(call).get(field) ?? null)],
-  HGETALL: [1, (call) => new MapOf(read(call))],
+  HGETALL: [1, (call) => new MapReply(read(call))],
   HDEL: [
     -2,
     (call) => {
@@ -73,11 +73,11 @@ export const HASHES: Commands = {
   HINCRBY: [
     3,
     (call) => {
-      const by = whole(call.args[2]);
+      const by = parseInteger(call.args[2]);
       return Number(
         add(call, (before) => {
-          const sum = whole(before, "ERR hash value is not an integer") + by;
-          if (!Number.isSafeInteger(sum)) throw new Failure("ERR increment or decrement would overflow");
+          const sum = parseInteger(before, "ERR hash value is not an integer") + by;
+          if (!Number.isSafeInteger(sum)) throw new ErrorReply("ERR increment or decrement would overflow");
           return String(sum);
         }),
       );
@@ -86,15 +86,15 @@ export const HASHES: Commands = {
   HINCRBYFLOAT: [
     3,
     (call) => {
-      const by = float(call.args[2]);
-      return add(call, (before) => decimal(float(before, "ERR hash value is not a float") + by));
+      const by = parseDouble(call.args[2]);
+      return add(call, (before) => formatDecimal(parseDouble(before, "ERR hash value is not a float") + by));
     },
   ],
   HSCAN: [
     -2,
     (call) => {
       const rest = call.args.slice(1).filter((one) => one.toUpperCase() !== "NOVALUES");
-      const found = scan([...read(call)], ([field]) => field, rest);
+      const found = scanReply([...read(call)], ([field]) => field, rest);
       return ["0", rest.length < call.args.length - 1 ? found.map(([field]) => field) : found.flat()];
     },
   ],

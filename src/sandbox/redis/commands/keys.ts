@@ -1,16 +1,24 @@
-import { type Call, type Commands, fits, options, SYNTAX, scan, whole } from "../call.ts";
-import { Failure, OK, type Reply, Status } from "../reply.ts";
+import {
+  type CommandCall,
+  type Commands,
+  matchesGlob,
+  parseInteger,
+  parseOptions,
+  SYNTAX_ERROR,
+  scanReply,
+} from "../call.ts";
+import { ErrorReply, OK, type Reply, Status } from "../reply.ts";
 
 /** EXPIRE and its like. */
-function expire({ args, store, now }: Call, command: string, factor: number, isAbsolute: boolean): number {
+function expire({ args, store, now }: CommandCall, command: string, factor: number, isAbsolute: boolean): number {
   const [key, time, ...rest] = args as [string, string, ...string[]];
-  const at = whole(time) * factor + (isAbsolute ? 0 : now);
-  const given = options(rest, { NX: 0, XX: 0, GT: 0, LT: 0 });
+  const at = parseInteger(time) * factor + (isAbsolute ? 0 : now);
+  const given = parseOptions(rest, { NX: 0, XX: 0, GT: 0, LT: 0 });
   if (given.has("NX") && given.size > 1)
-    throw new Failure("ERR NX and XX, GT or LT options at the same time are not compatible");
+    throw new ErrorReply("ERR NX and XX, GT or LT options at the same time are not compatible");
   if (given.has("GT") && given.has("LT"))
-    throw new Failure("ERR GT and LT options at the same time are not compatible");
-  if (!Number.isSafeInteger(at)) throw new Failure(`ERR invalid expire time in '${command}' command`);
+    throw new ErrorReply("ERR GT and LT options at the same time are not compatible");
+  if (!Number.isSafeInteger(at)) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
   const entry = store.find(key);
   if (entry === undefined) return 0;
   const before = entry.expiresAt ?? Number.POSITIVE_INFINITY;
@@ -26,7 +34,7 @@ function expire({ args, store, now }: Call, command: string, factor: number, isA
 }
 
 /** TTL and its like: -2 without a key, -1 if it does not expire. */
-function timeOf({ args, store, now }: Call, factor: number, isAbsolute: boolean): number {
+function timeOf({ args, store, now }: CommandCall, factor: number, isAbsolute: boolean): number {
   const entry = store.find(args[0]!);
   if (entry === undefined) return -2;
   if (entry.expiresAt === null) return -1;
@@ -34,10 +42,10 @@ function timeOf({ args, store, now }: Call, factor: number, isAbsolute: boolean)
   return isAbsolute ? Math.floor(ms / factor) : Math.floor((ms + factor / 2) / factor);
 }
 
-function rename({ args, store }: Call, onlyNew: boolean): boolean {
+function rename({ args, store }: CommandCall, onlyNew: boolean): boolean {
   const [from, to] = args as [string, string];
   const entry = store.find(from);
-  if (entry === undefined) throw new Failure("ERR no such key");
+  if (entry === undefined) throw new ErrorReply("ERR no such key");
   if (onlyNew && store.find(to) !== undefined) return false;
   if (from !== to) {
     store.remove(from);
@@ -46,30 +54,30 @@ function rename({ args, store }: Call, onlyNew: boolean): boolean {
   return true;
 }
 
-function copy({ args, store }: Call): Reply {
+function copy({ args, store }: CommandCall): Reply {
   const [from, to, ...rest] = args as [string, string, ...string[]];
-  const given = options(rest, { REPLACE: 0 });
+  const given = parseOptions(rest, { REPLACE: 0 });
   const entry = store.find(from);
-  if (from === to) throw new Failure("ERR source and destination objects are the same");
+  if (from === to) throw new ErrorReply("ERR source and destination objects are the same");
   if (entry === undefined || (store.find(to) !== undefined && !given.has("REPLACE"))) return 0;
   store.put(to, entry.type, structuredClone(entry.data), entry.expiresAt);
   return 1;
 }
 
-const count = ({ args }: Call, isCounted: (key: string) => boolean) => args.filter(isCounted).length;
+const count = ({ args }: CommandCall, isCounted: (key: string) => boolean) => args.filter(isCounted).length;
 
-export const KEYS: Commands = {
+export const KEY_COMMANDS: Commands = {
   DEL: [-1, (call) => count(call, (key) => call.store.remove(key))],
   UNLINK: [-1, (call) => count(call, (key) => call.store.remove(key))],
   EXISTS: [-1, (call) => count(call, (key) => call.store.find(key) !== undefined)],
   TOUCH: [-1, (call) => count(call, (key) => call.store.find(key) !== undefined)],
   TYPE: [1, ({ args, store }) => new Status(store.find(args[0]!)?.type ?? "none")],
-  KEYS: [1, ({ args, store }) => store.keys().filter(fits(args[0]!))],
+  KEYS: [1, ({ args, store }) => store.keys().filter(matchesGlob(args[0]!))],
   SCAN: [
     -1,
     ({ args, store }) => {
-      const keys = scan(store.keys(), (key) => key, args, { TYPE: 1 });
-      const type = options(args.slice(1), { MATCH: 1, COUNT: 1, TYPE: 1 }).get("TYPE")?.[0]?.toLowerCase();
+      const keys = scanReply(store.keys(), (key) => key, args, { TYPE: 1 });
+      const type = parseOptions(args.slice(1), { MATCH: 1, COUNT: 1, TYPE: 1 }).get("TYPE")?.[0]?.toLowerCase();
       return ["0", type === undefined ? keys : keys.filter((key) => store.find(key)?.type === type)];
     },
   ],
@@ -111,7 +119,7 @@ export const KEYS: Commands = {
   FLUSHDB: [
     -0,
     ({ args, store }) => {
-      if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new Failure(SYNTAX);
+      if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new ErrorReply(SYNTAX_ERROR);
       store.clear();
       return OK;
     },

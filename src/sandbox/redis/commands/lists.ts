@@ -1,19 +1,29 @@
-import { amount, type Call, type Commands, float, options, SYNTAX, slice, Waiting, whole } from "../call.ts";
-import { Failure, NO_LIST, OK, type Reply } from "../reply.ts";
-import type { Store } from "../store.ts";
+import {
+  BlockedCommand,
+  type CommandCall,
+  type Commands,
+  indexRange,
+  parseCount,
+  parseDouble,
+  parseInteger,
+  parseOptions,
+  SYNTAX_ERROR,
+} from "../call.ts";
+import { ErrorReply, NULL_ARRAY, OK, type Reply } from "../reply.ts";
+import type { Keyspace } from "../store.ts";
 
 type Side = "LEFT" | "RIGHT";
 
-const read = ({ args, store }: Call) => store.read(args[0]!, "list") ?? [];
+const read = ({ args, store }: CommandCall) => store.read(args[0]!, "list") ?? [];
 
-function push(store: Store, key: string, items: readonly string[], side: Side): number {
+function push(store: Keyspace, key: string, items: readonly string[], side: Side): number {
   const list = store.make(key, "list", () => []);
   for (const item of items) side === "LEFT" ? list.unshift(item) : list.push(item);
   store.changed(key);
   return list.length;
 }
 
-function pop(store: Store, key: string, side: Side): string | null {
+function pop(store: Keyspace, key: string, side: Side): string | null {
   const list = store.read(key, "list");
   const item = side === "LEFT" ? list?.shift() : list?.pop();
   if (item === undefined) return null;
@@ -21,35 +31,35 @@ function pop(store: Store, key: string, side: Side): string | null {
   return item;
 }
 
-function popSome({ args, store }: Call, side: Side): Reply {
+function popSome({ args, store }: CommandCall, side: Side): Reply {
   const [key, given] = args as [string, string?];
   if (given === undefined) return pop(store, key, side);
-  const count = amount(given);
+  const count = parseCount(given);
   const list = store.read(key, "list");
-  if (list === undefined) return NO_LIST;
+  if (list === undefined) return NULL_ARRAY;
   return Array.from({ length: Math.min(count, list.length) }, () => pop(store, key, side));
 }
 
 function sideOf(text: string | undefined): Side {
   const side = text?.toUpperCase();
-  if (side !== "LEFT" && side !== "RIGHT") throw new Failure(SYNTAX);
+  if (side !== "LEFT" && side !== "RIGHT") throw new ErrorReply(SYNTAX_ERROR);
   return side;
 }
 
-function move(store: Store, from: string, to: string, [take, give]: readonly [Side, Side]): string | null {
+function move(store: Keyspace, from: string, to: string, [take, give]: readonly [Side, Side]): string | null {
   store.read(to, "list");
   const item = pop(store, from, take);
   if (item !== null) push(store, to, [item], give);
   return item;
 }
 
-export function timeoutOf(text: string | undefined): number {
-  const seconds = float(text, "ERR timeout is not a float or out of range");
-  if (seconds < 0) throw new Failure("ERR timeout is negative");
+export function parseTimeout(text: string | undefined): number {
+  const seconds = parseDouble(text, "ERR timeout is not a float or out of range");
+  if (seconds < 0) throw new ErrorReply("ERR timeout is negative");
   return seconds * 1000;
 }
 
-function waitForItem({ args, store }: Call, side: Side): Waiting {
+function waitForItem({ args, store }: CommandCall, side: Side): BlockedCommand {
   const keys = args.slice(0, -1);
   const attempt = () => {
     for (const key of keys) {
@@ -58,24 +68,24 @@ function waitForItem({ args, store }: Call, side: Side): Waiting {
     }
     return null;
   };
-  return new Waiting(keys, timeoutOf(args.at(-1)), attempt, NO_LIST);
+  return new BlockedCommand(keys, parseTimeout(args.at(-1)), attempt, NULL_ARRAY);
 }
 
-function waitToMove(call: Call, sides: readonly [Side, Side], timeout: string | undefined): Waiting {
+function waitToMove(call: CommandCall, sides: readonly [Side, Side], timeout: string | undefined): BlockedCommand {
   const [from, to] = call.args as [string, string];
-  return new Waiting([from], timeoutOf(timeout), () => move(call.store, from, to, sides), NO_LIST);
+  return new BlockedCommand([from], parseTimeout(timeout), () => move(call.store, from, to, sides), NULL_ARRAY);
 }
 
 /** Pops some items from the first key that has any. */
 function popFrom(
-  store: Store,
+  store: Keyspace,
   given: readonly string[],
 ): { readonly keys: readonly string[]; readonly attempt: () => Reply } {
-  const count = whole(given[0], "ERR numkeys should be greater than 0");
-  if (count <= 0) throw new Failure("ERR numkeys should be greater than 0");
+  const count = parseInteger(given[0], "ERR numkeys should be greater than 0");
+  if (count <= 0) throw new ErrorReply("ERR numkeys should be greater than 0");
   const keys = given.slice(1, 1 + count);
   const side = sideOf(given[1 + count]);
-  const most = whole(options(given.slice(2 + count), { COUNT: 1 }).get("COUNT")?.[0] ?? "1");
+  const most = parseInteger(parseOptions(given.slice(2 + count), { COUNT: 1 }).get("COUNT")?.[0] ?? "1");
   const attempt = () => {
     const key = keys.find((one) => store.read(one, "list") !== undefined);
     if (key === undefined) return null;
@@ -85,9 +95,9 @@ function popFrom(
   return { keys, attempt };
 }
 
-function insert(call: Call): number {
+function insert(call: CommandCall): number {
   const [key, where, pivot, item] = call.args as [string, string, string, string];
-  if (!/^(BEFORE|AFTER)$/i.test(where)) throw new Failure(SYNTAX);
+  if (!/^(BEFORE|AFTER)$/i.test(where)) throw new ErrorReply(SYNTAX_ERROR);
   const list = read(call);
   if (list.length === 0) return 0;
   const at = list.indexOf(pivot);
@@ -97,9 +107,9 @@ function insert(call: Call): number {
   return list.length;
 }
 
-function remove(call: Call): number {
+function remove(call: CommandCall): number {
   const [key, given, item] = call.args as [string, string, string];
-  const count = whole(given);
+  const count = parseInteger(given);
   const list = read(call);
   const places = [...list.keys()].filter((i) => list[i] === item);
   const removed = new Set(count === 0 ? places : count > 0 ? places.slice(0, count) : places.slice(count));
@@ -111,12 +121,12 @@ function remove(call: Call): number {
   return removed.size;
 }
 
-function positions(call: Call): Reply {
+function positions(call: CommandCall): Reply {
   const [, item, ...rest] = call.args as [string, string, ...string[]];
-  const given = options(rest, { RANK: 1, COUNT: 1, MAXLEN: 1 });
-  const rank = whole(given.get("RANK")?.[0] ?? "1");
+  const given = parseOptions(rest, { RANK: 1, COUNT: 1, MAXLEN: 1 });
+  const rank = parseInteger(given.get("RANK")?.[0] ?? "1");
   if (rank === 0)
-    throw new Failure(
+    throw new ErrorReply(
       "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
     );
   const list = read(call);
@@ -131,7 +141,7 @@ function positions(call: Call): Reply {
   return found.slice(0, Number(count) || undefined);
 }
 
-export const LISTS: Commands = {
+export const LIST_COMMANDS: Commands = {
   LPUSH: [-2, ({ args, store }) => push(store, args[0]!, args.slice(1), "LEFT")],
   RPUSH: [-2, ({ args, store }) => push(store, args[0]!, args.slice(1), "RIGHT")],
   LPUSHX: [-2, (call) => (read(call).length === 0 ? 0 : push(call.store, call.args[0]!, call.args.slice(1), "LEFT"))],
@@ -139,16 +149,16 @@ export const LISTS: Commands = {
   LPOP: [-1, (call) => popSome(call, "LEFT")],
   RPOP: [-1, (call) => popSome(call, "RIGHT")],
   LLEN: [1, (call) => read(call).length],
-  LRANGE: [3, (call) => slice(read(call), whole(call.args[1]), whole(call.args[2]))],
-  LINDEX: [2, (call) => read(call).at(whole(call.args[1])) ?? null],
+  LRANGE: [3, (call) => indexRange(read(call), parseInteger(call.args[1]), parseInteger(call.args[2]))],
+  LINDEX: [2, (call) => read(call).at(parseInteger(call.args[1])) ?? null],
   LSET: [
     3,
     (call) => {
       const [key, given, item] = call.args as [string, string, string];
       const list = read(call);
-      const at = whole(given);
-      if (list.length === 0) throw new Failure("ERR no such key");
-      if (list.at(at) === undefined) throw new Failure("ERR index out of range");
+      const at = parseInteger(given);
+      if (list.length === 0) throw new ErrorReply("ERR no such key");
+      if (list.at(at) === undefined) throw new ErrorReply("ERR index out of range");
       list[at < 0 ? list.length + at : at] = item;
       call.store.changed(key);
       return OK;
@@ -158,7 +168,7 @@ export const LISTS: Commands = {
     3,
     (call) => {
       const list = read(call);
-      const kept = slice(list, whole(call.args[1]), whole(call.args[2]));
+      const kept = indexRange(list, parseInteger(call.args[1]), parseInteger(call.args[2]));
       if (list.length > 0) {
         list.splice(0, list.length, ...kept);
         call.store.changed(call.args[0]!);
@@ -171,7 +181,7 @@ export const LISTS: Commands = {
   LPOS: [-2, positions],
   RPOPLPUSH: [2, ({ args, store }) => move(store, args[0]!, args[1]!, ["RIGHT", "LEFT"])],
   LMOVE: [4, ({ args, store }) => move(store, args[0]!, args[1]!, [sideOf(args[2]), sideOf(args[3])])],
-  LMPOP: [-3, ({ args, store }) => popFrom(store, args).attempt() ?? NO_LIST],
+  LMPOP: [-3, ({ args, store }) => popFrom(store, args).attempt() ?? NULL_ARRAY],
   BLPOP: [-2, (call) => waitForItem(call, "LEFT")],
   BRPOP: [-2, (call) => waitForItem(call, "RIGHT")],
   BRPOPLPUSH: [3, (call) => waitToMove(call, ["RIGHT", "LEFT"], call.args[2])],
@@ -180,7 +190,7 @@ export const LISTS: Commands = {
     -4,
     ({ args, store }) => {
       const { keys, attempt } = popFrom(store, args.slice(1));
-      return new Waiting(keys, timeoutOf(args[0]), attempt, NO_LIST);
+      return new BlockedCommand(keys, parseTimeout(args[0]), attempt, NULL_ARRAY);
     },
   ],
 };

@@ -1,11 +1,11 @@
-import { amount, type Call, type Commands, options, scan, whole } from "../call.ts";
-import { type Reply, SetOf } from "../reply.ts";
-import { drawn } from "./hashes.ts";
+import { type CommandCall, type Commands, parseCount, parseInteger, parseOptions, scanReply } from "../call.ts";
+import { type Reply, SetReply } from "../reply.ts";
+import { randomSample } from "./hashes.ts";
 
 const NONE: ReadonlySet<string> = new Set();
-const read = ({ store }: Call, key: string): ReadonlySet<string> => store.read(key, "set") ?? NONE;
+const read = ({ store }: CommandCall, key: string): ReadonlySet<string> => store.read(key, "set") ?? NONE;
 
-function add({ store }: Call, key: string, items: readonly string[]): number {
+function add({ store }: CommandCall, key: string, items: readonly string[]): number {
   const set = store.make(key, "set", () => new Set());
   const before = set.size;
   for (const item of items) set.add(item);
@@ -13,7 +13,7 @@ function add({ store }: Call, key: string, items: readonly string[]): number {
   return set.size - before;
 }
 
-function remove({ store }: Call, key: string, items: readonly string[]): number {
+function remove({ store }: CommandCall, key: string, items: readonly string[]): number {
   const set = store.read(key, "set");
   const count = set === undefined ? 0 : items.filter((item) => set.delete(item)).length;
   if (count > 0) store.changed(key);
@@ -27,11 +27,11 @@ const combine = {
     [...first!].filter((item) => !rest.some((set) => set.has(item))),
 };
 
-function combined(call: Call, how: keyof typeof combine, keys: readonly string[]): readonly string[] {
+function combined(call: CommandCall, how: keyof typeof combine, keys: readonly string[]): readonly string[] {
   return combine[how](keys.map((key) => read(call, key)));
 }
 
-function store(call: Call, how: keyof typeof combine): number {
+function store(call: CommandCall, how: keyof typeof combine): number {
   const [to, ...keys] = call.args as [string, ...string[]];
   const items = combined(call, how, keys);
   call.store.remove(to);
@@ -39,18 +39,18 @@ function store(call: Call, how: keyof typeof combine): number {
   return items.length;
 }
 
-function take(call: Call): Reply {
+function take(call: CommandCall): Reply {
   const [key, given] = call.args as [string, string?];
-  const count = amount(given ?? "1");
-  const items = drawn([...read(call, key)], count, call.random);
+  const count = parseCount(given ?? "1");
+  const items = randomSample([...read(call, key)], count, call.random);
   remove(call, key, items);
-  return given === undefined ? (items[0] ?? null) : new SetOf(items);
+  return given === undefined ? (items[0] ?? null) : new SetReply(items);
 }
 
-export const SETS: Commands = {
+export const SET_COMMANDS: Commands = {
   SADD: [-2, (call) => add(call, call.args[0]!, call.args.slice(1))],
   SREM: [-2, (call) => remove(call, call.args[0]!, call.args.slice(1))],
-  SMEMBERS: [1, (call) => new SetOf(read(call, call.args[0]!))],
+  SMEMBERS: [1, (call) => new SetReply(read(call, call.args[0]!))],
   SISMEMBER: [2, (call) => Number(read(call, call.args[0]!).has(call.args[1]!))],
   SMISMEMBER: [-2, (call) => call.args.slice(1).map((item) => Number(read(call, call.args[0]!).has(item)))],
   SCARD: [1, (call) => read(call, call.args[0]!).size],
@@ -59,7 +59,7 @@ export const SETS: Commands = {
     -1,
     (call) => {
       const [key, count] = call.args as [string, string?];
-      const items = drawn([...read(call, key)], whole(count ?? "1"), call.random);
+      const items = randomSample([...read(call, key)], parseInteger(count ?? "1"), call.random);
       return count === undefined ? (items[0] ?? null) : items;
     },
   ],
@@ -73,20 +73,20 @@ export const SETS: Commands = {
       return 1;
     },
   ],
-  SINTER: [-1, (call) => new SetOf(combined(call, "SINTER", call.args))],
-  SUNION: [-1, (call) => new SetOf(combined(call, "SUNION", call.args))],
-  SDIFF: [-1, (call) => new SetOf(combined(call, "SDIFF", call.args))],
+  SINTER: [-1, (call) => new SetReply(combined(call, "SINTER", call.args))],
+  SUNION: [-1, (call) => new SetReply(combined(call, "SUNION", call.args))],
+  SDIFF: [-1, (call) => new SetReply(combined(call, "SDIFF", call.args))],
   SINTERSTORE: [-2, (call) => store(call, "SINTER")],
   SUNIONSTORE: [-2, (call) => store(call, "SUNION")],
   SDIFFSTORE: [-2, (call) => store(call, "SDIFF")],
   SINTERCARD: [
     -2,
     (call) => {
-      const count = whole(call.args[0], "ERR numkeys should be greater than 0");
-      const limit = whole(options(call.args.slice(1 + count), { LIMIT: 1 }).get("LIMIT")?.[0] ?? "0");
+      const count = parseInteger(call.args[0], "ERR numkeys should be greater than 0");
+      const limit = parseInteger(parseOptions(call.args.slice(1 + count), { LIMIT: 1 }).get("LIMIT")?.[0] ?? "0");
       const { length } = combined(call, "SINTER", call.args.slice(1, 1 + count));
       return limit === 0 ? length : Math.min(limit, length);
     },
   ],
-  SSCAN: [-2, (call) => ["0", scan([...read(call, call.args[0]!)], (item) => item, call.args.slice(1))]],
+  SSCAN: [-2, (call) => ["0", scanReply([...read(call, call.args[0]!)], (item) => item, call.args.slice(1))]],
 };

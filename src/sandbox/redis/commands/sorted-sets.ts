@@ -1,19 +1,30 @@
-import { amount, type Call, type Commands, float, options, SYNTAX, scan, slice, Waiting, whole } from "../call.ts";
-import { Double, Failure, NO_LIST, Pairs, type Reply, textOf } from "../reply.ts";
-import type { Store } from "../store.ts";
-import { drawn } from "./hashes.ts";
-import { timeoutOf } from "./lists.ts";
+import {
+  BlockedCommand,
+  type CommandCall,
+  type Commands,
+  indexRange,
+  parseCount,
+  parseDouble,
+  parseInteger,
+  parseOptions,
+  SYNTAX_ERROR,
+  scanReply,
+} from "../call.ts";
+import { Double, ErrorReply, formatDouble, NULL_ARRAY, Pairs, type Reply } from "../reply.ts";
+import type { Keyspace } from "../store.ts";
+import { randomSample } from "./hashes.ts";
+import { parseTimeout } from "./lists.ts";
 
 type Member = readonly [member: string, score: number];
 
 const order = ([a, x]: Member, [b, y]: Member): number => x - y || (a < b ? -1 : a > b ? 1 : 0);
-const inOrder = (store: Store, key: string): Member[] => [...(store.read(key, "zset") ?? [])].sort(order);
+const inOrder = (store: Keyspace, key: string): Member[] => [...(store.read(key, "zset") ?? [])].sort(order);
 const scored = (members: Iterable<Member>) =>
   new Pairs([...members].map(([member, score]) => [member, new Double(score)]));
 const named = (members: readonly Member[], withScores: boolean): Reply =>
   withScores ? scored(members) : members.map(([member]) => member);
 
-function remove(store: Store, key: string, members: readonly string[]): number {
+function remove(store: Keyspace, key: string, members: readonly string[]): number {
   const set = store.read(key, "zset");
   const count = set === undefined ? 0 : members.filter((member) => set.delete(member)).length;
   if (count > 0) store.changed(key);
@@ -22,18 +33,18 @@ function remove(store: Store, key: string, members: readonly string[]): number {
 
 const SUM_IS_NAN = "ERR resulting score is not a number (NaN)";
 
-function add({ args, store }: Call): Reply {
+function add({ args, store }: CommandCall): Reply {
   const [key, ...rest] = args as [string, ...string[]];
   const flags = new Set<string>();
   while (/^(NX|XX|GT|LT|CH|INCR)$/i.test(rest[0] ?? "")) flags.add(rest.shift()!.toUpperCase());
-  if (rest.length === 0 || rest.length % 2 === 1) throw new Failure(SYNTAX);
+  if (rest.length === 0 || rest.length % 2 === 1) throw new ErrorReply(SYNTAX_ERROR);
   if (flags.has("NX") && flags.has("XX"))
-    throw new Failure("ERR XX and NX options at the same time are not compatible");
+    throw new ErrorReply("ERR XX and NX options at the same time are not compatible");
   if (Number(flags.has("NX")) + Number(flags.has("GT")) + Number(flags.has("LT")) > 1)
-    throw new Failure("ERR GT, LT, and/or NX options at the same time are not compatible");
+    throw new ErrorReply("ERR GT, LT, and/or NX options at the same time are not compatible");
   if (flags.has("INCR") && rest.length > 2)
-    throw new Failure("ERR INCR option supports a single increment-element pair");
-  const scores = rest.filter((_, i) => i % 2 === 0).map((text) => float(text));
+    throw new ErrorReply("ERR INCR option supports a single increment-element pair");
+  const scores = rest.filter((_, i) => i % 2 === 0).map((text) => parseDouble(text));
   const set = store.make(key, "zset", () => new Map());
   let [added, changed] = [0, 0];
   let last: number | null = null;
@@ -42,7 +53,7 @@ function add({ args, store }: Call): Reply {
     const before = set.get(member);
     if (before === undefined ? flags.has("XX") : flags.has("NX")) continue;
     const score = flags.has("INCR") ? (before ?? 0) + given : given;
-    if (Number.isNaN(score)) throw new Failure(SUM_IS_NAN);
+    if (Number.isNaN(score)) throw new ErrorReply(SUM_IS_NAN);
     if (before !== undefined && ((flags.has("GT") && score <= before) || (flags.has("LT") && score >= before)))
       continue;
     last = score;
@@ -58,7 +69,7 @@ function add({ args, store }: Call): Reply {
 /** A bound such as `(5` or `+inf`. */
 function bound(text: string, message: string) {
   const isOpen = text.startsWith("(");
-  return { isOpen, value: float(isOpen ? text.slice(1) : text, message) };
+  return { isOpen, value: parseDouble(isOpen ? text.slice(1) : text, message) };
 }
 
 type Test = (member: Member) => boolean;
@@ -72,7 +83,7 @@ function byScore(min: string, max: string): Test {
 
 function byText(min: string, max: string): Test {
   if (![min, max].every((text) => /^([-+]$|[[(])/.test(text)))
-    throw new Failure("ERR min or max not valid string range item");
+    throw new ErrorReply("ERR min or max not valid string range item");
   const isAbove = (name: string) =>
     min !== "+" && (min === "-" || (min[0] === "(" ? name > min.slice(1) : name >= min.slice(1)));
   const isBelow = (name: string) =>
@@ -82,7 +93,7 @@ function byText(min: string, max: string): Test {
 
 function limited<T>(items: readonly T[], limit: readonly string[] | undefined): readonly T[] {
   if (limit === undefined) return items;
-  const [offset, count] = [whole(limit[0]), whole(limit[1])];
+  const [offset, count] = [parseInteger(limit[0]), parseInteger(limit[1])];
   if (offset < 0) return [];
   return items.slice(offset, count < 0 ? undefined : offset + count);
 }
@@ -96,13 +107,13 @@ interface Range {
   readonly limit: readonly string[] | undefined;
 }
 
-function membersIn(store: Store, { key, from, to, by, isReversed, limit }: Range): readonly Member[] {
-  const index = by === "index" ? ([whole(from), whole(to)] as const) : null;
+function membersIn(store: Keyspace, { key, from, to, by, isReversed, limit }: Range): readonly Member[] {
+  const index = by === "index" ? ([parseInteger(from), parseInteger(to)] as const) : null;
   const [min, max] = isReversed ? [to, from] : [from, to];
   const isIn = by === "score" ? byScore(min, max) : by === "text" ? byText(min, max) : null;
   const members = inOrder(store, key);
   if (isReversed) members.reverse();
-  if (index !== null) return slice(members, ...index);
+  if (index !== null) return indexRange(members, ...index);
   return limited(members.filter(isIn!), limit);
 }
 
@@ -111,10 +122,10 @@ function rangeOf(
   more: Readonly<Record<string, number>>,
 ): Range & { readonly withScores: boolean } {
   const [key, from, to, ...rest] = args as [string, string, string, ...string[]];
-  const given = options(rest, { BYSCORE: 0, BYLEX: 0, REV: 0, LIMIT: 2, ...more });
+  const given = parseOptions(rest, { BYSCORE: 0, BYLEX: 0, REV: 0, LIMIT: 2, ...more });
   const by = given.has("BYSCORE") ? "score" : given.has("BYLEX") ? "text" : "index";
   if (given.has("LIMIT") && by === "index")
-    throw new Failure("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+    throw new ErrorReply("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
   return {
     key,
     from,
@@ -128,17 +139,17 @@ function rangeOf(
 
 /** The older commands, each of which has one kind of range. */
 function oldRange(by: Range["by"], isReversed: boolean) {
-  return ({ args, store }: Call): Reply => {
+  return ({ args, store }: CommandCall): Reply => {
     const [key, from, to, ...rest] = args as [string, string, string, ...string[]];
     const known = by === "text" ? { LIMIT: 2 } : by === "index" ? { WITHSCORES: 0 } : { WITHSCORES: 0, LIMIT: 2 };
-    const given = options(rest, known);
+    const given = parseOptions(rest, known);
     const members = membersIn(store, { key, from, to, by, isReversed, limit: given.get("LIMIT") });
     return named(members, given.has("WITHSCORES"));
   };
 }
 
 function removeRange(by: Range["by"]) {
-  return ({ args, store }: Call): number => {
+  return ({ args, store }: CommandCall): number => {
     const [key, from, to] = args as [string, string, string];
     const members = membersIn(store, { key, from, to, by, isReversed: false, limit: undefined });
     return remove(
@@ -149,17 +160,17 @@ function removeRange(by: Range["by"]) {
   };
 }
 
-function rank({ args, store }: Call, isReversed: boolean): Reply {
+function rank({ args, store }: CommandCall, isReversed: boolean): Reply {
   const [key, member, withScore] = args as [string, string, string?];
-  if (withScore !== undefined && withScore.toUpperCase() !== "WITHSCORE") throw new Failure(SYNTAX);
+  if (withScore !== undefined && withScore.toUpperCase() !== "WITHSCORE") throw new ErrorReply(SYNTAX_ERROR);
   const members = inOrder(store, key);
   if (isReversed) members.reverse();
   const at = members.findIndex(([name]) => name === member);
   if (withScore === undefined) return at === -1 ? null : at;
-  return at === -1 ? NO_LIST : [at, new Double(members[at]![1])];
+  return at === -1 ? NULL_ARRAY : [at, new Double(members[at]![1])];
 }
 
-function pop(store: Store, key: string, isHighest: boolean, count: number): readonly Member[] {
+function pop(store: Keyspace, key: string, isHighest: boolean, count: number): readonly Member[] {
   const members = inOrder(store, key);
   const some = (isHighest ? members.reverse() : members).slice(0, count);
   remove(
@@ -170,35 +181,35 @@ function pop(store: Store, key: string, isHighest: boolean, count: number): read
   return some;
 }
 
-function popSome({ args, store }: Call, isHighest: boolean): Reply {
-  const count = amount(args[1] ?? "1");
+function popSome({ args, store }: CommandCall, isHighest: boolean): Reply {
+  const count = parseCount(args[1] ?? "1");
   const some = pop(store, args[0]!, isHighest, count);
   return args[1] === undefined ? some.flatMap(([member, score]) => [member, new Double(score)]) : scored(some);
 }
 
-function waitToPop({ args, store }: Call, isHighest: boolean): Waiting {
+function waitToPop({ args, store }: CommandCall, isHighest: boolean): BlockedCommand {
   const keys = args.slice(0, -1);
   const attempt = () => {
     for (const key of keys)
       for (const [member, score] of pop(store, key, isHighest, 1)) return [key, member, new Double(score)];
     return null;
   };
-  return new Waiting(keys, timeoutOf(args.at(-1)), attempt, NO_LIST);
+  return new BlockedCommand(keys, parseTimeout(args.at(-1)), attempt, NULL_ARRAY);
 }
 
 /** ZUNION, ZINTER and ZDIFF. Sets take part, too: each of their members has the score 1. */
 function combined(
-  store: Store,
+  store: Keyspace,
   how: string,
   args: readonly string[],
 ): { readonly members: Member[]; readonly withScores: boolean } {
-  const count = whole(args[0]);
-  if (count < 1) throw new Failure(`ERR at least 1 input key is needed for 'z${how}' command`);
+  const count = parseInteger(args[0]);
+  if (count < 1) throw new ErrorReply(`ERR at least 1 input key is needed for 'z${how}' command`);
   const keys = args.slice(1, 1 + count);
-  if (keys.length < count) throw new Failure(SYNTAX);
+  if (keys.length < count) throw new ErrorReply(SYNTAX_ERROR);
   const known = how.startsWith("diff") ? { WITHSCORES: 0 } : { WITHSCORES: 0, WEIGHTS: count, AGGREGATE: 1 };
-  const given = options(args.slice(1 + count), known);
-  const weights = given.get("WEIGHTS")?.map((text) => float(text, "ERR weight value is not a float"));
+  const given = parseOptions(args.slice(1 + count), known);
+  const weights = given.get("WEIGHTS")?.map((text) => parseDouble(text, "ERR weight value is not a float"));
   const aggregate = given.get("AGGREGATE")?.[0]?.toUpperCase() ?? "SUM";
   const inputs = keys.map((key, i) => {
     const entry = store.find(key);
@@ -226,7 +237,7 @@ function combined(
   return { members: members.sort(order), withScores: given.has("WITHSCORES") };
 }
 
-function storeMembers(store: Store, key: string, members: readonly Member[]): number {
+function storeMembers(store: Keyspace, key: string, members: readonly Member[]): number {
   store.remove(key);
   if (members.length > 0) store.put(key, "zset", new Map(members));
   return members.length;
@@ -246,13 +257,13 @@ const combining = (how: string): Commands => ({
   ],
 });
 
-const count = ({ args, store }: Call, isIn: Test) => inOrder(store, args[0]!).filter(isIn).length;
-const scoreOf = ({ args, store }: Call, member: string): Reply => {
+const count = ({ args, store }: CommandCall, isIn: Test) => inOrder(store, args[0]!).filter(isIn).length;
+const scoreOf = ({ args, store }: CommandCall, member: string): Reply => {
   const score = store.read(args[0]!, "zset")?.get(member);
   return score === undefined ? null : new Double(score);
 };
 
-export const SORTED_SETS: Commands = {
+export const SORTED_SET_COMMANDS: Commands = {
   ZADD: [-3, add],
   ZINCRBY: [
     3,
@@ -296,15 +307,15 @@ export const SORTED_SETS: Commands = {
     -1,
     (call) => {
       const [key, given, withScores] = call.args as [string, string?, string?];
-      const some = drawn(inOrder(call.store, key), whole(given ?? "1"), call.random);
+      const some = randomSample(inOrder(call.store, key), parseInteger(given ?? "1"), call.random);
       return given === undefined ? (some[0]?.[0] ?? null) : named(some, withScores !== undefined);
     },
   ],
   ZSCAN: [
     -2,
     ({ args, store }) => {
-      const found = scan(inOrder(store, args[0]!), ([member]) => member, args.slice(1));
-      return ["0", found.flatMap(([member, score]) => [member, textOf(score)])];
+      const found = scanReply(inOrder(store, args[0]!), ([member]) => member, args.slice(1));
+      return ["0", found.flatMap(([member, score]) => [member, formatDouble(score)])];
     },
   ],
 };

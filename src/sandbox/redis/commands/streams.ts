@@ -1,8 +1,8 @@
-import { type Call, type Commands, options, SYNTAX, Waiting, whole } from "../call.ts";
-import { Failure, ListedMap, NO_LIST, type Reply } from "../reply.ts";
-import { compare, idOf, Stream, textOfId } from "../stream.ts";
+import { BlockedCommand, type CommandCall, type Commands, parseInteger, parseOptions, SYNTAX_ERROR } from "../call.ts";
+import { ErrorReply, ListedMap, NULL_ARRAY, type Reply } from "../reply.ts";
+import { compareIds, parseStreamId, Stream, textOfId } from "../stream.ts";
 
-import { bound, groupOf, read, readAsGroup, shown } from "./groups.ts";
+import { entryReply, groupOf, parseRangeBound, readAsGroup, readStreams } from "./groups.ts";
 
 /** MAXLEN or MINID, as options of XADD and XTRIM. Gives how many arguments they take. */
 function trimming(args: readonly string[]): { readonly taken: number; trim(stream: Stream): number } | null {
@@ -11,18 +11,18 @@ function trimming(args: readonly string[]): { readonly taken: number; trim(strea
   const signs = /^[=~]$/.test(args[1] ?? "") ? 1 : 0;
   const limit = args[1 + signs];
   const hasLimit = args[2 + signs]?.toUpperCase() === "LIMIT";
-  if (kind === "MAXLEN") whole(limit);
+  if (kind === "MAXLEN") parseInteger(limit);
   return {
     taken: 2 + signs + (hasLimit ? 2 : 0),
     trim(stream) {
-      if (kind === "MINID") return stream.keep(({ id }) => compare(id, idOf(limit!, 0)) >= 0);
-      const over = stream.items.length - whole(limit);
+      if (kind === "MINID") return stream.keep(({ id }) => compareIds(id, parseStreamId(limit!, 0)) >= 0);
+      const over = stream.items.length - parseInteger(limit);
       return stream.keep((_, i) => i >= over);
     },
   };
 }
 
-function add(call: Call): Reply {
+function add(call: CommandCall): Reply {
   const [key, ...rest] = call.args as [string, ...string[]];
   let mayMake = true;
   let trim: ReturnType<typeof trimming> = null;
@@ -38,45 +38,45 @@ function add(call: Call): Reply {
   }
   const [id, ...fields] = rest;
   if (id === undefined || fields.length === 0 || fields.length % 2 === 1)
-    throw new Failure("ERR wrong number of arguments for 'xadd' command");
-  if (!mayMake && read(call, key) === undefined) return null;
-  const stream = read(call, key) ?? new Stream();
+    throw new ErrorReply("ERR wrong number of arguments for 'xadd' command");
+  if (!mayMake && readStreams(call, key) === undefined) return null;
+  const stream = readStreams(call, key) ?? new Stream();
   const added = stream.add(id, fields, call.now);
   trim?.trim(stream);
-  if (read(call, key) === undefined) call.store.put(key, "stream", stream);
+  if (readStreams(call, key) === undefined) call.store.put(key, "stream", stream);
   else call.store.changed(key);
   return textOfId(added);
 }
 
-function range(call: Call, isReversed: boolean): Reply {
+function range(call: CommandCall, isReversed: boolean): Reply {
   const [key, a, b, ...rest] = call.args as [string, string, string, ...string[]];
-  const count = options(rest, { COUNT: 1 }).get("COUNT")?.[0];
+  const count = parseOptions(rest, { COUNT: 1 }).get("COUNT")?.[0];
   const [from, to] = isReversed ? [b, a] : [a, b];
-  const items = [...(read(call, key)?.between(bound(from, true), bound(to, false)) ?? [])];
+  const items = [...(readStreams(call, key)?.between(parseRangeBound(from, true), parseRangeBound(to, false)) ?? [])];
   if (isReversed) items.reverse();
-  return items.slice(0, count === undefined ? undefined : whole(count)).map(shown);
+  return items.slice(0, count === undefined ? undefined : parseInteger(count)).map(entryReply);
 }
 
 /** XREAD and XREADGROUP: the new entries of several streams, or those that a consumer has not confirmed. */
-function readMany(call: Call, isGrouped: boolean): Reply | Waiting {
+function readMany(call: CommandCall, isGrouped: boolean): Reply | BlockedCommand {
   const args = [...call.args];
   const [, groupName = "", consumer = ""] = isGrouped ? args.splice(0, 3) : [];
   const at = args.findIndex((one) => one.toUpperCase() === "STREAMS");
-  const given = options(args.slice(0, Math.max(0, at)), { COUNT: 1, BLOCK: 1, ...(isGrouped && { NOACK: 0 }) });
+  const given = parseOptions(args.slice(0, Math.max(0, at)), { COUNT: 1, BLOCK: 1, ...(isGrouped && { NOACK: 0 }) });
   const named = args.slice(at + 1);
-  if (at === -1 || named.length === 0) throw new Failure(SYNTAX);
+  if (at === -1 || named.length === 0) throw new ErrorReply(SYNTAX_ERROR);
   if (named.length % 2 === 1)
-    throw new Failure(
+    throw new ErrorReply(
       `ERR Unbalanced '${isGrouped ? "xreadgroup" : "xread"}' list of streams: for each stream key an ID${isGrouped ? "" : ", '+',"} or '${isGrouped ? ">" : "$"}' must be specified.`,
     );
   const keys = named.slice(0, named.length / 2);
-  const count = given.has("COUNT") ? whole(given.get("COUNT")![0]) : undefined;
+  const count = given.has("COUNT") ? parseInteger(given.get("COUNT")![0]) : undefined;
   // `$` is what is the last entry at this moment.
   const starts = keys.map((key, i) => {
     const id = named[keys.length + i]!;
     if (isGrouped) groupOf(call, key, groupName, " in XREADGROUP with GROUP option");
-    if (id === "$") return read(call, key)?.last ?? ([0, 0] as const);
-    return id === ">" && isGrouped ? null : idOf(id, 0);
+    if (id === "$") return readStreams(call, key)?.last ?? ([0, 0] as const);
+    return id === ">" && isGrouped ? null : parseStreamId(id, 0);
   });
   const attempt = () => {
     const found = keys.flatMap((key, i): (readonly [string, Reply])[] => {
@@ -85,23 +85,23 @@ function readMany(call: Call, isGrouped: boolean): Reply | Waiting {
         const items = readAsGroup(call, { key, groupName, consumer, start, count, isConfirmed: given.has("NOACK") });
         return start === null && items.length === 0 ? [] : [[key, items]];
       }
-      const items = read(call, key)?.after(start!).slice(0, count) ?? [];
-      return items.length === 0 ? [] : [[key, items.map(shown)]];
+      const items = readStreams(call, key)?.after(start!).slice(0, count) ?? [];
+      return items.length === 0 ? [] : [[key, items.map(entryReply)]];
     });
     return found.length === 0 ? null : new ListedMap(found);
   };
-  if (!given.has("BLOCK")) return attempt() ?? NO_LIST;
-  return new Waiting(
+  if (!given.has("BLOCK")) return attempt() ?? NULL_ARRAY;
+  return new BlockedCommand(
     keys,
-    whole(given.get("BLOCK")![0], "ERR timeout is not an integer or out of range"),
+    parseInteger(given.get("BLOCK")![0], "ERR timeout is not an integer or out of range"),
     attempt,
-    NO_LIST,
+    NULL_ARRAY,
   );
 }
 
-export const STREAMS: Commands = {
+export const STREAM_COMMANDS: Commands = {
   XADD: [-4, add],
-  XLEN: [1, (call) => read(call, call.args[0]!)?.items.length ?? 0],
+  XLEN: [1, (call) => readStreams(call, call.args[0]!)?.items.length ?? 0],
   XRANGE: [-3, (call) => range(call, false)],
   XREVRANGE: [-3, (call) => range(call, true)],
   XREAD: [-3, (call) => readMany(call, false)],
@@ -110,8 +110,8 @@ export const STREAMS: Commands = {
     -2,
     (call) => {
       const [key, ...given] = call.args as [string, ...string[]];
-      const ids = new Set(given.map((text) => textOfId(idOf(text, 0))));
-      const count = read(call, key)?.keep(({ id }) => !ids.has(textOfId(id))) ?? 0;
+      const ids = new Set(given.map((text) => textOfId(parseStreamId(text, 0))));
+      const count = readStreams(call, key)?.keep(({ id }) => !ids.has(textOfId(id))) ?? 0;
       if (count > 0) call.store.changed(key);
       return count;
     },
@@ -120,8 +120,8 @@ export const STREAMS: Commands = {
     -3,
     (call) => {
       const trim = trimming(call.args.slice(1));
-      const stream = read(call, call.args[0]!);
-      if (trim === null) throw new Failure(SYNTAX);
+      const stream = readStreams(call, call.args[0]!);
+      if (trim === null) throw new ErrorReply(SYNTAX_ERROR);
       const count = stream === undefined ? 0 : trim.trim(stream);
       if (count > 0) call.store.changed(call.args[0]!);
       return count;

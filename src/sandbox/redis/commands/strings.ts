@@ -1,5 +1,14 @@
-import { type Call, type Commands, float, NOT_WHOLE, options, SYNTAX, slice, whole } from "../call.ts";
-import { Failure, OK, type Reply, textOf } from "../reply.ts";
+import {
+  type CommandCall,
+  type Commands,
+  indexRange,
+  NOT_AN_INTEGER,
+  parseDouble,
+  parseInteger,
+  parseOptions,
+  SYNTAX_ERROR,
+} from "../call.ts";
+import { ErrorReply, formatDouble, OK, type Reply } from "../reply.ts";
 
 /** When a key expires, from the options of SET and GETEX; undefined: they do not say. */
 export function expiryOf(
@@ -10,19 +19,19 @@ export function expiryOf(
   const units = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 };
   const found = Object.entries(units).filter(([name]) => given.has(name));
   if (found.length === 0) return undefined;
-  if (found.length > 1) throw new Failure(SYNTAX);
+  if (found.length > 1) throw new ErrorReply(SYNTAX_ERROR);
   const [name, factor] = found[0]!;
-  const value = whole(given.get(name)![0]);
-  if (value <= 0) throw new Failure(`ERR invalid expire time in '${command}' command`);
+  const value = parseInteger(given.get(name)![0]);
+  if (value <= 0) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
   return value * factor + (name.endsWith("AT") ? 0 : now);
 }
 
-function set({ args, store, now }: Call): Reply {
+function set({ args, store, now }: CommandCall): Reply {
   const [key, value, ...rest] = args as [string, string, ...string[]];
-  const given = options(rest, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+  const given = parseOptions(rest, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
   const expiresAt = expiryOf(given, now, "set");
   if ((given.has("NX") && given.has("XX")) || (given.has("KEEPTTL") && expiresAt !== undefined))
-    throw new Failure(SYNTAX);
+    throw new ErrorReply(SYNTAX_ERROR);
   const before = store.find(key);
   const old = given.has("GET") ? (store.read(key, "string") ?? null) : null;
   if (given.has("NX") ? before !== undefined : given.has("XX") && before === undefined) return old;
@@ -31,52 +40,52 @@ function set({ args, store, now }: Call): Reply {
 }
 
 /** Changes a text and keeps its expiry. */
-function edit({ store }: Call, key: string, change: (text: string) => string): string {
+function edit({ store }: CommandCall, key: string, change: (text: string) => string): string {
   const expiresAt = store.find(key)?.expiresAt ?? null;
   const text = change(store.read(key, "string") ?? "");
   store.put(key, "string", text, expiresAt);
   return text;
 }
 
-function add(call: Call, by: number): number {
+function add(call: CommandCall, by: number): number {
   const text = edit(call, call.args[0]!, (before) => {
-    const sum = whole(before === "" ? "0" : before) + by;
-    if (!Number.isSafeInteger(sum)) throw new Failure("ERR increment or decrement would overflow");
+    const sum = parseInteger(before === "" ? "0" : before) + by;
+    if (!Number.isSafeInteger(sum)) throw new ErrorReply("ERR increment or decrement would overflow");
     return String(sum);
   });
   return Number(text);
 }
 
-function setMany({ args, store }: Call, command: string, onlyNew: boolean): boolean {
-  if (args.length % 2 === 1) throw new Failure(`ERR wrong number of arguments for '${command}' command`);
+function setMany({ args, store }: CommandCall, command: string, onlyNew: boolean): boolean {
+  if (args.length % 2 === 1) throw new ErrorReply(`ERR wrong number of arguments for '${command}' command`);
   const keys = args.filter((_, i) => i % 2 === 0);
   if (onlyNew && keys.some((key) => store.find(key) !== undefined)) return false;
   for (const [i, key] of keys.entries()) store.put(key, "string", args[i * 2 + 1]!);
   return true;
 }
 
-function setFor({ args, store, now }: Call, command: string, factor: number): Reply {
+function setFor({ args, store, now }: CommandCall, command: string, factor: number): Reply {
   const [key, time, value] = args as [string, string, string];
-  const duration = whole(time);
-  if (duration <= 0) throw new Failure(`ERR invalid expire time in '${command}' command`);
+  const duration = parseInteger(time);
+  if (duration <= 0) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
   store.put(key, "string", value, now + duration * factor);
   return OK;
 }
 
-function range({ args, store }: Call): string {
-  return slice<string>(store.read(args[0]!, "string") ?? "", whole(args[1]), whole(args[2]));
+function range({ args, store }: CommandCall): string {
+  return indexRange<string>(store.read(args[0]!, "string") ?? "", parseInteger(args[1]), parseInteger(args[2]));
 }
 
 const bitAt = (text: string, at: number) => ((text.charCodeAt(at >> 3) || 0) >> (7 - (at & 7))) & 1;
 
 function offset(text: string | undefined): number {
   const message = "ERR bit offset is not an integer or out of range";
-  const at = whole(text, message);
-  if (at < 0 || at >= 2 ** 32) throw new Failure(message);
+  const at = parseInteger(text, message);
+  if (at < 0 || at >= 2 ** 32) throw new ErrorReply(message);
   return at;
 }
 
-export const STRINGS: Commands = {
+export const STRING_COMMANDS: Commands = {
   GET: [1, ({ args, store }) => store.read(args[0]!, "string") ?? null],
   SET: [-2, set],
   SETNX: [
@@ -109,7 +118,7 @@ export const STRINGS: Commands = {
     -1,
     ({ args, store, now }) => {
       const [key, ...rest] = args as [string, ...string[]];
-      const given = options(rest, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+      const given = parseOptions(rest, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
       const expiresAt = expiryOf(given, now, "getex");
       const text = store.read(key, "string");
       if (text === undefined) return null;
@@ -137,16 +146,16 @@ export const STRINGS: Commands = {
   STRLEN: [1, ({ args, store }) => (store.read(args[0]!, "string") ?? "").length],
   INCR: [1, (call) => add(call, 1)],
   DECR: [1, (call) => add(call, -1)],
-  INCRBY: [2, (call) => add(call, whole(call.args[1]))],
-  DECRBY: [2, (call) => add(call, -whole(call.args[1]))],
+  INCRBY: [2, (call) => add(call, parseInteger(call.args[1]))],
+  DECRBY: [2, (call) => add(call, -parseInteger(call.args[1]))],
   INCRBYFLOAT: [
     2,
     (call) => {
-      const by = float(call.args[1]);
+      const by = parseDouble(call.args[1]);
       return edit(call, call.args[0]!, (text) => {
-        const sum = float(text === "" ? "0" : text) + by;
-        if (!Number.isFinite(sum)) throw new Failure("ERR increment would produce NaN or Infinity");
-        return decimal(sum);
+        const sum = parseDouble(text === "" ? "0" : text) + by;
+        if (!Number.isFinite(sum)) throw new ErrorReply("ERR increment would produce NaN or Infinity");
+        return formatDecimal(sum);
       });
     },
   ],
@@ -155,9 +164,9 @@ export const STRINGS: Commands = {
   SETRANGE: [
     3,
     (call) => {
-      const at = whole(call.args[1]);
+      const at = parseInteger(call.args[1]);
       const [key, , value] = call.args as [string, string, string];
-      if (at < 0) throw new Failure("ERR offset is out of range");
+      if (at < 0) throw new ErrorReply("ERR offset is out of range");
       if (value === "") return (call.store.read(key, "string") ?? "").length;
       return edit(call, key, (text) => text.slice(0, at).padEnd(at, "\0") + value + text.slice(at + value.length))
         .length;
@@ -168,7 +177,7 @@ export const STRINGS: Commands = {
     3,
     (call) => {
       const at = offset(call.args[1]);
-      if (!/^[01]$/.test(call.args[2]!)) throw new Failure("ERR bit is not an integer or out of range");
+      if (!/^[01]$/.test(call.args[2]!)) throw new ErrorReply("ERR bit is not an integer or out of range");
       let before = 0;
       edit(call, call.args[0]!, (text) => {
         before = bitAt(text, at);
@@ -185,12 +194,12 @@ export const STRINGS: Commands = {
     -1,
     (call) => {
       const [key, start = "0", end = "-1", unit = "BYTE"] = call.args as [string, ...string[]];
-      if (call.args.length === 2 || !/^(BYTE|BIT)$/i.test(unit)) throw new Failure(SYNTAX);
+      if (call.args.length === 2 || !/^(BYTE|BIT)$/i.test(unit)) throw new ErrorReply(SYNTAX_ERROR);
       const text = call.store.read(key, "string") ?? "";
       const isByte = unit.toUpperCase() === "BYTE";
       const length = isByte ? text.length : text.length * 8;
       const bound = (value: string) => {
-        const at = whole(value, NOT_WHOLE);
+        const at = parseInteger(value, NOT_AN_INTEGER);
         return at < 0 ? length + at : at;
       };
       const [from, to] = [Math.max(0, bound(start)), Math.min(length - 1, bound(end))];
@@ -202,7 +211,7 @@ export const STRINGS: Commands = {
 };
 
 /** Without an exponent, and without the digits in which binary numbers are not exact. */
-export function decimal(value: number): string {
-  const text = textOf(value);
+export function formatDecimal(value: number): string {
+  const text = formatDouble(value);
   return text.includes("e") ? value.toFixed(17).replace(/\.?0+$/, "") : String(Number(value.toPrecision(17)));
 }

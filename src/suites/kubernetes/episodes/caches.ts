@@ -1,21 +1,21 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { Cast } from "../../../cluster/system/process-ids.ts";
+import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import {
-  beginning,
+  anyNode,
+  anyWorkload,
   type ClusterEpisode,
-  type ClusterSetting,
-  NOTHING,
-  naming,
-  nodeOf,
-  workloadOf,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+  workloadRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { writesUnseen } from "./streams.ts";
 
 /** One API server lags behind the store: messages to it, or to the member that it asks first, are late. */
-function lagging(cast: Cast, server: number, atMs: number, durationMs: number): readonly Fault[] {
+function lagging(cast: Topology, server: number, atMs: number, durationMs: number): readonly Fault[] {
   const api = cast.apiServers[server]!;
   const local = cast.members[server];
   const isStacked = cast.memberHosts[server] === cast.masters[server];
@@ -25,7 +25,7 @@ function lagging(cast: Cast, server: number, atMs: number, durationMs: number): 
 }
 
 /** A client can only hear one of the API servers. */
-function closedBut(cast: Cast, server: number, to: string, atMs: number, durationMs: number): readonly Fault[] {
+function closedBut(cast: Topology, server: number, to: string, atMs: number, durationMs: number): readonly Fault[] {
   return cast.apiServers
     .filter((_, i) => i !== server)
     .map((from): Fault => ({ kind: "link", atMs, durationMs, from, to, loss: 1 }));
@@ -35,13 +35,13 @@ function closedBut(cast: Cast, server: number, to: string, atMs: number, duratio
  * A client moves from an up-to-date API server to one that lags, without a restart. It must not go back to an older state, and must
  * finally make progress.
  */
-function movesToStaleServer(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+function movesToStaleServer(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  const workload = workloadOf(setting, "Deployment", "ReplicaSet", "StatefulSet");
-  if (cast.apiServers.length < 2 || workload === null) return NOTHING;
+  const workload = anyWorkload(setting, "Deployment", "ReplicaSet", "StatefulSet");
+  if (cast.apiServers.length < 2 || workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 12_000),
+      atMs: episodeStart(setting, 12_000),
       server: fc.integer({ min: 0, max: cast.apiServers.length - 1 }),
       who: fc.constantFrom("managerLeader", "managerLeader", "schedulerLeader", ...cast.kubelets),
       plan: workload,
@@ -51,8 +51,8 @@ function movesToStaleServer(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
     .map(({ atMs, server, who, plan, replicas, lastsMs }) => ({
       faults: [...lagging(cast, server, atMs, lastsMs), ...closedBut(cast, server, who, atMs + 1500, lastsMs - 1500)],
       workload: [
-        { kind: "scale", atMs: atMs + 100, session: 2, ...naming(plan), replicas },
-        { kind: "annotate", atMs: atMs + 800, session: 2, ...naming(plan), values: { note: "stale" } },
+        { kind: "scale", atMs: atMs + 100, session: 2, ...workloadRef(plan), replicas },
+        { kind: "annotate", atMs: atMs + 800, session: 2, ...workloadRef(plan), values: { note: "stale" } },
       ],
     }));
 }
@@ -61,12 +61,12 @@ function movesToStaleServer(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
  * A node is drained, and then its kubelet restarts and connects to an API server that lags. It must not start pods again that run
  * elsewhere by then.
  */
-function drainedAndRestarted(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+function drainedAndRestarted(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  if (cast.apiServers.length < 2 || cast.nodes.length < 2) return NOTHING;
+  if (cast.apiServers.length < 2 || cast.nodes.length < 2) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 15_000),
+      atMs: episodeStart(setting, 15_000),
       node: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
       afterMs: fc.integer({ min: 4000, max: 8000 }),
     })
@@ -102,13 +102,13 @@ const UNHEARD = [
 ] as const;
 
 /** A component sends a request, and then gets no messages at all for a while. */
-export function answerNotHeard(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function isolatedAfterRequest(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  const workload = workloadOf(setting, "StatefulSet", "Deployment", "ReplicaSet");
-  if (workload === null) return NOTHING;
+  const workload = anyWorkload(setting, "StatefulSet", "Deployment", "ReplicaSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       unheard: fc.constantFrom(...UNHEARD),
       kubelet: fc.constantFrom(...cast.kubelets, "busyKubelet"),
       plan: workload,
@@ -133,7 +133,7 @@ export function answerNotHeard(setting: ClusterSetting): Arbitrary<ClusterEpisod
               wait: false,
             },
           ]
-        : [{ kind: "rolloutRestart", atMs: atMs + 20, session: 3, ...naming(plan) }];
+        : [{ kind: "rolloutRestart", atMs: atMs + 20, session: 3, ...workloadRef(plan) }];
       const faults: Fault[] = [{ kind: "partition", atMs, on, side: [process], direction: "in", durationMs }];
       return { faults, workload: plan.kind === "ReplicaSet" ? [scaledTo(plan, 0, atMs + 20)] : workload };
     });
@@ -143,18 +143,18 @@ function podKubelet({ namespace, name }: { namespace: string; name: string }, or
   return `kubeletOf/${namespace}/${name}-${ordinal}`;
 }
 
-function scaledTo(plan: Parameters<typeof naming>[0], replicas: number, atMs: number): ClusterOperation {
-  return { kind: "scale", atMs, session: 3, ...naming(plan), replicas };
+function scaledTo(plan: Parameters<typeof workloadRef>[0], replicas: number, atMs: number): ClusterOperation {
+  return { kind: "scale", atMs, session: 3, ...workloadRef(plan), replicas };
 }
 
 /** An object is deleted a second time during its deletion, with another grace period or propagation. */
-function deletedTwice(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "StatefulSet", "Deployment", "ReplicaSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+function deletedTwice(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "StatefulSet", "Deployment", "ReplicaSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   const propagation = fc.constantFrom("Background" as const, "Foreground" as const, "Orphan" as const);
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       ordinal: fc.integer({ min: 0, max: 1 }),
       first: fc.constantFrom(3, 5, 20),
@@ -175,7 +175,7 @@ function deletedTwice(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
           ],
         };
       }
-      const all = { kind: "delete", ...naming(plan) } as const;
+      const all = { kind: "delete", ...workloadRef(plan) } as const;
       return {
         faults: [],
         workload: [
@@ -187,10 +187,10 @@ function deletedTwice(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** Several ReplicaSets select the same pods without an owner. Exactly one of them must adopt each pod. */
-function rivalOwners(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+function rivalOwners(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       rivals: fc.integer({ min: 2, max: 3 }),
       orphans: fc.integer({ min: 1, max: 3 }),
       lagMs: fc.constantFrom(0, 0, 500, 2000),
@@ -237,12 +237,12 @@ function rivalOwners(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** A person replaces a workload several times, with other replicas, while its controller works on it. */
-function replaced(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+function replaced(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       replicas: fc.integer({ min: 1, max: 5 }),
       image: fc.constantFrom(IMAGES.v1, IMAGES.v2),
@@ -259,13 +259,13 @@ function replaced(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** Nodes are drained while watch events for controllers are late, so that they compute disruption budgets from old pods. */
-function drainedBehindALag(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+function drainedBehindALag(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
-      node: nodeOf(setting),
-      other: nodeOf(setting),
+      atMs: episodeStart(setting, 10_000),
+      node: anyNode(setting),
+      other: anyNode(setting),
       lags: fc.array(fc.integer({ min: 0, max: 3000 }), { minLength: 1, maxLength: 3, size: "max" }),
       lagMs: fc.constantFrom(100, 300, 1000),
       lastsMs: fc.integer({ min: 3000, max: 12_000 }),
@@ -291,7 +291,7 @@ function drainedBehindALag(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** One of several episodes with stale caches. */
-export function staleCaches(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function staleCaches(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   return fc.oneof(
     movesToStaleServer(setting),
     drainedAndRestarted(setting),
@@ -301,6 +301,6 @@ export function staleCaches(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
 }
 
 /** One of several episodes in which two parties want different things of the same objects. */
-export function contested(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function conflictingWrites(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   return fc.oneof(deletedTwice(setting), rivalOwners(setting), replaced(setting));
 }

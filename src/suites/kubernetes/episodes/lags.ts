@@ -1,21 +1,28 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting, NOTHING, naming, workloadOf } from "../episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+  workloadRef,
+} from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { lostEvent } from "./owners.ts";
-import { heldEvents } from "./streams.ts";
+import { delayedWatchEvents } from "./streams.ts";
 
 /** Resources that controllers write or depend on. */
 const LOST = ["pods", "pods", "endpointslices", "endpointslices", "jobs", "replicasets", "services"] as const;
 
 /** The active controller manager misses events of some resources, and sees their old state for some seconds. */
-export function eventsLost(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
-  if (workload === null) return NOTHING;
+export function eventsLost(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       lost: fc.array(fc.tuple(fc.constantFrom(...LOST), fc.integer({ min: 1, max: 4 })), {
         minLength: 1,
@@ -26,7 +33,7 @@ export function eventsLost(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
       what: fc.constantFrom("scale" as const, "setImage" as const, "delete" as const, "delete" as const),
     })
     .map(({ atMs, plan, lost, afterMs, what }) => {
-      const named = naming(plan);
+      const named = workloadRef(plan);
       const at = atMs + afterMs;
       const pod = { resource: "pods", namespace: plan.namespace, name: `${plan.name}-*` };
       const workload: ClusterOperation[] = [];
@@ -46,12 +53,12 @@ export function eventsLost(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** A Job starts, while its controller misses events of the Job or of its pods, or gets them late. */
-export function jobUnseen(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Job");
-  if (workload === null) return NOTHING;
+export function missedJobEvents(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       plan: workload,
       image: fc.constantFrom(IMAGES.job, IMAGES.failingJob, IMAGES.longJob),
       lost: fc.array(fc.tuple(fc.constantFrom("pods", "pods", "jobs"), fc.integer({ min: 1, max: 30 })), {
@@ -82,19 +89,19 @@ export function jobUnseen(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
       const faults = lost.flatMap(([resource, nth]) => {
         if (heldMs === 0) return [lostEvent(resource, atMs, nth)];
         const on = { process: "managerLeader", effect: "send", detail: "apiCall", nth, edge: "before" } as const;
-        return heldEvents(setting.cast, resource, { atMs, on }, heldMs);
+        return delayedWatchEvents(setting.cast, resource, { atMs, on }, heldMs);
       });
       return { faults, workload };
     });
 }
 
 /** A service is deleted and created again, or somebody deletes or empties its endpoint slices. */
-export function servicesChange(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function servicesChange(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const fitting = setting.plans.filter(({ kind, service }) => service || kind === "StatefulSet");
-  if (fitting.length === 0) return NOTHING;
+  if (fitting.length === 0) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: fc.constantFrom(...fitting),
       what: fc.constantFrom("again" as const, "again" as const, "slicesGo" as const, "slicesChange" as const),
       trouble: fc.constantFrom("none" as const, "none" as const, "manager" as const, "event" as const),

@@ -1,14 +1,14 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting, NOTHING, nodeOf } from "../episode.ts";
+import { anyNode, type ClusterEpisode, type ClusterEpisodeContext, EMPTY_EPISODE, episodeStart } from "../episode.ts";
 
 /** The masters hear none of the nodes, for longer than a node may be silent. */
-export function noNodeHeard(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function allNodesUnreachable(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast, graceMs } = setting;
   return fc
     .record({
-      atMs: beginning(setting, graceMs),
+      atMs: episodeStart(setting, graceMs),
       lastsMs: fc.integer({ min: graceMs, max: graceMs * 3 }),
       direction: fc.constantFrom("both" as const, "both" as const, "in" as const),
     })
@@ -19,12 +19,12 @@ export function noNodeHeard(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
 }
 
 /** A node fails, and the controller manager that notices it dies before or after it has written this down. */
-export function nodeAndManagerGo(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function nodeAndManagerFail(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { graceMs, leaseMs } = setting;
   return fc
     .record({
-      atMs: beginning(setting, graceMs),
-      node: nodeOf(setting),
+      atMs: episodeStart(setting, graceMs),
+      node: anyNode(setting),
       lastsMs: fc.integer({ min: graceMs * 2, max: graceMs * 6 }),
       detail: fc.constantFrom(
         "apiCall update nodes/status",
@@ -47,14 +47,14 @@ export function nodeAndManagerGo(setting: ClusterSetting): Arbitrary<ClusterEpis
 }
 
 /** A disruption budget changes just before a node is drained, possibly while no controller manager is active. */
-export function budgetChanges(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function budgetChanges(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const fitting = setting.plans.filter(({ budget }) => budget !== null);
-  if (fitting.length === 0) return NOTHING;
+  if (fitting.length === 0) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: fc.constantFrom(...fitting),
-      node: nodeOf(setting),
+      node: anyNode(setting),
       down: fc.boolean(),
       keep: fc.boolean(),
       afterMs: fc.constantFrom(5, 50, 500),

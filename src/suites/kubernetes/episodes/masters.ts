@@ -1,7 +1,15 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { apiOf, beginning, type ClusterEpisode, type ClusterSetting, NOTHING, naming, workloadOf } from "../episode.ts";
+import {
+  anyApiServer,
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+  workloadRef,
+} from "../episode.ts";
 import { IMAGES, manifestsOf, namespaceManifest } from "../workloads.ts";
 
 /** Requests of controllers. A crash between two of them leaves work half done. */
@@ -25,11 +33,11 @@ const MANAGER_CALLS = [
 ] as const;
 
 /** The active controller manager dies or is cut off between two requests. Another one takes over, or it comes back itself. */
-export function managerDies(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet");
+export function managerDies(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet");
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       detail: fc.constantFrom(...MANAGER_CALLS),
       nth: fc.integer({ min: 1, max: 5 }),
       edge: fc.constantFrom("before" as const, "after" as const),
@@ -42,9 +50,15 @@ export function managerDies(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
       const on = { effect: "send", detail, nth, edge } as const;
       const workload: ClusterOperation[] = [];
       if (plan !== null && plan.kind !== "ReplicaSet")
-        workload.push({ kind: "setImage", atMs: atMs + 10, session: 0, ...naming(plan), container: "*", image });
+        workload.push({ kind: "setImage", atMs: atMs + 10, session: 0, ...workloadRef(plan), container: "*", image });
       if (plan !== null && plan.kind === "ReplicaSet")
-        workload.push({ kind: "scale", atMs: atMs + 10, session: 0, ...naming(plan), replicas: plan.replicas + 2 });
+        workload.push({
+          kind: "scale",
+          atMs: atMs + 10,
+          session: 0,
+          ...workloadRef(plan),
+          replicas: plan.replicas + 2,
+        });
       return { faults: [dies(how, atMs, on, downMs)], workload };
     });
 }
@@ -61,12 +75,12 @@ function dies(how: "kill" | "pause" | "cut", atMs: number, on: NonNullable<Fault
 }
 
 /** A whole master or one of its processes fails, while a workload is scaled. */
-export function masterGoes(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function masterFails(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  const workload = workloadOf(setting, "Deployment", "StatefulSet");
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet");
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       target: fc.constantFrom(...cast.masters, ...cast.members, "leader", "managerLeader", "schedulerLeader", "api"),
       how: fc.constantFrom("crash" as const, "partition" as const, "kill" as const),
       lastsMs: fc.integer({ min: 500, max: setting.leaseMs * 3 }),
@@ -84,7 +98,7 @@ export function masterGoes(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
       const workload: ClusterOperation[] =
         plan === null
           ? []
-          : [{ kind: "scale", atMs: Math.max(0, atMs + afterMs), session: 1, ...naming(plan), replicas }];
+          : [{ kind: "scale", atMs: Math.max(0, atMs + afterMs), session: 1, ...workloadRef(plan), replicas }];
       return { faults: [fault], workload };
     });
 }
@@ -93,13 +107,13 @@ export function masterGoes(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
  * Messages from the store to one API server are late. Meanwhile a workload changes, and a client that restarts and connects to this
  * server sees the old state.
  */
-export function staleServer(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function staleServer(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  const workload = workloadOf(setting, "Deployment", "ReplicaSet", "StatefulSet", "Job");
-  if (workload === null) return NOTHING;
+  const workload = anyWorkload(setting, "Deployment", "ReplicaSet", "StatefulSet", "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       server: fc.integer({ min: 0, max: cast.apiServers.length - 1 }),
       lastsMs: fc.integer({ min: 1000, max: 12_000 }),
       plan: workload,
@@ -127,8 +141,8 @@ export function staleServer(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
 
 type Change = "scale" | "delete" | "recreate" | "setImage";
 
-function changed(what: Change, plan: Parameters<typeof naming>[0], atMs: number): ClusterOperation[] {
-  const named = naming(plan);
+function changed(what: Change, plan: Parameters<typeof workloadRef>[0], atMs: number): ClusterOperation[] {
+  const named = workloadRef(plan);
   const isJob = plan.kind === "Job";
   switch (what) {
     case "scale":
@@ -152,13 +166,13 @@ function changed(what: Change, plan: Parameters<typeof naming>[0], atMs: number)
 }
 
 /** Messages from an API server to one client are late or lost, so that a watch lags or breaks silently. */
-export function cutWatch(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function cutWatch(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  const workload = workloadOf(setting, "Deployment", "ReplicaSet", "StatefulSet", "Job", "DaemonSet");
+  const workload = anyWorkload(setting, "Deployment", "ReplicaSet", "StatefulSet", "Job", "DaemonSet");
   return fc
     .record({
-      atMs: beginning(setting),
-      from: apiOf(setting),
+      atMs: episodeStart(setting),
+      from: anyApiServer(setting),
       to: fc.constantFrom("managerLeader", "managerLeader", "schedulerLeader", "busyKubelet", ...cast.kubelets),
       how: fc.constantFrom("clog" as const, "link" as const),
       lastsMs: fc.integer({ min: 500, max: 10_000 }),
@@ -177,12 +191,12 @@ export function cutWatch(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** kubectl gets no answer to a request, which may have succeeded. */
-export function lostAnswer(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+export function lostResponse(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       replicas: fc.integer({ min: 1, max: 5 }),
       nth: fc.integer({ min: 1, max: 4 }),
@@ -204,12 +218,12 @@ export function lostAnswer(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** Somebody keeps writing an object that its controller has to update, too. */
-export function rivals(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job");
-  if (workload === null) return NOTHING;
+export function competingWriter(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       count: fc.integer({ min: 5, max: 60 }),
       everyMs: fc.constantFrom(10, 20, 50),
@@ -217,7 +231,7 @@ export function rivals(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
       afterMs: fc.integer({ min: 0, max: 300 }),
     })
     .map(({ atMs, plan, count, everyMs, replicas, afterMs }) => {
-      const named = naming(plan);
+      const named = workloadRef(plan);
       const workload: ClusterOperation[] = [{ kind: "rewrite", atMs, session: 0, ...named, count, everyMs }];
       const scales = plan.kind !== "DaemonSet" && plan.kind !== "Job";
       if (scales) workload.push({ kind: "scale", atMs: atMs + afterMs, session: 1, ...named, replicas });
@@ -226,12 +240,12 @@ export function rivals(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** A workload gets an image that never gets ready or does not exist. Then the rollout is undone, or gets a good image. */
-export function badRollout(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+export function badRollout(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       plan: workload,
       image: fc.constantFrom(IMAGES.broken, IMAGES.missing),
       lastsMs: fc.integer({ min: 300, max: 8000 }),
@@ -239,7 +253,7 @@ export function badRollout(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
       paused: fc.boolean(),
     })
     .map(({ atMs, plan, image, lastsMs, undo, paused }) => {
-      const named = naming(plan);
+      const named = workloadRef(plan);
       const at = { session: 1, ...named };
       const workload: ClusterOperation[] = [
         { kind: "setImage", atMs, ...at, container: "*", image },
@@ -257,12 +271,12 @@ export function badRollout(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** A namespace with a workload is created and deleted, and sometimes created again. */
-export function namespaceGoes(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "Job", "ReplicaSet");
-  if (workload === null) return NOTHING;
+export function namespaceDeleted(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "Job", "ReplicaSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       plan: workload,
       lastsMs: fc.integer({ min: 500, max: 6000 }),
       again: fc.boolean(),
@@ -289,11 +303,11 @@ export function namespaceGoes(setting: ClusterSetting): Arbitrary<ClusterEpisode
 }
 
 /** The clock of a master jumps, possibly that of the active controller manager. */
-export function clocksOff(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function masterClockJump(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       target: fc.constantFrom(...cast.masters, "managerLeader"),
       byMs: fc.constantFrom(-3_600_000, -5000, 5000, 3_600_000),
       kill: fc.boolean(),

@@ -2,26 +2,26 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import {
-  beginning,
+  anyNode,
+  anyWorkload,
   type ClusterEpisode,
-  type ClusterSetting,
-  NOTHING,
-  naming,
-  nodeOf,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
   session,
-  workloadOf,
+  workloadRef,
 } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
 
 /** A node fails, pauses or is cut off during a rollout, for a moment or until its pods are evicted. */
-export function nodeGoesDuringRollout(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+export function nodeFailsDuringRollout(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       plan: workload,
-      node: nodeOf(setting),
+      node: anyNode(setting),
       afterMs: fc.integer({ min: 0, max: 6000 }),
       how: fc.constantFrom("crash" as const, "partition" as const, "pause" as const),
       lastsMs: fc.oneof(
@@ -31,7 +31,7 @@ export function nodeGoesDuringRollout(setting: ClusterSetting): Arbitrary<Cluste
       image: fc.constantFrom(IMAGES.v2, IMAGES.slow),
     })
     .map(({ atMs, plan, node, afterMs, how, lastsMs, image }) => ({
-      workload: [{ kind: "setImage", atMs, session: 0, ...naming(plan), container: "*", image }],
+      workload: [{ kind: "setImage", atMs, session: 0, ...workloadRef(plan), container: "*", image }],
       faults: [gone(how, node, atMs + afterMs, lastsMs)],
     }));
 }
@@ -48,12 +48,12 @@ function gone(how: "crash" | "partition" | "pause", host: string, atMs: number, 
 }
 
 /** The node of a StatefulSet's pod is cut off, in one or both directions, until its pods should run elsewhere. */
-export function identityCutOff(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "StatefulSet");
-  if (workload === null) return NOTHING;
+export function statefulNodePartitioned(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "StatefulSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, setting.graceMs),
+      atMs: episodeStart(setting, setting.graceMs),
       plan: workload,
       ordinal: fc.integer({ min: 0, max: 2 }),
       lastsMs: fc.integer({ min: setting.graceMs, max: setting.graceMs * 5 }),
@@ -74,12 +74,12 @@ export function identityCutOff(setting: ClusterSetting): Arbitrary<ClusterEpisod
 }
 
 /** A node is drained and uncordoned, while another node or a process on a master fails. */
-export function drained(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function nodeDrain(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
-      node: nodeOf(setting),
-      other: nodeOf(setting),
+      atMs: episodeStart(setting, 10_000),
+      node: anyNode(setting),
+      other: anyNode(setting),
       lastsMs: fc.integer({ min: 1000, max: 15_000 }),
       trouble: fc.constantFrom("none" as const, "crash" as const, "manager" as const, "api" as const, "two" as const),
       troubleMs: fc.integer({ min: 0, max: 5000 }),
@@ -115,11 +115,11 @@ function drainTrouble(trouble: "none" | "crash" | "manager" | "api" | "two", nod
 }
 
 /** A kubelet or a runtime dies during its work on pods, and soon restarts. */
-export function nodeProcessDies(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function nodeProcessDies(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
       point: fc.constantFrom(...NODE_POINTS),
       nth: fc.integer({ min: 1, max: 6 }),

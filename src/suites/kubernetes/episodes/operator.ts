@@ -2,7 +2,7 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting } from "../episode.ts";
+import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
 
 const STORAGE_CLASS: ManifestSpec = {
@@ -23,10 +23,10 @@ const POINTS = [
 ] as const;
 
 /** A database with an operator is scaled, gets larger claims or is deleted, while the operator dies or sees an old state. */
-export function operatedDatabase(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function operatedDatabase(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   return fc
     .record({
-      atMs: beginning(setting, 20_000),
+      atMs: episodeStart(setting, 20_000),
       replicas: fc.integer({ min: 1, max: 3 }),
       to: fc.integer({ min: 0, max: 3 }),
       grows: fc.boolean(),
@@ -74,7 +74,7 @@ function database(replicas: number, storage: string): ManifestSpec {
 }
 
 /** Generates a function that returns faults which begin at a time. */
-function trouble({ cast, leaseMs }: ClusterSetting): Arbitrary<(atMs: number) => readonly Fault[]> {
+function trouble({ cast, leaseMs }: ClusterEpisodeContext): Arbitrary<(atMs: number) => readonly Fault[]> {
   const dies = fc
     .record({
       detail: fc.constantFrom(...POINTS),

@@ -3,7 +3,14 @@ import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting, NOTHING, naming, workloadOf } from "../episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+  workloadRef,
+} from "../episode.ts";
 import { manifestsOf, resourceOf } from "../workloads.ts";
 
 const API_VERSIONS: Readonly<Record<WorkloadKind, string>> = {
@@ -16,12 +23,12 @@ const API_VERSIONS: Readonly<Record<WorkloadKind, string>> = {
 };
 
 /** An object is deleted a second time during its deletion, with another propagation. */
-export function deletedTwice(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
-  if (workload === null) return NOTHING;
+export function deletedTwice(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       pods: fc.boolean(),
       first: fc.constantFrom("Background" as const, "Orphan" as const, "Foreground" as const),
@@ -30,7 +37,7 @@ export function deletedTwice(setting: ClusterSetting): Arbitrary<ClusterEpisode>
     })
     .map(({ atMs, plan, pods, first, second, afterMs }) => {
       const { name, namespace } = plan;
-      const what = pods ? { resource: "pods", namespace, name: `${name}-*` } : naming(plan);
+      const what = pods ? { resource: "pods", namespace, name: `${name}-*` } : workloadRef(plan);
       const gone = { kind: "delete", ...what, wait: false } as const;
       const workload: ClusterOperation[] = [
         { ...gone, atMs, session: 0, propagation: pods ? "Background" : first },
@@ -41,12 +48,12 @@ export function deletedTwice(setting: ClusterSetting): Arbitrary<ClusterEpisode>
 }
 
 /** An owner is deleted while no controller manager is active, and sometimes created again. */
-export function ownerGoesUnseen(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job", "DaemonSet");
-  if (workload === null) return NOTHING;
+export function ownerDeletedUnseen(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       afterMs: fc.integer({ min: 50, max: setting.leaseMs - 1000 }),
       downMs: fc.constantFrom(200, setting.leaseMs * 2),
@@ -55,7 +62,7 @@ export function ownerGoesUnseen(setting: ClusterSetting): Arbitrary<ClusterEpiso
     })
     .map(({ atMs, plan, afterMs, downMs, propagation, again }) => {
       const at = { atMs: atMs + afterMs, session: 2 };
-      const workload: ClusterOperation[] = [{ kind: "delete", ...at, ...naming(plan), propagation, wait: false }];
+      const workload: ClusterOperation[] = [{ kind: "delete", ...at, ...workloadRef(plan), propagation, wait: false }];
       if (again)
         workload.push({ kind: "apply", atMs: at.atMs + 1, session: 2, objects: manifestsOf(plan), manifests: [] });
       return { faults: [{ kind: "kill", atMs, target: "managerLeader", downMs }], workload };
@@ -63,12 +70,12 @@ export function ownerGoesUnseen(setting: ClusterSetting): Arbitrary<ClusterEpiso
 }
 
 /** A workload is deleted with orphan propagation, just after it has created pods, which its controller may not have seen yet. */
-export function orphaned(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet");
-  if (workload === null) return NOTHING;
+export function orphanDeletion(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       plan: workload,
       nth: fc.integer({ min: 1, max: 3 }),
       afterMs: fc.integer({ min: 0, max: 30 }),
@@ -76,7 +83,7 @@ export function orphaned(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
       again: fc.boolean(),
     })
     .map(({ atMs, plan, nth, afterMs, unseen, again }) => {
-      const named = naming(plan);
+      const named = workloadRef(plan);
       const on = {
         process: "managerLeader",
         effect: "send",
@@ -104,12 +111,12 @@ export function lostEvent(resource: string, atMs: number, nth: number): Fault {
  * Somebody writes an owner reference with a wrong name, kind or namespace, alone or next to the right one. Sometimes the garbage
  * collector restarts.
  */
-export function wrongOwner(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job");
-  if (workload === null) return NOTHING;
+export function wrongOwner(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       plan: workload,
       wrong: fc.constantFrom("name" as const, "kind" as const, "namespace" as const, "namespace" as const),
       alone: fc.boolean(),

@@ -2,7 +2,13 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting, NOTHING, workloadOf } from "../episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+} from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -37,12 +43,12 @@ const FORMS: readonly Form[] = [
 ];
 
 /** Pods without a workload run on one node. They are deleted, and some are created again with the same names. */
-export function ownPods(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function barePods(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   return onOneNode(setting, fc.array(fc.constantFrom(...FORMS), { minLength: 1, maxLength: 4, size: "max" }));
 }
 
 /** Pods use more memory than their node has, so that some are evicted: first those that exceed their requests, then by priority. */
-export function hungryPods(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function memoryPressure(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const one = fc
     .record({
       image: fc.constantFrom(IMAGES.hungry, IMAGES.hungry, IMAGES.greedy, IMAGES.v1),
@@ -66,7 +72,7 @@ export function hungryPods(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 const PRIORITY = "important";
 
 /** Pods request more than their node has. It refuses some, which are created again while or after another one ends. */
-export function crowdedNode(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function overcommittedNode(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const one = fc
     .record({
       image: fc.constantFrom(IMAGES.v1, IMAGES.stubborn, IMAGES.job),
@@ -84,12 +90,12 @@ export function crowdedNode(setting: ClusterSetting): Arbitrary<ClusterEpisode> 
 }
 
 /** A kubelet is cut off just before it reports the status of a pod that starts or ends. */
-export function statusLost(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+export function statusLost(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 8000),
+      atMs: episodeStart(setting, 8000),
       plan: workload,
       kubelet: fc.constantFrom(...setting.cast.kubelets),
       nth: fc.integer({ min: 1, max: 4 }),
@@ -112,11 +118,11 @@ export function statusLost(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
     });
 }
 
-function onOneNode(setting: ClusterSetting, forms: Arbitrary<readonly Form[]>): Arbitrary<ClusterEpisode> {
+function onOneNode(setting: ClusterEpisodeContext, forms: Arbitrary<readonly Form[]>): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 15_000),
+      atMs: episodeStart(setting, 15_000),
       index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
       forms,
       everyMs: fc.constantFrom(10, 500, 2000),
@@ -168,7 +174,7 @@ function onOneNode(setting: ClusterSetting, forms: Arbitrary<readonly Form[]>): 
 
 function troubleOf(
   trouble: "none" | "kubelet" | "runtime" | "host",
-  { cast }: ClusterSetting,
+  { cast }: ClusterEpisodeContext,
   index: number,
   atMs: number,
 ): readonly Fault[] {

@@ -1,24 +1,31 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting, NOTHING, naming, workloadOf } from "../episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+  workloadRef,
+} from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
 
 const image = fc.constantFrom(IMAGES.v1, IMAGES.v2, IMAGES.slow, "app:v3", "slow:v2");
 
 /** Two or three rollouts of a workload overlap, and it may be scaled at the same time. */
-export function rollover(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "Deployment", "Deployment", "StatefulSet", "DaemonSet");
-  if (workload === null) return NOTHING;
+export function rollover(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "Deployment", "Deployment", "StatefulSet", "DaemonSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 15_000),
+      atMs: episodeStart(setting, 15_000),
       plan: workload,
       images: fc.array(image, { minLength: 2, maxLength: 3, size: "max" }),
       everyMs: fc.constantFrom(50, 400, 1500, 4000),
       replicas: fc.option(fc.integer({ min: 1, max: 6 }), { freq: 3 }),
     })
     .map(({ atMs, plan, images, everyMs, replicas }) => {
-      const named = naming(plan);
+      const named = workloadRef(plan);
       const workload = images.map(
         (image, i): ClusterOperation => ({
           kind: "setImage",
@@ -36,12 +43,12 @@ export function rollover(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
 }
 
 /** A person deletes pods of a StatefulSet during a rollout, with their own grace period or with a short one. */
-export function podsDeletedInUpdate(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
-  const workload = workloadOf(setting, "StatefulSet");
-  if (workload === null) return NOTHING;
+export function podsDeletedInUpdate(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+  const workload = anyWorkload(setting, "StatefulSet");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 15_000),
+      atMs: episodeStart(setting, 15_000),
       plan: workload,
       image,
       replicas: fc.integer({ min: 2, max: 4 }),
@@ -55,7 +62,7 @@ export function podsDeletedInUpdate(setting: ClusterSetting): Arbitrary<ClusterE
       ),
     })
     .map(({ atMs, plan, image, replicas, deletions }) => {
-      const named = naming(plan);
+      const named = workloadRef(plan);
       const updatedAt = atMs + 4000;
       const workload: ClusterOperation[] = [
         { kind: "scale", atMs, session: 1, ...named, replicas },

@@ -1,13 +1,20 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { Cast } from "../../../cluster/system/process-ids.ts";
+import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { beginning, type ClusterEpisode, type ClusterSetting, NOTHING, naming, workloadOf } from "../episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  episodeStart,
+  workloadRef,
+} from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
 /** The active controller manager gets the watch events of one resource late. Its requests are not delayed. */
-export function heldEvents(
-  { apiServers }: Cast,
+export function delayedWatchEvents(
+  { apiServers }: Topology,
   resource: string,
   start: Pick<Fault, "atMs" | "on">,
   durationMs: number,
@@ -17,7 +24,12 @@ export function heldEvents(
 }
 
 /** An API server gets no watch events from the store, but still answers calls. */
-export function laggingServer({ members }: Cast, to: string, start: Pick<Fault, "atMs" | "on">, durationMs: number) {
+export function laggingServer(
+  { members }: Topology,
+  to: string,
+  start: Pick<Fault, "atMs" | "on">,
+  durationMs: number,
+) {
   return members.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: ["watchResponse"] }));
 }
 
@@ -28,13 +40,13 @@ const WRITES = ["create pods", "create pods", "delete pods", "patch pods", "crea
  * After one of its writes, the active controller manager does not see the results of its writes. Or the API servers do not see them,
  * and it restarts.
  */
-export function writesUnseen(setting: ClusterSetting): Arbitrary<ClusterEpisode> {
+export function writesUnseen(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
   const { cast } = setting;
-  const workload = workloadOf(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
-  if (workload === null) return NOTHING;
+  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
+  if (workload === null) return EMPTY_EPISODE;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       plan: workload,
       write: fc.constantFrom(...WRITES),
       nth: fc.integer({ min: 1, max: 3 }),
@@ -50,14 +62,14 @@ export function writesUnseen(setting: ClusterSetting): Arbitrary<ClusterEpisode>
             ...cast.apiServers.flatMap((api) => laggingServer(cast, api, start, 3 * lastsMs)),
             { kind: "kill", atMs, on: { ...point, nth: nth + 1, edge: "after" }, target: "self", downMs: 100 },
           ]
-        : heldEvents(cast, "pods", start, lastsMs);
+        : delayedWatchEvents(cast, "pods", start, lastsMs);
       return { faults, workload: [changed({ ...plan, replicas }, atMs)] };
     });
 }
 
 function changed(plan: Parameters<typeof manifestsOf>[0], atMs: number): ClusterOperation {
   const { kind, replicas } = plan;
-  if (kind !== "Job") return { kind: "scale", atMs, session: 3, ...naming(plan), replicas };
+  if (kind !== "Job") return { kind: "scale", atMs, session: 3, ...workloadRef(plan), replicas };
   const objects = manifestsOf({ ...plan, name: `${plan.name}-more`, image: IMAGES.job });
   return { kind: "apply", atMs, session: 3, objects, manifests: [] };
 }

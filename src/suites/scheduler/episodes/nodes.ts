@@ -4,28 +4,28 @@ import type { Fault } from "../../../simulator/faults.ts";
 import { DEDICATED, DISK } from "../nodes.ts";
 import { pod, podPlan } from "../workloads.ts";
 import {
-  applied,
-  beginning,
-  inTrouble,
+  anyWorkload,
+  applyInSequence,
+  delayedResponses,
+  type EpisodeGenerator,
+  episodeStart,
   LEADER,
-  lagging,
-  losing,
-  type Maker,
-  naming,
-  trouble,
-  unanswered,
-  workloadOf,
+  schedulerFault,
+  schedulerFaults,
+  watchDelay,
+  watchEventLoss,
+  workloadRef,
 } from "./setting.ts";
 
 /**
  * A node is deleted, and registers again when its kubelet restarts, without the labels and taints that it had gained. The scheduler
  * may get these events late or never.
  */
-export const nodeReplaced: Maker = (setting) => {
+export const nodeReplaced: EpisodeGenerator = (setting) => {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 12_000),
+      atMs: episodeStart(setting, 12_000),
       index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
       backMs: fc.constantFrom(50, 500, 3000, 8000),
       unheard: fc.constantFrom("none" as const, "lag" as const, "loss" as const, "loss" as const),
@@ -40,7 +40,7 @@ export const nodeReplaced: Maker = (setting) => {
       );
       const workload: ClusterOperation[] = [
         { kind: "delete", atMs, session: 1, resource: "nodes", namespace: "", name, wait: false },
-        ...applied(pods, atMs + 400, { everyMs: 100 }),
+        ...applyInSequence(pods, atMs + 400, { everyMs: 100 }),
         {
           kind: "label",
           atMs: atMs + backMs + 1500,
@@ -52,37 +52,37 @@ export const nodeReplaced: Maker = (setting) => {
         },
       ];
       const faults: Fault[] = [{ kind: "kill", atMs: atMs + 20, target: cast.kubelets[index]!, downMs: backMs }];
-      if (unheard === "lag") faults.push(...lagging(cast, atMs - 10, unheardMs, "nodes"));
-      if (unheard === "loss") faults.push(...losing(cast, atMs - 10, unheardMs));
+      if (unheard === "lag") faults.push(...watchDelay(cast, atMs - 10, unheardMs, "nodes"));
+      if (unheard === "loss") faults.push(...watchEventLoss(cast, atMs - 10, unheardMs));
       return { workload, faults };
     });
 };
 
 /** No node accepts the pods for a while. Then the nodes open one by one, while the scheduler tries the pods. */
-export const nodesClosed: Maker = (setting) => {
+export const allNodesUnschedulable: EpisodeGenerator = (setting) => {
   const { cast } = setting;
-  const workload = workloadOf(setting, "Deployment", "ReplicaSet", "StatefulSet");
+  const workload = anyWorkload(setting, "Deployment", "ReplicaSet", "StatefulSet");
   return fc
     .record({
-      atMs: beginning(setting, 12_000),
+      atMs: episodeStart(setting, 12_000),
       how: fc.constantFrom("cordon" as const, "taint" as const, "label" as const),
       plan: workload ?? fc.constant(null),
       pods: podPlan,
       replicas: fc.integer({ min: 2, max: 6 }),
       closedMs: fc.integer({ min: 800, max: 7000 }),
-      trouble,
+      trouble: schedulerFault,
       troubleMs: fc.integer({ min: 200, max: 4000 }),
     })
     .map(({ atMs, how, plan, pods, replicas, closedMs, trouble, troubleMs }) => {
       const close = cast.nodes.map((node, i) => closing(how, node, atMs + i));
       const open = cast.nodes.map((node, i) => opening(how, node, atMs + closedMs + i * 700));
       const wishes = how === "label" ? (["disk"] as const) : [];
-      const added = applied([pod("stray", { ...pods, app: "stray", friend: "w1", wishes })], atMs + 200);
+      const added = applyInSequence([pod("stray", { ...pods, app: "stray", friend: "w1", wishes })], atMs + 200);
       const scaled: ClusterOperation[] =
-        plan === null ? [] : [{ kind: "scale", atMs: atMs + 300, session: 2, ...naming(plan), replicas }];
+        plan === null ? [] : [{ kind: "scale", atMs: atMs + 300, session: 2, ...workloadRef(plan), replicas }];
       return {
         workload: [...close, ...added, ...scaled, ...open],
-        faults: inTrouble(trouble, setting, atMs + closedMs - 100, troubleMs),
+        faults: schedulerFaults(trouble, setting, atMs + closedMs - 100, troubleMs),
       };
     });
 };
@@ -115,11 +115,11 @@ function opening(how: "cordon" | "taint" | "label", node: string, atMs: number):
 }
 
 /** A node is uncordoned during the scheduling attempt or the binding of a pod that waits for it. */
-export const openedInMidAttempt: Maker = (setting) => {
+export const uncordonDuringAttempt: EpisodeGenerator = (setting) => {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       pods: podPlan,
       detail: fc.constantFrom("apiCall patch pods/status", "apiCall create pods/binding", "apiCall delete pods"),
       node: fc.constantFrom(...cast.nodes),
@@ -131,11 +131,11 @@ export const openedInMidAttempt: Maker = (setting) => {
       const close = cast.nodes.map((name): ClusterOperation => closing("cordon", name, atMs));
       const workload: ClusterOperation[] = [
         ...close.map((one) => ({ ...one, session: 0 }) as ClusterOperation),
-        ...applied([pod("opened", { ...pods, app: "opened", friend: "w1", wishes: [] })], atMs + 300),
+        ...applyInSequence([pod("opened", { ...pods, app: "opened", friend: "w1", wishes: [] })], atMs + 300),
         { kind: "uncordon", atMs: atMs + 200, on, session: 1, node },
         ...cast.nodes.map((name): ClusterOperation => opening("cordon", name, atMs + 9000)),
       ];
-      const faults = isUnanswered ? unanswered(cast, { atMs: atMs + 200, on }, 2000) : [];
+      const faults = isUnanswered ? delayedResponses(cast, { atMs: atMs + 200, on }, 2000) : [];
       return { workload, faults };
     });
 };

@@ -1,20 +1,20 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { Cast } from "../../../cluster/system/process-ids.ts";
+import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { IMAGES } from "../../kubernetes/workloads.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import { manifestOf, type Priority, pod, podPlan } from "../workloads.ts";
 import {
-  applied,
-  beginning,
-  inTrouble,
+  applyInSequence,
+  delayedResponses,
+  type EpisodeGenerator,
+  episodeStart,
   LEADER,
-  losing,
-  type Maker,
   podDeleted,
-  trouble,
-  unanswered,
+  schedulerFault,
+  schedulerFaults,
+  watchEventLoss,
 } from "./setting.ts";
 
 /** Requests of the scheduler at which it may die or get no answer. */
@@ -30,11 +30,11 @@ const POINTS = [
 const more = fc.record({ pods: podPlan, count: fc.integer({ min: 1, max: 5 }), everyMs: fc.constantFrom(0, 5, 200) });
 
 /** The scheduler dies between two requests, or gets no answer to one, or the pod is deleted at that moment. */
-export const requestCutShort: Maker = (setting) => {
+export const interruptedRequest: EpisodeGenerator = (setting) => {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 8000),
+      atMs: episodeStart(setting, 8000),
       detail: fc.constantFrom(...POINTS),
       nth: fc.integer({ min: 1, max: 4 }),
       edge: fc.constantFrom("before" as const, "after" as const),
@@ -45,18 +45,23 @@ export const requestCutShort: Maker = (setting) => {
     .map(({ atMs, detail, nth, edge, how, lastsMs, more: { pods, count, everyMs } }) => {
       const on = { process: LEADER, effect: "send", detail, nth, edge } as const;
       const list = Array.from({ length: count }, (_, i) => pod(`cut-${i + 1}`, { ...pods, app: "cut", friend: "w1" }));
-      const workload = [...applied(list, atMs + 100, { everyMs })];
+      const workload = [...applyInSequence(list, atMs + 100, { everyMs })];
       if (how === "withdrawn") workload.push(podDeleted("cut-1", atMs + 100, { on }));
       return { faults: how === "withdrawn" ? [] : cutShort(how, cast, { atMs, on }, lastsMs), workload };
     });
 };
 
-function cutShort(how: "kill" | "unanswered" | "server", cast: Cast, when: When, lastsMs: number): readonly Fault[] {
+function cutShort(
+  how: "kill" | "unanswered" | "server",
+  cast: Topology,
+  when: When,
+  lastsMs: number,
+): readonly Fault[] {
   switch (how) {
     case "kill":
       return [{ kind: "kill", ...when, target: "self", downMs: lastsMs }];
     case "unanswered":
-      return unanswered(cast, when, lastsMs);
+      return delayedResponses(cast, when, lastsMs);
     case "server":
       return cast.apiServers.map((target) => ({ kind: "kill", ...when, target, downMs: Math.min(lastsMs, 600) }));
   }
@@ -70,11 +75,11 @@ const important = fc.constantFrom<Priority[]>("high", "urgent", "urgent", "patie
  * Pods with a high priority preempt others, which a ReplicaSet may create again. Pods with other priorities arrive at the same time.
  * One of the important pods may be deleted just after it has preempted others.
  */
-export const importantPods: Maker = (setting) => {
+export const preemptingPods: EpisodeGenerator = (setting) => {
   const nodes = setting.cast.nodes.length;
   return fc
     .record({
-      atMs: beginning(setting, 12_000),
+      atMs: episodeStart(setting, 12_000),
       first: important,
       second: fc.constantFrom<(Priority | null)[]>(null, "low", "high", "urgent"),
       counts: fc.tuple(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 0, max: 3 })),
@@ -85,7 +90,7 @@ export const importantPods: Maker = (setting) => {
       withdrawn: fc.constantFrom("no" as const, "atAttempt" as const, "atDelete" as const, "later" as const),
       withdrawnMs: fc.integer({ min: 50, max: 1500 }),
       besides: fc.constantFrom("none" as const, "unanswered" as const, "server" as const, "roomElsewhere" as const),
-      trouble,
+      trouble: schedulerFault,
       troubleMs: fc.integer({ min: 100, max: 4000 }),
       struckMs: fc.integer({ min: 0, max: 2500 }),
     })
@@ -98,17 +103,19 @@ export const importantPods: Maker = (setting) => {
         );
       const filler = { ...pods, wishes: [], cpu: "400m", priority: "low" as const, app: "filler", friend: "w1" };
       const workload: ClusterOperation[] = [
-        ...(fill ? applied([manifestOf("ReplicaSet", "filler", nodes * 5, filler)], Math.max(0, atMs - 5000)) : []),
-        ...applied(list("major", first, counts[0]), atMs, { everyMs: 20 }),
-        ...applied(list("minor", second, counts[1]), atMs + laterMs, { everyMs: 20, session: 1 }),
+        ...(fill
+          ? applyInSequence([manifestOf("ReplicaSet", "filler", nodes * 5, filler)], Math.max(0, atMs - 5000))
+          : []),
+        ...applyInSequence(list("major", first, counts[0]), atMs, { everyMs: 20 }),
+        ...applyInSequence(list("minor", second, counts[1]), atMs + laterMs, { everyMs: 20, session: 1 }),
       ];
       if (besides === "roomElsewhere") workload.push(fillerScaled(atMs + drawn.withdrawnMs));
       if (withdrawn === "later") workload.push(podDeleted("major-1", atMs + drawn.withdrawnMs));
       else if (withdrawn === "atDelete") workload.push(podDeleted("major-1", atMs, { on: atDeletion }));
       else if (withdrawn === "atAttempt") workload.push(podDeleted("major-1", atMs, { on: atAttempt }));
-      const faults: Fault[] = [...inTrouble(drawn.trouble, setting, atMs + drawn.struckMs, drawn.troubleMs)];
+      const faults: Fault[] = [...schedulerFaults(drawn.trouble, setting, atMs + drawn.struckMs, drawn.troubleMs)];
       const when = { atMs, on: atDeletion };
-      if (besides === "unanswered") faults.push(...unanswered(setting.cast, when, 2000));
+      if (besides === "unanswered") faults.push(...delayedResponses(setting.cast, when, 2000));
       if (besides === "server")
         faults.push(
           ...setting.cast.apiServers.map((target): Fault => ({ kind: "kill", ...when, target, downMs: 300 })),
@@ -127,15 +134,15 @@ function fillerScaled(atMs: number): ClusterOperation {
 }
 
 /** Pods with scheduling gates, which are removed one by one. The first pod may be deleted before that. */
-export const gatedPods: Maker = (setting) =>
+export const gatedPods: EpisodeGenerator = (setting) =>
   fc
     .record({
-      atMs: beginning(setting, 8000),
+      atMs: episodeStart(setting, 8000),
       more,
       priority: fc.constantFrom<(Priority | null)[]>(null, "high"),
       liftMs: fc.integer({ min: 300, max: 5000 }),
       deleted: fc.boolean(),
-      trouble,
+      trouble: schedulerFault,
       troubleMs: fc.integer({ min: 100, max: 3000 }),
     })
     .map(({ atMs, more: { pods, count, everyMs }, priority, liftMs, deleted, trouble, troubleMs }) => {
@@ -154,19 +161,19 @@ export const gatedPods: Maker = (setting) =>
       });
       return {
         workload: [
-          ...applied(list, atMs, { everyMs }),
+          ...applyInSequence(list, atMs, { everyMs }),
           ...(deleted ? [podDeleted(names[0]!, atMs + liftMs - 50)] : []),
           ...names.map(lift),
         ],
-        faults: inTrouble(trouble, setting, atMs + liftMs - 100, troubleMs),
+        faults: schedulerFaults(trouble, setting, atMs + liftMs - 100, troubleMs),
       };
     });
 
 /** Pods wait until another pod starts or ends near them. That pod is then created, deleted, or gets another label. */
-export const friendsComeAndGo: Maker = (setting) =>
+export const affinityTargetChurn: EpisodeGenerator = (setting) =>
   fc
     .record({
-      atMs: beginning(setting, 10_000),
+      atMs: episodeStart(setting, 10_000),
       pods: podPlan,
       wish: fc.constantFrom(
         "together" as const,
@@ -179,7 +186,7 @@ export const friendsComeAndGo: Maker = (setting) =>
       comesMs: fc.integer({ min: 500, max: 4000 }),
       goesMs: fc.integer({ min: 500, max: 4000 }),
       relabelled: fc.boolean(),
-      trouble,
+      trouble: schedulerFault,
       troubleMs: fc.integer({ min: 100, max: 3000 }),
     })
     .map(({ atMs, pods, wish, count, comesMs, goesMs, relabelled, trouble, troubleMs }) => {
@@ -201,20 +208,20 @@ export const friendsComeAndGo: Maker = (setting) =>
       const isFirst = wish !== "together" || relabelled;
       return {
         workload: [
-          ...applied([friend], isFirst ? atMs - 400 : atMs + comesMs, { session: 1 }),
-          ...applied(waiting, atMs, { everyMs: 10 }),
+          ...applyInSequence([friend], isFirst ? atMs - 400 : atMs + comesMs, { session: 1 }),
+          ...applyInSequence(waiting, atMs, { everyMs: 10 }),
           ...(relabelled ? [named] : []),
           podDeleted("friend", atMs + comesMs + goesMs),
         ],
-        faults: inTrouble(trouble, setting, atMs + comesMs - 100, troubleMs),
+        faults: schedulerFaults(trouble, setting, atMs + comesMs - 100, troubleMs),
       };
     });
 
 /** Pods are deleted, and one is created again with the same name, while the scheduler gets no events. */
-export const podsGoUnseen: Maker = (setting) =>
+export const missedPodDeletions: EpisodeGenerator = (setting) =>
   fc
     .record({
-      atMs: beginning(setting, 9000),
+      atMs: episodeStart(setting, 9000),
       more,
       again: fc.boolean(),
       unheardMs: fc.constantFrom(3000, 4500),
@@ -224,19 +231,19 @@ export const podsGoUnseen: Maker = (setting) =>
       const list = Array.from({ length: count }, (_, i) => pod(`fleeting-${i + 1}`, plan));
       return {
         workload: [
-          ...applied(list, atMs - 2000, { everyMs }),
+          ...applyInSequence(list, atMs - 2000, { everyMs }),
           ...list.map((_, i) => podDeleted(`fleeting-${i + 1}`, atMs + 100 + i)),
-          ...(again ? applied(list.slice(0, 1), atMs + unheardMs - 300, { session: 1 }) : []),
+          ...(again ? applyInSequence(list.slice(0, 1), atMs + unheardMs - 300, { session: 1 }) : []),
         ],
-        faults: losing(setting.cast, atMs, unheardMs),
+        faults: watchEventLoss(setting.cast, atMs, unheardMs),
       };
     });
 
 /** Another scheduler takes over while many pods arrive, and the old one may still believe it is active. */
-export const leadChanges: Maker = (setting) =>
+export const schedulerFailover: EpisodeGenerator = (setting) =>
   fc
     .record({
-      atMs: beginning(setting, setting.leaseMs * 2),
+      atMs: episodeStart(setting, setting.leaseMs * 2),
       more,
       how: fc.constantFrom("kill" as const, "pause" as const, "partition" as const),
       lastsMs: fc.integer({ min: 500, max: 8000 }),
@@ -245,7 +252,7 @@ export const leadChanges: Maker = (setting) =>
     .map(({ atMs, more: { pods, everyMs }, how, lastsMs, beforeMs }) => {
       const list = Array.from({ length: 6 }, (_, i) => pod(`rush-${i + 1}`, { ...pods, app: "rush", friend: "w1" }));
       return {
-        workload: applied(list, atMs, { everyMs: everyMs + 20 }),
-        faults: inTrouble(how, setting, atMs + beforeMs, lastsMs),
+        workload: applyInSequence(list, atMs, { everyMs: everyMs + 20 }),
+        faults: schedulerFaults(how, setting, atMs + beforeMs, lastsMs),
       };
     });

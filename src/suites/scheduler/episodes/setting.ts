@@ -1,20 +1,20 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import type { Cast } from "../../../cluster/system/process-ids.ts";
+import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import type { ClusterEpisode, ClusterSetting } from "../../kubernetes/episode.ts";
+import type { ClusterEpisode, ClusterEpisodeContext } from "../../kubernetes/episode.ts";
 
-export { beginning, NOTHING, naming, nodeOf, workloadOf } from "../../kubernetes/episode.ts";
-export type { ClusterEpisode, ClusterSetting };
+export { anyNode, anyWorkload, EMPTY_EPISODE, episodeStart, workloadRef } from "../../kubernetes/episode.ts";
+export type { ClusterEpisode, ClusterEpisodeContext };
 
 /** Generates episodes of one kind. */
-export type Maker = (setting: ClusterSetting) => Arbitrary<ClusterEpisode>;
+export type EpisodeGenerator = (setting: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>;
 
 export const LEADER = "schedulerLeader";
 
 /** Applies objects one at a time, `everyMs` apart. */
-export function applied(
+export function applyInSequence(
   objects: readonly ManifestSpec[],
   atMs: number,
   { everyMs = 0, session = 2 }: { readonly everyMs?: number; readonly session?: number } = {},
@@ -35,14 +35,24 @@ export function podDeleted(name: string, atMs: number, more: object = {}): Clust
 }
 
 /** Delays messages from API servers to the active scheduler. Faults of links would not work: it has no link to the server on its host. */
-function heldUp({ apiServers }: Cast, messages: readonly string[], when: object, durationMs: number): readonly Fault[] {
+function heldUp(
+  { apiServers }: Topology,
+  messages: readonly string[],
+  when: object,
+  durationMs: number,
+): readonly Fault[] {
   return apiServers.map(
     (from) => ({ kind: "clog", ...when, durationMs, from, to: LEADER, messages }) as Extract<Fault, { kind: "clog" }>,
   );
 }
 
 /** The active scheduler gets watch events late, for one resource or for all. */
-export function lagging(cast: Cast, atMs: number, durationMs: number, resource: string | null): readonly Fault[] {
+export function watchDelay(
+  cast: Topology,
+  atMs: number,
+  durationMs: number,
+  resource: string | null,
+): readonly Fault[] {
   return heldUp(cast, [resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`], { atMs }, durationMs);
 }
 
@@ -50,25 +60,25 @@ export function lagging(cast: Cast, atMs: number, durationMs: number, resource: 
  * The active scheduler gets no watch events, and then the API servers restart without their history. The scheduler has to list all
  * objects again, and never learns of objects that were created and deleted in between.
  */
-export function losing(cast: Cast, atMs: number, forMs: number): readonly Fault[] {
+export function watchEventLoss(cast: Topology, atMs: number, forMs: number): readonly Fault[] {
   const kills = cast.apiServers.map((target): Fault => ({ kind: "kill", atMs: atMs + forMs, target, downMs: 200 }));
   return [...heldUp(cast, ["apiWatchEvents"], { atMs }, forMs + 1000), ...kills];
 }
 
 /** Requests of the active scheduler succeed, but their answers are late. */
-export function unanswered(cast: Cast, when: object, durationMs: number): readonly Fault[] {
+export function delayedResponses(cast: Topology, when: object, durationMs: number): readonly Fault[] {
   return heldUp(cast, ["apiAnswer"], when, durationMs);
 }
 
 /** The kinds of trouble for the active scheduler. */
-export const TROUBLES = ["none", "none", "kill", "pause", "partition", "lag", "loss"] as const;
-export type Trouble = (typeof TROUBLES)[number];
-export const trouble = fc.constantFrom(...TROUBLES);
+export const SCHEDULER_FAULTS = ["none", "none", "kill", "pause", "partition", "lag", "loss"] as const;
+export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
+export const schedulerFault = fc.constantFrom(...SCHEDULER_FAULTS);
 
 /** Faults that strike the active scheduler for a while. */
-export function inTrouble(
-  kind: Trouble,
-  { cast, leaseMs }: ClusterSetting,
+export function schedulerFaults(
+  kind: SchedulerFault,
+  { cast, leaseMs }: ClusterEpisodeContext,
   atMs: number,
   lastsMs: number,
 ): readonly Fault[] {
@@ -82,8 +92,8 @@ export function inTrouble(
     case "partition":
       return [{ kind: "partition", atMs, side: [LEADER], direction: "both", durationMs: lastsMs + leaseMs }];
     case "lag":
-      return lagging(cast, atMs, lastsMs, null);
+      return watchDelay(cast, atMs, lastsMs, null);
     case "loss":
-      return losing(cast, atMs, lastsMs);
+      return watchEventLoss(cast, atMs, lastsMs);
   }
 }

@@ -1,22 +1,31 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { claim, INSTANT, MADE, mounting, pod, podPlan, ZONAL, zonalVolume } from "../workloads.ts";
-import { applied, beginning, LEADER, lagging, type Maker, podDeleted } from "./setting.ts";
+import {
+  claim,
+  claimMountFields,
+  IMMEDIATE_CLASS,
+  PROVISIONED_CLASS,
+  pod,
+  podPlan,
+  ZONAL_CLASS,
+  zonalVolume,
+} from "../workloads.ts";
+import { applyInSequence, type EpisodeGenerator, episodeStart, LEADER, podDeleted, watchDelay } from "./setting.ts";
 
 /**
  * Pods have claims that are only bound when the pod has a node, and there may be too few volumes. Between the choice of a node and
  * the binding, a process dies or nodes are cordoned. Or one claim is deleted and created again, and needs another volume.
  */
-export const claimsWait: Maker = (setting) => {
+export const lateBindingClaims: EpisodeGenerator = (setting) => {
   const { cast } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 12_000),
+      atMs: episodeStart(setting, 12_000),
       count: fc.integer({ min: 1, max: 4 }),
       volumes: fc.integer({ min: 0, max: 4 }),
       zones: fc.integer({ min: 1, max: 3 }),
-      storageClass: fc.constantFrom(ZONAL, ZONAL, MADE),
+      storageClass: fc.constantFrom(ZONAL_CLASS, ZONAL_CLASS, PROVISIONED_CLASS),
       pods: podPlan,
       detail: fc.constantFrom(
         "apiCall patch persistentvolumeclaims",
@@ -42,18 +51,18 @@ export const claimsWait: Maker = (setting) => {
       const plan = { ...pods, cpu: "100m", app: "stored", friend: "w1", wishes: [] };
       const made = Array.from({ length: volumes }, (_, i) => zonalVolume(`spare-${i + 1}`, `zone-${(i % zones) + 1}`));
       const workload: ClusterOperation[] = [
-        ...applied(made, atMs - 300, { session: 1 }),
-        ...applied(
+        ...applyInSequence(made, atMs - 300, { session: 1 }),
+        ...applyInSequence(
           names.map((name) => claim(name, storageClass)),
           atMs - 200,
           { session: 1 },
         ),
-        ...applied(
-          names.map((name) => pod(name, plan, mounting(name))),
+        ...applyInSequence(
+          names.map((name) => pod(name, plan, claimMountFields(name))),
           atMs,
           { everyMs: 5 },
         ),
-        ...(lateVolume ? applied([zonalVolume("late", "zone-1")], atMs + 5000) : []),
+        ...(lateVolume ? applyInSequence([zonalVolume("late", "zone-1")], atMs + 5000) : []),
       ];
       const faults: Fault[] = [];
       switch (trouble) {
@@ -72,15 +81,15 @@ export const claimsWait: Maker = (setting) => {
           workload.push(podDeleted(names[0]!, atMs, { on }));
           const named = { resource: "persistentvolumeclaims", namespace: "default", name: names[0]! };
           workload.push({ kind: "delete", atMs: atMs + 1500, session: 3, ...named, wait: false });
-          workload.push(...applied([claim(names[0]!, storageClass)], atMs + 4000));
-          workload.push(...applied([pod(names[0]!, plan, mounting(names[0]!))], atMs + 4200));
+          workload.push(...applyInSequence([claim(names[0]!, storageClass)], atMs + 4000));
+          workload.push(...applyInSequence([pod(names[0]!, plan, claimMountFields(names[0]!))], atMs + 4200));
           break;
         }
         case "server":
           faults.push(...cast.apiServers.map((target): Fault => ({ kind: "kill", atMs, on, target, downMs: 300 })));
           break;
         case "volumeLag":
-          faults.push(...lagging(cast, atMs - 100, 3000, "persistentvolumes"));
+          faults.push(...watchDelay(cast, atMs - 100, 3000, "persistentvolumes"));
           break;
       }
       return { workload, faults };
@@ -88,25 +97,25 @@ export const claimsWait: Maker = (setting) => {
 };
 
 /** Two pods with different claims compete for the last volume. */
-export const oneVolumeForTwo: Maker = (setting) =>
+export const oneVolumeForTwo: EpisodeGenerator = (setting) =>
   fc
     .record({
-      atMs: beginning(setting, 8000),
+      atMs: episodeStart(setting, 8000),
       everyMs: fc.constantFrom(0, 1, 10),
       pods: podPlan,
       wait: fc.boolean(),
-      storageClass: fc.constantFrom(ZONAL, INSTANT),
+      storageClass: fc.constantFrom(ZONAL_CLASS, IMMEDIATE_CLASS),
     })
     .map(({ atMs, everyMs, pods, wait, storageClass }) => {
       const names = ["one", "two"];
       const plan = { ...pods, cpu: "100m", app: "pair", friend: "w1", wishes: [] };
       return {
-        faults: wait ? lagging(setting.cast, atMs + 300, 2500, "persistentvolumes") : [],
+        faults: wait ? watchDelay(setting.cast, atMs + 300, 2500, "persistentvolumes") : [],
         workload: [
-          ...applied([zonalVolume("only", "zone-1", storageClass)], atMs, { session: 1 }),
-          ...names.flatMap((name, i) => applied([claim(name, storageClass)], atMs + 200, { session: i + 1 })),
+          ...applyInSequence([zonalVolume("only", "zone-1", storageClass)], atMs, { session: 1 }),
+          ...names.flatMap((name, i) => applyInSequence([claim(name, storageClass)], atMs + 200, { session: i + 1 })),
           ...names.flatMap((name, i) =>
-            applied([pod(name, plan, mounting(name))], atMs + 600 + i * everyMs, { session: i + 1 }),
+            applyInSequence([pod(name, plan, claimMountFields(name))], atMs + 600 + i * everyMs, { session: i + 1 }),
           ),
         ],
       };

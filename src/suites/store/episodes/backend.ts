@@ -1,10 +1,10 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../simulator/faults.ts";
 import type { StoreOperation } from "../scenario.ts";
-import { beginning, few, type StoreEpisode, type StoreSetting } from "./setting.ts";
+import { episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
 
 /** Members crash around the commits of their backends, while clients write and read (etcd#13766, #14370). */
-export function crashAtCommit(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function crashAtCommit(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members, electionTimeoutMs: timeout } = setting;
   const crash = fc.record({
     afterMs: fc.integer({ min: 0, max: timeout * 3 }),
@@ -17,8 +17,8 @@ export function crashAtCommit(setting: StoreSetting): Arbitrary<StoreEpisode> {
   });
   return fc
     .record({
-      atMs: beginning(setting),
-      bursts: fc.array(few, { minLength: 1, maxLength: 4 }),
+      atMs: episodeStart(setting),
+      bursts: fc.array(writeCount, { minLength: 1, maxLength: 4 }),
       everyMs: fc.integer({ min: 10, max: timeout * 2 }),
       crashes: fc.array(crash, { minLength: 1, maxLength: 3 }),
     })
@@ -46,18 +46,18 @@ export function crashAtCommit(setting: StoreSetting): Arbitrary<StoreEpisode> {
 }
 
 /** A member rewrites its backend, and crashes before it commits the next time (etcd PR 14685). */
-export function defragmentedAndCrashed(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function defragmentedAndCrashed(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members, electionTimeoutMs: timeout } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       whose: fc.constantFrom("leader", ...members),
-      before: few,
+      before: writeCount,
       afterMs: fc.integer({ min: 0, max: 200 }),
       crashMs: fc.integer({ min: 0, max: 60 }),
       atCommit: fc.option(fc.constantFrom("before" as const, "after" as const)),
       downMs: fc.integer({ min: 1, max: timeout * 2 }),
-      later: few,
+      later: writeCount,
     })
     .map(({ atMs, whose, before, afterMs, crashMs, atCommit, downMs, later }) => {
       const defragmentMs = atMs + afterMs;

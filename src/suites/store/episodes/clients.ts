@@ -1,18 +1,18 @@
 import { unreachable } from "../../../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { ELECTED } from "../../shared/episodes.ts";
-import { ACCOUNTS, type ClientSession, VALUE } from "../operation-maker.ts";
+import { ON_ELECTED } from "../../shared/episodes.ts";
+import { ACCOUNTS, type ClientSession, PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
-import { beginning, few, type StoreEpisode, type StoreSetting, someone } from "./setting.ts";
+import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
 
 /** The leader disappears just after writes, and clients ask the next leader at once (etcd#12680). */
-export function newLeaderReads(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function newLeaderReads(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
-      writes: few,
+      atMs: episodeStart(setting),
+      writes: writeCount,
       how: fc.constantFrom("pause" as const, "kill" as const, "partition" as const),
       goneMs: fc.integer({ min: timeout * 2, max: timeout * 5 }),
       reads: fc.integer({ min: 1, max: 3 }),
@@ -39,7 +39,7 @@ export function newLeaderReads(setting: StoreSetting): Arbitrary<StoreEpisode> {
         workload: [
           ...doing.burst(atMs, writes, "leader"),
           ...Array.from({ length: reads }, (_, i): StoreOperation => {
-            return { ...doing.get(begins.atMs + i, { to: "self", all: true }), on: ELECTED };
+            return { ...doing.get(begins.atMs + i, { to: "self", all: true }), on: ON_ELECTED };
           }),
         ],
       };
@@ -50,11 +50,11 @@ export function newLeaderReads(setting: StoreSetting): Arbitrary<StoreEpisode> {
  * A member that does not hear the leader wins an election, and the leader does not hear of it. For a while there are
  * two leaders, and clients ask both (raft 926a44a). The second must not be elected while the first reads by its lease.
  */
-export function usurper(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function unnoticedElection(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members, electionTimeoutMs: timeout } = setting;
   return fc
     .record({
-      atMs: beginning(setting, timeout * 4),
+      atMs: episodeStart(setting, timeout * 4),
       member: fc.constantFrom(...members),
       heldMs: fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 2 }),
       asks: fc.integer({ min: 4, max: 12 }),
@@ -83,11 +83,11 @@ export function usurper(setting: StoreSetting): Arbitrary<StoreEpisode> {
  * A member asks the leader whether its content is recent enough for a read, and the answer is delayed. Meanwhile others
  * write, and more reads come to the member (etcd#20418).
  */
-export function heldConfirmation(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function delayedReadIndex(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members, electionTimeoutMs: timeout } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       member: fc.constantFrom(...members),
       asks: fc.constantFrom("readIndex", "readIndex", "appendEntries"),
       // The delay is often so long that the member asks again, and then gets the answer to its first question.
@@ -96,7 +96,7 @@ export function heldConfirmation(setting: StoreSetting): Arbitrary<StoreEpisode>
         fc.integer({ min: Math.ceil(timeout / 2), max: timeout }),
       ),
       pausedMs: fc.option(fc.integer({ min: 10, max: timeout * 3 }), { freq: 2 }),
-      writes: few,
+      writes: writeCount,
       reads: fc.integer({ min: 1, max: 4 }),
     })
     .map(({ atMs, member, asks, heldMs, pausedMs, writes, reads }) => {
@@ -132,23 +132,23 @@ function contend(what: Contended, adds: boolean, asked: ClientSession & { readon
       return { kind: "transfer", ...asked, fromKey: ACCOUNTS[adds ? 0 : 1], toKey: ACCOUNTS[adds ? 1 : 2], amount: 1 };
     case "set":
       if (!adds) return { kind: "setRead", ...asked, set: "set" };
-      return { kind: "setAdd", ...asked, set: "set", element: VALUE, count: 2 };
+      return { kind: "setAdd", ...asked, set: "set", element: PLACEHOLDER_VALUE, count: 2 };
     case "queue":
       if (!adds) return { kind: "dequeue", ...asked, queue: "queue", count: 2 };
-      return { kind: "enqueue", ...asked, queue: "queue", value: VALUE, count: 2 };
+      return { kind: "enqueue", ...asked, queue: "queue", value: PLACEHOLDER_VALUE, count: 2 };
     default:
       return unreachable(what);
   }
 }
 
 /** Many clients change the same few keys at once, by a recipe that must not lose a change. */
-export function contention(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function contention(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const what = fc.constantFrom<Contended[]>("increment", "transfer", "set", "queue");
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       what,
-      by: fc.array(fc.record({ place: someone(setting), afterMs: fc.nat({ max: 15 }), adds: fc.boolean() }), {
+      by: fc.array(fc.record({ place: anySession(setting), afterMs: fc.nat({ max: 15 }), adds: fc.boolean() }), {
         minLength: 3,
         maxLength: 10,
       }),
@@ -161,13 +161,13 @@ export function contention(setting: StoreSetting): Arbitrary<StoreEpisode> {
 }
 
 /** A client dies, or is cut off, with calls under way. When it comes back, it knows nothing of them. */
-export function lostClient(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function lostClient(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
-      who: someone(setting),
-      writes: few,
+      atMs: episodeStart(setting),
+      who: anySession(setting),
+      writes: writeCount,
       how: fc.constantFrom("kill" as const, "pause" as const, "in" as const, "out" as const),
       nth: fc.integer({ min: 1, max: 4 }),
       lastsMs: fc.integer({ min: 1, max: timeout * 4 }),

@@ -1,7 +1,7 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../simulator/faults.ts";
 import type { RevisionSpec, StoreOperation } from "../scenario.ts";
-import { beginning, few, type StoreEpisode, type StoreSetting, someone } from "./setting.ts";
+import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
 
 /** The points of a compaction at which a member crashes. */
 const POINTS: readonly FaultPointSpec[] = [
@@ -18,7 +18,7 @@ const PAST: readonly RevisionSpec[] = ["seen", "seen", "seen-1", "seen-2", "seen
  * A client writes, deletes, and compacts up to its own last revision. Members crash before or after they have removed
  * the history. Then clients read and watch from revisions near the compaction (etcd#17780, #18089).
  */
-export function compactionAndCrash(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function compactionAndCrash(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { electionTimeoutMs: timeout, members } = setting;
   const crash = fc.record({
     nth: fc.integer({ min: 1, max: 3 }),
@@ -30,9 +30,9 @@ export function compactionAndCrash(setting: StoreSetting): Arbitrary<StoreEpisod
   });
   return fc
     .record({
-      atMs: beginning(setting),
-      who: someone(setting),
-      writes: few,
+      atMs: episodeStart(setting),
+      who: anySession(setting),
+      writes: writeCount,
       ends: fc.constantFrom("delete", "delete", "put"),
       keep: fc.constantFrom(0, 0, 0, 1, 3),
       again: fc.boolean(),
@@ -42,7 +42,7 @@ export function compactionAndCrash(setting: StoreSetting): Arbitrary<StoreEpisod
           afterMs: fc.constantFrom(1, 30, 100, 300, 1000),
           from: fc.constantFrom(...PAST),
           watch: fc.boolean(),
-          by: someone(setting),
+          by: anySession(setting),
         }),
         { minLength: 1, maxLength: 4 },
       ),
@@ -73,7 +73,7 @@ export function compactionAndCrash(setting: StoreSetting): Arbitrary<StoreEpisod
  * Transactions write, and read revisions that are just being compacted. Meanwhile some members are slow, and have more
  * history left than others (etcd#18667).
  */
-export function compactedTransaction(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function compactedTransaction(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout, members } = setting;
   const hold = fc.record({
     kind: fc.constantFrom("pause" as const, "partition" as const, "crash" as const),
@@ -83,8 +83,8 @@ export function compactedTransaction(setting: StoreSetting): Arbitrary<StoreEpis
   });
   return fc
     .record({
-      atMs: beginning(setting),
-      who: someone(setting),
+      atMs: episodeStart(setting),
+      who: anySession(setting),
       writes: fc.integer({ min: 3, max: 8 }),
       keep: fc.integer({ min: 0, max: 2 }),
       reads: fc.array(fc.record({ afterMs: fc.integer({ min: 0, max: 120 }), from: fc.constantFrom(...PAST) }), {

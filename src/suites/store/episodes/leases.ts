@@ -1,14 +1,14 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { VALUE } from "../operation-maker.ts";
+import { PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
-import { beginning, inTime, type StoreEpisode, type StoreSetting, someone } from "./setting.ts";
+import { anySession, earlyEpisodeStart, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./setting.ts";
 
 /**
  * A lease lives through changes of the leader. The old leader does not learn of some of them. The lease is renewed at
  * the new leader, at the old one, or not at all (etcd#12528, #15247, PR 14253, #20813).
  */
-export function leaseFailover(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function leaseFailover(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members, keys, electionTimeoutMs: timeout } = setting;
   const change = fc.record({
     how: fc.constantFrom("pause" as const, "pause" as const, "partition" as const, "crash" as const, "move" as const),
@@ -18,11 +18,11 @@ export function leaseFailover(setting: StoreSetting): Arbitrary<StoreEpisode> {
   });
   return fc
     .record({
-      atMs: beginning(setting, 6000),
+      atMs: episodeStart(setting, 6000),
       lease: fc.constantFrom(1, 2, 3),
       ttlMs: fc.constantFrom(1000, 2000, 4000),
       key: fc.constantFrom(...keys),
-      holder: fc.option(someone(setting), { freq: 1 }),
+      holder: fc.option(anySession(setting), { freq: 1 }),
       changes: fc.array(change, { minLength: 1, maxLength: 4 }),
       renewals: fc.array(
         fc.record({
@@ -68,16 +68,16 @@ export function leaseFailover(setting: StoreSetting): Arbitrary<StoreEpisode> {
  * A leader is paused, cut off, or waits for its disk, and does not know that another leads. A client revokes the lease
  * at the new leader, and another then renews it at the old one (etcd#15247, #20813).
  */
-export function renewedAtOldLeader(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function renewedAtOldLeader(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout } = setting;
   return fc
     .record({
-      atMs: beginning(setting, 4000),
+      atMs: episodeStart(setting, 4000),
       lease: fc.constantFrom(1, 2, 3),
       // Long enough for the lease to live, by the old leader's clock, when the renewal comes.
       ttlMs: fc.constantFrom(5000, 10_000),
-      near: someone(setting),
-      far: someone(setting),
+      near: anySession(setting),
+      far: anySession(setting),
       how: fc.constantFrom("pause" as const, "partition" as const, "hungDisk" as const),
       lasts: fc.integer({ min: 4, max: 8 }),
       revokes: fc.integer({ min: 25, max: 50 }),
@@ -105,7 +105,7 @@ export function renewedAtOldLeader(setting: StoreSetting): Arbitrary<StoreEpisod
 }
 
 /** Several clients want one lock. The holder, or the leader, is paused, cut off or killed. */
-export function locksChangeHands(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function lockHandover(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { electionTimeoutMs: timeout } = setting;
   const trouble = fc.record({
     afterMs: fc.integer({ min: 0, max: 4000 }),
@@ -115,12 +115,12 @@ export function locksChangeHands(setting: StoreSetting): Arbitrary<StoreEpisode>
   });
   return fc
     .record({
-      atMs: beginning(setting, 6000),
+      atMs: episodeStart(setting, 6000),
       name: fc.constantFrom("lock/a", "lock/b"),
       ttlMs: fc.constantFrom(500, 1500, 3000),
       wants: fc.array(
         fc.record({
-          by: someone(setting),
+          by: anySession(setting),
           afterMs: fc.integer({ min: 0, max: 2000 }),
           holdMs: fc.constantFrom(100, 500, 2000),
           campaigns: fc.boolean(),
@@ -132,7 +132,7 @@ export function locksChangeHands(setting: StoreSetting): Arbitrary<StoreEpisode>
     .map(({ atMs, name, ttlMs, wants, troubles }) => ({
       workload: wants.map(({ by, afterMs, holdMs, campaigns }): StoreOperation => {
         const lock = { atMs: atMs + afterMs, ...by, name, ttlMs, holdMs };
-        return campaigns ? { kind: "campaign", ...lock, value: VALUE } : { kind: "lock", ...lock };
+        return campaigns ? { kind: "campaign", ...lock, value: PLACEHOLDER_VALUE } : { kind: "lock", ...lock };
       }),
       faults: troubles.map(({ afterMs, target, how, lastsMs }): Fault => {
         const begins = { atMs: atMs + afterMs };
@@ -147,15 +147,15 @@ export function locksChangeHands(setting: StoreSetting): Arbitrary<StoreEpisode>
  * The answer to a renewal comes late, and then the holder of a lock is cut off. So its lease ends sooner than one TTL
  * after that answer, and others want the lock (Jepsen, etcd 3.4.3).
  */
-export function lateRenewal(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function lateRenewal(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { members } = setting;
   return fc
     .record({
       ttlMs: fc.constantFrom(3000, 3000, 5000),
-      atMs: inTime(setting, 5000),
+      atMs: earlyEpisodeStart(setting, 5000),
       name: fc.constantFrom("lock/a", "lock/b"),
-      holder: someone(setting),
-      rivals: fc.array(someone(setting), { minLength: 2, maxLength: 4 }),
+      holder: anySession(setting),
+      rivals: fc.array(anySession(setting), { minLength: 2, maxLength: 4 }),
       // The delay, in percent of the time after which the client asks again (a third of the TTL).
       late: fc.integer({ min: 85, max: 96 }),
       cutMs: fc.integer({ min: 5, max: 60 }),
@@ -180,14 +180,14 @@ export function lateRenewal(setting: StoreSetting): Arbitrary<StoreEpisode> {
  * A leader dies just after it has answered a renewal. The others have the entry that it made for the renewal, and do
  * not know yet that it is committed (etcd, applyEntryNormal).
  */
-export function renewedByDyingLeader(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function renewedByDyingLeader(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, members } = setting;
   return fc
     .record({
-      atMs: inTime(setting, 6000),
+      atMs: earlyEpisodeStart(setting, 6000),
       lease: fc.constantFrom(1, 2, 3),
       ttlMs: fc.constantFrom(3000, 5000),
-      owner: someone(setting),
+      owner: anySession(setting),
       renewal: fc.integer({ min: 50, max: 95 }),
       downMs: fc.integer({ min: 2000, max: 6000 }),
     })

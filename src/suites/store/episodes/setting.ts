@@ -1,12 +1,12 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
-import { type Episode, type EpisodeSetting, start } from "../../shared/episodes.ts";
+import { type Episode, type EpisodeContext, episodeStartMs } from "../../shared/episodes.ts";
 import type { ClientSession, OperationMaker, WorkloadScope } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
 
 export type StoreEpisode = Episode<StoreOperation>;
 
 /** What episodes of a store may use. */
-export interface StoreSetting extends EpisodeSetting<StoreOperation>, WorkloadScope {
+export interface StoreEpisodeContext extends EpisodeContext<StoreOperation>, WorkloadScope {
   /** Makes the operations of the episode. */
   readonly doing: OperationMaker;
 }
@@ -15,19 +15,22 @@ export interface StoreSetting extends EpisodeSetting<StoreOperation>, WorkloadSc
  * When an episode begins: after the first election timeout, and `lastsMs` before the end of the chaos, if that is long
  * enough.
  */
-export function beginning({ chaosMs, electionTimeoutMs }: StoreSetting, lastsMs = 1000): Arbitrary<number> {
-  return start(Math.max(Math.ceil(chaosMs / 2), chaosMs - lastsMs), electionTimeoutMs);
+export function episodeStart({ chaosMs, electionTimeoutMs }: StoreEpisodeContext, lastsMs = 1000): Arbitrary<number> {
+  return episodeStartMs(Math.max(Math.ceil(chaosMs / 2), chaosMs - lastsMs), electionTimeoutMs);
 }
 
 /** When an episode begins that is of no use unless it ends before the chaos does. */
-export function inTime({ chaosMs, electionTimeoutMs }: StoreSetting, lastsMs: number): Arbitrary<number> {
-  return start(Math.max(electionTimeoutMs * 2 + 1, chaosMs - lastsMs), electionTimeoutMs);
+export function earlyEpisodeStart(
+  { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
+  lastsMs: number,
+): Arbitrary<number> {
+  return episodeStartMs(Math.max(electionTimeoutMs * 2 + 1, chaosMs - lastsMs), electionTimeoutMs);
 }
 
 /** A random session of a random client. */
-export function someone({ clients, sessions }: WorkloadScope): Arbitrary<ClientSession> {
+export function anySession({ clients, sessions }: WorkloadScope): Arbitrary<ClientSession> {
   return fc.record({ client: fc.constantFrom(...clients), session: fc.integer({ min: 0, max: sessions - 1 }) });
 }
 
 /** A number of writes. */
-export const few = fc.integer({ min: 1, max: 6 });
+export const writeCount = fc.integer({ min: 1, max: 6 });

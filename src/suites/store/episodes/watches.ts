@@ -1,18 +1,18 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import type { RevisionSpec, StoreOperation } from "../scenario.ts";
-import { beginning, type StoreEpisode, type StoreSetting, someone } from "./setting.ts";
+import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./setting.ts";
 
 /**
  * Watchers cannot keep up, because they or their connections are slow while clients write, delete and compact much
  * (etcd#15220, #17247, #17529).
  */
-export function slowWatcher(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function slowWatcher(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout, members } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
-      who: someone(setting),
+      atMs: episodeStart(setting),
+      who: anySession(setting),
       from: fc.constantFrom<RevisionSpec>(0, 0, 1, "seen-3"),
       how: fc.constantFrom("pause", "slow", "clog", "clog", "link"),
       via: fc.constantFrom("leader", ...members),
@@ -49,14 +49,14 @@ function slowing(how: string, client: string, via: string, lasts: { atMs: number
  * A member hears nothing from the others for a while. Clients watch at that member, also from revisions that it does
  * not have yet. Then it catches up, or installs a snapshot (etcd#15271, #20221).
  */
-export function laggingWatch(setting: StoreSetting): Arbitrary<StoreEpisode> {
+export function laggingWatch(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const { doing, electionTimeoutMs: timeout, members, clients } = setting;
   return fc
     .record({
-      atMs: beginning(setting),
+      atMs: episodeStart(setting),
       member: fc.nat({ max: members.length - 1 }),
       round: fc.nat({ max: 2 }),
-      sessions: fc.array(someone(setting), { minLength: 1, maxLength: 3 }),
+      sessions: fc.array(anySession(setting), { minLength: 1, maxLength: 3 }),
       lagMs: fc.integer({ min: timeout, max: timeout * 5 }),
       watchesMs: fc.array(fc.nat({ max: 100 }), { minLength: 1, maxLength: 3 }),
       from: fc.array(fc.constantFrom<RevisionSpec>(0, "seen", "seen+1", "seen+1", "seen+2", "seen-2"), {

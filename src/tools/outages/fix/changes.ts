@@ -2,11 +2,11 @@ import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
 import type { Deployment, Json, KubeObject, Probe, Toleration } from "../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { ZONE } from "../cluster.ts";
-import { isPartOf, type Need } from "./needs.ts";
-import { loneClaimOf, selectorOfPods, servingContainers, type Unit } from "./unit.ts";
+import { includesIncident, type Shortfall } from "./needs.ts";
+import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } from "./unit.ts";
 
 /** A change to one object: a strategic merge patch, or a new object. */
-export interface Change {
+export interface ManifestChange {
   readonly kind: "replicas" | "spread" | "budget" | "strategy" | "readiness" | "preStop" | "toleration" | "deadline";
   /** What it does, in a few words. */
   readonly text: string;
@@ -24,7 +24,7 @@ const ROLLOUTS: readonly string[] = ["rollout", "rollout-broken"];
 const PLANNED: readonly string[] = [...DRAINS, "pod-killed", "rollout"];
 
 /** The incidents in which a kind of change can make a difference. */
-const CONCERNS: Readonly<Record<Change["kind"], readonly string[]>> = {
+const CONCERNS: Readonly<Record<ManifestChange["kind"], readonly string[]>> = {
   replicas: [...NODES, ...PLANNED, ...ROLLOUTS],
   spread: NODES,
   budget: DRAINS,
@@ -35,12 +35,16 @@ const CONCERNS: Readonly<Record<Change["kind"], readonly string[]>> = {
   deadline: ["start"],
 };
 
-export function concerns({ kind }: Change, { incident }: Need): boolean {
-  return isPartOf(CONCERNS[kind], incident);
+export function addressesShortfall({ kind }: ManifestChange, { incident }: Shortfall): boolean {
+  return includesIncident(CONCERNS[kind], incident);
 }
 
 /** All changes that could meet the needs of a workload, the most costly first. */
-export function changesFor(unit: Unit, objects: readonly KubeObject[], isStrong: boolean): readonly Change[] {
+export function candidateChanges(
+  unit: FixTarget,
+  objects: readonly KubeObject[],
+  isStrong: boolean,
+): readonly ManifestChange[] {
   const wanted = unit.single === "" ? Math.max(unit.wanted, isStrong ? 3 : 2) : unit.wanted;
   return [
     replicas(unit, wanted),
@@ -51,7 +55,10 @@ export function changesFor(unit: Unit, objects: readonly KubeObject[], isStrong:
     preStop(unit),
     readiness(unit),
     deadline(unit),
-  ].filter((change): change is Change => change !== null && unit.needs.some((need) => concerns(change, need)));
+  ].filter(
+    (change): change is ManifestChange =>
+      change !== null && unit.needs.some((need) => addressesShortfall(change, need)),
+  );
 }
 
 const TEMPLATE_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"];
@@ -66,11 +73,11 @@ function patchOf({ apiVersion, kind, metadata }: KubeObject, spec: unknown): Kub
   } as KubeObject;
 }
 
-function ofPods({ object }: Unit, spec: unknown): KubeObject {
+function ofPods({ object }: FixTarget, spec: unknown): KubeObject {
   return patchOf(object, { template: { spec } });
 }
 
-function replicas({ object, wanted, autoscaler }: Unit, next: number): Change | null {
+function replicas({ object, wanted, autoscaler }: FixTarget, next: number): ManifestChange | null {
   if (next <= wanted) return null;
   const caution = "Only for a program that can run more than once at a time.";
   const common = { kind: "replicas", caution, isNew: false } as const;
@@ -84,7 +91,7 @@ function replicas({ object, wanted, autoscaler }: Unit, next: number): Change | 
 }
 
 /** Keeps the pods of one version on different nodes and in different zones. */
-function spread(unit: Unit, isStrict: boolean): Change | null {
+function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
   const { object } = unit;
   if (!TEMPLATE_KINDS.includes(object.kind) || object.kind === "DaemonSet") return null;
   const { topologySpreadConstraints = [], affinity } = podSpecOf(object) ?? {};
@@ -113,7 +120,7 @@ function spread(unit: Unit, isStrict: boolean): Change | null {
 }
 
 /** Lets drains take one pod at a time. A budget that allows nothing is changed even if there is only one pod. */
-function budget({ object, budget: given, wanted: before }: Unit, wanted: number): Change | null {
+function budget({ object, budget: given, wanted: before }: FixTarget, wanted: number): ManifestChange | null {
   const common = { kind: "budget", caution: "" } as const;
   if (given === null) {
     if (wanted < 2 || object.kind === "DaemonSet" || object.kind === "Pod") return null;
@@ -138,13 +145,17 @@ function budget({ object, budget: given, wanted: before }: Unit, wanted: number)
 }
 
 /** Keeps all pods until their successors are ready, or takes one first where both do not fit. */
-function strategy({ object, needs, single }: Unit, wanted: number, objects: readonly KubeObject[]): Change | null {
+function strategy(
+  { object, needs, single }: FixTarget,
+  wanted: number,
+  objects: readonly KubeObject[],
+): ManifestChange | null {
   if (object.kind !== "Deployment") return null;
   const { type = "RollingUpdate", rollingUpdate = {} } = (object as Deployment).spec.strategy ?? {};
   if (type === "Recreate") return null;
   const common = { kind: "strategy", isNew: false } as const;
-  if (needs.some(({ figure, incident }) => figure === "blocked" && isPartOf(ROLLOUTS, incident))) {
-    const isLone = loneClaimOf(object, objects) !== null;
+  if (needs.some(({ figure, incident }) => figure === "blocked" && includesIncident(ROLLOUTS, incident))) {
+    const isLone = singleNodeClaimOf(object, objects) !== null;
     return {
       ...common,
       text: isLone
@@ -173,7 +184,7 @@ const TOLERATED = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachab
 const TOLERATION_SECONDS = 30;
 
 /** Replaces the pod of a lost node sooner. */
-function toleration(unit: Unit): Change | null {
+function toleration(unit: FixTarget): ManifestChange | null {
   const { object, single, wanted } = unit;
   // More pods are the better answer; and the pods of a StatefulSet wait for their node in any case.
   if ((single === "" && wanted < 2) || object.kind !== "Deployment") return null;
@@ -200,7 +211,7 @@ const SLEEP_SECONDS = 5;
 const GRACE_SECONDS = 30;
 
 /** Lets a program serve on until no proxy sends requests to it any more. */
-function preStop(unit: Unit): Change | null {
+function preStop(unit: FixTarget): ManifestChange | null {
   const containers = servingContainers(unit).flatMap(([{ name, lifecycle }]) =>
     lifecycle?.preStop === undefined ? [{ name, lifecycle: { preStop: { sleep: { seconds: SLEEP_SECONDS } } } }] : [],
   );
@@ -217,7 +228,7 @@ function preStop(unit: Unit): Change | null {
 }
 
 /** Sends requests to a pod only when its program answers. */
-function readiness(unit: Unit): Change | null {
+function readiness(unit: FixTarget): ManifestChange | null {
   const containers = servingContainers(unit).flatMap(([{ name, readinessProbe, livenessProbe }, port]) =>
     readinessProbe === undefined ? [{ name, readinessProbe: probeLike(livenessProbe, port) }] : [],
   );
@@ -243,7 +254,7 @@ function probeLike(liveness: Probe | undefined, port: number): Json {
 const DEADLINE_SECONDS = 600;
 
 /** Gives a Deployment the usual time to come up, or more if it had that. */
-function deadline({ object }: Unit): Change | null {
+function deadline({ object }: FixTarget): ManifestChange | null {
   if (object.kind !== "Deployment") return null;
   const { progressDeadlineSeconds: given = DEADLINE_SECONDS } = (object as Deployment).spec;
   const next = given < DEADLINE_SECONDS ? DEADLINE_SECONDS : 4 * given;

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Deployment, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { readManifests } from "../../../cluster/manifests/index.ts";
-import { INCIDENTS, loadCalmly, ordealsOf } from "../index.ts";
-import { changesFor } from "./changes.ts";
-import { componentOf, fixOf, type Given, renderFix, search } from "./index.ts";
+import { applyManifests, INCIDENTS, planExperiments } from "../index.ts";
+import { candidateChanges } from "./changes.ts";
+import { type FixSearchInput, kustomizeComponent, renderFix, searchForFix, summarizeFix } from "./index.ts";
 import { patchesOf } from "./patches.ts";
 import { fixAsMarkdown } from "./report.ts";
-import { unitsOf } from "./unit.ts";
+import { fixTargetsOf } from "./unit.ts";
 
 const deployment = (name: string, spec = "", pod = "") => `apiVersion: apps/v1
 kind: Deployment
@@ -26,13 +26,13 @@ spec: {selector: {app: ${name}}, ports: [{port: 80, targetPort: 8080}]}
 async function fixed(text: string, ...names: readonly string[]) {
   const manifests = readManifests([{ path: "all.yaml", text }]);
   const incidents = INCIDENTS.filter(({ name }) => names.includes(name));
-  const calm = loadCalmly(manifests, []);
-  const results = ordealsOf(calm, manifests, incidents).map(({ tryOut }) => tryOut());
-  const tryAll = async (...[calm, manifests]: Parameters<Given["tryAll"]>) => [
-    ...ordealsOf(calm, manifests, incidents).map(({ tryOut }) => tryOut()),
+  const calm = applyManifests(manifests, []);
+  const results = planExperiments(calm, manifests, incidents).map(({ tryOut }) => tryOut());
+  const tryAll = async (...[calm, manifests]: Parameters<FixSearchInput["tryAll"]>) => [
+    ...planExperiments(calm, manifests, incidents).map(({ tryOut }) => tryOut()),
   ];
   const given = { manifests, nodes: [], calm, incidents, results, expectations: [], tell: () => {}, tryAll };
-  return { fix: fixOf(await search({ ...given, isTimeUp: () => false })), results };
+  return { fix: summarizeFix(await searchForFix({ ...given, isTimeUp: () => false })), results };
 }
 
 test("finds what keeps a service up, leaves out the rest, and does not give a store more pods", async () => {
@@ -61,7 +61,7 @@ describe("changes", () => {
     incidents.map((incident) => ({ subject, incident, figure: "outageSeconds", aim: 0 }) as const);
   const objectsOf = (text: string) => readManifests([{ path: "all.yaml", text }]).objects.map(({ object }) => object);
   const changesIn = (objects: readonly KubeObject[], ...incidents: readonly string[]) =>
-    unitsOf(objects, needs("default/web", ...incidents)).flatMap((unit) => changesFor(unit, objects, false));
+    fixTargetsOf(objects, needs("default/web", ...incidents)).flatMap((unit) => candidateChanges(unit, objects, false));
 
   test("are one patch for an object, with what is already there", () => {
     const pod = ", tolerations: [{key: pool, operator: Exists}], terminationGracePeriodSeconds: 3";
@@ -123,7 +123,7 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}
   });
 
   test("become a component of kustomize", () => {
-    const files = componentOf(patchesOf(changesIn(objectsOf(deployment("web")), "node-drained")));
+    const files = kustomizeComponent(patchesOf(changesIn(objectsOf(deployment("web")), "node-drained")));
     expect(Object.keys(files)).toEqual(["kustomization.yaml", "resources.yaml", "deployment-web.yaml"]);
     expect(files["kustomization.yaml"]).toContain("patches:\n  - path: deployment-web.yaml\n");
     expect(files["resources.yaml"]).toContain("kind: PodDisruptionBudget");

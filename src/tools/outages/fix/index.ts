@@ -1,3 +1,3 @@
-export { componentOf } from "./patches.ts";
-export { fixOf, renderFix } from "./report.ts";
-export { type Given, search } from "./search.ts";
+export { kustomizeComponent } from "./patches.ts";
+export { renderFix, summarizeFix } from "./report.ts";
+export { type FixSearchInput, searchForFix } from "./search.ts";

@@ -1,12 +1,12 @@
 import { SHORT_DEADLINE } from "../deadlines.ts";
 import { type Expectation, expectationFor, type LimitedFigure } from "../expectations.ts";
-import { shown } from "../names.ts";
+import { displayName } from "../names.ts";
 import type { IncidentResult } from "../result.ts";
-import type { Calm } from "../steady-state.ts";
-import { type Peak, peaksOf } from "../worst.ts";
+import type { SteadyState } from "../steady-state.ts";
+import { type PeakFigures, peaksOf } from "../worst.ts";
 
 /** A figure that is worse than it should be. */
-export interface Need {
+export interface Shortfall {
   /** `shop/web`, or what blocks a drain or a rollout: `PodDisruptionBudget shop/web`. */
   readonly subject: string;
   readonly incident: string;
@@ -19,22 +19,25 @@ export interface Need {
 const PLANNED: readonly string[] = ["node-drained", "nodes-upgraded", "pod-killed", "rollout"];
 
 /** Whether one of the incidents is this one, or a pair with it. */
-export function isPartOf(incidents: readonly string[], incident: string): boolean {
+export function includesIncident(incidents: readonly string[], incident: string): boolean {
   return incident.split("+").some((part) => incidents.includes(part));
 }
 
 const START = "start";
 
 /** What a calm start says of deadlines, as if it were an incident. */
-export function startOf({ findings }: Pick<Calm, "findings">): IncidentResult {
+export function startupAsIncident({ findings }: Pick<SteadyState, "findings">): IncidentResult {
   const short = findings.filter(({ id }) => id === SHORT_DEADLINE);
-  const blocked = short.map((finding) => ({ what: "rollout", by: shown(finding), reason: finding.text }));
+  const blocked = short.map((finding) => ({ what: "rollout", by: displayName(finding), reason: finding.text }));
   return { incident: START, target: "", equalTargets: [], services: [], workloads: [], blocked, timeline: [] };
 }
 
 /** What should be better: what is worse than expected, or, if nothing is expected, whatever silences a service. */
-export function needsIn(incidents: readonly IncidentResult[], expectations: readonly Expectation[]): readonly Need[] {
-  const needs = new Map<string, Need>();
+export function findShortfalls(
+  incidents: readonly IncidentResult[],
+  expectations: readonly Expectation[],
+): readonly Shortfall[] {
+  const needs = new Map<string, Shortfall>();
   // That a broken version never arrives is as it should be.
   for (const { incident, blocked } of incidents)
     for (const { by } of blocked)
@@ -53,7 +56,7 @@ export function needsIn(incidents: readonly IncidentResult[], expectations: read
   ];
 }
 
-function ideal({ incident }: Peak, figure: LimitedFigure): number {
+function ideal({ incident }: PeakFigures, figure: LimitedFigure): number {
   const isLimited =
     figure === "outageSeconds" ||
     (figure === "failedShare" && incident.split("+").every((part) => PLANNED.includes(part)));
@@ -61,14 +64,14 @@ function ideal({ incident }: Peak, figure: LimitedFigure): number {
 }
 
 /** The worst value of a figure; 0 if no incident touches it. */
-export function figureIn({ subject, incident, figure }: Need, results: readonly IncidentResult[]): number {
+export function worstFigure({ subject, incident, figure }: Shortfall, results: readonly IncidentResult[]): number {
   const same = results.filter((result) => result.incident === incident);
   if (figure === "blocked") return same.some(({ blocked }) => blocked.some(({ by }) => by === subject)) ? 1 : 0;
   return peaksOf(same).find(({ service }) => service === subject)?.[figure] ?? 0;
 }
 
 /** What is left of a need, in seconds that nobody is served. */
-export function lossOf({ figure, aim }: Need, value: number): number {
+export function shortfallSeconds({ figure, aim }: Shortfall, value: number): number {
   const excess = Math.min(Math.max(0, value - aim), FOR_EVER);
   return excess * { outageSeconds: 1, recoveredAfterSeconds: 0.1, failedShare: 10, blocked: FOR_EVER }[figure];
 }
@@ -76,6 +79,6 @@ export function lossOf({ figure, aim }: Need, value: number): number {
 const FOR_EVER = 3600;
 
 /** How much a figure may differ between two runs, because something else was changed or a heartbeat came at another moment. */
-export function slackOf({ figure }: Need, value: number): number {
+export function toleranceOf({ figure }: Shortfall, value: number): number {
   return figure === "failedShare" ? 0.05 : figure === "blocked" ? 0 : Math.max(10, value / 5);
 }

@@ -2,8 +2,8 @@ import { stringify } from "yaml";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
-import { nameOf, shown } from "../names.ts";
-import type { Change } from "./changes.ts";
+import { displayName, objectNameOf } from "../names.ts";
+import type { ManifestChange } from "./changes.ts";
 
 /** One strategic merge patch for each object, and the new objects. */
 export interface Patches {
@@ -11,10 +11,10 @@ export interface Patches {
   readonly resources: readonly KubeObject[];
 }
 
-export function patchesOf(changes: readonly Change[]): Patches {
+export function patchesOf(changes: readonly ManifestChange[]): Patches {
   const patches = new Map<string, KubeObject>();
   for (const { patch } of changes.filter(({ isNew }) => !isNew)) {
-    const name = shown(nameOf(patch));
+    const name = displayName(objectNameOf(patch));
     patches.set(name, joined("", patches.get(name) as never, patch as never) as never);
   }
   return { patches: [...patches.values()], resources: changes.filter(({ isNew }) => isNew).map(({ patch }) => patch) };
@@ -41,11 +41,11 @@ function isMapping(value: unknown): value is Readonly<Record<string, Json>> {
 }
 
 /** The manifests as they are with the changes. */
-export function changed(manifests: Manifests, changes: readonly Change[]): Manifests {
+export function applyChanges(manifests: Manifests, changes: readonly ManifestChange[]): Manifests {
   const { patches, resources } = patchesOf(changes);
-  const patchFor = new Map(patches.map((patch) => [shown(nameOf(patch)), patch]));
+  const patchFor = new Map(patches.map((patch) => [displayName(objectNameOf(patch)), patch]));
   const objects = manifests.objects.map(({ object }) => {
-    const patch = patchFor.get(shown(nameOf(object)));
+    const patch = patchFor.get(displayName(objectNameOf(object)));
     const whole = patch === undefined ? object : strategicMergePatch(object as never, patch as never);
     return whole as never as KubeObject;
   });
@@ -60,7 +60,7 @@ export function yamlOf(objects: readonly KubeObject[]): string {
 }
 
 /** A component of kustomize: a folder that others name below `components`. */
-export function componentOf({ patches, resources }: Patches): Readonly<Record<string, string>> {
+export function kustomizeComponent({ patches, resources }: Patches): Readonly<Record<string, string>> {
   const paths = patches.map(({ kind, metadata }) => `${kind.toLowerCase()}-${metadata.name}.yaml`);
   return {
     "kustomization.yaml": stringify({

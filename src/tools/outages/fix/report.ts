@@ -1,26 +1,26 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { listed, printable, printableLines } from "../../../narration/text.ts";
-import { cell } from "../../../reporters/markdown.ts";
-import { type Paint, PLAIN } from "../../../reporters/text.ts";
-import { nameOf, shown } from "../names.ts";
-import { hanging, serviceMatrix } from "../render.ts";
+import { joinNames, printable, printableLines } from "../../../narration/text.ts";
+import { markdownCell } from "../../../reporters/markdown.ts";
+import { type Colors, NO_COLORS } from "../../../reporters/text.ts";
+import { displayName, objectNameOf } from "../names.ts";
+import { hangingIndent, serviceMatrix } from "../render.ts";
 import type { Fix, FixedWorkload, IncidentResult } from "../result.ts";
-import { worstOf } from "../worst.ts";
-import type { Change } from "./changes.ts";
-import type { Need } from "./needs.ts";
+import { worstFiguresOf } from "../worst.ts";
+import type { ManifestChange } from "./changes.ts";
+import type { Shortfall } from "./needs.ts";
 import { patchesOf, yamlOf } from "./patches.ts";
-import type { Search } from "./search.ts";
-import type { Unit } from "./unit.ts";
+import type { FixSearchResult } from "./search.ts";
+import type { FixTarget } from "./unit.ts";
 
 /** The result of a search, as data. */
-export function fixOf({ outcomes, incidents, wasCut }: Search): Fix {
+export function summarizeFix({ outcomes, incidents, wasCut }: FixSearchResult): Fix {
   const { patches, resources } = patchesOf(outcomes.flatMap(({ changes }) => changes));
   return {
     patches: patches.map(withoutDefaultNamespace),
     resources: resources.map(withoutDefaultNamespace),
     workloads: outcomes.map(({ unit, changes, left }) => ({
-      ...nameOf(unit.object),
+      ...objectNameOf(unit.object),
       changes: changes.map(({ text }) => text),
       cautions: cautionsOf(unit, changes),
       unblocked: unit.needs
@@ -40,9 +40,9 @@ function withoutDefaultNamespace(object: KubeObject): KubeObject {
   return namespace === "default" ? { ...object, metadata } : object;
 }
 
-function cautionsOf({ object }: Unit, changes: readonly Change[]): readonly string[] {
+function cautionsOf({ object }: FixTarget, changes: readonly ManifestChange[]): readonly string[] {
   const cautions = changes.map(({ caution }) => caution).filter((text) => text !== "");
-  const has = (kind: Change["kind"]) => changes.some((change) => change.kind === kind);
+  const has = (kind: ManifestChange["kind"]) => changes.some((change) => change.kind === kind);
   const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
   const isApart = has("spread") || topologySpreadConstraints.length > 0 || affinity?.podAntiAffinity !== undefined;
   // Nobody should take the scheduler's preference for a promise.
@@ -51,7 +51,7 @@ function cautionsOf({ object }: Unit, changes: readonly Change[]): readonly stri
   return [...new Set(cautions)];
 }
 
-function inWords({ subject, incident, figure }: Need): string {
+function inWords({ subject, incident, figure }: Shortfall): string {
   const what = {
     outageSeconds: "gives no answer for a while",
     failedShare: "fails some requests",
@@ -70,7 +70,7 @@ export function renderFix(
   fix: Fix,
   before: readonly IncidentResult[],
   folder: string | undefined,
-  paint: Paint = PLAIN,
+  paint: Colors = NO_COLORS,
 ): string {
   const { workloads, incidents, patches, resources, isSmallest } = fix;
   if (workloads.length === 0) return "\nThere is nothing to mend.\n";
@@ -82,21 +82,28 @@ export function renderFix(
       : `${paint.good("What helps")}, as tried in the same incidents:`,
   ];
   for (const [changes, names] of alike(helped))
-    lines.push(hanging(`${printable(listed(names, 8))}: ${printable(changes)}`));
+    lines.push(hangingIndent(`${printable(joinNames(names, 8))}: ${printable(changes)}`));
   const cautions = new Set(helped.flatMap((one) => one.cautions));
-  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hanging(printable(text))));
+  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hangingIndent(printable(text))));
   if (!isSmallest) lines.push("", "The time was up before each change had been left out once; some may not be needed.");
   lines.push(...comparison(before, incidents));
   const unblocked = new Set(helped.flatMap((one) => one.unblocked));
   if (unblocked.size > 0)
-    lines.push("", hanging(`Blocked before, and not with these changes: ${printable(listed([...unblocked], 8))}`));
+    lines.push(
+      "",
+      hangingIndent(`Blocked before, and not with these changes: ${printable(joinNames([...unblocked], 8))}`),
+    );
   const rest = workloads.filter(({ left, changes }) => left.length > 0 || changes.length === 0);
   if (rest.length > 0) lines.push("", "What no change that was tried brings to zero, or to what is expected:");
   for (const one of rest) {
     const { left, leftOut } = one;
     const why = leftOut === "" ? "" : ` Not tried: ${leftOut}.`;
     lines.push(
-      hanging(printable(`${shown(one)}: ${listed([...new Set(left.map((text) => text.split(":")[0]!))], 10)}.${why}`)),
+      hangingIndent(
+        printable(
+          `${displayName(one)}: ${joinNames([...new Set(left.map((text) => text.split(":")[0]!))], 10)}.${why}`,
+        ),
+      ),
     );
   }
   if (helped.length > 0 && folder === undefined)
@@ -121,16 +128,16 @@ function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonl
   const groups = new Map<string, string[]>();
   for (const one of workloads) {
     const key = one.changes.join("; ");
-    groups.set(key, [...(groups.get(key) ?? []), shown(one)]);
+    groups.set(key, [...(groups.get(key) ?? []), displayName(one)]);
   }
   return groups;
 }
 
 /** Two rows for each service: as it is, and with the changes. */
 function comparison(before: readonly IncidentResult[], after: readonly IncidentResult[]): readonly string[] {
-  const known = new Map(worstOf(before, "services").map((row) => [row.name, row]));
+  const known = new Map(worstFiguresOf(before, "services").map((row) => [row.name, row]));
   const struck = new Set(after.flatMap(({ incident }) => incident));
-  const rows = worstOf(after, "services")
+  const rows = worstFiguresOf(after, "services")
     .filter(({ byIncident }) => byIncident.length > 0)
     .flatMap((row) => {
       const old = known.get(row.name);
@@ -154,7 +161,9 @@ export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
   const objects: readonly KubeObject[] = [...patches, ...resources] as readonly KubeObject[];
   if (objects.length === 0) return "";
   const helped = workloads.filter(({ changes }) => changes.length > 0);
-  const lines = [...alike(helped)].map(([changes, names]) => `- ${cell(listed(names, 30))}: ${cell(changes)}`);
+  const lines = [...alike(helped)].map(
+    ([changes, names]) => `- ${markdownCell(joinNames(names, 30))}: ${markdownCell(changes)}`,
+  );
   const cautions = new Set(helped.flatMap((one) => one.cautions));
   return [
     "",

@@ -1,67 +1,78 @@
 import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
 import type { Expectation } from "../expectations.ts";
-import { tryOut, watchedIn } from "../experiment.ts";
+import { runExperiment, subjectsToMeasure } from "../experiment.ts";
 import { type Incident, targetsOf } from "../incidents.ts";
-import { loadCalmly } from "../index.ts";
+import { applyManifests } from "../index.ts";
 import { SERVING_KINDS } from "../loaded.ts";
-import { nameOf, shown } from "../names.ts";
+import { displayName, objectNameOf } from "../names.ts";
 import type { IncidentResult } from "../result.ts";
-import type { Calm } from "../steady-state.ts";
-import { calledIn } from "../worst.ts";
-import { type Change, changesFor, concerns } from "./changes.ts";
-import { figureIn, lossOf, type Need, needsIn, slackOf, startOf } from "./needs.ts";
-import { changed } from "./patches.ts";
-import { type Unit, unitsOf } from "./unit.ts";
+import type { SteadyState } from "../steady-state.ts";
+import { subjectName } from "../worst.ts";
+import { addressesShortfall, candidateChanges, type ManifestChange } from "./changes.ts";
+import {
+  findShortfalls,
+  type Shortfall,
+  shortfallSeconds,
+  startupAsIncident,
+  toleranceOf,
+  worstFigure,
+} from "./needs.ts";
+import { applyChanges } from "./patches.ts";
+import { type FixTarget, fixTargetsOf } from "./unit.ts";
 
 /** What was tried for a workload, and what came of it. */
-export interface Outcome {
-  readonly unit: Unit;
+export interface FixOutcome {
+  readonly unit: FixTarget;
   /** The changes that it takes; none: nothing that was tried helps. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly ManifestChange[];
   /** What the changes do not bring to where it should be. */
-  readonly left: readonly Need[];
+  readonly left: readonly Shortfall[];
 }
 
-export interface Search {
-  readonly outcomes: readonly Outcome[];
+export interface FixSearchResult {
+  readonly outcomes: readonly FixOutcome[];
   /** The same incidents as before, with all changes; only what strikes a workload that was changed. */
   readonly incidents: readonly IncidentResult[];
   /** Whether the time was up before each change had been left out once. */
   readonly wasCut: boolean;
 }
 
-export interface Given {
+export interface FixSearchInput {
   readonly manifests: Manifests;
   /** Those of `--nodes`; none: the nodes of the calm cluster. */
   readonly nodes: readonly Node[];
-  readonly calm: Calm;
+  readonly calm: SteadyState;
   readonly incidents: readonly Incident[];
   readonly results: readonly IncidentResult[];
   readonly expectations: readonly Expectation[];
   /** Lets all incidents strike. */
-  readonly tryAll: (calm: Calm, manifests: Manifests, nodes: readonly Node[]) => Promise<readonly IncidentResult[]>;
+  readonly tryAll: (
+    calm: SteadyState,
+    manifests: Manifests,
+    nodes: readonly Node[],
+  ) => Promise<readonly IncidentResult[]>;
   readonly isTimeUp: () => boolean;
   readonly tell: (what: string, target: string) => void;
 }
 
 /** Changes for each workload, all tried at once: one workload's changes hardly touch another's. */
-type Selection = ReadonlyMap<Unit, readonly Change[]>;
+type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
 
 /**
  * Looks for the smallest change that meets the needs. It begins with all changes that could help, and leaves out one after the
  * other, as long as nothing gets worse.
  */
-export async function search(given: Given): Promise<Search> {
+export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
   const trials = new Trials(given);
   const objects = given.manifests.objects.map(({ object }) => object);
-  const results = [startOf(given.calm), ...given.results];
-  const needs = needsIn(results, given.expectations);
-  const units = unitsOf(
+  const results = [startupAsIncident(given.calm), ...given.results];
+  const needs = findShortfalls(results, given.expectations);
+  const units = fixTargetsOf(
     objects,
     needs.filter((need) => trials.isForSearch(need)),
   );
-  let selection: Selection = new Map(units.map((unit) => [unit, changesFor(unit, objects, false)]));
+  let selection: Selection = new Map(units.map((unit) => [unit, candidateChanges(unit, objects, false)]));
   let levels = trials.levelsWith(selection);
   const others = new Map(
     units
@@ -70,12 +81,12 @@ export async function search(given: Given): Promise<Search> {
   );
   if (others.size > 0 && !given.isTimeUp()) {
     const reached = trials.levelsWith(others);
-    const isBetter = (unit: Unit) => lossAt(unit, reached.get(unit)!) < MUCH * lossAt(unit, levels.get(unit)!);
+    const isBetter = (unit: FixTarget) => lossAt(unit, reached.get(unit)!) < MUCH * lossAt(unit, levels.get(unit)!);
     const better = [...others].filter(([unit]) => isBetter(unit));
     selection = new Map([...selection, ...better]);
     levels = new Map([...levels, ...better.map(([unit]) => [unit, reached.get(unit)!] as const)]);
   }
-  const before = new Map(units.map((unit) => [unit, unit.needs.map((need) => figureIn(need, results))]));
+  const before = new Map(units.map((unit) => [unit, unit.needs.map((need) => worstFigure(need, results))]));
   // What helps little is not worth a change.
   selection = new Map(
     [...selection].filter(([unit]) => lossAt(unit, levels.get(unit)!) < MUCH * lossAt(unit, before.get(unit)!)),
@@ -91,13 +102,17 @@ export async function search(given: Given): Promise<Search> {
 }
 
 /** More of the same; or no more pods, if not all of them have come up. */
-function otherChangesFor(unit: Unit, levels: readonly number[], objects: readonly KubeObject[]): readonly Change[] {
+function otherChangesFor(
+  unit: FixTarget,
+  levels: readonly number[],
+  objects: readonly KubeObject[],
+): readonly ManifestChange[] {
   return levels.includes(NOT_UP)
-    ? changesFor(unit, objects, false).filter(({ kind }) => kind !== "replicas")
-    : changesFor(unit, objects, true);
+    ? candidateChanges(unit, objects, false).filter(({ kind }) => kind !== "replicas")
+    : candidateChanges(unit, objects, true);
 }
 
-function leftOf({ subjects }: Unit, needs: readonly Need[]): readonly Need[] {
+function leftOf({ subjects }: FixTarget, needs: readonly Shortfall[]): readonly Shortfall[] {
   return needs.filter(({ subject }) => subjects.includes(subject));
 }
 
@@ -105,22 +120,22 @@ const MUCH = 0.8;
 /** Stands for all figures of a workload that does not come up with the changes. */
 const NOT_UP = Number.MAX_VALUE;
 
-function lossAt({ needs }: Unit, levels: readonly number[]): number {
-  return needs.reduce((sum, need, i) => sum + lossOf(need, levels[i]!), 0);
+function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
+  return needs.reduce((sum, need, i) => sum + shortfallSeconds(need, levels[i]!), 0);
 }
 
 /** Short ones first: most changes that are needed show it there. */
 const BY_LENGTH = ["pod-killed", "node-drained", "rollout", "rollout-broken", "node-restarted", "nodes-upgraded"];
 
 class Trials {
-  readonly #given: Given;
+  readonly #given: FixSearchInput;
   /** Those of the search, the short ones first. */
   readonly #incidents: readonly Incident[];
   /** The incident that comes only with the proof; empty: none. */
   readonly #later: string;
   readonly #nodes: readonly Node[];
 
-  constructor(given: Given) {
+  constructor(given: FixSearchInput) {
     this.#given = given;
     // A node that is cut off is lost at first, so the proof is soon enough for it.
     this.#later = given.incidents.some(({ name }) => name === "node-lost") ? "node-cut-off" : "";
@@ -132,12 +147,12 @@ class Trials {
     this.#nodes = given.nodes.length > 0 ? given.nodes : given.calm.trial.nodes;
   }
 
-  isForSearch({ incident }: Need): boolean {
+  isForSearch({ incident }: Shortfall): boolean {
     return incident !== this.#later;
   }
 
   /** The value of each need with the selected changes, or {@link NOT_UP}. */
-  levelsWith(selection: Selection): ReadonlyMap<Unit, readonly number[]> {
+  levelsWith(selection: Selection): ReadonlyMap<FixTarget, readonly number[]> {
     const { calm, manifests } = this.#start(selection);
     const struck = this.#incidents.flatMap((incident) => {
       const touched = [...selection.keys()].filter(({ needs }) =>
@@ -145,21 +160,21 @@ class Trials {
       );
       return touched.length === 0 ? [] : [...this.#strikes(calm, manifests, touched, incident)];
     });
-    const results = [startOf(calm), ...struck];
+    const results = [startupAsIncident(calm), ...struck];
     return new Map(
       [...selection.keys()].map((unit) => [
         unit,
-        unit.needs.map((need) => (isRunning(calm, unit) ? figureIn(need, results) : NOT_UP)),
+        unit.needs.map((need) => (isRunning(calm, unit) ? worstFigure(need, results) : NOT_UP)),
       ]),
     );
   }
 
   /** Leaves out one change after the other. */
-  smallest(selection: Selection, levels: ReadonlyMap<Unit, readonly number[]>): Selection {
+  smallest(selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>): Selection {
     let kept = selection;
     const rounds = Math.max(0, ...[...selection.values()].map((changes) => changes.length));
     for (let round = 0; round < rounds && !this.#given.isTimeUp(); round++) {
-      const tried = new Map<Unit, Change>();
+      const tried = new Map<FixTarget, ManifestChange>();
       for (const [unit, changes] of selection)
         if (changes[round] !== undefined && !isSurelyNeeded(unit, changes[round]!)) tried.set(unit, changes[round]!);
       if (tried.size === 0) continue;
@@ -175,22 +190,22 @@ class Trials {
   /** The workloads that miss the change that they were tried without. */
   #worseWithout(
     selection: Selection,
-    tried: ReadonlyMap<Unit, Change>,
-    levels: ReadonlyMap<Unit, readonly number[]>,
-  ): ReadonlySet<Unit> {
+    tried: ReadonlyMap<FixTarget, ManifestChange>,
+    levels: ReadonlyMap<FixTarget, readonly number[]>,
+  ): ReadonlySet<FixTarget> {
     const { calm, manifests } = this.#start(selection);
-    const start = startOf(calm);
-    const startsWorse = (unit: Unit) =>
-      unit.needs.some((need) => need.incident === start.incident && figureIn(need, [start]) > need.aim);
+    const start = startupAsIncident(calm);
+    const startsWorse = (unit: FixTarget) =>
+      unit.needs.some((need) => need.incident === start.incident && worstFigure(need, [start]) > need.aim);
     const missed = new Set([...tried.keys()].filter((unit) => !isRunning(calm, unit) || startsWorse(unit)));
     for (const incident of this.#incidents) {
-      const needs = (unit: Unit) =>
-        unit.needs.filter((need) => need.incident === incident.name && concerns(tried.get(unit)!, need));
+      const needs = (unit: FixTarget) =>
+        unit.needs.filter((need) => need.incident === incident.name && addressesShortfall(tried.get(unit)!, need));
       const open = () => [...tried.keys()].filter((unit) => !missed.has(unit) && needs(unit).length > 0);
       if (open().length === 0) continue;
       for (const result of this.#strikes(calm, manifests, open(), incident)) {
         for (const unit of open())
-          if (needs(unit).some((need) => isWorse(need, figureIn(need, [result]), levels.get(unit)!, unit)))
+          if (needs(unit).some((need) => isWorse(need, worstFigure(need, [result]), levels.get(unit)!, unit)))
             missed.add(unit);
         if (open().length === 0) break;
         // What is not known to be possible stays as it is.
@@ -201,21 +216,21 @@ class Trials {
   }
 
   /** Runs all incidents with the smallest changes. A workload for which they are not enough after all gets the others back. */
-  async proven(smallest: Selection, selection: Selection, levels: ReadonlyMap<Unit, readonly number[]>) {
+  async proven(smallest: Selection, selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>) {
     const units = [...smallest.keys()].filter((unit) => smallest.get(unit)!.length > 0);
     const run = async (changes: Selection) => {
       const { calm, manifests } = this.#start(changes);
       const touched = { ...manifests, objects: objectsOf(manifests, units) };
-      return [startOf(calm), ...(await this.#given.tryAll(calm, touched, this.#nodes))];
+      return [startupAsIncident(calm), ...(await this.#given.tryAll(calm, touched, this.#nodes))];
     };
     let incidents = units.length === 0 ? [] : await run(smallest);
-    const isMissing = (unit: Unit) =>
-      unit.needs.some((need) => isWorse(need, figureIn(need, incidents), levels.get(unit)!, unit));
+    const isMissing = (unit: FixTarget) =>
+      unit.needs.some((need) => isWorse(need, worstFigure(need, incidents), levels.get(unit)!, unit));
     const short = units.filter((unit) => smallest.get(unit) !== selection.get(unit) && isMissing(unit));
     const last = new Map([...smallest].map(([unit, few]) => [unit, short.includes(unit) ? selection.get(unit)! : few]));
     if (short.length > 0) incidents = await run(last);
-    const needs = needsIn(incidents, this.#given.expectations);
-    const outcomes = units.map((unit): [Unit, Outcome] => {
+    const needs = findShortfalls(incidents, this.#given.expectations);
+    const outcomes = units.map((unit): [FixTarget, FixOutcome] => {
       return [unit, { unit, changes: last.get(unit)!, left: leftOf(unit, needs) }];
     });
     const subjects = new Set(units.flatMap((unit) => unit.subjects));
@@ -224,51 +239,58 @@ class Trials {
 
   #start(selection: Selection) {
     this.#given.tell("--fix", "a calm start with other manifests");
-    const manifests = changed(this.#given.manifests, [...selection.values()].flat());
-    return { manifests, calm: loadCalmly(manifests, this.#nodes) };
+    const manifests = applyChanges(this.#given.manifests, [...selection.values()].flat());
+    return { manifests, calm: applyManifests(manifests, this.#nodes) };
   }
 
   readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);
 
   /** One incident, wherever it strikes these workloads. The moment of a heartbeat counts only for the proof. */
-  *#strikes(calm: Calm, manifests: Manifests, units: readonly Unit[], incident: Incident): Generator<IncidentResult> {
-    const watched = watchedIn(
+  *#strikes(
+    calm: SteadyState,
+    manifests: Manifests,
+    units: readonly FixTarget[],
+    incident: Incident,
+  ): Generator<IncidentResult> {
+    const watched = subjectsToMeasure(
       calm,
       objectsOf(manifests, units).map(({ object }) => object),
     );
     const names = watched.workloads.map(({ name }) => name);
     for (const target of targetsOf(incident, calm.trial, names)) {
       this.#tell(incident.name, target.name);
-      yield tryOut(calm.trial, incident, target, watched, { phaseMs: 0, isFilmed: false });
+      yield runExperiment(calm.trial, incident, target, watched, { phaseMs: 0, isFilmed: false });
     }
   }
 }
 
 /** Without the other workloads. Services and the like stay, because they are measured. */
-function objectsOf({ objects }: Manifests, units: readonly Unit[]): Manifests["objects"] {
-  const names = new Set(units.map(({ object }) => shown(nameOf(object))));
-  return objects.filter(({ object }) => !SERVING_KINDS.includes(object.kind) || names.has(shown(nameOf(object))));
+function objectsOf({ objects }: Manifests, units: readonly FixTarget[]): Manifests["objects"] {
+  const names = new Set(units.map(({ object }) => displayName(objectNameOf(object))));
+  return objects.filter(
+    ({ object }) => !SERVING_KINDS.includes(object.kind) || names.has(displayName(objectNameOf(object))),
+  );
 }
 
 const POWER_FAILURES: readonly string[] = ["node-lost", "node-restarted", "zone-lost"];
 
 /** The first run has shown it: a single pod answers nothing while its node has no power. */
-function isSurelyNeeded({ wanted, needs }: Unit, { kind }: Change): boolean {
-  const isFatal = ({ figure, incident, aim }: Need) =>
+function isSurelyNeeded({ wanted, needs }: FixTarget, { kind }: ManifestChange): boolean {
+  const isFatal = ({ figure, incident, aim }: Shortfall) =>
     figure === "outageSeconds" && aim === 0 && POWER_FAILURES.includes(incident);
   return kind === "replicas" && wanted === 1 && needs.some(isFatal);
 }
 
 /** Other services were not struck everywhere, so their figures would be too good. */
 function onlyAbout(subjects: ReadonlySet<string>, result: IncidentResult): IncidentResult {
-  return { ...result, services: result.services.filter((service) => subjects.has(calledIn(service))) };
+  return { ...result, services: result.services.filter((service) => subjects.has(subjectName(service))) };
 }
 
-function isWorse(need: Need, value: number, levels: readonly number[], { needs }: Unit): boolean {
+function isWorse(need: Shortfall, value: number, levels: readonly number[], { needs }: FixTarget): boolean {
   const level = levels[needs.indexOf(need)]!;
-  return value > (level <= need.aim ? need.aim : level + slackOf(need, level));
+  return value > (level <= need.aim ? need.aim : level + toleranceOf(need, level));
 }
 
-function isRunning({ loaded }: Calm, { object }: Unit): boolean {
-  return loaded.some((one) => one.state === "running" && shown(one) === shown(nameOf(object)));
+function isRunning({ loaded }: SteadyState, { object }: FixTarget): boolean {
+  return loaded.some((one) => one.state === "running" && displayName(one) === displayName(objectNameOf(object)));
 }

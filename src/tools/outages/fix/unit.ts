@@ -10,14 +10,14 @@ import type {
   StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOf, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
-import { podSpecOf, podsWanted } from "../../../cluster/manifests/index.ts";
+import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
 import { backendsOf, isIngress } from "../ingress.ts";
 import { SERVING_KINDS } from "../loaded.ts";
-import { nameOf, shown } from "../names.ts";
-import type { Need } from "./needs.ts";
+import { displayName, objectNameOf } from "../names.ts";
+import type { Shortfall } from "./needs.ts";
 
 /** A workload with everything that has a part in how long its services are down. */
-export interface Unit {
+export interface FixTarget {
   readonly object: KubeObject;
   readonly wanted: number;
   readonly services: readonly Service[];
@@ -25,13 +25,13 @@ export interface Unit {
   readonly autoscaler: HorizontalPodAutoscaler | null;
   /** What needs and problems call all of them: `shop/web`, `PodDisruptionBudget shop/web`, `Ingress shop/web`. */
   readonly subjects: readonly string[];
-  readonly needs: readonly Need[];
+  readonly needs: readonly Shortfall[];
   /** Why it should not have more pods; empty if nothing speaks against it. */
   readonly single: string;
 }
 
 /** The workloads behind the needs. */
-export function unitsOf(objects: readonly KubeObject[], needs: readonly Need[]): readonly Unit[] {
+export function fixTargetsOf(objects: readonly KubeObject[], needs: readonly Shortfall[]): readonly FixTarget[] {
   return objects
     .filter(({ kind }) => SERVING_KINDS.includes(kind))
     .map((object) => {
@@ -56,11 +56,11 @@ export function unitsOf(objects: readonly KubeObject[], needs: readonly Need[]):
       );
       const subjects = [
         ...services.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
-        ...[object, budget ?? [], ingresses].flat().map((one) => shown(nameOf(one))),
+        ...[object, budget ?? [], ingresses].flat().map((one) => displayName(objectNameOf(one))),
       ];
       return {
         object,
-        wanted: Math.max(podsWanted(object), autoscaler?.spec.minReplicas ?? 0),
+        wanted: Math.max(desiredPodCount(object), autoscaler?.spec.minReplicas ?? 0),
         services,
         budget: budget ?? null,
         autoscaler: autoscaler ?? null,
@@ -93,7 +93,7 @@ function whyNotMore(object: KubeObject, objects: readonly KubeObject[]): string 
     return isStateful(object as StatefulSet)
       ? "each pod of it has a volume of its own, so its program would have to copy the data"
       : "the pods of a StatefulSet know one another, so its program would have to know of more";
-  const claim = loneClaimOf(object, objects);
+  const claim = singleNodeClaimOf(object, objects);
   if (claim !== null) return `pods on two nodes cannot share its volume ${claim} (ReadWriteOnce)`;
   if ((object as Deployment).spec.strategy?.type === "Recreate")
     return "spec.strategy.type: Recreate says that two pods of it must not run at a time";
@@ -109,7 +109,7 @@ function isStateful({ spec }: StatefulSet): boolean {
 }
 
 /** A claim of the pods that only one node can use at a time. */
-export function loneClaimOf(object: KubeObject, objects: readonly KubeObject[]): string | null {
+export function singleNodeClaimOf(object: KubeObject, objects: readonly KubeObject[]): string | null {
   const names = (podSpecOf(object)?.volumes ?? []).map(
     (volume) => (volume as { persistentVolumeClaim?: { claimName?: string } }).persistentVolumeClaim?.claimName,
   );
@@ -124,7 +124,7 @@ export function loneClaimOf(object: KubeObject, objects: readonly KubeObject[]):
 }
 
 /** The containers to which the services send requests, and the port of each. */
-export function servingContainers({ object, services }: Unit): readonly (readonly [Container, number])[] {
+export function servingContainers({ object, services }: FixTarget): readonly (readonly [Container, number])[] {
   const containers = podSpecOf(object)?.containers ?? [];
   const found = new Map<Container, number>();
   for (const { spec } of services)

@@ -5,7 +5,7 @@
 import { expect } from "vitest";
 import { readConfiguration } from "../../../../models/scheduler/plugins/config.ts";
 import { defaultProfile } from "../../../../models/scheduler/plugins/index.ts";
-import { describeFlaws, readStoredObjects } from "../../../cluster/manifests/index.ts";
+import { formatDiagnostics, readStoredObjects } from "../../../cluster/manifests/index.ts";
 import { placePods } from "../place.ts";
 import { type PodResult, podResult } from "../result.ts";
 
@@ -163,7 +163,7 @@ export function scheduled(plugin: string, row: Row): readonly PodResult[] {
   const items = [...given, ...existing, waiting, ...objects];
   const text = JSON.stringify({ apiVersion: "v1", kind: "List", items });
   const read = readStoredObjects([{ path: "row.json", text }]);
-  expect(describeFlaws(read.flaws)).toEqual([]);
+  expect(formatDiagnostics(read.flaws)).toEqual([]);
   const others = ["filter", "preFilter", "preScore", "score"];
   const off = Object.fromEntries(others.map((point) => [point, { disabled: [{ name: "*" }] }]));
   const only = { enabled: [{ name: plugin }], disabled: [{ name: "*" }] };

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { GROUP } from "./group.ts";
+import { CONTROL_API_GROUP } from "./group.ts";
 
 const MISSING = { "no-controllers": "controller-manager-1", "no-scheduler": "scheduler-1" };
 
@@ -7,6 +7,6 @@ const MISSING = { "no-controllers": "controller-manager-1", "no-scheduler": "sch
 export function bareFaults(): readonly KubeObject[] {
   return Object.entries(MISSING).map(([name, target]) => {
     const spec = { simulated: { kind: "kill", target, downMs: 0 } };
-    return { apiVersion: `${GROUP}/v1`, kind: "Fault", metadata: { name }, spec };
+    return { apiVersion: `${CONTROL_API_GROUP}/v1`, kind: "Fault", metadata: { name }, spec };
   });
 }

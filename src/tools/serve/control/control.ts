@@ -1,13 +1,13 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { type Checked, check, renderPath } from "../../../harness/schema.ts";
+import { renderPath, type Validated, validate } from "../../../harness/schema.ts";
 import type { ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
-import { simulatedBy, Unknown } from "./faults.ts";
-import { GROUP } from "./group.ts";
-import { troubleOf } from "./injection.ts";
-import { Meddling } from "./interceptor.ts";
+import { toSimulatorFaults, UnknownTargetError } from "./faults.ts";
+import { CONTROL_API_GROUP } from "./group.ts";
+import { namedFaultsOf } from "./injection.ts";
+import { RequestInterceptor } from "./interceptor.ts";
 import { ClockSpec, FaultSpec } from "./schemas.ts";
 
 const SECOND_US = 1_000_000;
@@ -26,21 +26,21 @@ interface Trouble {
   readonly spec: string;
   /** The names of its strikes. */
   readonly strikes: readonly string[];
-  readonly meddling: Meddling | null;
+  readonly meddling: RequestInterceptor | null;
   readonly endsAtUs: Micros;
   told: Told;
 }
 
 /** How time passes at the request of a client. */
-export type Passing =
+export type ClockRequest =
   | { readonly kind: "paused" }
   | { readonly kind: "speed"; readonly speed: number }
   | { readonly kind: "pass"; readonly untilUs: Micros };
 
 /** Does what clients ask for by Faults and Clocks. */
-export class Control {
+export class FaultController {
   /** Null: as the command line says. */
-  passing: Passing | null = null;
+  passing: ClockRequest | null = null;
   readonly #cluster: ServedCluster;
   readonly #troubles = new Map<string, Trouble>();
   /** API servers that start again. */
@@ -90,11 +90,11 @@ export class Control {
       if (trouble.endsAtUs <= now) this.#end(trouble, "it has lasted as long as it should");
     // Nobody can have deleted anything while there is no API server.
     if (!cluster.isReachable) return;
-    this.#lookAtFaults(cluster.objects(`faults.${GROUP}`));
-    this.#lookAtClocks(cluster.objects(`clocks.${GROUP}`));
+    this.#lookAtFaults(cluster.objects(`faults.${CONTROL_API_GROUP}`));
+    this.#lookAtClocks(cluster.objects(`clocks.${CONTROL_API_GROUP}`));
   }
 
-  #meddlings(): readonly Meddling[] {
+  #meddlings(): readonly RequestInterceptor[] {
     return [...this.#troubles.values()].flatMap(({ meddling, told }) =>
       meddling === null || told.phase === "Over" ? [] : [meddling],
     );
@@ -138,13 +138,13 @@ export class Control {
     const read = specOf(FaultSpec, fault);
     if (typeof read === "string") return refused(read);
     try {
-      const faults = simulatedBy(cluster, read);
+      const faults = toSimulatorFaults(cluster, read);
       const strikes = faults.map((one) => {
         const name = `fault/${++this.#strikes}`;
         cluster.happen({ kind: "fault", name, fault: one });
         return name;
       });
-      const struck = [...new Set(strikes.flatMap((name) => troubleOf(cluster.world).struck(name)?.targets ?? []))];
+      const struck = [...new Set(strikes.flatMap((name) => namedFaultsOf(cluster.world).struck(name)?.targets ?? []))];
       const seconds = read.seconds ?? secondsOf(read.simulated);
       const endsAtUs = seconds === undefined ? Number.POSITIVE_INFINITY : now + seconds * SECOND_US;
       if (faults.length > 0) {
@@ -152,10 +152,10 @@ export class Control {
         const message = struck.length > 0 ? "" : "it has found nothing to strike yet";
         return { ...trouble, strikes, endsAtUs, told: { phase, message, struck } };
       }
-      const meddling = new Meddling(cluster, read, (server, after) => this.#crash(server, after));
+      const meddling = new RequestInterceptor(cluster, read, (server, after) => this.#crash(server, after));
       return { ...trouble, meddling, endsAtUs, told: { phase: "Active", message: "" } };
     } catch (error) {
-      if (error instanceof Unknown) return refused(error.message);
+      if (error instanceof UnknownTargetError) return refused(error.message);
       throw error;
     }
   }
@@ -175,7 +175,7 @@ export class Control {
     this.#restarts.set(name, world.now + seconds * SECOND_US);
   }
 
-  #tellOfMeddling(trouble: Trouble, meddling: Meddling): void {
+  #tellOfMeddling(trouble: Trouble, meddling: RequestInterceptor): void {
     if (trouble.told.phase === "Over" || meddling.times === 0) return;
     const message = `it has struck ${meddling.times} ${meddling.times === 1 ? "request" : "requests"}`;
     trouble.told = { phase: meddling.isOver ? "Over" : "Active", message };
@@ -257,7 +257,7 @@ export class Control {
     // Not again before there is an answer, or a while after a failure.
     this.#retriesAt.set(uid, Number.POSITIVE_INFINITY);
     const patch = { status: { phase, message, struck } };
-    const at = { resource: `${plural}.${GROUP}`, namespace: "", name, subresource: "status" } as const;
+    const at = { resource: `${plural}.${CONTROL_API_GROUP}`, namespace: "", name, subresource: "status" } as const;
     this.#cluster.note({ verb: "patch", ...at, type: "merge", patch, dryRun: false }, (answer) => {
       this.#retriesAt.set(uid, answer?.kind === "object" ? 0 : this.#cluster.clockUs() + SECOND_US);
     });
@@ -271,7 +271,7 @@ function specText(object: KubeObject): string {
 /** The spec of an object, or what is wrong with it. It has to have one field beside `seconds`. */
 function specOf<S extends typeof FaultSpec | typeof ClockSpec>(schema: S, object: KubeObject): S["Type"] | string {
   const given = (object as { readonly spec?: object }).spec ?? {};
-  const checked = check(schema, given) as Checked<S["Type"]>;
+  const checked = validate(schema, given) as Validated<S["Type"]>;
   if (checked.kind === "flawed") {
     const { path, message } = checked.flaws[0]!;
     return `spec.${renderPath(path)}: ${message}`;

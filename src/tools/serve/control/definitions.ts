@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { GROUP } from "./group.ts";
+import { CONTROL_API_GROUP } from "./group.ts";
 import { ClockSpec, FaultSpec } from "./schemas.ts";
 
 const FREE = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
@@ -68,9 +68,9 @@ function definition(
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.${GROUP}` },
+    metadata: { name: `${plural}.${CONTROL_API_GROUP}` },
     spec: {
-      group: GROUP,
+      group: CONTROL_API_GROUP,
       scope: "Cluster",
       names: { kind, plural, singular: kind.toLowerCase(), listKind: `${kind}List` },
       versions: [version],
@@ -79,7 +79,7 @@ function definition(
 }
 
 /** With these, clients cause trouble and control time. */
-export function definitions(): readonly KubeObject[] {
+export function controlCrds(): readonly KubeObject[] {
   return [
     definition("Fault", "faults", FaultSpec, "Trouble that lasts as long as this object is there.", [
       ["Phase", ".status.phase"],

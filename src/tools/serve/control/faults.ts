@@ -6,14 +6,14 @@ import type { FaultSpec } from "./schemas.ts";
 const ZONE = "topology.kubernetes.io/zone";
 
 /** A Fault that asks for something that the cluster does not have. */
-export class Unknown extends Error {}
+export class UnknownTargetError extends Error {}
 
 /**
  * The faults of the simulator that a Fault stands for.
  *
  * @throws Unknown
  */
-export function simulatedBy(cluster: ServedCluster, spec: FaultSpec): readonly Fault[] {
+export function toSimulatorFaults(cluster: ServedCluster, spec: FaultSpec): readonly Fault[] {
   const { nodeLost, zoneLost, cut, slowDisk, simulated } = spec;
   if (nodeLost !== undefined) return [powerFailure(nodeNamed(cluster, nodeLost.node))];
   if (zoneLost !== undefined) return nodesOf(cluster, zoneLost.zone).map(powerFailure);
@@ -39,7 +39,7 @@ function powerFailure(target: string): Fault {
 function nodeNamed(cluster: ServedCluster, name: string): string {
   const names = hostsOf(cluster);
   if (names.includes(name)) return name;
-  throw new Unknown(`there is no node ${JSON.stringify(name)}: expected one of ${names.join(", ")}`);
+  throw new UnknownTargetError(`there is no node ${JSON.stringify(name)}: expected one of ${names.join(", ")}`);
 }
 
 function hostsOf({ processes }: ServedCluster): readonly string[] {
@@ -52,7 +52,7 @@ function nodesOf(cluster: ServedCluster, zone: string): readonly string[] {
   const found = nodes.filter((node) => zoneOf(node) === zone).map(({ metadata }) => metadata.name);
   if (found.length > 0) return found;
   const zones = [...new Set(nodes.map(zoneOf))].sort();
-  throw new Unknown(`no node is in the zone ${JSON.stringify(zone)}: expected one of ${zones.join(", ")}`);
+  throw new UnknownTargetError(`no node is in the zone ${JSON.stringify(zone)}: expected one of ${zones.join(", ")}`);
 }
 
 function membersOf({ processes }: ServedCluster): readonly string[] {
@@ -67,5 +67,7 @@ function processesOf({ processes, world }: ServedCluster, name: string): readonl
   const found = world.resolveAll(name).map(({ id }) => id);
   if (found.length > 0) return found;
   const names = [...new Set(world.processes.flatMap(({ id, host }) => [host, id]))];
-  throw new Unknown(`nothing is called ${JSON.stringify(name)}: expected control-plane, ${names.join(", ")}`);
+  throw new UnknownTargetError(
+    `nothing is called ${JSON.stringify(name)}: expected control-plane, ${names.join(", ")}`,
+  );
 }

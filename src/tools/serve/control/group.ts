@@ -1,2 +1,2 @@
 /** The API group of the objects with which clients cause trouble and control time. */
-export const GROUP = "seatrial.io";
+export const CONTROL_API_GROUP = "seatrial.io";

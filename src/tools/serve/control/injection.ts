@@ -1,14 +1,14 @@
 import type { ProcessId } from "../../../../models/kernel/index.ts";
-import { armPoint, type Fault, FaultInjector, type Strike } from "../../../simulator/faults.ts";
+import { type ActiveFault, armFaultPoint, type Fault, FaultInjector } from "../../../simulator/faults.ts";
 import type { World } from "../../../simulator/world.ts";
 import type { ServedTypes } from "../system.ts";
 
 /** A fault that has a name: it strikes at once or waits for its point, and lasts until somebody ends it. */
-export class Trouble {
+export class NamedFault {
   readonly #world: World<ServedTypes>;
   readonly #injector: FaultInjector<ServedTypes>;
   /** Null: it waits for its point, or has found nothing to strike. */
-  readonly #faults = new Map<string, Strike | null>();
+  readonly #faults = new Map<string, ActiveFault | null>();
 
   constructor(world: World<ServedTypes>) {
     this.#world = world;
@@ -23,7 +23,7 @@ export class Trouble {
       if (this.#faults.get(name) === null) this.#faults.set(name, this.#injector.strike(fault, self));
     };
     if (fault.on === undefined) strike(null);
-    else armPoint(this.#world, fault.on, strike);
+    else armFaultPoint(this.#world, fault.on, strike);
   }
 
   end(name: string): void {
@@ -32,18 +32,18 @@ export class Trouble {
   }
 
   /** What a fault has struck. Null: nothing so far. */
-  struck(name: string): Strike | null {
+  struck(name: string): ActiveFault | null {
     return this.#faults.get(name) ?? null;
   }
 }
 
-const troubles = new WeakMap<World<ServedTypes>, Trouble>();
+const troubles = new WeakMap<World<ServedTypes>, NamedFault>();
 
 /** The faults of a world that have names. */
-export function troubleOf(world: World<ServedTypes>): Trouble {
+export function namedFaultsOf(world: World<ServedTypes>): NamedFault {
   const known = troubles.get(world);
   if (known !== undefined) return known;
-  const made = new Trouble(world);
+  const made = new NamedFault(world);
   troubles.set(world, made);
   return made;
 }

@@ -1,10 +1,10 @@
 import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../../models/machinery/api.ts";
-import { isWriting } from "../changes.ts";
+import { isWriteRequest } from "../changes.ts";
 import type { ClientsState } from "../clients.ts";
 import type { ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
-import { GROUP } from "./group.ts";
+import { CONTROL_API_GROUP } from "./group.ts";
 import type { FaultSpec } from "./schemas.ts";
 
 /** How far a request has got when its write is on the way to the store. */
@@ -13,7 +13,7 @@ const STEP_US = 20;
 const WRITE_US = 20_000;
 
 /** Trouble with the requests of clients. */
-export class Meddling {
+export class RequestInterceptor {
   /** How often it has struck. */
   times = 0;
   readonly #spec: FaultSpec;
@@ -39,7 +39,7 @@ export class Meddling {
     const { resource, namespace, name } = request;
     if (!concerns(conflicts.resource, resource) || request.object.metadata.resourceVersion === undefined) return;
     this.times++;
-    const patch = { metadata: { annotations: { [`${GROUP}/conflict`]: String(this.times) } } };
+    const patch = { metadata: { annotations: { [`${CONTROL_API_GROUP}/conflict`]: String(this.times) } } };
     this.#cluster.note({
       verb: "patch",
       resource,
@@ -55,7 +55,7 @@ export class Meddling {
   /** The request of a client is on its way. */
   during(id: RequestId, request: ApiRequest): void {
     const { apiServerCrash: crash } = this.#spec;
-    if (crash === undefined || this.isOver || !isWriting(request)) return;
+    if (crash === undefined || this.isOver || !isWriteRequest(request)) return;
     if (!concerns(crash.resource, request.resource) || (crash.during !== "any" && crash.during !== request.verb))
       return;
     const { world } = this.#cluster;

@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
-import { defaulting, described, whole, within } from "../../../harness/schema.ts";
+import { described, integer, numberIn, withDefault } from "../../../harness/schema.ts";
 import { FaultSchema } from "../../../simulator/fault-kinds.ts";
 
-const Seconds = within(0, 1e9);
+const Seconds = numberIn(0, 1e9);
 const Names = Schema.Array(Schema.String).check(Schema.isMinLength(1));
 const ANY = "Left out: any.";
 const optional = Schema.optionalKey;
@@ -23,19 +23,19 @@ export const FaultSpec = Schema.Struct({
   apiServerCrash: optional(
     described(
       Schema.Struct({
-        during: defaulting(
+        during: withDefault(
           Schema.Literals(["create", "update", "patch", "delete", "any"]),
           "any",
           "The kind of write that it happens during. Only writes of clients count.",
         ),
         resource: optional(described(Schema.String, `The resource that is written, such as pods. ${ANY}`)),
-        written: defaulting(
+        written: withDefault(
           Schema.Boolean,
           true,
           "Whether the write still reaches the store. In both cases, the client gets no answer.",
         ),
-        times: defaulting(whole(1, 1e6), 1, "How many such writes it happens during."),
-        restartSeconds: defaulting(Seconds, 2, "After how long the API server starts again."),
+        times: withDefault(integer(1, 1e6), 1, "How many such writes it happens during."),
+        restartSeconds: withDefault(Seconds, 2, "After how long the API server starts again."),
       }),
       "The API server ends in the middle of a request.",
     ),
@@ -53,14 +53,14 @@ export const FaultSpec = Schema.Struct({
     described(
       Schema.Struct({
         resource: optional(described(Schema.String, `The resource that clients update. ${ANY}`)),
-        times: defaulting(whole(1, 1e6), 1, "How many updates get a conflict."),
+        times: withDefault(integer(1, 1e6), 1, "How many updates get a conflict."),
       }),
       "Somebody else changes an object just before a client updates it.",
     ),
   ),
   slowDisk: optional(
     described(
-      Schema.Struct({ milliseconds: described(within(0, 3_600_000), "How much longer each fsync takes.") }),
+      Schema.Struct({ milliseconds: described(numberIn(0, 3_600_000), "How much longer each fsync takes.") }),
       "The disks of etcd are slow.",
     ),
   ),
@@ -73,7 +73,7 @@ export const FaultSpec = Schema.Struct({
 /** What a Clock asks for: one change of how time passes. */
 export const ClockSpec = Schema.Struct({
   paused: optional(described(Schema.Literal(true), "Time stands still, except for requests.")),
-  speed: optional(described(within(0.001, 1000), "How many times as fast as real time passes.")),
+  speed: optional(described(numberIn(0.001, 1000), "How many times as fast as real time passes.")),
   pass: optional(
     described(
       Schema.Struct({
@@ -82,7 +82,7 @@ export const ClockSpec = Schema.Struct({
           described(
             Schema.Struct({
               resource: described(Schema.String, "Such as deployments, or widgets.example.com."),
-              namespace: defaulting(Schema.String, "default"),
+              namespace: withDefault(Schema.String, "default"),
               name: Schema.String,
               condition: described(Schema.String, "A condition in the status of the object, such as Available."),
             }),

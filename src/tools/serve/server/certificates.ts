@@ -12,7 +12,7 @@ import {
 } from "pkijs";
 
 /** What a server needs for TLS, in PEM. */
-export interface Identity {
+export interface TlsIdentity {
   readonly key: string;
   readonly cert: string;
   /** The authority that clients have to trust. */
@@ -35,7 +35,7 @@ const KEY_CERT_SIGN = new BitString({ valueHex: new Uint8Array([0b0000_0100]), u
 const DAY_MS = 86_400_000;
 
 /** Makes an authority, and the certificate of a server on this machine. The authority's key is forgotten. */
-export async function newIdentity(): Promise<Identity> {
+export async function createTlsIdentity(): Promise<TlsIdentity> {
   const authority = await newKeys();
   const server = await newKeys();
   const ca = await named("seatrial", authority);

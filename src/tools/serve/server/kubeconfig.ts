@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
 import { UsageError } from "../../../loader/usage-error.ts";
-import { writeWhole } from "../../../loader/writing.ts";
+import { writeAtomically } from "../../../loader/writing.ts";
 
 const NAME = "seatrial";
 
@@ -10,7 +10,7 @@ const NAME = "seatrial";
  *
  * @throws UsageError if it has other clusters, which would be lost
  */
-export function mustBeOurs(file: string): void {
+export function assertOwnKubeconfig(file: string): void {
   if (!existsSync(file)) return;
   let clusters: unknown;
   try {
@@ -36,6 +36,6 @@ export function writeKubeconfig(file: string, port: number, ca: string, token: s
     contexts: [{ name: NAME, context: { cluster: NAME, user: NAME, namespace: "default" } }],
     "current-context": NAME,
   };
-  writeWhole(file, stringify(config));
+  writeAtomically(file, stringify(config));
   chmodSync(file, 0o600);
 }

@@ -6,7 +6,9 @@ import { makeDirectory } from "../../../loader/writing.ts";
 import type { ServedEvent, ServedScenario } from "../index.ts";
 
 /** The module whose suite runs recordings. */
-export const SERVED = fileURLToPath(moduleOf(`${pathToFileURL(PROJECT_ROOT).href}/src/tools/serve/suite.ts`));
+export const SERVED_SUITE_MODULE = fileURLToPath(
+  moduleOf(`${pathToFileURL(PROJECT_ROOT).href}/src/tools/serve/suite.ts`),
+);
 
 /** Whether a file is a recording, to judge by its beginning. */
 export function isRecording(file: string): boolean {
@@ -29,7 +31,7 @@ const TEXT_MAX = 65_536;
 const OWNER_ONLY = 0o600;
 
 /** Writes what happens to a served cluster as a scenario, event by event. */
-export class Recording {
+export class RecordingWriter {
   readonly #stream: WriteStream;
   #isEmpty = true;
   /** What is not written yet. */

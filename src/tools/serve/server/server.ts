@@ -3,10 +3,10 @@ import { createServer, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import { failure, unauthorized } from "../../../../models/machinery/status.ts";
-import { apiOverHttp, type Executor, statusAnswer } from "../../../cluster/http/index.ts";
+import { type ApiBackend, createApiListener, toStatusResponse } from "../../../cluster/http/index.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
-import { CONNECTION } from "../connection.ts";
-import type { Identity } from "./certificates.ts";
+import { CONNECTION_HEADER } from "../connection.ts";
+import type { TlsIdentity } from "./certificates.ts";
 
 /** The most that a request may send (apiserver server/config.go, MaxRequestBodyBytes). */
 const BODY_BYTES_MAX = 3 * 1024 * 1024;
@@ -18,8 +18,8 @@ const KEEP_ALIVE_MS = 120_000;
  *
  * @param page answers what is asked of `/page`
  */
-export function apiListener(executor: Executor, token: string, page: Listener): Listener {
-  const api = apiOverHttp(executor);
+export function apiListener(executor: ApiBackend, token: string, page: Listener): Listener {
+  const api = createApiListener(executor);
   const ids = new WeakMap<Socket, string>();
   let connections = 0;
   return (request, response) => {
@@ -40,7 +40,7 @@ export function apiListener(executor: Executor, token: string, page: Listener): 
       id = `c${++connections}`;
       ids.set(socket, id);
     }
-    headers[CONNECTION] = id;
+    headers[CONNECTION_HEADER] = id;
     api(request, response);
   };
 }
@@ -48,7 +48,7 @@ export function apiListener(executor: Executor, token: string, page: Listener): 
 const TOO_LARGE = failure("", 413, `the body of the request is too large: the limit is ${BODY_BYTES_MAX} bytes`);
 
 function refuse(response: ServerResponse, status: ReturnType<typeof unauthorized>): void {
-  const { status: code, headers, body } = statusAnswer(status);
+  const { status: code, headers, body } = toStatusResponse(status);
   // The rest of the request is not read.
   response.writeHead(code, { ...headers, connection: "close" });
   response.end(body);
@@ -65,7 +65,7 @@ export class LocalServer {
   readonly #sockets = new Set<Socket>();
   readonly #gate: NetServer;
 
-  constructor(identity: Partial<Identity>, listener: Listener) {
+  constructor(identity: Partial<TlsIdentity>, listener: Listener) {
     const options = { keepAliveTimeout: KEEP_ALIVE_MS, noDelay: true };
     const plain = createServer(options, listener);
     const secure = createSecureServer({ ...options, key: identity.key, cert: identity.cert }, listener);

@@ -1,5 +1,5 @@
 /** Lets the cluster's time pass, again and again. */
-export class Heart {
+export class Ticker {
   readonly #beat: () => number;
   #timer: NodeJS.Timeout | null = null;
   #isStopped = false;

@@ -16,7 +16,7 @@ interface Properties {
 
 const SPEEDS = [1, 10, 60, 300, 1000];
 
-export function Bar(properties: Properties) {
+export function ControlBar(properties: Properties) {
   const { title, nowMs, isServed } = properties;
   return (
     <header>

@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Printed, WorkloadSight } from "../protocol.ts";
-import { useFollowing } from "./feed.tsx";
+import type { ConsoleOutput, WorkloadSummary } from "../protocol.ts";
+import { useAutoScroll } from "./feed.tsx";
 
 /** A line that was typed, with what came of it so far. */
 export interface Entry {
   readonly id: number;
   readonly line: string;
-  readonly output: readonly Printed[];
+  readonly output: readonly ConsoleOutput[];
   readonly isOver: boolean;
   /** Whether it goes on until somebody stops it. */
   readonly isEndless: boolean;
@@ -14,7 +14,7 @@ export interface Entry {
 
 interface Properties {
   readonly entries: readonly Entry[];
-  readonly workloads: readonly WorkloadSight[];
+  readonly workloads: readonly WorkloadSummary[];
   /** The answer to the last question for completions. */
   readonly completions: { readonly text: string; readonly words: readonly string[] } | null;
   readonly onType: (line: string) => void;
@@ -23,7 +23,7 @@ interface Properties {
 }
 
 /** Commands to begin with. */
-function suggestionsFor([first]: readonly WorkloadSight[]): readonly string[] {
+function suggestionsFor([first]: readonly WorkloadSummary[]): readonly string[] {
   if (first === undefined) return ["get pods -o wide", "get nodes", "help"];
   const where = first.namespace === "default" ? "" : ` -n ${first.namespace}`;
   const kind = first.kind === "Deployment" ? "deploy" : first.kind.toLowerCase();
@@ -38,7 +38,7 @@ export function Console({ entries, workloads, completions, onType, onStop, onCom
   const [offered, setOffered] = useState<readonly string[]>([]);
   const output = useRef<HTMLDivElement>(null);
   const input = useRef<HTMLInputElement>(null);
-  useFollowing(output, entries);
+  useAutoScroll(output, entries);
 
   useEffect(() => {
     if (completions === null || completions.text !== input.current?.value) return;

@@ -1,9 +1,9 @@
-import { type Deed, EXPERIMENTS } from "../experiments.ts";
-import type { Sight } from "../protocol.ts";
+import { EXPERIMENTS, type UserAction } from "../experiments.ts";
+import type { ClusterSummary } from "../protocol.ts";
 
 interface Properties {
-  readonly sight: Sight;
-  readonly onTry: (deeds: readonly Deed[], speed: number) => void;
+  readonly sight: ClusterSummary;
+  readonly onTry: (deeds: readonly UserAction[], speed: number) => void;
 }
 
 /** Questions to begin with. The cluster answers them. */

@@ -1,11 +1,11 @@
 import { useEffect, useRef } from "preact/hooks";
-import type { News } from "../protocol.ts";
+import type { FeedEvent } from "../protocol.ts";
 import { clockText } from "./bar.tsx";
 
 /** What happens, in words, the latest last. */
-export function Feed({ news }: { readonly news: readonly News[] }) {
+export function EventFeed({ news }: { readonly news: readonly FeedEvent[] }) {
   const list = useRef<HTMLOListElement>(null);
-  useFollowing(list, news);
+  useAutoScroll(list, news);
   return (
     <section class="feed" aria-label="Events">
       <h2>Events</h2>
@@ -21,7 +21,7 @@ export function Feed({ news }: { readonly news: readonly News[] }) {
 }
 
 /** Keeps the end of a list in view, unless somebody has scrolled back. */
-export function useFollowing(list: { readonly current: HTMLElement | null }, content: unknown): void {
+export function useAutoScroll(list: { readonly current: HTMLElement | null }, content: unknown): void {
   const isAtEnd = useRef(true);
   useEffect(() => {
     const element = list.current!;

@@ -1,27 +1,27 @@
 import { render } from "preact";
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import type { PageData } from "../../data.ts";
-import type { Deed } from "../experiments.ts";
+import type { UserAction } from "../experiments.ts";
 import type { Incident } from "../incidents.ts";
-import type { Opening } from "../journal.ts";
-import type { News, Printed, Report, Request, Sight } from "../protocol.ts";
-import { Bar } from "./bar.tsx";
+import type { InitialScenario } from "../journal.ts";
+import type { ClusterSummary, ConsoleOutput, FeedEvent, PageRequest, PageUpdate } from "../protocol.ts";
+import { ControlBar } from "./bar.tsx";
 import { Console, type Entry } from "./console.tsx";
 import { Editor } from "./editor.tsx";
 import { Experiments } from "./experiments.tsx";
-import { Feed } from "./feed.tsx";
+import { EventFeed } from "./feed.tsx";
 import { Nodes } from "./nodes.tsx";
 import { Services, Workloads } from "./services.tsx";
 
 /** What is needed of a Worker. */
-type Source = Pick<Worker, "onmessage"> & { postMessage(message: Opening | Request): unknown };
+type Source = Pick<Worker, "onmessage"> & { postMessage(message: InitialScenario | PageRequest): unknown };
 
 /**
  * Shows a cluster that runs in a worker.
  *
  * @param isServed whether other clients use it, too: then its time is not for the page to decide
  */
-export function startPlay(opening: Opening, worker: Source, isServed = false): void {
+export function startPlay(opening: InitialScenario, worker: Source, isServed = false): void {
   worker.postMessage(opening);
   render(<App worker={worker} title={opening.title ?? ""} isServed={isServed} />, document.getElementById("app")!);
 }
@@ -29,8 +29,8 @@ export function startPlay(opening: Opening, worker: Source, isServed = false): v
 /** What the page has to remember between two reports. */
 interface State {
   readonly nowMs: number;
-  readonly sight: Sight | null;
-  readonly news: readonly News[];
+  readonly sight: ClusterSummary | null;
+  readonly news: readonly FeedEvent[];
   readonly entries: readonly Entry[];
 }
 
@@ -53,12 +53,12 @@ function App({ worker, title, isServed }: Properties) {
   const [pace, setPace] = useState(0);
   const [saved, setSaved] = useState<string | null>(null);
   const [broken, setBroken] = useState<string | null>(null);
-  const [completions, setCompletions] = useState<Extract<Report, { kind: "completions" }> | null>(null);
+  const [completions, setCompletions] = useState<Extract<PageUpdate, { kind: "completions" }> | null>(null);
   const ids = useRef(0);
   const isWaiting = useRef(true);
 
   useEffect(() => {
-    worker.onmessage = ({ data }: MessageEvent<Report>) => {
+    worker.onmessage = ({ data }: MessageEvent<PageUpdate>) => {
       switch (data.kind) {
         case "state":
           isWaiting.current = false;
@@ -79,7 +79,7 @@ function App({ worker, title, isServed }: Properties) {
       }
     };
   }, [worker]);
-  const send = useCallback((request: Request) => worker.postMessage(request), [worker]);
+  const send = useCallback((request: PageRequest) => worker.postMessage(request), [worker]);
 
   useClock(isPaused || broken !== null ? 0 : speed, isWaiting, send);
   usePace(state.nowMs, setPace);
@@ -93,7 +93,7 @@ function App({ worker, title, isServed }: Properties) {
     send({ kind: "line", id, text });
   };
   const toggle = (incident: Incident) => send({ kind: "toggle", incident });
-  const tryOut = (deeds: readonly Deed[], next: number) => {
+  const tryOut = (deeds: readonly UserAction[], next: number) => {
     for (const deed of deeds)
       if ("line" in deed) type(deed.line);
       else toggle(deed.incident);
@@ -103,7 +103,7 @@ function App({ worker, title, isServed }: Properties) {
   const { sight } = state;
   return (
     <main class="play">
-      <Bar
+      <ControlBar
         {...{ title, speed, isPaused, pace, saved, isServed }}
         nowMs={state.nowMs}
         onSpeed={(next) => {
@@ -148,12 +148,12 @@ function App({ worker, title, isServed }: Properties) {
         onStop={(id) => send({ kind: "stop", id })}
         onComplete={(text) => send({ kind: "complete", text })}
       />
-      <Feed news={state.news} />
+      <EventFeed news={state.news} />
     </main>
   );
 }
 
-function after(before: State, { nowMs, sight, news, printed }: Extract<Report, { kind: "state" }>): State {
+function after(before: State, { nowMs, sight, news, printed }: Extract<PageUpdate, { kind: "state" }>): State {
   return {
     nowMs,
     sight: sight ?? before.sight,
@@ -162,7 +162,7 @@ function after(before: State, { nowMs, sight, news, printed }: Extract<Report, {
   };
 }
 
-function withOutput(entry: Entry, printed: readonly Printed[]): Entry {
+function withOutput(entry: Entry, printed: readonly ConsoleOutput[]): Entry {
   const own = printed.filter(({ id }) => id === entry.id);
   if (own.length === 0) return entry;
   return {
@@ -173,7 +173,7 @@ function withOutput(entry: Entry, printed: readonly Printed[]): Entry {
   };
 }
 
-function savedText({ outcome, isSame }: Extract<Report, { kind: "saved" }>): string {
+function savedText({ outcome, isSame }: Extract<PageUpdate, { kind: "saved" }>): string {
   if (!isSame) return "scenario.yaml was saved, but its run differs from what you saw. Please report this.";
   return `Saved as scenario.yaml: npx seatrial replay scenario.yaml goes through the same events, and ${outcome}.`;
 }
@@ -202,7 +202,7 @@ function pageOf(data: PageData): string {
 }
 
 /** Lets time pass with each picture of the screen, as soon as the cluster has caught up. */
-function useClock(speed: number, isWaiting: { current: boolean }, send: (request: Request) => void): void {
+function useClock(speed: number, isWaiting: { current: boolean }, send: (request: PageRequest) => void): void {
   useEffect(() => {
     if (speed === 0) return;
     let last = performance.now();

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { type Incident, incidentText } from "../incidents.ts";
-import type { NodeSight, PodSight, ProcessSight, Sight } from "../protocol.ts";
+import type { ClusterSummary, NodeSummary, PodSummary, ProcessSummary } from "../protocol.ts";
 
 interface Actions {
   readonly onToggle: (incident: Incident) => void;
@@ -8,7 +8,7 @@ interface Actions {
 }
 
 interface Properties extends Actions {
-  readonly sight: Sight;
+  readonly sight: ClusterSummary;
 }
 
 /** The hosts of the cluster with all that runs on them, and buttons that break them. */
@@ -115,7 +115,7 @@ function Master({
   processes,
   lasting,
   onToggle,
-}: HostProperties & { readonly processes: readonly ProcessSight[] }) {
+}: HostProperties & { readonly processes: readonly ProcessSummary[] }) {
   const isWell = processes.every(({ isUp }) => isUp);
   return (
     <div class={isWell ? "host" : "host failing"}>
@@ -150,7 +150,7 @@ function NodeBox({
   lasting,
   onToggle,
   onType,
-}: Actions & { readonly node: NodeSight; readonly lasting: ReadonlySet<string> }) {
+}: Actions & { readonly node: NodeSummary; readonly lasting: ReadonlySet<string> }) {
   const { name, zone, status, tone, isCordoned, pods } = node;
   return (
     <div class={tone === "bad" ? "host failing" : "host"}>
@@ -175,7 +175,7 @@ function NodeBox({
   );
 }
 
-function Pods({ pods, onType }: { readonly pods: readonly PodSight[] } & Pick<Actions, "onType">) {
+function Pods({ pods, onType }: { readonly pods: readonly PodSummary[] } & Pick<Actions, "onType">) {
   return (
     <ul>
       {pods.map(({ uid, namespace, name, ready, status, tone, isUnnoticed }) => {

@@ -1,12 +1,12 @@
-import type { Opening } from "../journal.ts";
-import type { Report, Request } from "../protocol.ts";
+import type { InitialScenario } from "../journal.ts";
+import type { PageRequest, PageUpdate } from "../protocol.ts";
 
 /** How often the page looks at the cluster, in milliseconds. */
 const LOOK_MS = 100;
 
 /** Stands for the worker of a page whose cluster is served to other clients as well. */
-export class Remote {
-  onmessage: ((event: MessageEvent<Report>) => void) | null = null;
+export class RemoteWorker {
+  onmessage: ((event: MessageEvent<PageUpdate>) => void) | null = null;
   readonly #url: string;
 
   /** @param url each page adds a name of its own, because it is told what is new to it */
@@ -14,16 +14,16 @@ export class Remote {
     this.#url = `${url}?${Math.random().toString(36).slice(2)}`;
   }
 
-  async postMessage(message: Opening | Request): Promise<void> {
-    const request: Request = "kind" in message ? message : { kind: "advance", ms: 0, eventsMax: 0 };
+  async postMessage(message: InitialScenario | PageRequest): Promise<void> {
+    const request: PageRequest = "kind" in message ? message : { kind: "advance", ms: 0, eventsMax: 0 };
     if (request.kind === "advance") await later();
     const data = await this.#ask(request);
     // The page may not be ready for its first message yet.
     while (this.onmessage === null) await later();
-    this.onmessage({ data } as MessageEvent<Report>);
+    this.onmessage({ data } as MessageEvent<PageUpdate>);
   }
 
-  async #ask(request: Request): Promise<Report> {
+  async #ask(request: PageRequest): Promise<PageUpdate> {
     try {
       const response = await fetch(this.#url, { method: "POST", body: JSON.stringify(request) });
       if (response.ok) return await response.json();

@@ -1,11 +1,11 @@
 import { BROKEN_REGISTRY } from "../experiments.ts";
-import type { Answered, ServiceSight, WorkloadSight } from "../protocol.ts";
+import type { AvailabilitySample, ServiceSummary, WorkloadSummary } from "../protocol.ts";
 
 /** The last minutes that a service's line shows. */
 const WINDOW_MS = 10 * 60_000;
 
 interface ServicesProperties {
-  readonly services: readonly ServiceSight[];
+  readonly services: readonly ServiceSummary[];
   readonly nowMs: number;
 }
 
@@ -35,7 +35,7 @@ function toneOf(share: number): string {
   return share >= 1 ? "good" : share > 0 ? "part" : "bad";
 }
 
-function History({ history, nowMs }: { readonly history: readonly Answered[]; readonly nowMs: number }) {
+function History({ history, nowMs }: { readonly history: readonly AvailabilitySample[]; readonly nowMs: number }) {
   const start = nowMs - WINDOW_MS;
   const x = (ms: number) => Math.max(0, ((ms - start) / WINDOW_MS) * 100);
   return (
@@ -53,7 +53,7 @@ function History({ history, nowMs }: { readonly history: readonly Answered[]; re
 }
 
 interface WorkloadsProperties {
-  readonly workloads: readonly WorkloadSight[];
+  readonly workloads: readonly WorkloadSummary[];
   readonly onType: (line: string) => void;
 }
 
