@@ -10,7 +10,7 @@ import { type ClusterScenario, scenarioWith } from "./scenario/scenario.ts";
 import type { SystemSchema } from "./scenario/schema.ts";
 import { cachedObjects } from "./system/exemptions.ts";
 import { KUBECTL } from "./system/process-ids.ts";
-import { commandOf } from "./system/requests.ts";
+import { commandOf, type KubectlCommand } from "./system/requests.ts";
 import { clusterSystem } from "./system/system.ts";
 import { findScenarioError } from "./system/validation.ts";
 
@@ -19,10 +19,7 @@ export type * from "../../models/machinery/kinds/index.ts";
 /** What a cluster is started with: the field `system` of a scenario. Every field may be left out. */
 export type ClusterOptions = typeof SystemSchema.Encoded;
 
-/** What kubectl is told to do: an operation of a scenario, such as `{ kind: "scale", … }`, without its time. */
-export type KubectlCommand = Timeless<typeof OperationSchema.Encoded>;
-
-type Timeless<Operation> = Operation extends unknown ? Omit<Operation, "atMs" | "on"> : never;
+export type { KubectlCommand };
 
 /** A simulated cluster that code drives. */
 export class Cluster {

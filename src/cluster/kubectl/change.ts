@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
-import type { KubectlCommand } from "../index.ts";
+import type { KubectlCommand } from "../system/requests.ts";
 import { KUBECTL_FLAGS } from "./flags.ts";
 import { objectsInFiles } from "./manifests.ts";
 import {

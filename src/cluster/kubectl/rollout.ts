@@ -8,7 +8,7 @@ import type {
   StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
 import { isControlledBy } from "../../../models/machinery/meta.ts";
-import type { KubectlCommand } from "../index.ts";
+import type { KubectlCommand } from "../system/requests.ts";
 import { alignColumns } from "./align.ts";
 import { revisionOf } from "./describe/workloads.ts";
 import { KUBECTL_FLAGS } from "./flags.ts";

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { KubectlCommand } from "../index.ts";
+import type { KubectlCommand } from "../system/requests.ts";
 import type { Flags } from "./flags.ts";
 
 /** What a command line sees of a cluster. */

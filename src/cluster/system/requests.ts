@@ -5,10 +5,15 @@ import type { DeleteOptions, Json, KubeObject, Taint } from "../../../models/mac
 import { requestId } from "../../harness/run.ts";
 import type { World } from "../../simulator/world.ts";
 import { msToUs } from "../etcd/raft-config.ts";
-import type { ClusterOperation } from "../scenario/operations.ts";
+import type { ClusterOperation, OperationSchema } from "../scenario/operations.ts";
 import type { ManifestSpec } from "../scenario/schema.ts";
 import { resolveLookups } from "./lookups.ts";
 import { KUBECTL } from "./process-ids.ts";
+
+/** A command for kubectl: an operation of a scenario, such as `{ kind: "scale", … }`, without its time. */
+export type KubectlCommand = Timeless<typeof OperationSchema.Encoded>;
+
+type Timeless<Operation> = Operation extends unknown ? Omit<Operation, "atMs" | "on"> : never;
 
 /** Performs an operation of the workload: a person gives kubectl the command. */
 export function performOperation(world: World<ClusterTypes>, operation: ClusterOperation, index: number): void {
