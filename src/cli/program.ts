@@ -1,0 +1,417 @@
+import { Command, Option } from "commander";
+import { VERSION } from "../loader/project.ts";
+import { REPORTERS } from "../reporters/index.ts";
+import type { ExitStatus } from "./exit.ts";
+import { HELP } from "./help.ts";
+import {
+  checkOption,
+  durationOption,
+  integerOption,
+  repeatedOption,
+  seedOption,
+  shardOption,
+  sizeOption,
+  speedOption,
+} from "./options.ts";
+
+/** Takes the arguments of a command, then its options. */
+type Action = (...args: never[]) => Promise<ExitStatus>;
+
+/** Each command with its action. An action is imported on demand, so that a command does not load the others. */
+const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () => Promise<Action>])[] = [
+  [addInit, async () => (await import("./commands/init.ts")).initCommand],
+  [addRun, async () => (await import("./commands/run.ts")).runCommand],
+  [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
+  [addCheck, async () => (await import("./commands/check.ts")).checkCommand],
+  [addServe, async () => (await import("./commands/serve.ts")).serveCommand],
+  [addPlay, async () => (await import("./commands/play.ts")).playCommand],
+  [addReplay, async () => (await import("./commands/replay.ts")).replayCommand],
+  [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
+  [addCheckHistory, async () => (await import("./commands/check-history.ts")).checkHistoryCommand],
+  [addSchedule, async () => (await import("./commands/schedule.ts")).scheduleCommand],
+  [addList, async () => (await import("./commands/list.ts")).listCommand],
+  [addReport, async () => (await import("./commands/report.ts")).reportCommand],
+  [addSchema, async () => (await import("./commands/schema.ts")).schemaCommand],
+];
+
+/**
+ * Creates the command line with all commands, options and help texts. Runs nothing until it parses arguments.
+ *
+ * @param onExit gets the exit status of the command that ran
+ */
+export function createProgram(onExit: (status: ExitStatus) => void = () => {}): Command {
+  const root = new Command("seatrial")
+    .description(
+      "Runs the software of clusters (Raft, an etcd-like store, Kubernetes) in a deterministic simulator, with crashes, partitions and lost messages, and checks at every step that what must hold does hold. The same seed makes the same runs on every machine.",
+    )
+    .version(VERSION, "-V, --version")
+    .exitOverride()
+    .showHelpAfterError("(--help lists all commands and options)")
+    .configureHelp({ sortSubcommands: false })
+    .addHelpText("after", HELP.seatrial);
+  for (const [add, load] of COMMANDS)
+    add(root).action(async (...args) => onExit(await (await load())(...(args.slice(0, -1) as never[]))));
+  return root;
+}
+
+const suitesOption = () =>
+  new Option("--suites <module>", "also load the suites that this module exports as SUITES (repeatable)").argParser(
+    repeatedOption,
+  );
+const workersOption = () =>
+  new Option("--workers <n>", "worker threads (default: one per core)").argParser(integerOption(1, 512));
+const findingsOption = () =>
+  new Option(
+    "--findings <path...>",
+    "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one",
+  );
+const reportsOption = () => new Option("--reports <dir>", "directory for results and failure files").default("reports");
+
+const scheduleOption = (description: string) =>
+  new Option("--schedule <kind>", description).choices(["timed", "pct", "random"]);
+const runTimeoutOption = () =>
+  new Option("--run-timeout <duration>", "abort a run after this time, and report an internal error")
+    .argParser(durationOption)
+    .default(300, "5m");
+
+/** The options that `run` and `report` share. */
+function addReportingOptions(command: Command): Command {
+  return command
+    .option(
+      "--min-coverage <percents>",
+      "do not pass below these shares: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
+    )
+    .option(
+      "--baseline <file>",
+      "an earlier result of --json: mark what is new, and do not pass if coverage has dropped",
+    )
+    .option("--verbose", "print every suite in detail, with all known findings and gaps");
+}
+
+function addInit(root: Command): Command {
+  return root
+    .command("init")
+    .summary("write a first simulation for the project in this directory")
+    .description(
+      "Finds the program that your project starts, and writes a simulation in which three hosts run it. Changes no file that exists.",
+    )
+    .argument("[file]", "the main file of your program (default: what package.json starts)");
+}
+
+function addRun(root: Command): Command {
+  const command = root
+    .command("run")
+    .summary("look for violations, and save each one as a small scenario")
+    .description(
+      "Runs the corpus of each suite first (earlier failures and named scenarios), then generated scenarios. Shrinks and saves each violation. Seed, profile and run number decide everything that happens in a run; workers, shards and machines do not.",
+    )
+    .argument("[suite...]", "the suites to run, or files that define some with simulate (default: all)")
+    .option(
+      "--profile <name>",
+      "how many runs to make, and how large: smoke, quick, ci, … (seatrial list shows all)",
+      "quick",
+    )
+    .option("--runs <n>", "generated runs of each suite (default: set by the profile)", integerOption(0, 1e9))
+    .option("--seed <n>", "seed of all runs (default: 1 if CI is set, otherwise random and printed)", seedOption)
+    .addOption(workersOption())
+    .option("--shard <i/n>", "make only part i of n of the generated runs; part 1 also runs the corpus", shardOption)
+    .option(
+      "--queue <url>",
+      "let workers on other machines make the generated runs: the address of a Redis, such as redis://queue:6379",
+    )
+    .option(
+      "--time <duration>",
+      "time for each suite, such as 90s or 10m. Without --runs, makes as many runs as fit",
+      durationOption,
+    )
+    .option("--bail", "stop at the first violation")
+    .option("--scenario <path...>", "run only these scenario or failure files, or directories of them")
+    .addOption(scheduleOption("how every generated run chooses its next event: by time, by PCT, or at random"))
+    .option(
+      "--manifests <path>",
+      "start every generated cluster with these Kubernetes manifests: a file, or a directory with .yaml, .yml and .json files at any depth",
+    )
+    .addOption(findingsOption())
+    .option("--no-corpus", "skip earlier failures and named scenarios")
+    .option("--no-shrink", "save violations without shrinking them")
+    .option("--html", "write a page beside each failure file: it shows the run, and runs it again with your changes")
+    .option("--self-check", "make each run twice; if the two differ, report the first event that does")
+    .option("--coverage", "also measure lines and branches, print the gaps, and write lcov and Cobertura files")
+    .addOption(runTimeoutOption())
+    .addOption(reportsOption());
+  addReportingOptions(command);
+  for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
+  return command.addOption(suitesOption()).addHelpText("after", HELP.run);
+}
+
+function addWorker(root: Command): Command {
+  return root
+    .command("worker")
+    .summary("make runs for campaigns on other machines")
+    .description(
+      "Waits for campaigns that were started with run --queue, and makes runs for them until it is interrupted. Start one on each machine. They can come and go at any time.",
+    )
+    .argument("<url>", "the address of a Redis, such as redis://queue:6379")
+    .addOption(workersOption())
+    .addHelpText("after", HELP.worker);
+}
+
+function addCheck(root: Command): Command {
+  return root
+    .command("check")
+    .summary("say what happens to your Kubernetes manifests when things break")
+    .description(
+      "Applies manifests to a simulated cluster, at Kubernetes' own durations. Says for each object whether it runs, and if not, why; then lets nodes, zones, pods and rollouts fail, and says how long each service gives no answer.",
+    )
+    .argument("<path...>", "manifests: files, folders, or - for standard input")
+    .option("-n, --namespace <name>", "where objects go that name no namespace (default: default)")
+    .option(
+      "--nodes <file...>",
+      "the nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
+    )
+    .addOption(
+      new Option(
+        "--incidents <names>",
+        "only these incidents, with commas between them; none: only the calm start",
+      ).argParser((text) => (text === "none" ? [] : text.split(",").map((name) => name.trim()))),
+    )
+    .option("--max-outage <duration>", "fail if a service gives no answer for longer, such as 30s", durationOption)
+    .option("--expect <file>", "limits per service and incident (default: the seatrial.expect beside the manifests)")
+    .option("--baseline <file>", "an earlier result of --json: fail only for what is worse than there")
+    .option("--html <file>", "write a page: what each incident did to services, nodes and pods, and when")
+    .option(
+      "--fix",
+      "look for the smallest change to the manifests that keeps the services up, and print it as patches",
+    )
+    .option("--patches <folder>", "write what --fix finds as a component of kustomize")
+    .option("--json <file>", "write the result as JSON")
+    .option("--junit <file>", "write JUnit XML for a CI server")
+    .option("--markdown <file>", "write Markdown for the comment of a pull request")
+    .addOption(workersOption())
+    .addHelpText("after", HELP.check);
+}
+
+function addServe(root: Command): Command {
+  return root
+    .command("serve")
+    .summary("serve a whole Kubernetes cluster for tests, behind the real API")
+    .description(
+      "Starts a simulated cluster (API server, controllers, scheduler, nodes) and serves its API on this machine, for kubectl, operators and their tests. Time passes as fast as the cluster has something to do. Ends with Ctrl-C, and records what clients did.",
+    )
+    .option("--kubeconfig <file>", "where to write how clients reach it", "kubeconfig")
+    .option("--manifests <path...>", "objects that it begins with: files, or directories of files")
+    .option(
+      "--nodes <file...>",
+      "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
+    )
+    .addOption(
+      new Option(
+        "--bare",
+        "only the API, as envtest has it, for tests that play the controllers themselves: no controllers, scheduler or nodes",
+      ).conflicts("nodes"),
+    )
+    .option("--port <n>", "the port to listen on (default: a free one)", integerOption(1, 65_535), 0)
+    .option(
+      "--speed <speed>",
+      "how fast its time passes: 1 for real time, 10 for ten times as fast, or ahead",
+      speedOption,
+      "ahead",
+    )
+    .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
+    .option("--open", "open the page that shows the cluster in a browser")
+    .addHelpText("after", HELP.serve);
+}
+
+function addPlay(root: Command): Command {
+  return root
+    .command("play")
+    .summary("use and break a living Kubernetes cluster in a browser")
+    .description(
+      "Writes a page with a whole simulated cluster in it. Apply manifests, type commands of kubectl, take nodes away and cut links, at up to a thousand times real time, and save what you did as a scenario. The page needs no server and no network.",
+    )
+    .argument("[path...]", "manifests that the cluster begins with: files or folders (default: a small example)")
+    .option(
+      "--nodes <file...>",
+      "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
+    )
+    .option("--masters <n>", "how many hosts its control plane has", integerOption(1, 5), 1)
+    .option("--seed <n>", "decides latencies and other chance", seedOption, 1)
+    .option("--html <file>", "where to write the page", "reports/play.html")
+    .option("--open", "open the page")
+    .addHelpText("after", HELP.play);
+}
+
+function addReplay(root: Command): Command {
+  return root
+    .command("replay")
+    .summary("run one scenario again, and show what led to its violation")
+    .description(
+      "Runs a failure file, a scenario file or one run of a campaign again. Shows the verdict and what led to a violation, and for a failure file whether the run is still the recorded one. A failure file of a seeded bug runs with that bug.",
+    )
+    .argument("[file|seed]", "a failure file, a scenario file, or (with --run) the seed of a campaign")
+    .option("--suite <name>", "with --run: the suite")
+    .option("--seed <n>", "with --run: the campaign's seed", seedOption)
+    .option("--run <n>", "the number of a run in its campaign", integerOption(0, 1e9))
+    .option("--profile <name>", "with --run: the campaign's profile", "quick")
+    .addOption(scheduleOption("with --run: the campaign's schedule"))
+    .option("--manifests <path>", "with --run: the campaign's manifests")
+    .option("--inline <scenario>", "a whole scenario in one word, as reports print it")
+    .option("--check <digest>", "refuse to run any other scenario than the one of a report", checkOption)
+    .option("--shrink", "first remove the faults and operations that the violation does not need")
+    .option("--no-shrink", "with --save: keep the scenario as it is")
+    .option("--trace", "also print the trace: who did what, one line per event")
+    .option("--tail <n>", "also print the last n lines of the trace", integerOption(1, 1e9))
+    .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
+    .option("--json", "print whole events as JSON, one per line; everything else goes to standard error")
+    .option("--trace-file <file>", "write every event to a file, as text or (with --json) as JSON")
+    .option("--html <file>", "write a page that shows the run, and runs it again with your changes")
+    .option(
+      "--save [file]",
+      "shrink the scenario and keep it as a regression test, by default in scenarios/SUITE; any file but a .yaml gets the whole scenario as JSON",
+    )
+    .addOption(runTimeoutOption())
+    .addOption(findingsOption())
+    .addOption(suitesOption())
+    .addHelpText("after", HELP.replay);
+}
+
+function addBugs(root: Command): Command {
+  return root
+    .command("bugs")
+    .summary("plant known bugs in the models, and check that the properties find them")
+    .description(
+      "Plants each bug of scenarios/bugs in the models, separately. Makes runs until one violates a property with the bug and holds without it; then shrinks, saves and replays that run. The number of workers does not change which run finds a bug.",
+    )
+    .argument("[id...]", "the bugs to look for (default: all)")
+    .option("--seconds <n>", "give up on a bug after this many seconds", durationOption, 60)
+    .option("--runs <n>", "give up on a bug after this many runs", integerOption(1, 1e9))
+    .option("--seed <n>", "seed of all runs", seedOption, 1)
+    .option("--profile <name>", "profile for bugs whose file names none", "quick")
+    .option("--no-shrink", "save violations without shrinking them")
+    .option("--record <file>", "add to this file which run found each bug")
+    .option(
+      "--recorded <file>",
+      "try each bug's run from a file of --record first, and search only if it finds nothing",
+    )
+    .addOption(workersOption())
+    .addOption(reportsOption())
+    .option("--json <file>", "write the table as JSON (seatrial schema bugs describes it)")
+    .addOption(suitesOption())
+    .addHelpText("after", HELP.bugs);
+}
+
+function addCheckHistory(root: Command): Command {
+  return root
+    .command("check-history")
+    .summary("check whether recorded histories are linearizable")
+    .description(
+      "Reads the calls that clients made to a real system, with their answers. Says whether some order explains every answer, if each call takes effect at one moment between its start and its answer.",
+    )
+    .argument("<file...>", "histories: Jepsen logs, EDN, JSON or CSV; the format is detected")
+    .addOption(
+      new Option("--model <name>", "how the recorded object should behave (required)").choices([
+        "register",
+        "cas-register",
+        "kv",
+        "mutex",
+        "set",
+        "queue",
+        "txn",
+        "etcd",
+      ]),
+    )
+    .option("--initial <value>", "the first value of each register, as the file would write it (default: nothing)")
+    .addOption(
+      new Option("--isolation <level>", "for transactions: the level that has to hold")
+        .choices(["strict-serializable", "serializable", "snapshot-isolation", "read-committed", "read-uncommitted"])
+        .default("strict-serializable"),
+    )
+    .option("--strict-cas", "a cas that fails without an error found another value (default: it only did not happen)")
+    .addOption(
+      new Option("--time-limit <duration>", "stop after this time, and leave the file undecided")
+        .argParser(durationOption)
+        .default(60, "60s"),
+    )
+    .addOption(
+      new Option(
+        "--memory-limit <size>",
+        "stop when reading and checking need more memory, and leave the file undecided",
+      )
+        .argParser(sizeOption)
+        .default(2 ** 30, "1GiB"),
+    )
+    .option("--html <file>", "write a page that shows the calls around each violation")
+    .option("--json <file>", "write verdicts and evidence as JSON (seatrial schema histories describes it)")
+    .addHelpText("after", HELP.checkHistory);
+}
+
+function addSchedule(root: Command): Command {
+  const files = (name: string, what: string) =>
+    new Option(`--${name} <file...>`, what).makeOptionMandatory().argParser(repeatedOption);
+  return root
+    .command("schedule")
+    .summary("say which node the Kubernetes scheduler gives each pod, and why")
+    .description(
+      "Decides for your manifests as the Kubernetes scheduler (1.36) would: which node each pod gets, why the other nodes are refused, and how each plugin scores them. Pods with spec.nodeName are already running. The others are placed one by one, highest priority first.",
+    )
+    .addOption(files("nodes", "the nodes, from kubectl get nodes -o yaml (or json)"))
+    .addOption(
+      files(
+        "pods",
+        "the pods, and everything else that matters to them: claims, volumes, classes, services, budgets, namespaces",
+      ),
+    )
+    .option("--explain", "also print the answer of every node, and its score from each plugin")
+    .option("--json <file>", "write all answers and scores as JSON")
+    .option("--config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
+    .option(
+      "--all-plugins",
+      "ask every filter about every node, even after one has refused it, and score every node that fits",
+    )
+    .addHelpText("after", HELP.schedule);
+}
+
+function addList(root: Command): Command {
+  return root
+    .command("list")
+    .description(
+      "list suites with their properties, profiles and scenarios, known findings, seeded bugs, and kinds of fault",
+    )
+    .argument("[suite...]", "only these suites")
+    .option("--json", "print JSON")
+    .addOption(findingsOption())
+    .addOption(suitesOption());
+}
+
+function addReport(root: Command): Command {
+  const command = root
+    .command("report")
+    .summary("show a result and its coverage; add up the parts of a campaign")
+    .description(
+      "Prints a result that run has written, in any format. Adds up the results of all parts of a campaign (run --shard).",
+    )
+    .argument("[file...]", "results written by run --json (default: the last run)")
+    .addOption(
+      new Option("--format <format>", "output format")
+        .choices(["text", "html", ...REPORTERS.map(({ name }) => name)])
+        .default("text"),
+    )
+    .option("--out <file>", "write to a file instead of printing")
+    .option("--exit-code", "exit with the verdict, as run does (default: 0 whenever the report could be made)")
+    .option("--part", "judge one part of a campaign by itself, instead of reporting the others as missing")
+    .option("--suite <name...>", "show the coverage of these suites only")
+    .addOption(reportsOption());
+  return addReportingOptions(command).addHelpText("after", HELP.report);
+}
+
+function addSchema(root: Command): Command {
+  return root
+    .command("schema")
+    .summary("print the JSON Schema of a file format")
+    .description(
+      "Prints the JSON Schema of scenario files, failure files, results of run, bugs and check-history, or seeded bugs.",
+    )
+    .argument("<what>", "scenario, failure, result, bugs, histories or bug")
+    .option("--suite <name>", "for scenario: the suite", "raft")
+    .addOption(suitesOption());
+}
