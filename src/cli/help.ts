@@ -2,7 +2,7 @@
 
 const EXIT_STATUS = `
 Exit status:
-  0  everything holds          3    undecided; the reason stands below the verdict
+  0  all properties hold       3    undecided; the reason is below the verdict
   1  a property is violated    4    internal error: a bug in seatrial or in a model
   2  wrong usage or input      130  interrupted; violations found so far are saved`;
 
@@ -14,12 +14,12 @@ Examples:
   seatrial run raft --time 10m        as many runs as fit into ten minutes
   seatrial replay reports/failures/raft-….json
                                       what led to a violation
-  seatrial bugs                       plants known bugs in the models, and checks that they are found
+  seatrial bugs                       seeds known bugs in the models, and checks that they are found
   seatrial report                     the last result, and its gaps in coverage
   seatrial check-history ops.log --model cas-register
-  seatrial check k8s/                 what happens to your manifests when things break
-  seatrial serve                       a whole cluster for tests, behind the real API
-  seatrial play k8s/                   a page with a living cluster to use and break
+  seatrial check k8s/                 the downtime of your services under faults
+  seatrial serve                      a whole cluster for tests, behind the real API
+  seatrial play k8s/                  a page with a running cluster, in which you inject faults
   seatrial schedule --nodes nodes.yaml --pods pods.yaml --explain
 ${EXIT_STATUS}`,
 
@@ -30,7 +30,7 @@ Examples:
   seatrial run raft --shard 2/4 --seed 7       the second quarter of the runs with this seed
   seatrial run --scenario scenarios/raft       named scenarios only; each must end as its file expects
   seatrial run my-protocol.ts                  the simulations that a file defines
-  seatrial run control-plane --manifests k8s/  your own workloads on a cluster that breaks
+  seatrial run control-plane --manifests k8s/  your own workloads on a cluster with faults
   seatrial run --bail --no-corpus --json out.json
   seatrial run raft --coverage                 and which situations, rules, lines and branches no run reached
   seatrial run --html                          and a page beside each failure file
@@ -43,7 +43,7 @@ Examples:
   seatrial worker redis://queue:6379
   seatrial worker rediss://:PASSWORD@queue:6380/1 --workers 8
 
-Exit status: 0 after an interrupt, 2 when Redis cannot be reached, or when this worker cannot help: it has another
+Exit status: 0 after an interrupt, 2 when Redis cannot be reached, or when this worker cannot take part: it has another
 version of seatrial, or cannot load the suites of the campaign.`,
 
   check: `
@@ -54,17 +54,17 @@ Examples:
   seatrial check k8s/ --fix
 
 Exit status:
-  0  everything starts, and nothing is worse than expected
-  1  something does not start, is refused by the API, or is worse than expected
+  0  all objects become ready, and nothing is worse than expected
+  1  an object does not become ready, is refused by the API, or is worse than expected
   2  wrong usage, or a file that cannot be read
-  3  nothing of it can be simulated`,
+  3  none of the objects can be simulated`,
 
   play: `
 Examples:
   seatrial play                        a small shop on six nodes
   seatrial play k8s/ --masters 3 --open
 
-Exit status: 0 when the page is written, 2 when a file has a mistake.`,
+Exit status: 0 when the page is written, 2 when a file is invalid.`,
 
   serve: `
 Examples:
@@ -86,8 +86,8 @@ Examples:
 For a failure in a log or report, use the command that it prints. That command repeats all options that decide the
 scenario, and its --check refuses any other scenario.
 
-Exit status: 0 when everything holds, when the file expects the violation, or when a known finding explains it;
-1 when a property is violated; 2 when the file has a mistake, or --check finds another scenario.`,
+Exit status: 0 when all properties hold, when the file expects the violation, or when a known finding explains it;
+1 when a property is violated; 2 when the file is invalid, or --check finds another scenario.`,
 
   report: `
 Examples:
@@ -138,8 +138,8 @@ Examples:
   seatrial check-history a.edn b.edn --model kv --time-limit 10m --memory-limit 4GiB --json out.json
 
 Exit status:
-  0  all histories are as demanded     2  wrong usage, or a file with a mistake; the other files are still checked
-  1  one is not                        3  undecided: a limit was reached first, or no call succeeded`,
+  0  all histories fit the model       2  wrong usage, or an invalid file; the other files are still checked
+  1  one does not                      3  undecided: a limit was reached first, or no call succeeded`,
 
   schedule: `
 Where several nodes are equally good, the real scheduler picks one at random; this command picks the first.
@@ -153,5 +153,5 @@ Examples:
   seatrial schedule --nodes nodes.yaml --pods there.yaml --pods more.yaml --pods new.yaml --explain
 
 Exit status:
-  0  answered, even if some pods fit on no node    2  wrong usage, or a file with a mistake`,
+  0  answered, even if some pods fit on no node    2  wrong usage, or an invalid file`,
 } as const;

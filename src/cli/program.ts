@@ -42,7 +42,7 @@ const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () =>
 export function createProgram(onExit: (status: ExitStatus) => void = () => {}): Command {
   const root = new Command("seatrial")
     .description(
-      "Runs the software of clusters (Raft, an etcd-like store, Kubernetes) in a deterministic simulator, with crashes, partitions and lost messages, and checks at every step that what must hold does hold. The same seed makes the same runs on every machine.",
+      "Property-based verification and chaos testing. Runs Raft, an etcd-like store, Kubernetes or your own programs in a deterministic simulator, injects faults (crashes, partitions, lost messages), and checks safety invariants at every step and liveness after the faults end. The same seed gives the same runs on every machine.",
     )
     .version(VERSION, "-V, --version")
     .exitOverride()
@@ -79,7 +79,7 @@ function addReportingOptions(command: Command): Command {
   return command
     .option(
       "--min-coverage <percents>",
-      "do not pass below these shares: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
+      "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
     )
     .option(
       "--baseline <file>",
@@ -101,27 +101,31 @@ function addInit(root: Command): Command {
 function addRun(root: Command): Command {
   const command = root
     .command("run")
-    .summary("look for violations, and save each one as a small scenario")
+    .summary("run simulations, and save a small counterexample for each violation")
     .description(
-      "Runs the corpus of each suite first (earlier failures and named scenarios), then generated scenarios. Shrinks and saves each violation. Seed, profile and run number decide everything that happens in a run; workers, shards and machines do not.",
+      "Runs the corpus of each suite first (earlier failures and named scenarios), then generated scenarios. Shrinks each counterexample, and saves it as a failure file. Seed, profile and run number determine everything that happens in a run; workers, shards and machines do not.",
     )
     .argument("[suite...]", "the suites to run, or files that define some with simulate (default: all)")
     .option(
       "--profile <name>",
-      "how many runs to make, and how large: smoke, quick, ci, … (seatrial list shows all)",
+      "the number and size of the runs: smoke, quick, ci, … (seatrial list shows all)",
       "quick",
     )
     .option("--runs <n>", "generated runs of each suite (default: set by the profile)", integerOption(0, 1e9))
     .option("--seed <n>", "seed of all runs (default: 1 if CI is set, otherwise random and printed)", seedOption)
     .addOption(workersOption())
-    .option("--shard <i/n>", "make only part i of n of the generated runs; part 1 also runs the corpus", shardOption)
+    .option(
+      "--shard <i/n>",
+      "run only part i of n of the generated scenarios; part 1 also runs the corpus",
+      shardOption,
+    )
     .option(
       "--queue <url>",
-      "let workers on other machines make the generated runs: the address of a Redis, such as redis://queue:6379",
+      "let workers on other machines run the generated scenarios: the address of a Redis, such as redis://queue:6379",
     )
     .option(
       "--time <duration>",
-      "time for each suite, such as 90s or 10m. Without --runs, makes as many runs as fit",
+      "time for each suite, such as 90s or 10m. Without --runs, runs as many simulations as fit",
       durationOption,
     )
     .option("--bail", "stop at the first violation")
@@ -133,9 +137,12 @@ function addRun(root: Command): Command {
     )
     .addOption(findingsOption())
     .option("--no-corpus", "skip earlier failures and named scenarios")
-    .option("--no-shrink", "save violations without shrinking them")
+    .option("--no-shrink", "save counterexamples without shrinking them")
     .option("--html", "write a page beside each failure file: it shows the run, and runs it again with your changes")
-    .option("--self-check", "make each run twice; if the two differ, report the first event that does")
+    .option(
+      "--self-check",
+      "check determinism: run each scenario twice; if the two runs differ, report the first event that does",
+    )
     .option("--coverage", "also measure lines and branches, print the gaps, and write lcov and Cobertura files")
     .addOption(runTimeoutOption())
     .addOption(reportsOption());
@@ -147,9 +154,9 @@ function addRun(root: Command): Command {
 function addWorker(root: Command): Command {
   return root
     .command("worker")
-    .summary("make runs for campaigns on other machines")
+    .summary("run simulations for campaigns on other machines")
     .description(
-      "Waits for campaigns that were started with run --queue, and makes runs for them until it is interrupted. Start one on each machine. They can come and go at any time.",
+      "Waits for campaigns that were started with run --queue, and runs their simulations until it is interrupted. Start one on each machine. They can come and go at any time.",
     )
     .argument("<url>", "the address of a Redis, such as redis://queue:6379")
     .addOption(workersOption())
@@ -159,12 +166,12 @@ function addWorker(root: Command): Command {
 function addCheck(root: Command): Command {
   return root
     .command("check")
-    .summary("say what happens to your Kubernetes manifests when things break")
+    .summary("measure the downtime of your Kubernetes manifests under faults")
     .description(
-      "Applies manifests to a simulated cluster, at Kubernetes' own durations. Says for each object whether it runs, and if not, why; then lets nodes, zones, pods and rollouts fail, and says how long each service gives no answer.",
+      "Applies manifests to a simulated cluster, at Kubernetes' own durations. Reports whether each object becomes ready, and if not, why. Then injects failures of nodes, zones, pods and rollouts, and reports the downtime of each service.",
     )
     .argument("<path...>", "manifests: files, folders, or - for standard input")
-    .option("-n, --namespace <name>", "where objects go that name no namespace (default: default)")
+    .option("-n, --namespace <name>", "the namespace of objects that name none (default: default)")
     .option(
       "--nodes <file...>",
       "the nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
@@ -172,10 +179,10 @@ function addCheck(root: Command): Command {
     .addOption(
       new Option(
         "--incidents <names>",
-        "only these incidents, with commas between them; none: only the calm start",
+        "only these incidents, with commas between them; none: only the steady state",
       ).argParser((text) => (text === "none" ? [] : text.split(",").map((name) => name.trim()))),
     )
-    .option("--max-outage <duration>", "fail if a service gives no answer for longer, such as 30s", durationOption)
+    .option("--max-outage <duration>", "fail if the downtime of a service is longer, such as 30s", durationOption)
     .option("--expect <file>", "limits per service and incident (default: the seatrial.expect beside the manifests)")
     .option("--baseline <file>", "an earlier result of --json: fail only for what is worse than there")
     .option("--html <file>", "write a page: what each incident did to services, nodes and pods, and when")
@@ -198,8 +205,8 @@ function addServe(root: Command): Command {
     .description(
       "Starts a simulated cluster (API server, controllers, scheduler, nodes) and serves its API on this machine, for kubectl, operators and their tests. Time passes as fast as the cluster has something to do. Ends with Ctrl-C, and records what clients did.",
     )
-    .option("--kubeconfig <file>", "where to write how clients reach it", "kubeconfig")
-    .option("--manifests <path...>", "objects that it begins with: files, or directories of files")
+    .option("--kubeconfig <file>", "where to write the kubeconfig for clients", "kubeconfig")
+    .option("--manifests <path...>", "its initial objects: files, or directories of files")
     .option(
       "--nodes <file...>",
       "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
@@ -225,7 +232,7 @@ function addServe(root: Command): Command {
 function addPlay(root: Command): Command {
   return root
     .command("play")
-    .summary("use and break a living Kubernetes cluster in a browser")
+    .summary("use a simulated Kubernetes cluster in a browser, and inject faults")
     .description(
       "Writes a page with a whole simulated cluster in it. Apply manifests, type commands of kubectl, take nodes away and cut links, at up to a thousand times real time, and save what you did as a scenario. The page needs no server and no network.",
     )
@@ -235,7 +242,7 @@ function addPlay(root: Command): Command {
       "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
     )
     .option("--masters <n>", "how many hosts its control plane has", integerOption(1, 5), 1)
-    .option("--seed <n>", "decides latencies and other chance", seedOption, 1)
+    .option("--seed <n>", "seed of latencies and other random choices", seedOption, 1)
     .option("--html <file>", "where to write the page", "reports/play.html")
     .option("--open", "open the page")
     .addHelpText("after", HELP.play);
@@ -278,16 +285,16 @@ function addReplay(root: Command): Command {
 function addBugs(root: Command): Command {
   return root
     .command("bugs")
-    .summary("plant known bugs in the models, and check that the properties find them")
+    .summary("seed known bugs in the models, and check that the properties find them")
     .description(
-      "Plants each bug of scenarios/bugs in the models, separately. Makes runs until one violates a property with the bug and holds without it; then shrinks, saves and replays that run. The number of workers does not change which run finds a bug.",
+      "Applies each bug of scenarios/bugs to the models, separately. Runs simulations until one violates a property with the bug and holds without it; then shrinks, saves and replays that counterexample. The number of workers does not change which run finds a bug.",
     )
     .argument("[id...]", "the bugs to look for (default: all)")
     .option("--seconds <n>", "give up on a bug after this many seconds", durationOption, 60)
     .option("--runs <n>", "give up on a bug after this many runs", integerOption(1, 1e9))
     .option("--seed <n>", "seed of all runs", seedOption, 1)
     .option("--profile <name>", "profile for bugs whose file names none", "quick")
-    .option("--no-shrink", "save violations without shrinking them")
+    .option("--no-shrink", "save counterexamples without shrinking them")
     .option("--record <file>", "add to this file which run found each bug")
     .option(
       "--recorded <file>",
@@ -320,7 +327,7 @@ function addCheckHistory(root: Command): Command {
         "etcd",
       ]),
     )
-    .option("--initial <value>", "the first value of each register, as the file would write it (default: nothing)")
+    .option("--initial <value>", "the first value of each register, in the notation of the file (default: nothing)")
     .addOption(
       new Option("--isolation <level>", "for transactions: the level that has to hold")
         .choices(["strict-serializable", "serializable", "snapshot-isolation", "read-committed", "read-uncommitted"])
@@ -375,7 +382,7 @@ function addList(root: Command): Command {
   return root
     .command("list")
     .description(
-      "list suites with their properties, profiles and scenarios, known findings, seeded bugs, and kinds of fault",
+      "list suites with their safety and liveness properties, profiles and scenarios, known findings, seeded bugs, and kinds of fault",
     )
     .argument("[suite...]", "only these suites")
     .option("--json", "print JSON")
@@ -386,9 +393,9 @@ function addList(root: Command): Command {
 function addReport(root: Command): Command {
   const command = root
     .command("report")
-    .summary("show a result and its coverage; add up the parts of a campaign")
+    .summary("show a result and its coverage; merge the parts of a campaign")
     .description(
-      "Prints a result that run has written, in any format. Adds up the results of all parts of a campaign (run --shard).",
+      "Prints a result that run has written, in any format. Merges the results of all parts of a campaign (run --shard).",
     )
     .argument("[file...]", "results written by run --json (default: the last run)")
     .addOption(
@@ -411,7 +418,7 @@ function addSchema(root: Command): Command {
     .description(
       "Prints the JSON Schema of scenario files, failure files, results of run, bugs and check-history, or seeded bugs.",
     )
-    .argument("<what>", "scenario, failure, result, bugs, histories or bug")
+    .argument("<format>", "scenario, failure, result, bugs, histories or bug")
     .option("--suite <name>", "for scenario: the suite", "raft")
     .addOption(suitesOption());
 }
