@@ -1,9 +1,10 @@
 // Compiles the sources into `dist`, for packages: a checkout runs its sources as they are.
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, rmSync } from "node:fs";
-import { relative } from "node:path";
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, posix, relative } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { RELEASED, renderReleasedModule } from "./src/loader/hooks/compat.mjs";
 
 const top = fileURLToPath(new URL(".", import.meta.url));
 const compiler = fileURLToPath(new URL("node_modules/typescript/bin/tsc", import.meta.url));
@@ -29,3 +30,14 @@ const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}ts
 process.exitCode = status ?? 1;
 // Its files are read as text.
 cpSync(`${top}src/sandbox/node/realm`, `${top}dist/src/sandbox/node/realm`, { recursive: true });
+
+// `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
+cpSync(`${top}compat.json`, `${top}dist/compat.json`);
+for (const path of RELEASED.keys()) {
+  const module = `compat/${path.replace(/\.ts$/, "")}`;
+  const specifierOf = (/** @type {string} */ file) =>
+    posix.relative(posix.dirname(module), file.replace(/\.ts$/, ".js"));
+  mkdirSync(dirname(`${top}dist/${module}`), { recursive: true });
+  for (const language of /** @type {const} */ (["js", "d.ts"]))
+    writeFileSync(`${top}dist/${module}.${language}`, renderReleasedModule(path, specifierOf, language));
+}

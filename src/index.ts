@@ -1,9 +1,9 @@
 /**
- * The package `seatrial`: machines, what must hold of them, and suites that put them through trouble.
- *
- * `seatrial/cluster` has the simulated Kubernetes cluster. Every other module can be imported by its path in the sources,
- * such as `seatrial/src/checkers/linearizability.ts`.
+ * `seatrial`: simulations of state machines, programs and operators, their invariants, and the simulator itself.
  */
+
+import type { ConditionResult, RunningProcess, Service, Services } from "./api/index.ts";
+import { integer, numberIn, type Validated, type ValidationError, validate, withDefault } from "./harness/schema.ts";
 
 export * as Schema from "effect/Schema";
 
@@ -25,14 +25,7 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
-// Names of earlier releases.
-export type {
-  ConditionResult as Answer,
-  RunningProcess as Running,
-  Service as Neighbour,
-  Services as Neighbours,
-} from "./api/index.ts";
-// A simulation: a machine, a program or a cluster, and what must hold.
+// A simulation: a machine, a program or a cluster, and its properties.
 export {
   always,
   type Cluster,
@@ -50,7 +43,7 @@ export {
   simulate,
   sometimes,
 } from "./api/index.ts";
-// What must hold, with a monitor of its own.
+// A property with a monitor of its own.
 export type { Evidence, Monitor, MonitorContext, Property } from "./checkers/property.ts";
 // A suite: scenarios, how they are generated, and how they are run.
 export { type Arbitrary, fc } from "./harness/fast-check.ts";
@@ -65,24 +58,28 @@ export {
 export { type Operation, type Scenario, scenarioFields } from "./harness/scenario.ts";
 export {
   integer,
-  integer as whole,
   Milliseconds,
   numberIn,
-  numberIn as within,
   type Validated,
-  type Validated as Checked,
   type ValidationError,
-  type ValidationError as Flaw,
   validate,
-  validate as check,
   withDefault,
-  withDefault as defaulting,
 } from "./harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
-// What programs need beside them.
+// Databases for programs.
 export { type PostgresOptions, postgres } from "./sandbox/postgres/index.ts";
 export { type RedisOptions, redis } from "./sandbox/redis/index.ts";
 // The simulated world.
 export { hashText } from "./simulator/hash.ts";
 export type { Observer, ProcessSpec, ProcessView, System } from "./simulator/system.ts";
 export { World } from "./simulator/world.ts";
+// Names of earlier releases.
+export type {
+  ConditionResult as Answer,
+  RunningProcess as Running,
+  Service as Neighbour,
+  Services as Neighbours,
+  Validated as Checked,
+  ValidationError as Flaw,
+};
+export { integer as whole, numberIn as within, validate as check, withDefault as defaulting };

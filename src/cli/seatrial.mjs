@@ -9,7 +9,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(2);
 }
 // Newer versions of Node.js start faster from their cache of compiled code.
-module.enableCompileCache?.();
+/** @type {{ enableCompileCache?: () => void }} */ (module).enableCompileCache?.();
 const { acceptOwnSources, isCheckout } = await import("../loader/hooks/typescript.mjs");
 if (isCheckout) {
   await import("../loader/hooks/packages.mjs");

@@ -11,6 +11,7 @@ const editions = new Map();
 /** The top of seatrial's modules, which may itself be in a folder node_modules. */
 const TOP = new URL("../../../", import.meta.url).href;
 
+/** @param {{ port: import("node:worker_threads").MessagePort }} data */
 export function initialize({ port }) {
   port.on("message", ({ question, edition, sources }) => {
     if (question === "prepare") prepare(edition, sources);
@@ -19,6 +20,7 @@ export function initialize({ port }) {
   port.unref();
 }
 
+/** @type {(edition: string, sources: Record<string, string>) => void} */
 function prepare(edition, sources) {
   const reloaded = new Set(Object.keys(sources));
   // The loop also visits the files that it adds.
@@ -26,6 +28,7 @@ function prepare(edition, sources) {
   editions.set(edition, { sources, reloaded, unused: new Set(Object.keys(sources)) });
 }
 
+/** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
   const resolved = await nextResolve(specifier, context);
   if (!resolved.url.startsWith("file:") || isOfPackage(resolved.url)) return resolved;
@@ -40,6 +43,7 @@ export async function resolve(specifier, context, nextResolve) {
   return { ...resolved, url: isShared ? url : `${url}?edits=${edition}` };
 }
 
+/** @type {import("node:module").LoadHook} */
 export async function load(url, context, nextLoad) {
   const loaded = await nextLoad(url, context);
   const edition = editions.get(editionOf(url));
@@ -49,15 +53,17 @@ export async function load(url, context, nextLoad) {
   return { ...loaded, source };
 }
 
-/** Whether a module is of a package that seatrial or the user's suite depends on. Those are never edited. */
+/** @param {string} url Packages that seatrial or the user's suite depends on are never edited. */
 function isOfPackage(url) {
-  return (url.startsWith(TOP) ? url.slice(TOP.length - 1) : url).includes("/node_modules/");
+  return (url.startsWith(TOP) ? url.slice(TOP.length - 1) : url).search(/\/node_modules\/(?!\.cache\/seatrial\/)/) >= 0;
 }
 
+/** @param {string | undefined} url */
 function editionOf(url) {
   return /[?&]edits=(\d+)/.exec(url ?? "")?.[1];
 }
 
+/** @param {string} url */
 function withoutQuery(url) {
   return url.replace(/[?#].*$/, "");
 }

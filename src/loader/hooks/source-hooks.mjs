@@ -12,13 +12,15 @@ const CACHE = fileURLToPath(new URL("node_modules/.cache/seatrial/", TOP));
 const require = createRequire(import.meta.url);
 const COMPILER = require("esbuild/package.json").version;
 
+/** @type {(file: string, source: string) => string} */
 let transform = (_file, source) => source;
 
-/** From now on, each source that belongs to no edition passes through a function before it is compiled. */
+/** @param {typeof transform} change From now on, each source without edits passes through it before it is compiled. */
 export function transformOwnSources(change) {
   transform = change;
 }
 
+/** @type {import("node:module").LoadHook} */
 export async function load(url, context, nextLoad) {
   if (!isOwnSource(url)) return nextLoad(url, context);
   const file = fileURLToPath(url);
@@ -29,10 +31,12 @@ export async function load(url, context, nextLoad) {
   return { format: "module", source: await compiled(source, file), shortCircuit: true };
 }
 
+/** @param {string} url */
 export function isOwnSource(url) {
   return url.startsWith(TOP) && /^(?:models|properties|src)\/[^?#]*\.ts(?:[?#]|$)/.test(url.slice(TOP.length));
 }
 
+/** @type {(source: string, file: string) => Promise<string>} */
 async function compiled(source, file) {
   const options = { loader: "ts", format: "esm", sourcefile: file, sourcemap: "inline", sourcesContent: false };
   const key = createHash("sha256").update(COMPILER).update(JSON.stringify(options)).update(source).digest("hex");
@@ -45,6 +49,7 @@ async function compiled(source, file) {
   }
 }
 
+/** @type {(key: string, code: string) => void} */
 function keep(key, code) {
   try {
     mkdirSync(CACHE, { recursive: true });

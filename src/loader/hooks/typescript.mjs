@@ -8,10 +8,12 @@ import { fileURLToPath } from "node:url";
 /** That of a checkout; a package has none. */
 const OWN_TSCONFIG = fileURLToPath(new URL("../../../tsconfig.json", import.meta.url));
 
+/** Whether seatrial runs from its sources. */
 export const isCheckout = existsSync(OWN_TSCONFIG);
 
-/** Ends the registration that is in force; undefined: there is none. */
+/** @type {(() => Promise<void>) | undefined} Ends the registration that is in force. */
 let unregister;
+/** @type {string | false | undefined} */
 let registered;
 let hasHooks = false;
 
@@ -19,7 +21,8 @@ let hasHooks = false;
  * `module.register`, without the warning that Node 26 prints for it in each thread. Its successor, `module.registerHooks`, is not
  * in Node 20.
  *
- * @param file of the hooks, beside this one
+ * @param {string} file of the hooks, from the folder of this one
+ * @param {import("node:module").RegisterOptions<unknown>} [options]
  */
 export function registerHooks(file, options) {
   const { emitWarning } = process;
@@ -31,12 +34,18 @@ export function registerHooks(file, options) {
   }
 }
 
+/** Lets Node.js load seatrial's own sources, where they are not compiled. */
 export function acceptOwnSources() {
   if (!isCheckout) return;
   process.setSourceMapsEnabled(true);
   registerHooks("./source-hooks.mjs");
 }
 
+/**
+ * Lets Node.js load a user's project: TypeScript as its `tsconfig.json` says, and `seatrial` as this very copy.
+ *
+ * @param {string} file an absolute path in the project
+ */
 export async function acceptProjectOf(file) {
   const tsconfig = tsconfigAbove(dirname(file));
   if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
@@ -48,7 +57,7 @@ export async function acceptProjectOf(file) {
   await register(tsconfig ?? false);
 }
 
-/** @param tsconfig a path; false: none, whatever is in the current directory */
+/** @param {string | false} tsconfig a path; false: none, whatever is in the current directory */
 async function register(tsconfig) {
   if (tsconfig === registered) return;
   const tsx = await import("tsx/esm/api");
@@ -59,6 +68,7 @@ async function register(tsconfig) {
   acceptOwnSources();
 }
 
+/** @type {(folder: string) => string | undefined} */
 function tsconfigAbove(folder) {
   const file = join(folder, "tsconfig.json");
   if (existsSync(file)) return file;

@@ -4,11 +4,13 @@ const QUERY = "?seatrial-without-runner";
 /** Vitest 3 reads this while it is imported. */
 const WORKER_STATE = 'globalThis.__vitest_worker__ ??= { config: {}, environment: { name: "node" } };';
 
+/** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
   const resolved = await nextResolve(specifier, context);
   return specifier === "vitest" ? { ...resolved, url: resolved.url.split("?")[0] + QUERY } : resolved;
 }
 
+/** @type {import("node:module").LoadHook} */
 export function load(url, context, nextLoad) {
   if (!url.includes(QUERY)) return nextLoad(url, context);
   const source = `

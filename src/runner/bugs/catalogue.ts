@@ -6,6 +6,7 @@ import { applyEdits, type Bug, BugSchema, type Edit, EditError, type Patch } fro
 import { validate } from "../../harness/schema.ts";
 import { filesIn } from "../../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
+import { RELEASED } from "../../loader/hooks/compat.mjs";
 import { libraryRoots } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { didYouMean } from "../../narration/nearest.ts";
@@ -19,7 +20,7 @@ export interface CataloguedBug {
   readonly document: SourceDocument;
 }
 
-/** All seeded bugs, in the order of their ids. Throws UsageError when a file is flawed. */
+/** All seeded bugs, in the order of their ids. Throws UsageError when a file is invalid. */
 export function loadCatalogue(): readonly CataloguedBug[] {
   const byId = new Map<string, CataloguedBug>();
   for (const root of libraryRoots())
@@ -47,7 +48,7 @@ export function bugNamed(catalogue: readonly CataloguedBug[], id: string): Catal
   throw new UsageError(`no seeded bug ${JSON.stringify(id)}${didYouMean(id, ids)}: ${known}`);
 }
 
-/** Reads the file of one bug. Throws UsageError that names file, line and field of each flaw. */
+/** Reads the file of one bug. Throws UsageError that names file, line and field of each error. */
 export function loadBug(root: string, file: string): CataloguedBug {
   const document: SourceDocument = readDocument(file);
   const checked = validate(BugSchema, document.value);
@@ -81,8 +82,10 @@ export function patchOf(
 ): Patch {
   const located = edits.map((edit, i) => {
     const outside = isAbsolute(edit.file) || edit.file.split("/").includes("..");
-    const root = outside ? undefined : roots.find((candidate) => existsSync(join(candidate, edit.file)));
-    if (root !== undefined) return { ...edit, path: join(root, edit.file) };
+    // A file of seatrial may have moved since the edit was written.
+    const [moved = edit.file] = Object.keys(RELEASED.get(edit.file) ?? {});
+    const path = roots.flatMap((root) => [join(root, edit.file), join(root, moved)]).find(existsSync);
+    if (path !== undefined && !outside) return { ...edit, path };
     const message = `expected a file below ${roots.join(" or ")}, not ${edit.file}`;
     return document.reject([{ path: ["edits", i, "file"], message }], under);
   });

@@ -1,7 +1,9 @@
 import { relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
 import type { Patch } from "../../harness/bugs.ts";
+import { isOwnImporter, withReleasedNames } from "../../loader/hooks/compat.mjs";
+import { isCheckout } from "../../loader/hooks/typescript.mjs";
 import { patchedSources } from "../../loader/patched-suites.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import type { PackedSources } from "../../web/code/sources.ts";
@@ -80,7 +82,7 @@ function optionsFor(contents: string, patches: readonly Patch[]) {
     jsx: "automatic",
     jsxImportSource: "preact",
     logLevel: "silent",
-    plugins: [edited(patches), withoutNode],
+    plugins: [edited(patches), withoutNode, ...(isCheckout ? [releasedPaths] : [])],
   } satisfies BuildOptions;
 }
 
@@ -103,6 +105,21 @@ function edited(patches: readonly Patch[]): Plugin {
   };
 }
 
+/** In a checkout, a user's modules may import the paths of earlier releases. */
+const releasedPaths: Plugin = {
+  name: "released-paths",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^(\.|file:|seatrial\/).*\.ts$/ }, ({ path, importer }) => {
+      if (path.startsWith("file:")) return { path: fileURLToPath(path) };
+      const from = pathToFileURL(importer).href;
+      if (isOwnImporter(from)) return undefined;
+      const url = new URL(path.replace(/^seatrial/, pathToFileURL(PROJECT_ROOT).href), from).href;
+      const released = withReleasedNames(url);
+      return released === url && path.startsWith(".") ? undefined : { path: fileURLToPath(released) };
+    });
+  },
+};
+
 const NEEDS_NODE_NAMESPACE = "needs-node";
 const NEEDS_NODE = `module.exports = new Proxy({}, {
   get: (_, name) => function missing() { throw new Error(String(name) + " needs Node"); },
@@ -112,8 +129,8 @@ const NEEDS_NODE = `module.exports = new Proxy({}, {
 const withoutNode: Plugin = {
   name: "without-node",
   setup(bundler) {
-    bundler.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
-      const file = relative(PROJECT_ROOT, resolve(resolveDir, path));
+    bundler.onResolve({ filter: /^(\.|file:)/ }, ({ path, resolveDir }) => {
+      const file = relative(PROJECT_ROOT, path.startsWith("file:") ? fileURLToPath(path) : resolve(resolveDir, path));
       return /^(dist\/)?src\/(sandbox\/|api\/cluster\/|cluster\/manifests\/files)/.test(file)
         ? { path, namespace: NEEDS_NODE_NAMESPACE }
         : undefined;

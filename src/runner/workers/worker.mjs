@@ -6,8 +6,10 @@ import { acceptOwnSources } from "../../loader/hooks/typescript.mjs";
 
 acceptOwnSources();
 
+/** @type {import("../coverage/meter.ts").ThreadCoverage | undefined} */
 let meter;
 
+/** @param {{ kind: import("../tasks/tasks.ts").TaskKind, input: never }} task */
 export default async function run({ kind, input }) {
   try {
     // Before worker.ts, which imports models.
@@ -22,6 +24,7 @@ export default async function run({ kind, input }) {
 }
 
 // The same as describeError in harness/campaign.ts, which cannot be used here: it may be what could not be loaded.
+/** @param {unknown} error */
 function describe(error) {
   if (!(error instanceof Error)) return String(error);
   const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call);

@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Puts a call of `$$tick` at the start of every function and loop body of a bundle, so that the simulator gets control back from a
 // step that does not return (see watchdog.ts). A timeout of node:vm would start a thread for each step, which costs more than the
 // step itself, and it would leave no stack.

@@ -2,7 +2,6 @@ import { SourceMap } from "node:module";
 import vm from "node:vm";
 import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
-// @ts-expect-error: it is JavaScript, and a file of declarations would keep it out of the package
 import { instrument as instrumentWith } from "./instrument.mjs";
 import { inlineSourceMapOf } from "./stack-frames.ts";
 
