@@ -4,7 +4,7 @@ import { always, redis, simulate } from "seatrial";
 export const suite = simulate("invoice numbers", {
   program: new URL("./server.ts", import.meta.url),
   nodes: 2,
-  neighbours: { cache: redis({ appendfsync: "always" }) },
+  services: { cache: redis({ appendfsync: "always" }) },
   request: () => ({ method: "POST", path: "/invoices" }),
   properties: [
     always("no number is given twice", (nodes) => {

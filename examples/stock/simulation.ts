@@ -4,7 +4,7 @@ import { always, postgres, simulate } from "seatrial";
 export const suite = simulate("stock", {
   program: new URL("./server.ts", import.meta.url),
   nodes: 2,
-  neighbours: {
+  services: {
     db: postgres({
       schema: new URL("./schema.sql", import.meta.url),
       look: "SELECT count(*) AS sold FROM sales",

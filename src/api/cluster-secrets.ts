@@ -12,7 +12,7 @@ const FOR_SECRETS = /^(POST|PUT|PATCH) \/api\/v1\/(namespaces\/[^/ ]+\/)?secrets
 /** Finds the values that programs write into Secrets during a run, whether the server takes them or not. */
 export class SecretCollector implements TraceSink {
   readonly #found: (bytes: string) => void;
-  /** What has been sent of a write of a Secret, by sender and connection. */
+  /** The received part of a write of a Secret, by sender and connection. */
   readonly #partial = new Map<string, string>();
 
   /** @param found gets each value; a character stands for one byte */
@@ -34,13 +34,13 @@ export class SecretCollector implements TraceSink {
   #sent(connection: string, text: string): void {
     const before = this.#partial.get(connection);
     if (before === undefined && !FOR_SECRETS.test(text)) return;
-    const whole = (before ?? "") + text;
-    // A packet may end in the middle of a value, and a body may be unreadable. So each piece of a body is a secret of its own.
-    const headEnd = whole.indexOf("\r\n\r\n");
-    if (headEnd >= 0) this.#addPiece(whole.slice(Math.max(headEnd + 4, before?.length ?? 0)));
-    const read = parseRequest(whole);
+    const received = (before ?? "") + text;
+    // A packet may end in the middle of a value, and a body may be unreadable. So each piece of a body is a secret.
+    const headEnd = received.indexOf("\r\n\r\n");
+    if (headEnd >= 0) this.#addPiece(received.slice(Math.max(headEnd + 4, before?.length ?? 0)));
+    const read = parseRequest(received);
     if (read === null) {
-      this.#partial.set(connection, whole);
+      this.#partial.set(connection, received);
       return;
     }
     this.#partial.delete(connection);

@@ -5,11 +5,11 @@ import type { AnySuite } from "../harness/suite.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import type { EffectPoint } from "../suites/shared/fault-arbitrary.ts";
 
-/** What a run without faults shows of a system. */
+/** Observations from a run without faults. */
 export interface FaultFreeRun {
   /** Everything that its processes send and write: a fault finds something in flight there. */
   readonly points: readonly EffectPoint[];
-  /** How long its timers take, in milliseconds: one of each order of magnitude. Faults last a fraction or a multiple of one. */
+  /** Timer durations in milliseconds, one per order of magnitude. Faults last a fraction or a multiple of one. */
   readonly timersMs: readonly number[];
 }
 
@@ -17,7 +17,7 @@ export interface FaultFreeRun {
 const TIMERS_MS = [20, 200];
 
 /** Runs a scenario that has no faults, and watches. */
-export function observeFaultFreeRun(suite: AnySuite, calm: Scenario): FaultFreeRun {
+export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario): FaultFreeRun {
   const points = new Map<string, EffectPoint>();
   const timers: number[] = [];
   const tell = ({ what }: TraceEntry<MachineTypes>) => {
@@ -28,8 +28,8 @@ export function observeFaultFreeRun(suite: AnySuite, calm: Scenario): FaultFreeR
     const detail = (subject as { readonly kind?: unknown } | null)?.kind;
     if (typeof detail === "string") points.set(`${effect.kind} ${detail}`, { effect: effect.kind, detail });
   };
-  runScenario({ ...suite, properties: [] }, calm, { trace: { tell } });
-  const timersMs = scalesOf(timers, calm.phases.chaosMs / 4);
+  runScenario({ ...suite, properties: [] }, scenario, { trace: { tell } });
+  const timersMs = scalesOf(timers, scenario.phases.chaosMs / 4);
   return { points: [...points.values()], timersMs: timersMs.length > 0 ? timersMs : TIMERS_MS };
 }
 
@@ -43,7 +43,7 @@ function scalesOf(durationsMs: readonly number[], maxMs: number): readonly numbe
   return scales;
 }
 
-/** What is shorter is no decision of the system, but the duration of some input or output. */
+/** A shorter timer is no decision of the system, but the duration of some input or output. */
 const SHORTEST_MS = 10;
 
 /** The same points, but only in the work of some processes. */

@@ -4,7 +4,7 @@ import type { Scenario } from "../harness/scenario.ts";
 import { type FaultScope, requestsAndFaults } from "./faults.ts";
 
 const profile = { name: "test", runs: 1, chaosMsMax: 5000, operationsMax: 6, faultsMax: 4, episodesMax: 0 };
-const struck: FaultScope = {
+const scope: FaultScope = {
   ids: ["a", "b", "c"],
   asked: ["a"],
   kinds: ["kill", "partition", "storm"],
@@ -13,10 +13,10 @@ const struck: FaultScope = {
 const drawn = (changes = {}): readonly Scenario[] =>
   Array.from(
     { length: 300 },
-    (_, run) => sampleArbitrary(requestsAndFaults(profile, { ...struck, ...changes }), 1, run) as Scenario,
+    (_, run) => sampleArbitrary(requestsAndFaults(profile, { ...scope, ...changes }), 1, run) as Scenario,
   );
 
-test("only the named kinds of fault strike, in order and in time", () => {
+test("only the named kinds of fault are injected, in order and in time", () => {
   const faults = drawn().map((scenario) => scenario.faults);
   const kinds = new Set(faults.flat().map(({ kind }) => kind));
   expect([...kinds].sort()).toEqual(["kill", "partition", "storm"]);

@@ -6,7 +6,7 @@ import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../su
 import { type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
 import type { FaultFreeRun } from "./fault-points.ts";
 
-/** What trouble strikes. */
+/** The processes and the kinds of fault that a generated run may use. */
 export interface FaultScope {
   readonly ids: readonly ProcessId[];
   /** The processes that clients ask; none, if nobody asks anything. */
@@ -16,12 +16,12 @@ export interface FaultScope {
 }
 
 /**
- * Requests and faults. Each run has some of the kinds of fault, and faults often come together: a system that survives each of
- * them alone may not survive two at once.
+ * Requests and faults. Each run has some of the kinds of fault, and faults often come together: a system that
+ * survives each of them alone may not survive two at once.
  */
-export function requestsAndFaults(profile: Profile, struck: FaultScope): Arbitrary<object> {
+export function requestsAndFaults(profile: Profile, scope: FaultScope): Arbitrary<object> {
   const { chaosMsMax: chaosMs, operationsMax, faultsMax } = profile;
-  const { asked, kinds } = struck;
+  const { asked, kinds } = scope;
   const atMs = fc.integer({ min: 0, max: chaosMs });
   const request =
     asked.length === 0 ? null : fc.record({ kind: fc.constant("request"), atMs, to: fc.constantFrom(...asked) });
@@ -29,7 +29,7 @@ export function requestsAndFaults(profile: Profile, struck: FaultScope): Arbitra
   return fc
     .record({
       workload: request === null ? fc.constant([]) : fc.array(request, { maxLength: operationsMax, size: "max" }),
-      faults: kinds.length === 0 ? fc.constant([]) : faultsOf(struck, chaosMs, faultsMax),
+      faults: kinds.length === 0 ? fc.constant([]) : faultsOf(scope, chaosMs, faultsMax),
       // Storms are what loses messages. Without them, only delays differ.
       network: network.map(({ latencyMinUs, latencyJitterUs, tailDoublingsMax }) => ({
         latencyMinUs,
@@ -47,12 +47,12 @@ export function requestsAndFaults(profile: Profile, struck: FaultScope): Arbitra
     }));
 }
 
-function faultsOf(struck: FaultScope, chaosMs: number, faultsMax: number): Arbitrary<readonly Fault[]> {
-  return fc.subarray([...struck.kinds], { minLength: 1 }).chain((kinds) => {
-    const single = oneOf(struck, kinds, chaosMs).map((fault) => [fault]);
+function faultsOf(scope: FaultScope, chaosMs: number, faultsMax: number): Arbitrary<readonly Fault[]> {
+  return fc.subarray([...scope.kinds], { minLength: 1 }).chain((kinds) => {
+    const single = oneOf(scope, kinds, chaosMs).map((fault) => [fault]);
     const group = fc
-      .constantFrom(...struck.habits.timersMs)
-      .chain((timerMs) => together(struck, kinds, chaosMs, timerMs));
+      .constantFrom(...scope.habits.timersMs)
+      .chain((timerMs) => together(scope, kinds, chaosMs, timerMs));
     return fc
       .array(fc.oneof(single, group), { maxLength: faultsMax, size: "max" })
       .map((parts) => parts.flat().slice(0, faultsMax * 2));
@@ -73,7 +73,7 @@ function oneOf(
     processes: ids,
     target,
     diskTarget: target,
-    // Without anything in flight to strike at, faults wait for any message.
+    // If nothing is ever in flight, faults wait for any message.
     points: points.length > 0 ? points : [{ effect: "send", detail: "message" }],
     clockRates: [0.9, 1.1],
   };
@@ -84,9 +84,9 @@ function oneOf(
   );
 }
 
-/** Several faults within the time of a few timers, or one that strikes several processes. */
+/** Several faults within the time of a few timers, or the same fault in several processes. */
 function together(
-  struck: FaultScope,
+  scope: FaultScope,
   kinds: readonly Fault["kind"][],
   chaosMs: number,
   timerMs: number,
@@ -94,21 +94,21 @@ function together(
   const lengthMs = Math.min(chaosMs, timerMs * 3);
   // Much happens for the first time as a system starts.
   const startMs = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: chaosMs - lengthMs }));
-  const fault = oneOf(struck, kinds, lengthMs, [timerMs]);
+  const fault = oneOf(scope, kinds, lengthMs, [timerMs]);
   const several = fc.array(fault, { minLength: 2, maxLength: 4 });
   const everywhere = fc
-    .tuple(fault, fc.shuffledSubarray([...struck.ids], { minLength: 1 }))
+    .tuple(fault, fc.shuffledSubarray([...scope.ids], { minLength: 1 }))
     .map(([fault, ids]) =>
       "target" in fault && fault.on === undefined ? ids.map((id) => ({ ...fault, target: id })) : [fault],
     );
   const restarts = kinds.filter((kind) => kind === "kill" || kind === "crash");
-  const apart = kinds.includes("partition") && restarts.length > 0 ? [restartApart(struck, restarts, timerMs)] : [];
+  const apart = kinds.includes("partition") && restarts.length > 0 ? [restartApart(scope, restarts, timerMs)] : [];
   return fc
     .tuple(startMs, fc.oneof(several, everywhere, ...apart))
     .map(([start, faults]) => faults.map((fault) => ({ ...fault, atMs: fault.atMs + start })));
 }
 
-/** Some processes restart while they are cut off from the others: what they have forgotten, nobody tells them. */
+/** Some processes restart while they are cut off from the others, so nobody can restore what they have lost. */
 function restartApart(
   { ids }: FaultScope,
   kinds: readonly ("kill" | "crash")[],

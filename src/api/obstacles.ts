@@ -6,8 +6,8 @@ import { type Blocker, firstBlockerOf, isProgramConfig } from "../sandbox/node/m
 const FRAMES_SHOWN = 4;
 
 /**
- * The properties of a simulation with programs, and the one that every step returns. Once a program has met a gap of the simulator,
- * or is stuck in a step, the rest of the run says nothing about it: the properties see no more, and are undecided.
+ * The properties of a simulation with programs, and the one that every step returns. After an unsupported call or a
+ * stalled step, the rest of the run says nothing about the program: the properties see no more, and are undecided.
  */
 export function guardProperties<T extends MachineTypes>(properties: readonly Property<T>[]): readonly Property<T>[] {
   return [...properties.map(guardProperty), stepsReturn()];
@@ -17,21 +17,21 @@ function guardProperty<T extends MachineTypes>(property: Property<T>): Property<
   return {
     ...property,
     monitor(context) {
-      const find = obstacleFinder(context);
+      const find = blockerFinder(context);
       const monitor = property.monitor({
         ...context,
         violate: (...report) => void (find() === null && context.violate(...report)),
       });
       // Conditions may throw on the exports of a program that did not get through its start.
-      const unlessObstructed =
+      const unlessBlocked =
         <Args extends unknown[], Result>(call: (...args: Args) => Result) =>
         (...args: Args) =>
           find() === null ? call.apply(monitor, args) : null;
       const { onBoot, onStep, pending, atEnd } = monitor;
       const guarded: Monitor<T> = {
-        ...(onBoot && { onBoot: unlessObstructed(onBoot) }),
-        ...(onStep && { onStep: unlessObstructed(onStep) }),
-        ...(pending && { pending: unlessObstructed(pending) }),
+        ...(onBoot && { onBoot: unlessBlocked(onBoot) }),
+        ...(onStep && { onStep: unlessBlocked(onStep) }),
+        ...(pending && { pending: unlessBlocked(pending) }),
         atEnd() {
           const found = find();
           if (found === null) atEnd?.call(monitor);
@@ -60,8 +60,8 @@ function stepsReturn<T extends MachineTypes>(): Property<T> {
     kind: "always",
     source: "a Node process handles nothing else until its current callback returns",
     monitor(context) {
-      const find = obstacleFinder(context);
-      const look = () => {
+      const find = blockerFinder(context);
+      const check = () => {
         const found = find();
         if (found?.kind === "stall") context.violate(explain(found), { host: found.host, stack: found.stack });
       };
@@ -69,13 +69,13 @@ function stepsReturn<T extends MachineTypes>(): Property<T> {
         const found = find();
         if (found !== null) context.undecided(explain(found));
       };
-      return { onBoot: look, onStep: look, atEnd };
+      return { onBoot: check, onStep: check, atEnd };
     },
   };
 }
 
-/** A function that gives the first obstacle that it has seen in a run, or null. */
-function obstacleFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => Blocker | null {
+/** A function that gives the first blocker that it has seen in a run, or null. */
+function blockerFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => Blocker | null {
   const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
   let found: Blocker | null = null;
   return () => {
@@ -84,15 +84,15 @@ function obstacleFinder<T extends MachineTypes>({ processes }: MonitorContext<T>
   };
 }
 
-function explain(obstacle: Blocker): string {
-  const { host, stack } = obstacle;
+function explain(blocker: Blocker): string {
+  const { host, stack } = blocker;
   const place = stack.length === 0 ? "" : ` at ${stack.slice(0, FRAMES_SHOWN).join(", called from ")}`;
-  switch (obstacle.kind) {
+  switch (blocker.kind) {
     case "stall":
       return `${host} does not return from a step${place}. If the step is only slow, raise stepLimitMs`;
     case "busyWait":
       return `${host} reads the clock in a loop that does not end${place}. Virtual time stands still during a step, so waiting for it cannot be simulated`;
     case "gap":
-      return `${host} uses ${obstacle.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`;
+      return `${host} uses ${blocker.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`;
   }
 }

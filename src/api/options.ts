@@ -1,200 +1,189 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
-import { didYouMean } from "../narration/nearest.ts";
-import { printable, quoteValue } from "../narration/text.ts";
+import { SystemSchema } from "../cluster/scenario/schema.ts";
+import { Milliseconds, renderPath, validate } from "../harness/schema.ts";
+import { printable } from "../narration/text.ts";
 import type { Service } from "../sandbox/service.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
-import { Milliseconds } from "../simulator/schema.ts";
 import type { ClusterSimulation } from "./cluster/suite.ts";
 import type { ProgramSimulation } from "./program.ts";
 import type { Simulation } from "./simulate.ts";
 
 type Options = Readonly<Record<string, unknown>>;
+type Decoder = Schema.Codec<unknown, unknown>;
+/** One schema for each option, so that an option without a schema is a type error. */
+type FieldsOf<T> = Readonly<Record<keyof T, Decoder>>;
 
-/** Throws an error that begins with the path, if the value is wrong. */
-type Check = (value: unknown, path: string) => void;
+const { optional } = Schema;
 
-function refuse(path: string, expected: string, value: unknown): never {
-  throw new Error(`${printable(path)}: expected ${expected}, not ${describeValue(value)}`);
-}
+/** Sets the words after "expected" in the errors for a wrong type and for a missing field. */
+const expecting = (expected: string, schema: Decoder): Decoder =>
+  schema.annotate({ expected }).annotateKey({ expected });
+const matching = (expected: string, accepts: (value: unknown) => boolean) =>
+  expecting(
+    expected,
+    Schema.declare((value): value is unknown => accepts(value)),
+  );
+const listOf = (expected: string, item: Decoder) => expecting(expected, Schema.Array(item));
+/** A struct or record alone would accept a Map or a promise, and find it empty. */
+const objectOf = (expected: string, content: Decoder): Decoder =>
+  expecting(expected, matching(expected, isPlainObject).pipe(Schema.decodeTo(content)));
+const recordOf = (expected: string, item: Decoder) => objectOf(expected, Schema.Record(Schema.String, item));
 
-function describeValue(value: unknown): string {
-  if (typeof value === "function") return "a function";
-  if (value instanceof Promise) return "a promise";
-  if (Array.isArray(value)) return value.length === 0 ? "an empty list" : "a list";
-  if (typeof value === "object" && value !== null) return "an object";
-  return typeof value === "string" ? quoteValue(value) : String(value);
-}
-
-function isRecord(value: unknown): value is Options {
-  return Object.prototype.toString.call(value) === "[object Object]";
-}
-
-function expecting(expected: string, fits: (value: unknown) => boolean): Check {
-  return (value, path) => void (fits(value) || refuse(path, expected, value));
-}
-
-function listOf(expected: string, item: Check): Check {
-  return (value, path) => {
-    if (!Array.isArray(value)) refuse(path, expected, value);
-    for (const [i, one] of value.entries()) item(one, `${path}[${i}]`);
-  };
-}
-
-function recordOf(expected: string, item: Check): Check {
-  return (value, path) => {
-    if (!isRecord(value)) refuse(path, expected, value);
-    for (const [key, one] of Object.entries(value)) item(one, `${path}.${key}`);
-  };
-}
-
-function oneOf(expected: string, names: readonly string[]): Check {
-  return (value, path) => {
-    if (names.includes(value as string)) return;
-    const hint = typeof value === "string" ? didYouMean(value, names) : "";
-    throw new Error(`${path}: ${describeValue(value)} is not ${expected}${hint}; expected one of ${names.join(", ")}`);
-  };
-}
-
-/** An object with known fields. One that is undefined counts as left out. */
-function fields(expected: string, checks: Readonly<Record<string, Check>>, required: readonly string[] = []): Check {
-  const known = Object.keys(checks);
-  return (value, path) => {
-    if (!isRecord(value)) refuse(path, expected, value);
-    const pathOf = (key: string) => (path === "" ? key : `${path}.${key}`);
-    const unknown = Object.keys(value).find((key) => !known.includes(key));
-    if (unknown !== undefined)
-      throw new Error(`${printable(pathOf(unknown))}: no such option; expected one of ${known.join(", ")}`);
-    for (const key of known)
-      if (value[key] !== undefined || required.includes(key)) checks[key]!(value[key], pathOf(key));
-  };
-}
-
+const isPlainObject = (value: unknown): value is Options => Object.prototype.toString.call(value) === "[object Object]";
 const isFunction = (value: unknown) => typeof value === "function";
-const isCount = (value: unknown) => Number.isInteger(value) && Number(value) > 0;
-const isDuration = Schema.is(Milliseconds);
-const text = (expected: string) => expecting(expected, (value) => typeof value === "string");
-const flag = expecting("true or false", (value) => typeof value === "boolean");
-const anything: Check = () => {};
+const isPath = (value: unknown) => typeof value === "string" || value instanceof URL;
 
-const program = expecting(
+const ABOVE_ZERO = Schema.isGreaterThan(0);
+const Flag = expecting("true or false", Schema.Boolean);
+const Callback = matching("a function", isFunction);
+const Scalar = matching("a string", (value) => ["string", "number", "boolean", "undefined"].includes(typeof value));
+const Variables = recordOf('variables, such as { MODE: "test" }', Scalar);
+const HostCount = matching("the number of hosts that run the program", Schema.is(Schema.Int.check(ABOVE_ZERO)));
+const MainFile = matching(
   "the path or the URL of a main file",
   (value) => (typeof value === "string" && value !== "") || (value instanceof URL && value.protocol === "file:"),
 );
-const scalar = expecting("a text", (value) => ["string", "number", "boolean", "undefined"].includes(typeof value));
-const variables = recordOf('variables, such as { MODE: "test" }', scalar);
 
-const property = expecting(
+const PropertySchema = matching(
   "a property that is made with always, eventually or sometimes",
   (value) =>
-    isRecord(value) &&
+    isPlainObject(value) &&
     typeof value["id"] === "string" &&
     ["always", "eventually", "sometimes"].includes(value["kind"] as string) &&
     isFunction(value["monitor"]),
 );
 
-const OF_ALL = {
-  properties: listOf("a list of what must hold, made with always, eventually and sometimes", property),
-  request: expecting("a function that gives the n-th request", isFunction),
-  requestTo: listOf("a list of names", text("a name")),
-  faults: listOf("a list of kinds of fault", oneOf("a kind of fault", FAULT_KINDS)),
-  chaosMs: expecting("whole milliseconds, up to a week", (value) => Number.isInteger(value) && isDuration(value)),
-  settleMs: expecting("milliseconds, up to a week", isDuration),
-};
-
-const OF_HOSTS = {
-  program,
-  nodes: expecting("how many hosts run the program", isCount),
-  look: fields('a request, such as { path: "/state" }', {
-    method: text('a method, such as "GET"'),
-    path: text('a path, such as "/state"'),
-    headers: recordOf("headers by their names", (value, path) => {
-      for (const one of [value].flat()) scalar(one, path);
-    }),
-    body: anything,
+const ProbeSchema = objectOf(
+  'a request, such as { path: "/state" }',
+  Schema.Struct({
+    method: optional(expecting('a method, such as "GET"', Schema.String)),
+    path: optional(expecting('a path, such as "/state"', Schema.String)),
+    headers: optional(
+      recordOf(
+        "headers by name",
+        matching("a string or a list of strings", (value) => [value].flat().every(Schema.is(Scalar))),
+      ),
+    ),
+    body: optional(Schema.Unknown),
   }),
-  env: ((value, path) => void (isFunction(value) || variables(value, path))) as Check,
-  stepLimitMs: expecting("a number of milliseconds above 0", (value) => typeof value === "number" && value > 0),
-  allowUnsupported: listOf("a list of calls", text('the name of a call, such as "child_process.execSync"')),
-};
+);
 
-const OF_NEIGHBOURS: Readonly<Record<keyof Service, Check>> = {
-  program,
-  env: variables,
-  mayFail: flag,
-  wording: expecting("a function", isFunction),
-  resident: expecting("a function", isFunction),
-};
-
-const OF_PROGRAMS: Readonly<Record<keyof ProgramSimulation, Check>> = {
-  ...OF_HOSTS,
-  ...OF_ALL,
-  neighbours: recordOf(
-    "neighbours by their names, such as { cache: redis() }",
-    fields('a neighbour, such as redis() or { program: "./mailer.js" }', OF_NEIGHBOURS, ["program"]),
+const ServicesSchema = recordOf(
+  "services by name, such as { cache: redis() }",
+  objectOf(
+    'a service, such as redis() or { program: "./mailer.js" }',
+    Schema.Struct({
+      program: MainFile,
+      env: optional(Variables),
+      mayFail: optional(Flag),
+      wording: optional(Callback),
+      resident: optional(Callback),
+    } satisfies FieldsOf<Service>),
   ),
-  mayExit: flag,
+);
+
+const COMMON_FIELDS = {
+  properties: listOf("a list of properties, made with always, eventually and sometimes", PropertySchema),
+  request: optional(matching("a function that returns the n-th request", isFunction)),
+  requestTo: optional(listOf("a list of names", expecting("a name", Schema.String))),
+  faults: optional(listOf("a list of fault kinds", Schema.Literals(FAULT_KINDS))),
+  chaosMs: optional(
+    matching("milliseconds as an integer, up to a week", Schema.is(Milliseconds.check(Schema.isInt()))),
+  ),
+  settleMs: optional(matching("milliseconds, up to a week", Schema.is(Milliseconds))),
 };
 
-const OF_MACHINES: Readonly<Record<keyof Simulation<MachineTypes>, Check>> = {
-  machine(value, path) {
-    if (!isRecord(value)) refuse(path, "a machine with boot, step and disk", value);
-    for (const key of ["boot", "step"]) expecting("a function", isFunction)(value[key], `${path}.${key}`);
-    if (!isRecord(value["disk"])) refuse(`${path}.disk`, "the format of its disk", value["disk"]);
-  },
-  processes: recordOf("the config of each process, by its name", anything),
-  ...OF_ALL,
-  connected: flag,
+const HOST_FIELDS = {
+  program: optional(MainFile),
+  nodes: optional(HostCount),
+  probe: optional(ProbeSchema),
+  look: optional(ProbeSchema),
+  // Checked once the hosts are known, because it may be a function of the host.
+  env: optional(Schema.Unknown),
+  stepLimitMs: optional(matching("a number of milliseconds above 0", Schema.is(Schema.Number.check(ABOVE_ZERO)))),
+  allowUnsupported: optional(
+    listOf("a list of calls", expecting('the name of a call, such as "child_process.execSync"', Schema.String)),
+  ),
 };
 
-const isPath = (value: unknown) => typeof value === "string" || value instanceof URL;
+const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
+  ...HOST_FIELDS,
+  ...COMMON_FIELDS,
+  program: MainFile,
+  nodes: HostCount,
+  services: optional(ServicesSchema),
+  neighbours: optional(ServicesSchema),
+  mayExit: optional(Flag),
+};
 
-const OF_CLUSTERS: Readonly<Record<keyof ClusterSimulation, Check>> = {
-  // The schema of a cluster checks its other fields.
-  cluster(value, path) {
-    if (!isRecord(value)) refuse(path, 'an object, such as { manifests: "k8s/" }', value);
-    const { manifests = [], objects = [] } = value;
-    if (![manifests].flat().every(isPath)) refuse(`${path}.manifests`, "paths or URLs", manifests);
-    listOf("a list of Kubernetes objects", anything)(objects, `${path}.objects`);
-  },
-  ...OF_HOSTS,
-  ...OF_ALL,
+const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
+  machine: matching("a machine with boot, step and disk", isPlainObject),
+  processes: recordOf("the config of each process, by name", Schema.Unknown),
+  ...COMMON_FIELDS,
+  connected: optional(Flag),
+};
+
+const MachineSchema = Schema.Struct({ boot: Callback, step: Callback, disk: matching("a disk format", isPlainObject) });
+
+const CLUSTER_FIELDS: FieldsOf<ClusterSimulation> = {
+  cluster: objectOf(
+    'an object, such as { manifests: "k8s/" }',
+    Schema.Struct({
+      ...SystemSchema.fields,
+      manifests: optional(matching("paths or URLs", (value) => [value].flat().every(isPath))),
+      objects: optional(listOf("a list of Kubernetes objects", Schema.Unknown)),
+    }),
+  ),
+  ...HOST_FIELDS,
+  ...COMMON_FIELDS,
 };
 
 /**
  * Checks what TypeScript would check, and the names of hosts: many simulations are plain JavaScript.
  *
- * @throws Error that names the option and what was expected
+ * @throws Error that names each wrong option and what was expected
  */
 export function checkOptions(simulation: Options): void {
-  const check = (checks: Readonly<Record<string, Check>>, ...required: readonly string[]) =>
-    fields("options", checks, [...required, "properties"])(simulation, "");
+  const given = (option: string) => simulation[option] !== undefined;
+  const hosts = (prefix: string) =>
+    Array.from({ length: Number(simulation["nodes"] ?? 1) }, (_, i) => prefix + (i + 1));
   if ("cluster" in simulation) {
-    check(OF_CLUSTERS, "cluster");
-    const idle = [...Object.keys(OF_HOSTS), "request"].find((option) => simulation[option] !== undefined);
-    if (idle !== undefined && simulation["program"] === undefined)
+    check(Schema.Struct(CLUSTER_FIELDS), simulation);
+    const idle = [...Object.keys(HOST_FIELDS), "request"].find(given);
+    if (idle !== undefined && !given("program"))
       throw new Error(`${idle}: is about a program beside the cluster, and there is no option program`);
-    checkHosts(simulation, nameHosts("operator-", simulation["nodes"] ?? 1));
+    checkHosts(simulation, hosts("operator-"));
   } else if ("program" in simulation) {
-    check(OF_PROGRAMS, "program", "nodes");
-    checkHosts(simulation, nameHosts("n", simulation["nodes"]), Object.keys(simulation["neighbours"] ?? {}));
+    check(Schema.Struct(PROGRAM_FIELDS), simulation);
+    checkHosts(simulation, hosts("n"));
   } else if ("machine" in simulation) {
-    check(OF_MACHINES, "machine", "processes");
+    check(Schema.Struct(MACHINE_FIELDS), simulation);
+    // A machine may have more fields, and may inherit these.
+    const { boot, step, disk } = simulation["machine"] as Options;
+    check(MachineSchema, { boot, step, disk }, "machine");
     checkHosts(simulation, Object.keys(simulation["processes"] as Options));
   } else {
-    // A misspelt `program` is named.
-    const all = Object.keys({ ...OF_PROGRAMS, ...OF_MACHINES, ...OF_CLUSTERS });
-    fields("options", Object.fromEntries(all.map((option) => [option, anything])))(simulation, "");
+    // Names a misspelt `program`, `machine` or `cluster`.
+    const all = Object.keys({ ...PROGRAM_FIELDS, ...MACHINE_FIELDS, ...CLUSTER_FIELDS });
+    check(Schema.Struct(Object.fromEntries(all.map((option) => [option, optional(Schema.Unknown)]))), simulation);
     throw new Error("program: missing; expected the main file of a program, or else a machine or a cluster");
   }
 }
 
-/** `n1`, `n2`, … */
-function nameHosts(prefix: string, count: unknown): readonly string[] {
-  return Array.from({ length: Number(count) }, (_, i) => `${prefix}${i + 1}`);
+function checkHosts(simulation: Options, hosts: readonly string[]): void {
+  for (const [old, name] of Object.entries({ neighbours: "services", look: "probe" }))
+    if (simulation[old] !== undefined && simulation[name] !== undefined)
+      throw new Error(`${old}: is the older name of ${name}; give only one of the two`);
+  const { requestTo = [], env = {}, neighbours = {}, services = neighbours } = simulation;
+  check(Schema.Array(Schema.Literals([...hosts, ...Object.keys(services as Options)])), requestTo, "requestTo");
+  if (typeof env !== "function") check(Variables, env, "env");
+  else for (const host of hosts) check(Variables, env(host) ?? {}, `env("${host}")`);
 }
 
-function checkHosts({ requestTo, env }: Options, hosts: readonly string[], neighbours: readonly string[] = []): void {
-  if (requestTo !== undefined) listOf("", oneOf("a process", [...hosts, ...neighbours]))(requestTo, "requestTo");
-  if (typeof env === "function") for (const host of hosts) variables(env(host) ?? {}, `env("${host}")`);
+function check(schema: Decoder, value: unknown, ...under: readonly string[]): void {
+  const checked = validate(schema, value);
+  if (checked.kind === "fits") return;
+  const lines = checked.flaws.map(({ path, message }) => printable(`${renderPath([...under, ...path])}: ${message}`));
+  throw new Error(lines.join("\n"));
 }

@@ -11,13 +11,13 @@ export type MessageFormatters = Readonly<Record<ProcessId, MessageFormatter | un
 /** The length of a message in a line. */
 const MESSAGE_MAX = 300;
 
-/** Tells a run of a program: what clients ask, what goes over connections, and what the program prints. */
+/** Narrates a run of a program: what clients ask, what goes over connections, and what the program prints. */
 export class ProgramNarrator implements Narrator<ProgramTypes> {
-  readonly #wordings: MessageFormatters;
+  readonly #formatters: MessageFormatters;
 
-  /** @param wordings how to read what goes to and from some hosts; for all others, it is http */
-  constructor(wordings: MessageFormatters = {}) {
-    this.#wordings = wordings;
+  /** @param formatters how to read what goes to and from some hosts; for all others, it is http */
+  constructor(formatters: MessageFormatters = {}) {
+    this.#formatters = formatters;
   }
 
   tell({ what, process }: TraceEntry<ProgramTypes>): readonly NarratedLine[] {
@@ -39,8 +39,8 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     return process === null ? [] : printedBy(process);
   }
 
-  #wording(from: ProcessId, to: ProcessId, text: string): string {
-    return this.#wordings[to]?.(text, false) ?? this.#wordings[from]?.(text, true) ?? firstLine(text);
+  #format(from: ProcessId, to: ProcessId, text: string): string {
+    return this.#formatters[to]?.(text, false) ?? this.#formatters[from]?.(text, true) ?? firstLine(text);
   }
 
   #input(
@@ -63,7 +63,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     switch (message.kind) {
       case "data":
       case "datagram":
-        return told(short(this.#wording(from, who, message.text ?? "")), WEIGHT.turn);
+        return told(short(this.#format(from, who, message.text ?? "")), WEIGHT.turn);
       case "refused":
         return told("refuses the connection", WEIGHT.change);
       case "reset":

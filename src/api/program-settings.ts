@@ -1,20 +1,24 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
-import type { ProgramConfig } from "../sandbox/node/machine.ts";
+import type { HttpRequest, ProgramConfig } from "../sandbox/node/machine.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
 /** How a program is run, on its own or beside a cluster. */
 export interface ProgramSettings {
   /**
-   * The environment of all hosts, or a function that gives that of each. `PEERS` has all names, with commas between them, and
-   * `HOSTNAME` the own one.
+   * The environment of all hosts, or a function that returns that of each. `PEERS` has all names, separated by
+   * commas, and `HOSTNAME` the host's own.
    */
   readonly env?: Variables | ((id: ProcessId) => Variables);
-  /** The CPU time after which a step counts as one that does not return, in milliseconds [5000]. A start may take three times that. */
+  /** A request to every host while the system converges. Properties find the answer in `state.seen`. */
+  readonly probe?: HttpRequest;
+  /** The older name of `probe`. */
+  readonly look?: HttpRequest;
+  /** The CPU time after which a step counts as stalled, in milliseconds [5000]. A start may take three times that. */
   readonly stepLimitMs?: number;
   /**
-   * Calls that cannot be simulated, and that the program can do without: `["child_process.execSync"]`. They throw an error. Any
-   * other such call also leaves the run undecided.
+   * Calls that cannot be simulated, and that the program can do without: `["child_process.execSync"]`. They throw an
+   * error. Any other such call also leaves the run undecided.
    */
   readonly allowUnsupported?: readonly string[];
 }
@@ -32,7 +36,7 @@ export function applySettings(
   };
 }
 
-/** Variables are always texts, also where JavaScript gives `{ PORT: 3000 }`. */
+/** Variables are always strings, also where JavaScript gives `{ PORT: 3000 }`. */
 export function stringifyValues(variables: Variables | undefined): Variables {
   const set = Object.entries(variables ?? {}).filter(([, value]) => value !== undefined);
   return Object.fromEntries(set.map(([name, value]) => [name, String(value)]));

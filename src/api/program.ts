@@ -22,66 +22,68 @@ import type { SuiteDefinition } from "./simulate.ts";
 /** An ordinary Node program on several hosts. Only `program`, `nodes` and `properties` are needed. */
 export interface ProgramSimulation extends ProgramSettings {
   /**
-   * The main file: JavaScript or TypeScript. A path is taken from the directory in which the command runs, and a URL, as of
-   * `new URL("./server.ts", import.meta.url)`, from wherever it leads.
+   * The main file: JavaScript or TypeScript. A path is relative to the directory in which the command runs. A URL,
+   * such as `new URL("./server.ts", import.meta.url)`, works from everywhere.
    */
   readonly program: string | URL;
   /** How many hosts run it. They are called `n1`, `n2`, …, and find each other by these names. */
   readonly nodes: number;
-  /** What must hold. `state.exports` is what the program exports, `state.seen` what it answered to `look`. */
+  /** Safety and liveness properties. `state.exports` has the program's exports, `state.seen` its answer to `probe`. */
   readonly properties: readonly Property<ProgramTypes>[];
-  /** The n-th request of a client, from 0, to the first port on which the program listens. Left out: nobody asks anything. */
+  /** The n-th request of a client, from 0, to the first port on which the program listens. Left out: no requests. */
   readonly request?: (n: number) => HttpRequest;
   /** The hosts that clients ask. Left out: all. */
   readonly requestTo?: readonly ProcessId[];
-  /** Sent to every host while the system settles. Properties find the answer in `state.seen`. */
-  readonly look?: HttpRequest;
   /**
-   * What runs beside the program, each on a host of its own that has the name of its key: `{ cache: redis() }` is found at
-   * `cache:6379`.
+   * Databases and other programs beside the tested one. Each runs on a host that has the name of its key:
+   * `{ cache: redis() }` is found at `cache:6379`.
    */
+  readonly services?: Readonly<Record<ProcessId, Service>>;
+  /** The older name of `services`. */
   readonly neighbours?: Readonly<Record<ProcessId, Service>>;
-  /** Kinds of fault that strike (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog]. */
+  /** Kinds of fault to inject (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog]. */
   readonly faults?: readonly Fault["kind"][];
   /** A program may end by itself. Left out: that is a violation. */
   readonly mayExit?: boolean;
   /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
   readonly chaosMs?: number;
-  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [30,000]. */
+  /** The time limit for liveness properties after the faults have ended, in milliseconds [30,000]. */
   readonly settleMs?: number;
 }
 
 /** The definition of a suite that runs a program. */
 export function programDefinition(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
-  const { program, nodes, look, mayExit = false, settleMs = 30_000, neighbours = {}, ...rest } = simulation;
+  const { program, nodes, mayExit = false, settleMs = 30_000, ...rest } = simulation;
+  const probe = simulation.probe ?? simulation.look;
+  const services = simulation.services ?? simulation.neighbours ?? {};
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
-  const beside = Object.keys(neighbours);
-  const wordings = Object.fromEntries(beside.map((name) => [name, neighbours[name]!.wording]));
-  const spared = beside.filter((name) => neighbours[name]!.mayFail === false);
-  for (const name of beside) checkName(name, ids);
+  const beside = Object.keys(services);
+  const formatters = Object.fromEntries(beside.map((name) => [name, services[name]!.wording]));
+  const spared = beside.filter((name) => services[name]!.mayFail === false);
+  for (const name of beside) checkName(simulation.services === undefined ? "neighbours" : "services", name, ids);
   const properties = simulation.properties.map((property) => onNodes(property, ids));
   // Whoever defines a simulation learns at once what cannot run.
   checkPlatform();
   const own = bundleProgram(program);
-  const bundles = new Map(beside.map((name) => [name, bundleProgram(neighbours[name]!.program)]));
+  const bundles = new Map(beside.map((name) => [name, bundleProgram(services[name]!.program)]));
   return {
     ...rest,
     settleMs,
     machine: nodeProgram,
     properties: guardProperties(mayExit ? properties : [...properties, staysUp]),
-    // What others need starts before them.
+    // Services start before the programs that need them.
     ids: [...beside, ...ids],
     ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
     requestTo: simulation.requestTo ?? ids,
     configOf(id, seed) {
-      const neighbour = neighbours[id];
+      const service = services[id];
       const { file, root } = bundles.get(id) ?? own;
       const settings =
-        neighbour === undefined
+        service === undefined
           ? applySettings(simulation, id, ids)
-          : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(neighbour.env) };
+          : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(service.env) };
       const config = { id, program: file, root, seed, peers: [...ids, ...beside], ...settings };
-      const { resident } = neighbour ?? {};
+      const { resident } = service ?? {};
       return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident()) };
     },
     system: {
@@ -94,21 +96,21 @@ export function programDefinition(simulation: ProgramSimulation): SuiteDefinitio
     },
     more: {
       probe: (world: World<ProgramTypes>, poll) => {
-        if (look === undefined || poll % LOOK_POLLS !== 0) return;
-        for (const id of ids) world.request(id, `look${poll}.${id}`, { look });
+        if (probe === undefined || poll % PROBE_POLLS !== 0) return;
+        for (const id of ids) world.request(id, `look${poll}.${id}`, { look: probe });
       },
-      narrator: () => new ProgramNarrator(wordings),
+      narrator: () => new ProgramNarrator(formatters),
     },
   };
 }
 
-function checkName(name: string, ids: readonly ProcessId[]): void {
-  if (ids.includes(name)) throw new Error(`neighbours: ${name} is the name of a host that runs the program`);
+function checkName(option: string, name: string, ids: readonly ProcessId[]): void {
+  if (ids.includes(name)) throw new Error(`${option}: ${name} is the name of a host that runs the program`);
   if (!/^[a-z][a-z0-9-]*$/.test(name))
-    throw new Error(`neighbours: ${JSON.stringify(name)} is no name of a host: use a-z, 0-9 and -`);
+    throw new Error(`${option}: ${JSON.stringify(name)} is no name of a host: use a-z, 0-9 and -`);
 }
 
-/** A property sees the hosts that run the program apart from what runs beside them. */
+/** A property sees the hosts that run the program apart from the services. */
 function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): Property<ProgramTypes> {
   return {
     ...property,
@@ -121,22 +123,22 @@ function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): P
   };
 }
 
-/** Polls of a settling system between two looks at it. */
-const LOOK_POLLS = 5;
+/** Polls of a converging system between two probes. */
+const PROBE_POLLS = 5;
 
 const staysUp: Property<ProgramTypes> = {
   id: "no process ends by itself",
   kind: "always",
   source: "an uncaught error ends a Node process",
   monitor: ({ violate }) => {
-    const look = ({ id }: { readonly id: string }, { exitCode, printed }: ProgramTypes["state"]) => {
+    const check = ({ id }: { readonly id: string }, { exitCode, printed }: ProgramTypes["state"]) => {
       if (exitCode === null) return;
       const why = printed.find((line) => line.startsWith("Uncaught ")) ?? printed.at(-1) ?? "";
       violate(`${id} ended with exit code ${exitCode}: ${why}`.slice(0, 500));
     };
     return {
-      onBoot: (process) => look(process, process.state),
-      onStep: (process, _before, after) => look(process, after),
+      onBoot: (process) => check(process, process.state),
+      onStep: (process, _before, after) => check(process, after),
     };
   },
 };

@@ -6,19 +6,19 @@ import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions
 /** A process that is running. A crashed process has no state that anybody could see. */
 export type RunningProcess<T extends MachineTypes> = Pick<ProcessView<T>, "id" | "host" | "state" | "config">;
 
-/** What a condition says: `true`, `null` or nothing if it holds; `false`, or a sentence that says why, if it does not. */
+/** `true`, `null` or nothing if a condition holds; `false`, or a sentence that says why, if it does not. */
 export type ConditionResult = boolean | string | null | undefined;
 
-/** What runs beside the processes that are tested, by name. One that is down is undefined. */
+/** The services beside the tested processes, by name. One that is down is undefined. */
 export type Services<T extends MachineTypes> = Readonly<Record<ProcessId, RunningProcess<T> | undefined>>;
 
 /**
- * What a condition sees: all processes that are running, in the order in which they were named, and what runs beside them. Of a
- * cluster, its objects.
+ * The arguments of a condition: all running processes, in the order in which they were named, and the services. For
+ * a cluster: its objects.
  */
 export type ConditionArguments<T extends MachineTypes> = T extends { readonly view: infer View }
   ? readonly [view: View]
-  : readonly [processes: readonly RunningProcess<T>[], neighbours: Services<T>];
+  : readonly [processes: readonly RunningProcess<T>[], services: Services<T>];
 
 /** A synchronous function that says whether something holds. */
 export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult;
@@ -28,7 +28,7 @@ export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>)
 export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult | void;
 
 /**
- * Something that must hold after every step of every process.
+ * A safety property: an invariant that is checked after every step of every process.
  *
  *     always("one leader", (nodes) => nodes.filter(({ state }) => state.role === "leader").length <= 1)
  *
@@ -41,17 +41,17 @@ export function always<T extends MachineTypes>(name: string, holds: ConditionOrA
     kind: "always",
     source: `${name} (always)`,
     monitor(context) {
-      const look = () => {
+      const check = () => {
         const why = reasonOf(evaluateCondition(name, holds, seenIn(context)), name);
         if (why !== null) context.violate(why);
       };
-      return { ...concernsOf(context), onStep: look, onBoot: look };
+      return { ...concernsOf(context), onStep: check, onBoot: check };
     },
   };
 }
 
 /**
- * Something that must come to hold after the faults have ended, and keep holding.
+ * A liveness property: it must become true after the faults have ended, and stay true.
  *
  *     eventually("all agree", (nodes) => new Set(nodes.map(({ state }) => state.value)).size === 1)
  */
@@ -66,8 +66,8 @@ export function eventually<T extends MachineTypes>(name: string, holds: Conditio
 }
 
 /**
- * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test, and a campaign
- * of default size is undecided.
+ * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test, and a
+ * campaign of default size is undecided.
  *
  *     sometimes("a transaction aborts", (nodes) => nodes.some(({ state }) => state.aborted > 0))
  *
@@ -85,7 +85,7 @@ export function sometimes<T extends MachineTypes>(
     required: true,
     monitor(context) {
       let isDone = false;
-      const look = () => {
+      const check = () => {
         if (isDone) return;
         const answer = evaluateCondition(name, isReached, seenIn(context));
         if (answer instanceof FailedAssertion) context.violate(answer.message);
@@ -94,15 +94,15 @@ export function sometimes<T extends MachineTypes>(
           context.reach();
         }
       };
-      return { ...concernsOf(context), onStep: look, onBoot: look };
+      return { ...concernsOf(context), onStep: check, onBoot: check };
     },
   };
 }
 
-/** What a simulation shows to conditions beside the processes. */
+/** The context of a monitor, with the further arguments of conditions. */
 export interface ConditionContext<T extends MachineTypes> extends MonitorContext<T> {
   readonly neighbours?: readonly ProcessView<T>[];
-  /** What they see instead of processes, and the fields of states without whose change it stays as it is. */
+  /** The argument in place of processes, and the state fields on which it depends. */
   readonly view?: { readonly content: unknown; readonly changes: readonly string[] };
 }
 

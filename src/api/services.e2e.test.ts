@@ -6,7 +6,7 @@ import { runBatch, runNumbersOf } from "../harness/campaign.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { always, type ProgramSimulation, type Service, simulate, sometimes } from "./index.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "seatrial-neighbours-"));
+const directory = mkdtempSync(join(tmpdir(), "seatrial-services-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function file(name: string, source: string): string {
@@ -31,11 +31,11 @@ const mailer = file(
    createServer((request, response) => { mails.push(request.url); response.end(); }).listen(8025);`,
 );
 
-function run(neighbour: Service, parts: Partial<ProgramSimulation>, runs = 5) {
+function run(service: Service, parts: Partial<ProgramSimulation>, runs = 5) {
   const suite = simulate("shop", {
     program: shop,
     nodes: 2,
-    neighbours: { mailer: neighbour },
+    services: { mailer: service },
     request: (n) => ({ method: "POST", path: `/order${n}` }),
     properties: [],
     ...parts,
@@ -44,7 +44,7 @@ function run(neighbour: Service, parts: Partial<ProgramSimulation>, runs = 5) {
   return runBatch(suite, plan, runNumbersOf(plan));
 }
 
-test("a program finds its neighbour by name, and conditions see both apart", () => {
+test("a program finds its service by name, and conditions see both apart", () => {
   const seen = new Set<string>();
   const { violations, faults, sums } = run(
     { program: mailer, env: { TONE: "kind" } },
@@ -64,13 +64,23 @@ test("a program finds its neighbour by name, and conditions see both apart", () 
   expect([...seen].sort()).toEqual(['n1 {"peers":"n1,n2"}', 'n2 {"peers":"n1,n2"}', '{"mails":0,"tone":"kind"}']);
 });
 
+test.each([
+  ["services", "probe"],
+  ["neighbours", "look"],
+])("the options %s and %s take effect", (services, probe) => {
+  const isProbed = sometimes<ProgramTypes>("probed", (_nodes, { mailer }) => mailsOf(mailer).includes("/probed"));
+  const options = { services: undefined, [services]: { mailer: { program: mailer } }, [probe]: { path: "/probed" } };
+  const { sums } = run({ program: mailer }, { ...(options as object), faults: [], properties: [isProbed] }, 1);
+  expect(sums.reached["shop/probed"]).toBe(1);
+});
+
 const mailsOf = (mailer: { readonly state: ProgramTypes["state"] } | undefined) =>
   (mailer?.state.exports as { readonly mails: readonly string[] } | null)?.mails ?? [];
 
 test.each([
   [true, true],
   [false, false],
-])("a neighbour that may fail (%s) is down at times (%s)", (mayFail, isDownAtTimes) => {
+])("a service that may fail (%s) is down at times (%s)", (mayFail, isDownAtTimes) => {
   const isDown = sometimes<ProgramTypes>("the mailer is down", (_nodes, { mailer }) => mailer === undefined);
   const { sums } = run({ program: mailer, mayFail }, { faults: ["kill"], properties: [isDown] }, 8);
   expect((sums.reached["shop/the-mailer-is-down"] ?? 0) > 0).toBe(isDownAtTimes);
@@ -79,7 +89,7 @@ test.each([
 test.each([
   ["n1", "n1 is the name of a host that runs the program"],
   ["My DB", '"My DB" is no name of a host: use a-z, 0-9 and -'],
-])("a neighbour called %s is refused", (name, message) => {
+])("a service called %s is refused", (name, message) => {
   const parts = { program: shop, nodes: 1, properties: [] };
   expect(() => simulate("shop", { ...parts, neighbours: { [name]: { program: mailer } } })).toThrow(message);
 });

@@ -19,28 +19,28 @@ import { type ProgramSimulation, programDefinition } from "./program.ts";
 import { registerSimulation } from "./registry.ts";
 import { type ClientRequest, requestSchema } from "./requests.ts";
 
-/** Kinds of fault that strike unless a simulation names its own. */
+/** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
-/** What is simulated, and what must hold. Only `machine`, `processes` and `properties` are needed. */
+/** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
   /** A pure machine. Each process runs it. */
   readonly machine: Machine<T>;
-  /** What each process is started with, by its name. */
+  /** The config of each process, by name. */
   readonly processes: Readonly<Record<ProcessId, T["config"]>>;
-  /** What must hold: `always`, `eventually` and `sometimes`, or properties with monitors of their own. */
+  /** Safety and liveness properties: `always`, `eventually` and `sometimes`, or ones with their own monitors. */
   readonly properties: readonly Property<T>[];
-  /** The n-th request of a client, from 0. Left out: nobody asks anything. */
+  /** The n-th request of a client, from 0. Left out: no requests. */
   readonly request?: (n: number) => T["request"];
   /** The processes that clients ask. Left out: all. */
   readonly requestTo?: readonly ProcessId[];
-  /** Kinds of fault that strike (`seatrial list` shows them). */
+  /** Kinds of fault to inject (`seatrial list` shows them). */
   readonly faults?: readonly Fault["kind"][];
   /** Messages arrive in order and at most once, as over TCP. Left out: they may be reordered and duplicated. */
   readonly connected?: boolean;
   /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
   readonly chaosMs?: number;
-  /** How long after the faults everything that must eventually hold has to do so, in milliseconds [10,000]. */
+  /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000]. */
   readonly settleMs?: number;
 }
 
@@ -82,8 +82,8 @@ export function simulate(name: string, simulation: ProgramSimulation): Simulatio
  */
 export function simulate<T extends OperatorTypes>(name: string, simulation: ClusterSimulation<T>): OperatorSuite;
 /**
- * Runs processes through crashes, partitions and lost messages, and checks what must hold. `npx seatrial run FILE` runs all
- * simulations that a file defines.
+ * Runs processes through crashes, partitions and lost messages, and checks their properties. `npx seatrial run FILE`
+ * runs all simulations that a file defines.
  *
  *     simulate<TwoPhaseCommit>("two-phase commit", {
  *       machine,
@@ -103,29 +103,30 @@ export function simulate(
   simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
 ): AnySuite {
   checkOptions({ ...simulation });
-  const suite = madeOf(name, simulation);
+  const suite = suiteFor(name, simulation);
   registerSimulation(suite);
   return suite;
 }
 
-function madeOf(name: string, simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation): AnySuite {
-  if ("cluster" in simulation) return clusterSuite(name, simulation);
+function suiteFor(
+  name: string,
+  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
+): AnySuite {
+  if ("cluster" in simulation)
+    return clusterSuite(name, { ...simulation, ...(simulation.probe && { look: simulation.probe }) });
   if ("program" in simulation) return createSuite(name, programDefinition(simulation));
-  return createSuite(name, ofMachine(simulation));
+  const { processes, ...rest } = simulation;
+  return createSuite(name, { ...rest, ids: Object.keys(processes), configOf: (id) => processes[id] });
 }
 
-function ofMachine<T extends MachineTypes>({ processes, ...simulation }: Simulation<T>): SuiteDefinition<T> {
-  return { ...simulation, ids: Object.keys(processes), configOf: (id) => processes[id] };
-}
-
-/** What a suite is made of, whatever runs in its processes. */
+/** The parts of a suite, whatever runs in its processes. */
 export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
   readonly ids: readonly ProcessId[];
-  /** The processes that faults strike. Left out: all. */
+  /** The processes into which faults are injected. Left out: all. */
   readonly struck?: readonly ProcessId[];
   /** @param seed that of the scenario */
   configOf(id: ProcessId, seed: number): T["config"];
-  /** What the simulator has to know beside the defaults. */
+  /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;
   readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator">>;
 }
@@ -146,7 +147,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   };
   const requests = (atMs: readonly number[]) =>
     asked.length === 0 ? [] : atMs.map((at, n) => ({ kind: "request", atMs: at, to: asked[n % asked.length], n }));
-  let habits: FaultFreeRun | null = null;
+  let observed: FaultFreeRun | null = null;
   const suite: SimulationSuite<T> = {
     name: id,
     summary: name,
@@ -159,13 +160,13 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     })),
     rules: [],
     arbitrary(profile) {
-      habits ??= observeFaultFreeRun(
+      observed ??= observeFaultFreeRun(
         suite,
         scenarioWith({ workload: requests([0.1, 0.2, 0.3, 0.4].map((x) => x * chaosMs)) }),
       );
       const { faults: kinds = DEFAULT_FAULTS, struck } = simulation;
-      const struckThere = struck === undefined ? habits : { ...habits, points: faultPointsIn(habits.points, struck) };
-      return requestsAndFaults(profile, { ids: struck ?? ids, asked, kinds, habits: struckThere }).map(scenarioWith);
+      const habits = struck === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, struck) };
+      return requestsAndFaults(profile, { ids: struck ?? ids, asked, kinds, habits }).map(scenarioWith);
     },
     contradiction: () => null,
     system: ({ seed }): System<T> => ({

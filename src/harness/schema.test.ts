@@ -10,13 +10,13 @@ const Shape = Schema.Struct({
   list: withDefault(Schema.Array(Schema.Struct({ atMs: Milliseconds })), []),
 });
 
-/** What is wrong, as lines of `path: message`. */
-function flaws(value: unknown): string[] {
+/** The errors, as lines of `path: message`. */
+function errors(value: unknown): string[] {
   const checked = validate(Shape, value);
   return checked.kind === "fits" ? [] : checked.flaws.map(({ path, message }) => `${renderPath(path)}: ${message}`);
 }
 
-describe("check", () => {
+describe("validate", () => {
   test("returns a value that fits, with defaults at every depth", () => {
     expect(validate(Shape, { name: "a" })).toEqual({
       kind: "fits",
@@ -30,24 +30,44 @@ describe("check", () => {
     expect(Object.keys(given)).toEqual(["name", "count", "list"]);
   });
 
-  test("finds all flaws at once, with their places", () => {
+  test("finds all errors at once, with their places", () => {
     expect(
-      flaws({ count: 0.5, inner: { rate: 2 }, list: [{ atMs: 0 }, { atMs: "soon" }, {}], surname: "b" }),
+      errors({ count: 0.5, inner: { rate: 2 }, list: [{ atMs: 0 }, { atMs: "soon" }, {}], surname: "b" }),
     ).toMatchInlineSnapshot(`
       [
-        "surname: Unknown field",
-        "name: Missing key",
-        "count: Expected an integer",
-        "count: Expected a value between 1 and 10",
-        "inner.rate: Expected a value between 0 and 1",
-        "list[1].atMs: Expected number",
-        "list[2].atMs: Missing key",
+        "surname: unknown field: expected one of name, count, inner, list",
+        "name: this field is required",
+        "count: expected an integer, not 0.5",
+        "count: expected a value between 1 and 10, not 0.5",
+        "inner.rate: expected a value between 0 and 1, not 2",
+        "list[1].atMs: expected number, not "soon"",
+        "list[2].atMs: this field is required",
       ]
     `);
   });
 
+  test.each([
+    [
+      Schema.Literals(["holds", "violated"]),
+      "hold",
+      'expected one of holds, violated, not "hold" (did you mean holds?)',
+    ],
+    [Schema.NullOr(Schema.Literal("a")), [], 'expected "a" or null, not an empty list'],
+    [Schema.Union([Schema.String, Schema.Finite]), () => 1, "expected string or number, not a function"],
+    [Schema.Array(Schema.String), {}, "expected array, not an object"],
+    [Schema.String.check(Schema.makeFilter(() => "must be a CIDR")), "x", "must be a CIDR"],
+    [Schema.String.annotate({ message: "give a name" }), 1, "give a name"],
+    [
+      Schema.Union([Schema.Struct({ kind: Schema.Literals(["a", "b"]) })]),
+      1,
+      "expected an object whose kind is one of a, b, not 1",
+    ],
+  ])("words an error from the schema and the value: %#", (schema, value, message) => {
+    expect(validate(schema, value)).toEqual({ kind: "flawed", flaws: [{ path: [], message }] });
+  });
+
   test.each([null, 3, "a", [], undefined])("%o does not fit", (value) => {
-    expect(flaws(value).length).toBeGreaterThan(0);
+    expect(errors(value).length).toBeGreaterThan(0);
   });
 
   test("the result fits again, and stays the same", () => {
@@ -69,7 +89,7 @@ describe("renderPath", () => {
 });
 
 describe("numbers", () => {
-  test.prop([fc.double()], { seed: 1, numRuns: 500 })("whole accepts only whole numbers of its range", (value) => {
+  test.prop([fc.double()], { seed: 1, numRuns: 500 })("integer accepts only integers of its range", (value) => {
     expect(validate(integer(-3, 3), value).kind).toBe(
       Number.isInteger(value) && Math.abs(value) <= 3 ? "fits" : "flawed",
     );
