@@ -24,7 +24,7 @@ import { mismatchOf, namedScenarios, savedFailures, scenarioOfEntry } from "../l
 import { printable } from "../narration/text.ts";
 import * as text from "../reporters/text.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { campaignResultOf } from "./campaign/result.ts";
+import { campaignResultOf } from "./campaign/run-suites.ts";
 import { failureFileName, failureOf, fileReplayCommand, OutputFiles } from "./failure-files.ts";
 import { ReplayCommands } from "./replay/command.ts";
 import { verdictLines } from "./replay/report.ts";

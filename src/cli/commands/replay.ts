@@ -13,11 +13,11 @@ import type { LineFormat } from "../../narration/trace-lines.ts";
 import { formatCount, pluralize } from "../../reporters/format.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../runner/bugs/catalogue.ts";
 import { findingsForWorkers, type KnownFinding, loadFindings } from "../../runner/bugs/known-findings.ts";
-import { recordedRunOf } from "../../runner/campaign/pages.ts";
-import { Progress } from "../../runner/campaign/progress.ts";
 import { countActions } from "../../runner/campaign/violations.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import { renderRunPage } from "../../runner/pages/html.ts";
+import { Progress } from "../../runner/progress.ts";
+import { recordedRunOf } from "../../runner/replay/page.ts";
 import { isInCorpus, regressionFile, renderRegression, scenarioDirectory } from "../../runner/replay/regression.ts";
 import {
   omittedLinesHint,

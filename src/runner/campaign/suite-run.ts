@@ -19,10 +19,10 @@ import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } fro
 import { unlessAborted } from "../abort.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
 import { type FoundRun, failureOf, fileReplayCommand, type OutputFiles } from "../failure-files.ts";
+import type { Progress } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
 import type { WorkerPool } from "../workers/pool.ts";
 import { type CampaignBackend, RUNS_UNBOUNDED, type StopReason } from "./batches.ts";
-import type { Progress } from "./progress.ts";
 import { ViolationCollector } from "./violations.ts";
 
 /** Everything that the runs of all suites share. */
@@ -128,7 +128,7 @@ class SuiteRun {
     const rows = await this.#violations.finish(this.#tally.causes(), (found) => this.#foundBy(found));
     const needsPages = this.#setting.html && rows.length > 0;
     const violations = needsPages
-      ? await (await import("./pages.ts")).writeFailurePages(rows, this.#suite, this.#setting)
+      ? await (await import("../replay/page.ts")).writeFailurePages(rows, this.#suite, this.#setting)
       : rows;
     const result = { ...(await this.#result(violations, seconds)), ...(code !== undefined && { code }) };
     return { result, faults: this.#faults, stoppedBy: this.#stoppedBy };

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { split } from "shlex";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Finished, Reports } from "../../test/cli.ts";
-import { copyCheckout, InstalledProject } from "../../test/package.ts";
+import { type Finished, Reports } from "../../../test/cli.ts";
+import { copyCheckout, InstalledProject } from "../../../test/package.ts";
 
 interface Project {
   readonly path: string;

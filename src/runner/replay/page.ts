@@ -3,9 +3,9 @@ import { displayPath } from "../../cluster/manifests/files.ts";
 import type { Failure } from "../../harness/failure.ts";
 import type { ViolationRow } from "../../harness/result.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import type { RunContext } from "../campaign/suite-run.ts";
 import { pagePathOf } from "../failure-files.ts";
 import { renderRunPage } from "../pages/html.ts";
-import type { RunContext } from "./suite-run.ts";
 
 /** Writes a page beside the failure file of each row, and names it there. */
 export async function writeFailurePages(

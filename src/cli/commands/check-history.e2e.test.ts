@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { inProcess, Reports, seatrial } from "../../test/cli.ts";
+import { inProcess, Reports, seatrial } from "../../../test/cli.ts";
 
-const TESTDATA = fileURLToPath(new URL("../checkers/testdata/", import.meta.url));
+const TESTDATA = fileURLToPath(new URL("../../checkers/testdata/", import.meta.url));
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -1,15 +1,15 @@
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Reports, seatrial } from "../../test/cli.ts";
-import type { Failure } from "../harness/failure.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import { decode } from "../harness/schema.ts";
-import { loadBug, patchedBug } from "../runner/bugs/catalogue.ts";
-import type { PatchedBug } from "../runner/tasks/judge.ts";
-import { WorkerPool } from "../runner/workers/pool.ts";
-import { raftSuite } from "../suites/raft/suite.ts";
+import { Reports, seatrial } from "../../../test/cli.ts";
+import type { Failure } from "../../harness/failure.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { decode } from "../../harness/schema.ts";
+import { raftSuite } from "../../suites/raft/suite.ts";
+import { loadBug, patchedBug } from "../bugs/catalogue.ts";
+import type { PatchedBug } from "../tasks/judge.ts";
+import { WorkerPool } from "../workers/pool.ts";
 
-const top = fileURLToPath(new URL("../..", import.meta.url));
+const top = fileURLToPath(new URL("../../..", import.meta.url));
 const pool = new WorkerPool({ workers: 1, suites: [] });
 const reports = new Reports();
 afterAll(async () => {
@@ -106,7 +106,7 @@ test("the story of a stale read has six faults, and the answer that told a clien
     },
     "a scenario",
   );
-  const file = new URL("../../models/raft/read.ts", import.meta.url).href;
+  const file = new URL("../../../models/raft/read.ts", import.meta.url).href;
   const edit = {
     file,
     find: "const { commitIndex } = state;\nif (!committedInCurrentTerm(state)) {",

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { inProcess } from "../../test/cli.ts";
+import { inProcess } from "../../../test/cli.ts";
 
 const projects: string[] = [];
 afterEach(() => {

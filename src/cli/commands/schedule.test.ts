@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
-import { inProcess, Reports, seatrial } from "../../test/cli.ts";
-import { describeWithData } from "../../test/data.ts";
-import type { PodResult, ScheduleResult } from "../tools/schedule/result.ts";
+import { inProcess, Reports, seatrial } from "../../../test/cli.ts";
+import { describeWithData } from "../../../test/data.ts";
+import type { PodResult, ScheduleResult } from "../../tools/schedule/result.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

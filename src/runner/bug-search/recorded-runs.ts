@@ -2,7 +2,7 @@
 import * as Schema from "effect/Schema";
 import { integer, validate } from "../../harness/schema.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
-import { RUNS_UNBOUNDED } from "./batches.ts";
+import { RUNS_UNBOUNDED } from "../campaign/batches.ts";
 
 /** The options that decide which scenario a run's number stands for. */
 interface Search {

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { COUNTER, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../test/cli.ts";
-import type { Failure } from "../harness/failure.ts";
-import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { runScenario } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
+import { COUNTER, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../../test/cli.ts";
+import type { Failure } from "../../harness/failure.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { runScenario } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
 
 let reports: Reports;
 

@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import { loadScenarioOrFailure } from "../loader/scenarios.ts";
-import { NO_COLORS } from "../reporters/text.ts";
-import { verdictLines } from "../runner/replay/report.ts";
-import { WorkerPool } from "../runner/workers/pool.ts";
-import { SUITES } from "../suites/index.ts";
+import { loadScenarioOrFailure } from "../../loader/scenarios.ts";
+import { NO_COLORS } from "../../reporters/text.ts";
+import { SUITES } from "../../suites/index.ts";
+import { WorkerPool } from "../workers/pool.ts";
+import { verdictLines } from "./report.ts";
 
-const top = fileURLToPath(new URL("../..", import.meta.url));
+const top = fileURLToPath(new URL("../../..", import.meta.url));
 const pool = new WorkerPool({ workers: 1, suites: [] });
 
 afterAll(() => pool.close());
@@ -40,7 +40,7 @@ describe("the story of a violation (UPDATE=1 rewrites the golden files)", () => 
     "scheduler/last-pod-of-its-kind-goes",
     "scheduler/one-of-two-kinds-to-avoid-goes",
   ])("%s", async (name) => {
-    const golden = fileURLToPath(new URL(`./golden/${name.replace("/", "-")}.txt`, import.meta.url));
+    const golden = fileURLToPath(new URL(`../../cli/golden/${name.replace("/", "-")}.txt`, import.meta.url));
     const written = await firstScreen(`scenarios/${name}.yaml`);
     if (process.env.UPDATE === "1") writeFileSync(golden, written);
     expect(written).toBe(readFileSync(golden, "utf8"));

@@ -1,17 +1,17 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { COUNTER, FIXTURES, type Finished, inProcess, Reports, seatrial, seedWith } from "../../test/cli.ts";
-import type { Failure } from "../harness/failure.ts";
-import { type BugsResult, BugsResultSchema } from "../harness/result.ts";
-import { runScenario } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import { validate } from "../harness/schema.ts";
+import { COUNTER, FIXTURES, type Finished, inProcess, Reports, seatrial, seedWith } from "../../../test/cli.ts";
+import type { Failure } from "../../harness/failure.ts";
+import { type BugsResult, BugsResultSchema } from "../../harness/result.ts";
+import { runScenario } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { validate } from "../../harness/schema.ts";
 
 /** The only bugs in the mocked catalogue; null for all. */
 const catalogue = vi.hoisted(() => ({ ids: null as readonly string[] | null }));
 
-vi.mock("./catalogue.ts", async (importOriginal) => {
-  const original = await importOriginal<typeof import("../runner/bugs/catalogue.ts")>();
+vi.mock("../../runner/bugs/catalogue.ts", async (importOriginal) => {
+  const original = await importOriginal<typeof import("../../runner/bugs/catalogue.ts")>();
   const loadCatalogue = () =>
     original.loadCatalogue().filter(({ bug }) => catalogue.ids === null || catalogue.ids.includes(bug.id));
   return { ...original, loadCatalogue };

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import { printable, truncate } from "../../narration/text.ts";
-import { formatCount, formatSeconds, pluralize, shortNumber } from "../../reporters/format.ts";
+import { printable, truncate } from "../narration/text.ts";
+import { formatCount, formatSeconds, pluralize, shortNumber } from "../reporters/format.ts";
 
 /** The progress of a campaign. */
 export interface ProgressState {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
-import { has, inProcess, Reports, scenariosOf, seedWith } from "../../test/cli.ts";
+import { has, inProcess, Reports, scenariosOf, seedWith } from "../../../test/cli.ts";
 
 const reports = new Reports();
 
