@@ -3,7 +3,7 @@ import type { InputFile, ManifestReader, ParsedInput } from "../../harness/suite
 import { formatDiagnostics, prerequisitesOf, readManifests, topologyNeeded } from "../manifests/index.ts";
 import type { ManifestSpec } from "./schema.ts";
 import { withoutSecrets } from "./secrets.ts";
-import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
+import { planOfManifest, WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
 
 /** Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets. */
 export const manifestReader: ManifestReader = {
@@ -63,42 +63,14 @@ const SPARE = 2;
 
 /** @param given the objects that {@link manifestReader} has read */
 export function planUserObjects(given: readonly unknown[]): UserObjects {
-  const objects = given as readonly KubeObject[];
-  const { nodes, zones } = topologyNeeded(objects);
+  const manifests = given as readonly ManifestSpec[];
+  const { nodes, zones } = topologyNeeded(given as readonly KubeObject[]);
   return {
-    objects: inInstallOrder(objects as unknown as readonly ManifestSpec[]),
-    plans: objects.flatMap(planOf),
+    objects: inInstallOrder(manifests),
+    plans: manifests.filter(({ kind }) => WORKLOAD_KINDS.includes(kind as WorkloadKind)).map(planOfManifest),
     nodesMin: nodes === 1 ? 1 : nodes + SPARE,
     zonesMin: zones === 1 ? 1 : zones + SPARE,
   };
-}
-
-function planOf(object: KubeObject): readonly WorkloadPlan[] {
-  if (!(WORKLOAD_KINDS as readonly string[]).includes(object.kind)) return [];
-  const { name, namespace = "default" } = object.metadata;
-  const { replicas } = (object as unknown as { readonly spec: { readonly replicas?: number } }).spec;
-  return [
-    {
-      kind: object.kind as WorkloadKind,
-      name,
-      namespace,
-      replicas: replicas ?? 1,
-      image: "",
-      graceSeconds: 30,
-      tolerationSeconds: 300,
-      minReadySeconds: 0,
-      readinessProbe: false,
-      livenessProbe: false,
-      surge: "25%",
-      unavailable: "25%",
-      recreate: false,
-      parallel: false,
-      budget: null,
-      service: false,
-      claims: "none",
-      given: object as unknown as ManifestSpec,
-    },
-  ];
 }
 
 /** Sorts objects so that those that others refer to come first, such as namespaces and classes. */

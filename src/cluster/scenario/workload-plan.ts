@@ -32,3 +32,26 @@ export interface WorkloadPlan {
   /** The manifest of a user's own workload. The other fields only describe it. */
   readonly given?: ManifestSpec;
 }
+
+/** The plan of a workload that already has a manifest. */
+export function planOfManifest(given: ManifestSpec): WorkloadPlan {
+  const { name, namespace = "default" } = given["metadata"] as { readonly name: string; readonly namespace?: string };
+  const { replicas } = given["spec"] as { readonly replicas?: number };
+  return { ...PLAN_DEFAULTS, kind: given["kind"] as WorkloadKind, name, namespace, replicas: replicas ?? 1, given };
+}
+
+const PLAN_DEFAULTS = {
+  image: "",
+  graceSeconds: 30,
+  tolerationSeconds: 300,
+  minReadySeconds: 0,
+  readinessProbe: false,
+  livenessProbe: false,
+  surge: "25%",
+  unavailable: "25%",
+  recreate: false,
+  parallel: false,
+  budget: null,
+  service: false,
+  claims: "none",
+} as const;

@@ -1,5 +1,5 @@
-import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
+import { episodeGenerator } from "../shared/episode.ts";
+import type { EpisodeGenerator } from "./episode.ts";
 import { conflictingWrites, isolatedAfterRequest, staleCaches } from "./episodes/caches.ts";
 import { eventsLost, missedJobEvents, servicesChange } from "./episodes/lags.ts";
 import { allNodesUnreachable, budgetChanges, nodeAndManagerFail } from "./episodes/lifecycle.ts";
@@ -55,16 +55,11 @@ const KINDS = {
   ownerGoesUnseen: ownerDeletedUnseen,
   orphaned: orphanDeletion,
   wrongOwner,
-} as const satisfies Record<string, (setting: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>>;
+} as const satisfies Record<string, EpisodeGenerator>;
 
 export type EpisodeKind = keyof typeof KINDS;
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
 /** Generates an episode of one of these kinds. */
-export function clusterEpisode(
-  kinds: readonly EpisodeKind[],
-  setting: ClusterEpisodeContext,
-): Arbitrary<ClusterEpisode> {
-  return fc.oneof(...kinds.map((kind) => KINDS[kind](setting)));
-}
+export const clusterEpisode = episodeGenerator(KINDS);

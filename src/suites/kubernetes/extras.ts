@@ -7,7 +7,7 @@ type Fields = Readonly<Record<string, unknown>>;
 type System = ClusterScenario["system"];
 
 /** The random numbers of a run with extras. */
-interface Draws {
+interface FeatureParameters {
   readonly seconds: number;
   readonly pods: number;
   readonly load: string;
@@ -16,7 +16,7 @@ interface Draws {
   readonly successes: number | null;
 }
 
-const draws: Arbitrary<Draws> = fc.record({
+const parameters: Arbitrary<FeatureParameters> = fc.record({
   seconds: fc.integer({ min: 1, max: 4 }),
   pods: fc.constantFrom(6, 12, 30),
   load: fc.constantFrom("50m", "200m", "500m"),
@@ -26,10 +26,10 @@ const draws: Arbitrary<Draws> = fc.record({
 });
 
 /** What each extra adds to a scenario. */
-const EXTRAS = {
+const FEATURES = {
   /** Containers sleep after their start and before their end. */
   hooks: (scenario, { seconds }) =>
-    changed(scenario, ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"], ({ template, ...spec }) => {
+    withSpecs(scenario, ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"], ({ template, ...spec }) => {
       const { spec: pod, ...rest } = template as { readonly spec: { readonly containers: readonly Fields[] } };
       const lifecycle = { postStart: { sleep: { seconds } }, preStop: { sleep: { seconds } } };
       const containers = pod.containers.map((container) => ({ ...container, lifecycle }));
@@ -70,12 +70,12 @@ const EXTRAS = {
       type: "merge",
       patch: { metadata: { annotations: annotations(laterLoad) } },
     } as const;
-    const made = withControllers(withObjects(scenario, [autoscaler]), settings);
-    return { ...made, workload: [...made.workload, later].toSorted((one, two) => one.atMs - two.atMs) };
+    const result = withControllers(withObjects(scenario, [autoscaler]), settings);
+    return { ...result, workload: [...result.workload, later].toSorted((one, two) => one.atMs - two.atMs) };
   },
   /** Volumes are disks, which a node has to have before its pods can start. */
   disks: (scenario) => {
-    const disks = changed(scenario, ["PersistentVolume"], ({ hostPath: _, ...spec }, name) => ({
+    const disks = withSpecs(scenario, ["PersistentVolume"], ({ hostPath: _, ...spec }, name) => ({
       ...spec,
       csi: { driver: "csi.example.com", volumeHandle: name },
     }));
@@ -84,17 +84,17 @@ const EXTRAS = {
   },
   /** Jobs count the failures of each index, and may need only some successes. */
   indexes: (scenario, { retries, successes }) =>
-    changed(scenario, ["Job"], ({ backoffLimit: _, ...spec }) => ({
+    withSpecs(scenario, ["Job"], ({ backoffLimit: _, ...spec }) => ({
       ...spec,
       completionMode: "Indexed",
       backoffLimitPerIndex: retries,
       ...(successes === null ? {} : { successPolicy: { rules: [{ succeededCount: successes }] } }),
     })),
-} as const satisfies Record<string, (scenario: ClusterScenario, draws: Draws) => ClusterScenario>;
+} as const satisfies Record<string, (scenario: ClusterScenario, parameters: FeatureParameters) => ClusterScenario>;
 
-export type OptionalFeature = keyof typeof EXTRAS;
+export type OptionalFeature = keyof typeof FEATURES;
 
-export const OPTIONAL_FEATURES = Object.keys(EXTRAS) as readonly OptionalFeature[];
+export const OPTIONAL_FEATURES = Object.keys(FEATURES) as readonly OptionalFeature[];
 
 /**
  * Adds features that only some clusters use to some of the runs. They are drawn after everything else, so that all other runs are as
@@ -104,13 +104,15 @@ export function withOptionalFeatures(scenario: ClusterScenario): Arbitrary<Clust
   return weighted([6, false], [1, true]).chain((has) => {
     if (!has) return fc.constant(scenario);
     return fc
-      .tuple(fc.subarray([...OPTIONAL_FEATURES], { minLength: 1 }), draws)
-      .map(([extras, drawn]) => extras.reduce((made: ClusterScenario, extra) => EXTRAS[extra](made, drawn), scenario));
+      .tuple(fc.subarray([...OPTIONAL_FEATURES], { minLength: 1 }), parameters)
+      .map(([features, drawn]) =>
+        features.reduce((result: ClusterScenario, feature) => FEATURES[feature](result, drawn), scenario),
+      );
   });
 }
 
 /** Changes the specs of all objects of some kinds. */
-function changed(
+function withSpecs(
   scenario: ClusterScenario,
   kinds: readonly string[],
   change: (spec: Fields, name: string) => Fields,

@@ -8,12 +8,12 @@ import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { inTimeOrder } from "../shared/arbitrary.ts";
+import { inTimeOrder, weighted } from "../shared/arbitrary.ts";
 import {
   CLOCK_RATES_OF_LEASES,
   type EffectPoint,
   type FaultContext,
-  faultArbitrary,
+  faultListArbitrary,
 } from "../shared/fault-arbitrary.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
 import { clusterOperation, type OperationKind } from "./operations.ts";
@@ -39,12 +39,12 @@ export interface ChaosPlan {
 export function withFaultsAndOperations(
   { suite, system }: ScenarioBase,
   { chaosMs, pace, driftMax, plans, faults: faultKinds, operations }: ChaosPlan,
-  episodeIn: (setting: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>,
+  episodeIn: (context: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>,
   profile: Profile,
 ): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
   const cast = topologyOf(system);
   const isShort = pace.name === "short";
-  const setting: ClusterEpisodeContext = {
+  const context: ClusterEpisodeContext = {
     cast,
     chaosMs,
     plans,
@@ -56,9 +56,9 @@ export function withFaultsAndOperations(
       network,
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
-      workload: fc.array(clusterOperation(operations, setting), { maxLength: profile.operationsMax, size: "max" }),
-      faults: faultsOf(faultKinds, faultSetting(setting, isShort), profile),
-      episodes: fc.array(episodeIn(setting), { maxLength: profile.episodesMax, size: "max" }),
+      workload: fc.array(clusterOperation(operations, context), { maxLength: profile.operationsMax, size: "max" }),
+      faults: faultListArbitrary(faultKinds, faultContext(context, isShort), profile.faultsMax),
+      episodes: fc.array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" }),
       stayDown: stayDown(cast),
     })
     .map(({ network, disk, skewMaxUs, workload, faults, episodes, stayDown }) => ({
@@ -69,17 +69,11 @@ export function withFaultsAndOperations(
       network,
       disk,
       clock: { driftMax, skewMaxUs },
-      workload: putInOrder(
-        inTimeOrder(
-          [
-            ...workload.filter((made): made is ClusterOperation => made !== null),
-            ...episodes.flatMap((part) => part.workload),
-          ],
-          chaosMs,
-        ),
+      workload: withCleanup(
+        [...workload.filter((op) => op !== null), ...episodes.flatMap((part) => part.workload)],
         chaosMs,
       ),
-      faults: inTimeOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs),
+      faults: inTimeOrder([...faults.map(limitClockJump), ...episodes.flatMap((part) => part.faults)], chaosMs),
       phases: { chaosMs, settleMs: pace.settleMs, stayDown },
     }));
 }
@@ -88,22 +82,16 @@ export function withFaultsAndOperations(
  * Adds operations at the end that uncordon nodes and remove taints. They use the session that cordoned or tainted the node, and so
  * run after that command even if it takes long.
  */
-function putInOrder(workload: readonly ClusterOperation[], chaosMs: number): readonly ClusterOperation[] {
+function withCleanup(operations: readonly ClusterOperation[], chaosMs: number): readonly ClusterOperation[] {
+  const workload = inTimeOrder(operations, chaosMs);
   const atEnd = new Map<string, ClusterOperation>();
   for (const operation of workload) {
+    if (!("node" in operation)) continue;
+    const { node, session } = operation;
     if (operation.kind === "cordon" || operation.kind === "drain")
-      atEnd.set(`${operation.node} ${operation.session}`, {
-        kind: "uncordon",
-        atMs: chaosMs,
-        session: operation.session,
-        node: operation.node,
-      });
+      atEnd.set(`${node} ${session}`, { kind: "uncordon", atMs: chaosMs, session, node });
     if (operation.kind === "taint" && !operation.remove)
-      atEnd.set(`${operation.node} ${operation.session} ${operation.effect}`, {
-        ...operation,
-        atMs: chaosMs,
-        remove: true,
-      });
+      atEnd.set(`${node} ${session} ${operation.effect}`, { ...operation, atMs: chaosMs, remove: true });
   }
   return [...workload, ...atEnd.values()];
 }
@@ -124,25 +112,15 @@ const disk = fc.record({
   tailDoublingsMax: fc.constantFrom(0, 6),
 });
 
-function faultsOf(kinds: readonly Fault["kind"][], setting: FaultContext, { faultsMax }: Profile) {
-  if (kinds.length === 0) return fc.constant<Fault[]>([]);
-  const one = fc.oneof(...kinds.map((kind) => faultArbitrary(kind, setting).map(milder)));
-  return fc.array(one, { maxLength: faultsMax, size: "max" });
-}
-
 /** Limits jumps of clocks to 3 s. Larger ones would delay everything that waits for a wall-clock time; the episode `clocksOff` has them. */
-function milder(fault: Fault): Fault {
+function limitClockJump(fault: Fault): Fault {
   if (fault.kind !== "clockJump") return fault;
   return { ...fault, byMs: Math.max(-3000, Math.min(3000, fault.byMs)) };
 }
 
 /** Whole nodes and masters that never restart. */
 function stayDown({ nodes, masters }: Topology): Arbitrary<string[]> {
-  return fc.oneof(
-    { weight: 5, arbitrary: fc.constant<string[]>([]) },
-    { weight: 1, arbitrary: fc.constant<string[]>(nodes.length > 1 ? [nodes[0]!] : []) },
-    { weight: 1, arbitrary: fc.constant<string[]>(masters.length > 2 ? [masters[0]!] : []) },
-  );
+  return weighted([5, []], [1, nodes.length > 1 ? [nodes[0]!] : []], [1, masters.length > 2 ? [masters[0]!] : []]);
 }
 
 /** Effects of a cluster's processes during which requests or writes are in flight. */
@@ -166,7 +144,7 @@ const POINTS: readonly EffectPoint[] = [
   { effect: "persist", detail: "container" },
 ];
 
-function faultSetting({ chaosMs, cast }: ClusterEpisodeContext, isShort: boolean): FaultContext {
+function faultContext({ chaosMs, cast }: ClusterEpisodeContext, isShort: boolean): FaultContext {
   const { members, apiServers, managers, schedulers, kubelets, runtimes, nodes, masters } = cast;
   const onMasters = fc.constantFrom(...members, ...apiServers, ...managers, ...schedulers);
   return {

@@ -34,23 +34,23 @@ export type OperationKind = (typeof OPERATION_KINDS)[number];
 /** Generates an operation of one of these kinds; null if the run has no object for it. */
 export function clusterOperation(
   kinds: readonly OperationKind[],
-  setting: OperationContext,
+  context: OperationContext,
 ): Arbitrary<ClusterOperation | null> {
   if (kinds.length === 0) return fc.constant(null);
-  const atMs = fc.integer({ min: Math.min(3000, setting.chaosMs), max: setting.chaosMs });
+  const atMs = fc.integer({ min: Math.min(3000, context.chaosMs), max: context.chaosMs });
   return fc
-    .tuple(fc.record({ atMs, session }), fc.oneof(...kinds.map((kind) => ofKind(kind, setting))))
-    .map(([when, made]) => (made === null ? null : ({ ...made, ...when } as ClusterOperation)));
+    .tuple(fc.record({ atMs, session }), fc.oneof(...kinds.map((kind) => ofKind(kind, context))))
+    .map(([when, operation]) => (operation === null ? null : ({ ...operation, ...when } as ClusterOperation)));
 }
 
 type Untimed = Record<string, unknown> & { readonly kind: string };
 
 function ofKind(kind: OperationKind, { cast, plans }: OperationContext): Arbitrary<Untimed | null> {
   const some = (...kinds: WorkloadPlan["kind"][]) => plans.filter((plan) => kinds.includes(plan.kind));
-  const on = (fitting: readonly WorkloadPlan[], rest: Arbitrary<object>): Arbitrary<Untimed | null> =>
-    fitting.length === 0
+  const on = (candidates: readonly WorkloadPlan[], rest: Arbitrary<object>): Arbitrary<Untimed | null> =>
+    candidates.length === 0
       ? fc.constant(null)
-      : fc.tuple(fc.constantFrom(...fitting), rest).map(([plan, more]) => ({ kind, ...workloadRef(plan), ...more }));
+      : fc.tuple(fc.constantFrom(...candidates), rest).map(([plan, more]) => ({ kind, ...workloadRef(plan), ...more }));
   const nothing = fc.constant({});
   const node = fc.record({ kind: fc.constant(kind), node: fc.constantFrom(...cast.nodes) });
   const rolling = some("Deployment", "StatefulSet", "DaemonSet");
@@ -69,13 +69,13 @@ function ofKind(kind: OperationKind, { cast, plans }: OperationContext): Arbitra
     case "apply":
       return plans.length === 0
         ? fc.constant(null)
-        : applied(plans).map((objects) => ({ kind, objects, manifests: [] }));
+        : manifestsToApply(plans).map((objects) => ({ kind, objects, manifests: [] }));
     case "delete":
       return on(
         plans,
         fc.record({
           wait: fc.boolean(),
-          propagation: fc.constantFrom("Background" as const, "Foreground" as const, "Orphan" as const),
+          propagation: fc.constantFrom("Background", "Foreground", "Orphan"),
         }),
       );
     case "cordon":
@@ -99,7 +99,7 @@ function ofKind(kind: OperationKind, { cast, plans }: OperationContext): Arbitra
 export const goodImage = fc.constantFrom(IMAGES.v1, IMAGES.v2, IMAGES.v2, IMAGES.slow, IMAGES.flaky, IMAGES.stubborn);
 
 /** The manifests of a workload, possibly with other replicas and another image. */
-function applied(plans: readonly WorkloadPlan[]) {
+function manifestsToApply(plans: readonly WorkloadPlan[]) {
   return fc
     .tuple(fc.constantFrom(...plans), fc.integer({ min: 1, max: 5 }), goodImage, fc.boolean())
     .map(([plan, replicas, image, changes]) => {

@@ -4,8 +4,7 @@ import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
 import { fc, sampleArbitrary } from "../../harness/fast-check.ts";
 import { validate } from "../../harness/schema.ts";
-import { ControlPlaneScenarioSchema } from "../control-plane/scenario.ts";
-import { controlPlaneSuite } from "../control-plane/suite.ts";
+import { ControlPlaneScenarioSchema, controlPlaneSuite } from "../control-plane/suite.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
 import { withOptionalFeatures } from "./extras.ts";

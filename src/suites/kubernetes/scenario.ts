@@ -6,25 +6,19 @@ import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../clus
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { clockDriftMax, weighted } from "../shared/arbitrary.ts";
+import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisode, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
-import { withFaultsAndOperations } from "./faults.ts";
-import { OPERATION_KINDS, type OperationKind } from "./operations.ts";
+import { type ChaosPlan, withFaultsAndOperations } from "./faults.ts";
+import { OPERATION_KINDS } from "./operations.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./paces.ts";
 import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
 
 /** The features of one run. Each run only uses some of them (swarm testing), so that runs differ more from each other. */
-interface Swarm {
-  readonly faults: readonly Fault["kind"][];
-  readonly operations: readonly OperationKind[];
+interface Swarm extends ChaosPlan {
   readonly episodes: readonly EpisodeKind[];
-  readonly chaosMs: number;
-  readonly pace: Timings;
-  readonly plans: readonly WorkloadPlan[];
   readonly size: ClusterSize;
-  readonly driftMax: number;
 }
 
 /** The size and the kind of a cluster. */
@@ -58,10 +52,10 @@ export interface GeneratorConfig {
 export function clusterScenario(
   profile: Profile,
   given?: readonly unknown[],
-  flavour: GeneratorConfig = EVERYTHING,
+  config: GeneratorConfig = DEFAULT_CONFIG,
 ): Arbitrary<ClusterScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return swarm(profile, own, flavour).chain((drawn) => scenarioIn(drawn, profile, own));
+  return swarm(profile, own, config).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
 const sizes: Arbitrary<ClusterSize> = fc.record({
@@ -75,7 +69,7 @@ const sizes: Arbitrary<ClusterSize> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-const EVERYTHING: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
+const DEFAULT_CONFIG: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({
   replicas: fc.integer({ min: 1, max: 5 }),
@@ -102,7 +96,7 @@ function plansOf(kinds: readonly WorkloadKind[]): Arbitrary<readonly WorkloadPla
   });
   return fc
     .array(one, { minLength: 1, maxLength: 4, size: "max" })
-    .map((list) => list.map((made, i): WorkloadPlan => ({ ...made, name: `w${i + 1}`, namespace: "default" })));
+    .map((list) => list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })));
 }
 
 const startImage = fc.constantFrom(
@@ -120,16 +114,16 @@ function jobImage(image: string): string {
   return image === IMAGES.flaky ? IMAGES.failingJob : IMAGES.job;
 }
 
-function swarm(profile: Profile, own: UserObjects | null, flavour: GeneratorConfig): Arbitrary<Swarm> {
+function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfig): Arbitrary<Swarm> {
   return fc
     .record({
-      faults: fc.subarray([...(flavour.faults ?? COMMON_FAULTS)], { minLength: 0 }),
+      faults: fc.subarray([...(config.faults ?? COMMON_FAULTS)], { minLength: 0 }),
       operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
-      episodes: fc.subarray([...flavour.episodes], { minLength: 1 }),
-      chaosMs: fc.integer({ min: 50, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
-      pace: flavour.pace === undefined ? weighted([9, SHORT_TIMINGS], [1, REAL_TIMINGS]) : fc.constant(flavour.pace),
-      kinds: fc.subarray([...flavour.workloads], { minLength: 1 }),
-      size: flavour.sizes,
+      episodes: fc.subarray([...config.episodes], { minLength: 1 }),
+      chaosMs: chaosDuration(5000, profile),
+      pace: config.pace === undefined ? weighted([9, SHORT_TIMINGS], [1, REAL_TIMINGS]) : fc.constant(config.pace),
+      kinds: fc.subarray([...config.workloads], { minLength: 1 }),
+      size: config.sizes,
       driftMax: clockDriftMax,
     })
     .chain(({ kinds, ...rest }) =>
@@ -148,7 +142,7 @@ function systemOf({ size, pace, plans, episodes }: Swarm, own: UserObjects | nul
       etcdMembers: size.etcd === "external" ? etcdMembers : 0,
       images: IMAGE_BEHAVIOURS,
       objects: own === null ? plans.flatMap(manifestsOf) : own.objects,
-      ...(own === null ? {} : { node: LARGE }),
+      ...(own === null ? {} : { node: LARGE_NODE }),
     }),
     config: settingsWith({
       ...pace.config,
@@ -162,10 +156,10 @@ function systemOf({ size, pace, plans, episodes }: Swarm, own: UserObjects | nul
 }
 
 /** Nodes that are large enough for the user's own pods. */
-const LARGE = { cpu: "64", memory: "256Gi", pods: 250 };
+const LARGE_NODE = { cpu: "64", memory: "256Gi", pods: 250 };
 
 function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<ClusterScenario> {
-  const ground = { suite: "control-plane", system: systemOf(drawn, own) };
-  const episodeIn = (setting: ClusterEpisodeContext) => clusterEpisode(drawn.episodes, setting);
-  return withFaultsAndOperations(ground, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
+  const base = { suite: "control-plane", system: systemOf(drawn, own) };
+  const episodeIn = (context: ClusterEpisodeContext) => clusterEpisode(drawn.episodes, context);
+  return withFaultsAndOperations(base, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
 }

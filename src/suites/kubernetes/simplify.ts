@@ -3,15 +3,14 @@ import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/scenario/schema.ts";
 import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
 import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
-import { validate } from "../../harness/schema.ts";
-import { type Rename, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
+import { type Rename, renameBy, simplerConfigs, withOneDefault, withRenamed } from "../shared/simplify.ts";
 import { SHORT_TIMINGS } from "./paces.ts";
 
 /** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
 export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {
   yield* fewerHosts(scenario);
   yield* fewerObjects(scenario);
-  yield* plainSystems(scenario);
+  yield* defaultSettings(scenario);
 }
 
 function* fewerHosts(scenario: ClusterScenario): Iterable<ClusterScenario> {
@@ -23,14 +22,14 @@ function* fewerHosts(scenario: ClusterScenario): Iterable<ClusterScenario> {
   if (system.etcd === "external") yield withSystem(scenario, { ...system, etcd: "stacked", etcdMembers: 0 });
   for (const nodes of [1, 2, 3, 5].filter((fewer) => fewer < system.nodes))
     yield withSystem(scenario, { ...system, nodes });
-  for (let gone = system.nodes; gone >= 1 && system.nodes > 1; gone--) yield withoutNode(scenario, gone);
+  for (let removed = system.nodes; removed >= 1 && system.nodes > 1; removed--) yield withoutNode(scenario, removed);
 }
 
 function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
   const { system } = scenario;
   const { objects, images } = system;
   for (const [i, object] of objects.entries())
-    if (!isAskedFor(object, scenario)) yield { ...scenario, system: { ...system, objects: objects.toSpliced(i, 1) } };
+    if (!isReferenced(object, scenario)) yield { ...scenario, system: { ...system, objects: objects.toSpliced(i, 1) } };
   for (const [i, object] of objects.entries())
     for (const simpler of fewerReplicas(object))
       yield { ...scenario, system: { ...system, objects: objects.with(i, simpler) } };
@@ -38,7 +37,7 @@ function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
   const used = images.filter(({ image }) => text.includes(image.replace("*", "")));
   if (used.length < images.length) yield { ...scenario, system: { ...system, images: used } };
   for (const [i, image] of images.entries())
-    if (!(used.includes(image) && comesToAnEnd(image)))
+    if (!(used.includes(image) && exitsByItself(image)))
       yield { ...scenario, system: { ...system, images: images.toSpliced(i, 1) } };
 }
 
@@ -46,7 +45,7 @@ function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
  * Whether the program of an image ends. Without such an image, a Job or an init container would run forever, and the same
  * property might fail for that reason.
  */
-function comesToAnEnd({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
+function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
   return exitsAfterMs > 0 && exitsTimes === 0;
 }
 
@@ -56,12 +55,12 @@ type Manifest = ClusterSpec["objects"][number];
  * Whether another object refers to this class, claim or volume. Without it, that object would be refused or wait forever, and the same
  * property might fail for that reason.
  */
-function isAskedFor(object: Manifest, { system, workload }: ClusterScenario): boolean {
+function isReferenced(object: Manifest, { system, workload }: ClusterScenario): boolean {
   const reference = referenceTo(object);
   if (reference === null) return false;
   // A volume or a class that names a class does not wait for it.
-  const askers = system.objects.filter(({ kind }) => kind !== "PersistentVolume" && kind !== "StorageClass");
-  return JSON.stringify([askers, workload]).includes(reference);
+  const referrers = system.objects.filter(({ kind }) => kind !== "PersistentVolume" && kind !== "StorageClass");
+  return JSON.stringify([referrers, workload]).includes(reference);
 }
 
 /** The JSON text by which other objects refer to this one, or null. */
@@ -101,7 +100,7 @@ function* fewerReplicas(object: Manifest): Iterable<Manifest> {
   }
 }
 
-function* plainSystems(scenario: ClusterScenario): Iterable<ClusterScenario> {
+function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> {
   const { system } = scenario;
   const defaults = clusterWith({});
   for (const field of ["zones", "runtime", "liveRestore", "node", "nodeOverrides"] as const)
@@ -114,32 +113,24 @@ function* plainSystems(scenario: ClusterScenario): Iterable<ClusterScenario> {
 function* simplerConfigsOf(config: ClusterSettings): Iterable<ClusterSettings> {
   const short = settingsWith(SHORT_TIMINGS.config);
   const text = JSON.stringify(config);
-  for (const whole of [defaultConfig(), short]) if (JSON.stringify(whole) !== text) yield whole;
+  for (const simpler of [settingsWith({}), short]) if (JSON.stringify(simpler) !== text) yield simpler;
   for (const part of Object.keys(config) as (keyof ClusterSettings)[])
-    for (const simpler of simplerConfigs<Readonly<Record<string, unknown>>>(config[part], short[part], paceOf(part)))
+    for (const simpler of simplerConfigs<Readonly<Record<string, unknown>>>(
+      config[part],
+      short[part],
+      coupledFieldsOf(part),
+    ))
       if (JSON.stringify(simpler) !== JSON.stringify(config[part])) yield { ...config, [part]: simpler };
 }
 
 /** Matches the fields that only make sense together. */
-function paceOf(part: keyof ClusterSettings): RegExp {
+function coupledFieldsOf(part: keyof ClusterSettings): RegExp {
   return part === "election" || part === "store" ? /Ms$/ : /^$/;
-}
-
-function defaultConfig(): ClusterSettings {
-  return settingsWith({});
 }
 
 /** Simpler operations: one option at its default or left out, or one object less. */
 export function* simplerOperations(operation: ClusterOperation): Iterable<ClusterOperation> {
-  for (const key of Object.keys(operation) as (keyof ClusterOperation & string)[]) {
-    if (["kind", "atMs", "objects", "manifests"].includes(key)) continue;
-    const { [key]: _, ...rest } = operation;
-    const checked = validate(OperationSchema, rest);
-    if (checked.kind === "flawed") continue;
-    if (!(key in checked.value)) yield rest as ClusterOperation;
-    else if (JSON.stringify(checked.value[key]) !== JSON.stringify(operation[key]))
-      yield { ...operation, [key]: checked.value[key] } as ClusterOperation;
-  }
+  yield* withOneDefault(OperationSchema, operation);
   if (!("objects" in operation)) return;
   for (const [i] of operation.objects.entries())
     yield { ...operation, objects: operation.objects.toSpliced(i, 1) } as ClusterOperation;
@@ -157,12 +148,12 @@ function withSystem(scenario: ClusterScenario, system: ClusterSpec): ClusterScen
 }
 
 /** Removes one node, and renumbers those after it. */
-function withoutNode(scenario: ClusterScenario, gone: number): ClusterScenario {
+function withoutNode(scenario: ClusterScenario, removed: number): ClusterScenario {
   const { system } = scenario;
   const table = new Map<string, string | null>();
   for (const prefix of ["node-", "kubelet-", "runtime-", "proxy-", "client-"]) {
-    table.set(`${prefix}${gone}`, null);
-    for (let i = gone + 1; i <= system.nodes; i++) table.set(`${prefix}${i}`, `${prefix}${i - 1}`);
+    table.set(`${prefix}${removed}`, null);
+    for (let i = removed + 1; i <= system.nodes; i++) table.set(`${prefix}${i}`, `${prefix}${i - 1}`);
   }
   const rename = renameBy(table);
   const nodeOverrides = system.nodeOverrides.flatMap((own) => {
@@ -182,6 +173,6 @@ function renamed(scenario: ClusterScenario, rename: Rename): ClusterScenario {
   return { ...withRenamed({ ...scenario, workload: [] }, rename), workload };
 }
 
-function namesOf(cast: Topology): readonly string[] {
-  return [...processIdsOf(cast), ...cast.masters, ...cast.nodes, ...cast.memberHosts];
+function namesOf(topology: Topology): readonly string[] {
+  return [...processIdsOf(topology), ...topology.masters, ...topology.nodes, ...topology.memberHosts];
 }

@@ -40,7 +40,7 @@ export const CLUSTER_SUITE_BASE = {
   system: (scenario) => clusterSystem(scenario.system),
   perform: performOperation,
   probe(world, poll) {
-    if (poll === 0) forgetLostNodes(world);
+    if (poll === 0) deleteLostNodes(world);
   },
   narrator: () => new ClusterNarrator(),
   simplify: simplerScenarios,
@@ -51,7 +51,7 @@ export const CLUSTER_SUITE_BASE = {
  * Deletes the nodes that are permanently lost, as a person or a cloud controller would. Other sessions of kubectl may be waiting for
  * this, for example to delete a pod of such a node, so it uses a session that no operation uses.
  */
-function forgetLostNodes(world: World<ClusterTypes>): void {
+function deleteLostNodes(world: World<ClusterTypes>): void {
   for (const { status, config } of world.processes) {
     if (status !== "dead" || config.kind !== "kubelet") continue;
     const command = {

@@ -45,17 +45,8 @@ export const IMAGE_BEHAVIOURS = [
   { image: "greedy:*", memoryMi: 4000 },
 ] as const;
 
-const RESOURCES = {
-  Deployment: "deployments",
-  ReplicaSet: "replicasets",
-  StatefulSet: "statefulsets",
-  DaemonSet: "daemonsets",
-  Job: "jobs",
-  CronJob: "cronjobs",
-} as const satisfies Record<WorkloadKind, string>;
-
 export function resourceOf(kind: WorkloadKind): string {
-  return RESOURCES[kind];
+  return `${kind.toLowerCase()}s`;
 }
 
 /** The manifests of a workload, beginning with the workload itself. */
@@ -140,19 +131,8 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
       return { apiVersion: "apps/v1", kind, spec: { ...minReady, replicas, selector, template } };
     case "StatefulSet": {
       const podManagementPolicy = parallel ? "Parallel" : "OrderedReady";
-      return {
-        apiVersion: "apps/v1",
-        kind,
-        spec: {
-          ...minReady,
-          replicas,
-          serviceName: name,
-          selector,
-          podManagementPolicy,
-          template,
-          ...claimTemplatesOf(plan),
-        },
-      };
+      const spec = { ...minReady, replicas, serviceName: name, selector, podManagementPolicy, template };
+      return { apiVersion: "apps/v1", kind, spec: { ...spec, ...claimTemplatesOf(plan) } };
     }
     case "DaemonSet": {
       const rollingUpdate = parallel ? { maxSurge: 1, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: 1 };
@@ -163,11 +143,8 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
       return { apiVersion: "batch/v1", kind, spec: jobSpecOf(plan) };
     case "CronJob": {
       const jobTemplate = { spec: jobSpecOf({ ...plan, replicas: 1 }) };
-      return {
-        apiVersion: "batch/v1",
-        kind,
-        spec: { schedule: "*/1 * * * *", concurrencyPolicy: parallel ? "Allow" : "Forbid", jobTemplate },
-      };
+      const concurrencyPolicy = parallel ? "Allow" : "Forbid";
+      return { apiVersion: "batch/v1", kind, spec: { schedule: "*/1 * * * *", concurrencyPolicy, jobTemplate } };
     }
   }
 }

@@ -6,14 +6,17 @@ import {
 } from "../../cluster/scenario/network.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { decode } from "../../harness/schema.ts";
 import type { Profile } from "../../harness/suite.ts";
 import { type ClusterSize, clusterScenario, type GeneratorConfig } from "../kubernetes/scenario.ts";
+import { resourceOf } from "../kubernetes/workloads.ts";
 import { inTimeOrder, weighted } from "../shared/arbitrary.ts";
-import { type Backend, NETWORK_EPISODE_KINDS, networkEpisode, USER_SERVICE_EPISODES } from "./episodes.ts";
+import { NETWORK_EPISODE_KINDS, networkEpisode, USER_SERVICE_EPISODES } from "./episodes.ts";
 import {
+  type Backend,
   type ServicePlan,
   serviceManifest,
   servicePlansFor,
@@ -40,7 +43,7 @@ const sizes: Arbitrary<ClusterSize> = fc.record({
 });
 
 /** The episodes of the control plane in which pods and nodes come and go, or caches are stale. */
-const FLAVOUR: GeneratorConfig = {
+const GENERATOR_CONFIG: GeneratorConfig = {
   workloads: ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"],
   episodes: [
     "nodeGoesDuringRollout",
@@ -71,13 +74,15 @@ const FLAVOUR: GeneratorConfig = {
  */
 export function networkScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<NetworkScenario> {
   const cluster = { ...profile, operationsMax: Math.ceil(profile.operationsMax / 2) };
-  return clusterScenario(cluster, given, FLAVOUR).chain((base) => withTraffic(base, profile, given !== undefined));
+  return clusterScenario(cluster, given, GENERATOR_CONFIG).chain((base) =>
+    withTraffic(base, profile, given !== undefined),
+  );
 }
 
 /** @param isGiven whether the objects are the user's own, including the services */
 function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean): Arbitrary<NetworkScenario> {
   const backends = backendsOf(base.system.objects);
-  if (backends.length === 0) return fc.constant(joined(base, [], [], [], []));
+  if (backends.length === 0) return fc.constant(withServices(base, [], [], [], []));
   return fc
     .record({
       services: isGiven ? fc.constant([]) : servicePlansFor(backends.map(({ name }) => name)),
@@ -87,13 +92,13 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
     })
     .chain(({ services, shapes, kinds, clusterCIDR }) => {
       const cast = topologyOf({ ...base.system, traffic: true });
-      const setting = { cast, chaosMs: base.phases.chaosMs, services, backends };
+      const context = { cast, chaosMs: base.phases.chaosMs, services, backends };
       return fc
-        .array(networkEpisode(kinds, setting), { minLength: 1, maxLength: profile.episodesMax, size: "max" })
+        .array(networkEpisode(kinds, context), { minLength: 1, maxLength: profile.episodesMax, size: "max" })
         .map((episodes) => {
           const faults = episodes.flatMap((episode) => episode.faults);
           const workload = episodes.flatMap((episode) => episode.workload);
-          return joined(withBlocksOf(clusterCIDR, base), services, shapes, faults, workload);
+          return withServices(withBlocksOf(clusterCIDR, base), services, shapes, faults, workload);
         });
     });
 }
@@ -107,7 +112,7 @@ function withBlocksOf(clusterCIDR: string, base: ClusterScenario): ClusterScenar
   return { ...base, system: { ...base.system, config: { ...config, controllers } } };
 }
 
-function joined(
+function withServices(
   base: ClusterScenario,
   services: readonly ServicePlan[],
   shapes: readonly TrafficShape[],
@@ -140,20 +145,12 @@ function joined(
 /** The workloads that services can select. Their pods have the label `app` with the name of the workload. */
 function backendsOf(objects: readonly ManifestSpec[]): readonly Backend[] {
   return objects.flatMap(({ kind, metadata, spec }) => {
-    const resource = RESOURCES[String(kind)];
-    if (resource === undefined) return [];
+    if (!GENERATOR_CONFIG.workloads.includes(kind as WorkloadKind)) return [];
     const { name } = metadata as { readonly name: string };
     const { replicas = 1 } = spec as { readonly replicas?: number };
-    return [{ resource, name, replicas }];
+    return [{ resource: resourceOf(kind as WorkloadKind), name, replicas }];
   });
 }
-
-const RESOURCES: Readonly<Record<string, string>> = {
-  Deployment: "deployments",
-  ReplicaSet: "replicasets",
-  StatefulSet: "statefulsets",
-  DaemonSet: "daemonsets",
-};
 
 /** Adds defaults to the `parts` of a scenario. Throws if a field does not fit the schema. */
 export function networkScenarioWith(parts: object): NetworkScenario {

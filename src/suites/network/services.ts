@@ -1,5 +1,6 @@
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import type { Topology } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { weighted } from "../shared/arbitrary.ts";
 
@@ -25,6 +26,21 @@ export interface ServicePlan {
   readonly sources: "all" | "outside" | "nobody";
   /** Whether the manifest has addresses and node ports. Otherwise the API server allocates them. */
   readonly chosen: boolean;
+}
+
+/** A workload whose pods are behind services. */
+export interface Backend {
+  readonly resource: string;
+  readonly name: string;
+  readonly replicas: number;
+}
+
+/** The parameters of episodes. */
+export interface NetworkEpisodeContext {
+  readonly cast: Topology;
+  readonly chaosMs: number;
+  readonly services: readonly ServicePlan[];
+  readonly backends: readonly Backend[];
 }
 
 /** How often clients send requests to a service. */
@@ -149,22 +165,13 @@ export function trafficFromOutside(plan: ServicePlan, { everyMs, perFlow }: Traf
   const { name, type, protocols, index, external, chosen } = plan;
   const [protocol = "TCP"] = protocols;
   const from = { protocol, startsAfterMs: 4000, everyMs, times: 0, requestsPerFlow: perFlowOf(protocol, perFlow) };
+  const toAddress = (label: string, address: string): TrafficPlanSpec => {
+    return { name: `${name} ${label}`, target: { kind: "address", address }, port: PORTS[protocol], ...from };
+  };
   const plans: TrafficPlanSpec[] = [];
-  if (type === "LoadBalancer" && chosen)
-    plans.push({
-      name: `${name} balanced`,
-      target: { kind: "address", address: balancedIP(plan) },
-      port: PORTS[protocol],
-      ...from,
-    });
+  if (type === "LoadBalancer" && chosen) plans.push(toAddress("balanced", balancedIP(plan)));
   if ((type === "NodePort" || type === "LoadBalancer") && chosen)
     plans.push({ name: `${name} node port`, target: { kind: "node" }, port: FIRST_NODE_PORT + index, ...from });
-  if (external && type !== "headless")
-    plans.push({
-      name: `${name} external`,
-      target: { kind: "address", address: externalIP(plan) },
-      port: PORTS[protocol],
-      ...from,
-    });
+  if (external && type !== "headless") plans.push(toAddress("external", externalIP(plan)));
   return plans;
 }

@@ -12,6 +12,7 @@ import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import { CLUSTER_SUITE_BASE } from "../kubernetes/suite-parts.ts";
+import { standardProfiles } from "../shared/profiles.ts";
 import { networkScenario } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";
 
@@ -20,21 +21,14 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   name: "network",
   summary: "Services, proxies, names and addresses of a Kubernetes cluster, under traffic from inside and outside",
   schema: NetworkScenarioSchema,
-  profiles: {
-    start: {
-      name: "start",
-      runs: 5,
-      chaosMsMax: 40_000,
-      operationsMax: 8,
-      faultsMax: 4,
-      episodesMax: 3,
-      regressionsOnly: true,
+  profiles: standardProfiles(
+    { start: 5, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
+    {
+      small: { chaosMsMax: 40_000, operationsMax: 8, faultsMax: 4, episodesMax: 3 },
+      ci: { chaosMsMax: 60_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },
+      long: { chaosMsMax: 180_000, operationsMax: 40, faultsMax: 20, episodesMax: 12 },
     },
-    smoke: { name: "smoke", runs: 30, chaosMsMax: 40_000, operationsMax: 8, faultsMax: 4, episodesMax: 3 },
-    quick: { name: "quick", runs: 300, chaosMsMax: 40_000, operationsMax: 8, faultsMax: 4, episodesMax: 3 },
-    ci: { name: "ci", runs: 1000, chaosMsMax: 60_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },
-    long: { name: "long", runs: 20_000, chaosMsMax: 180_000, operationsMax: 40, faultsMax: 20, episodesMax: 12 },
-  },
+  ),
   properties: networkProperties,
   ...CLUSTER_SUITE_BASE,
   rules: [

@@ -1,15 +1,15 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
+import { type Episode, outage } from "../shared/episode.ts";
 import {
-  type Episode,
   type EpisodeContext,
   episodeStartMs,
+  lateHeartbeatReplies,
   leadershipTransfer,
   ON_ELECTED,
   type OperationFactory,
   raftEpisodes,
 } from "../shared/episodes.ts";
-import { lateHeartbeatReplies } from "../shared/late-answers.ts";
 import type { RaftOperation } from "./scenario.ts";
 
 /** The kinds of operation that a run may have beside proposals. */
@@ -21,37 +21,32 @@ export interface EnabledOperations {
 
 /** A random episode at a random time of the chaos. */
 export function raftEpisode(
-  setting: Omit<EpisodeContext<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
-  having: EnabledOperations,
+  base: Omit<EpisodeContext<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
+  enabled: EnabledOperations,
 ): Arbitrary<Episode<RaftOperation>> {
-  const asking = askingOf(having);
-  const full = { ...setting, asking };
-  const kinds = raftEpisodes(full);
-  kinds.push(lastAnswer(full), askedAmidElection(full));
-  if (asking.read !== null) kinds.push(lateHeartbeatReplies(full, asking.read));
-  if (having.changes) {
-    kinds.push(changesUnderWay(full), splitChange(full, setting.voters));
-    const others = setting.members.slice(setting.voters.length);
-    if (others.length > 0) kinds.push(replacement(full, setting.voters, others));
+  const asking = operationFactory(enabled);
+  const context = { ...base, asking };
+  const kinds = raftEpisodes(context);
+  kinds.push(leaderDiesAfterReply(context), requestsDuringElection(context));
+  if (asking.read !== null) kinds.push(lateHeartbeatReplies(context, asking.read));
+  if (enabled.changes) {
+    kinds.push(membershipChanges(context), partitionedJointChange(context, base.voters));
+    const others = base.members.slice(base.voters.length);
+    if (others.length > 0) kinds.push(voterReplacement(context, base.voters, others));
   }
-  if (asking.transfer !== null) kinds.push(leadershipTransfer(full, asking.transfer));
+  if (asking.transfer !== null) kinds.push(leadershipTransfer(context, asking.transfer));
   return fc.oneof(...kinds);
 }
 
-function askingOf({ reads, changes, transfers }: EnabledOperations): OperationFactory<RaftOperation> {
+function operationFactory({ reads, changes, transfers }: EnabledOperations): OperationFactory<RaftOperation> {
+  const demote = (atMs: number, member: string, joint: boolean): RaftOperation => {
+    return { kind: "changeMembership", atMs, to: "leader", changes: [{ kind: "demoteVoter", member }], joint };
+  };
   return {
     write: (atMs, to, count) => ({ kind: "propose", atMs, to, command: "c", count }),
     read: reads ? (atMs, to, on) => ({ kind: "read", atMs, ...(on === undefined ? {} : { on }), to }) : null,
     transfer: transfers ? (atMs, target) => ({ kind: "transferLeadership", atMs, to: "leader", target }) : null,
-    demote: changes
-      ? (atMs, member, joint) => ({
-          kind: "changeMembership",
-          atMs,
-          to: "leader",
-          changes: [{ kind: "demoteVoter", member }],
-          joint,
-        })
-      : null,
+    demote: changes ? demote : null,
   };
 }
 
@@ -69,12 +64,8 @@ const PLANS = [
 ] as const;
 
 /** Several changes of the membership, one after the other, while leaders change. */
-function changesUnderWay({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-  asking,
-}: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+function membershipChanges(context: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   const member = fc.constantFrom(...members);
   const gap = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 20 }), fc.integer({ min: 0, max: timeout * 2 }));
   const plan = fc.record({
@@ -123,7 +114,7 @@ function changesUnderWay({
  * A voter permanently loses its disk, and a member with another id takes its place: in one change, or in one after the
  * other. Then the next voter may follow.
  */
-function replacement(
+function voterReplacement(
   { electionTimeoutMs: timeout, chaosMs, asking }: EpisodeContext<RaftOperation>,
   voters: readonly string[],
   others: readonly string[],
@@ -134,19 +125,19 @@ function replacement(
       atMs: episodeStartMs(chaosMs, timeout),
       lost: fc.constantFrom(...voters),
       substitute: fc.constantFrom(...others),
-      how: fc.constantFrom("atOnce", "removedFirst", "asLearner"),
+      mode: fc.constantFrom("atOnce", "removedFirst", "asLearner"),
       gaps: fc.tuple(gap, gap, gap),
       next: fc.constantFrom("leader", ...voters),
     })
-    .map(({ atMs, lost, substitute, how, gaps, next }) => {
+    .map(({ atMs, lost, substitute, mode, gaps, next }) => {
       const remove = { kind: "removeMember", member: lost } as const;
       const add = { kind: "addVoter", member: substitute } as const;
       const learn = { kind: "addLearner", member: substitute } as const;
       const promote = { kind: "promoteLearner", member: substitute } as const;
       const steps: Change[][] =
-        how === "atOnce"
+        mode === "atOnce"
           ? [[add, remove]]
-          : how === "removedFirst"
+          : mode === "removedFirst"
             ? [[remove], [add]]
             : [[remove], [learn], [promote]];
       const workload: RaftOperation[] = [asking.write(atMs, "leader", 3)];
@@ -168,62 +159,45 @@ function replacement(
  * Most voters are removed or demoted at once. In the middle of that, the leader is cut off together with the voters
  * that stay, who are a majority of the new half only. Clients ask both sides. Later some of the others return.
  */
-function splitChange(
+function partitionedJointChange(
   { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<RaftOperation>,
   voters: readonly string[],
 ): Arbitrary<Episode<RaftOperation>> {
-  const askedMs = fc.array(fc.integer({ min: 1, max: timeout * 2 }), { minLength: 1, maxLength: 4 });
+  const requestsMs = fc.array(fc.integer({ min: 1, max: timeout * 2 }), { minLength: 1, maxLength: 4 });
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
       stay: fc.subarray([...voters], { minLength: 1, maxLength: Math.max(1, Math.floor((voters.length - 1) / 2)) }),
-      kind: fc.constantFrom("removeMember" as const, "demoteVoter" as const),
+      kind: fc.constantFrom("removeMember", "demoteVoter"),
       cutMs: fc.integer({ min: -2, max: 5 }),
       lasts: fc.integer({ min: 1, max: 4 }),
-      askedMs,
+      requestsMs,
       reader: fc.constantFrom(...members),
-      back: fc.boolean(),
+      rejoin: fc.boolean(),
     })
-    .map(({ atMs, stay, kind, cutMs, lasts, askedMs, reader, back }) => {
-      const gone = voters.filter((id) => !stay.includes(id));
-      const change = (at: number, changes: Change[]): RaftOperation[] =>
-        changes.length === 0 ? [] : [{ kind: "changeMembership", atMs: at, to: "leader", changes, joint: true }];
+    .map(({ atMs, stay, kind, cutMs, lasts, requestsMs, reader, rejoin }) => {
+      const leaving = voters.filter((id) => !stay.includes(id));
+      const change = (at: number, kind: Change["kind"]): RaftOperation[] => {
+        const changes = leaving.map((member) => ({ kind, member }));
+        return changes.length === 0 ? [] : [{ kind: "changeMembership", atMs: at, to: "leader", changes, joint: true }];
+      };
       const endMs = atMs + timeout * (lasts + 3);
-      const workload = change(
-        atMs,
-        gone.map((member) => ({ kind, member })),
-      );
-      for (const afterMs of askedMs) {
+      const workload = change(atMs, kind);
+      for (const afterMs of requestsMs) {
         workload.push(asking.write(atMs + afterMs, "leader", 1));
         if (asking.read === null) continue;
         for (const to of ["leader", "staleLeader", reader]) workload.push(asking.read(atMs + afterMs + 1, to));
       }
-      if (back)
-        workload.push(
-          ...change(
-            endMs,
-            gone.map((member) => ({ kind: kind === "removeMember" ? "addVoter" : "promoteLearner", member })),
-          ),
-        );
+      if (rejoin) workload.push(...change(endMs, kind === "removeMember" ? "addVoter" : "promoteLearner"));
       const durationMs = timeout * lasts;
-      const cut: Fault = {
-        kind: "partition",
-        atMs: Math.max(0, atMs + cutMs),
-        side: stay,
-        direction: "both",
-        durationMs,
-      };
-      return { faults: [cut], workload };
+      const cut = { atMs: Math.max(0, atMs + cutMs), side: stay, direction: "both", durationMs } as const;
+      return { faults: [{ kind: "partition", ...cut }], workload };
     });
 }
 
 /** The leader disappears, and clients put every kind of request to the members that campaign. */
-function askedAmidElection({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-  asking,
-}: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+function requestsDuringElection(context: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
@@ -232,10 +206,10 @@ function askedAmidElection({
       target: fc.constantFrom(...members),
     })
     .map(({ atMs, durationMs, at, target }) => {
-      const asked = { atMs, on: { effect: "note", detail: at, nth: 1, edge: "after" }, to: "self" } as const;
-      const workload: RaftOperation[] = [{ kind: "propose", ...asked, command: "c", count: 1 }];
-      if (asking.read !== null) workload.push({ kind: "read", ...asked });
-      if (asking.transfer !== null) workload.push({ kind: "transferLeadership", ...asked, target });
+      const request = { atMs, on: { effect: "note", detail: at, nth: 1, edge: "after" }, to: "self" } as const;
+      const workload: RaftOperation[] = [{ kind: "propose", ...request, command: "c", count: 1 }];
+      if (asking.read !== null) workload.push({ kind: "read", ...request });
+      if (asking.transfer !== null) workload.push({ kind: "transferLeadership", ...request, target });
       return { faults: [{ kind: "pause", atMs, target: "leader", durationMs }], workload };
     });
 }
@@ -244,29 +218,24 @@ function askedAmidElection({
  * The leader dies just after it has told a client that an entry is committed, and before all others know it. Clients
  * ask the next leader at once.
  */
-function lastAnswer({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-  asking,
-}: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+function leaderDiesAfterReply(context: EpisodeContext<RaftOperation>): Arbitrary<Episode<RaftOperation>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
       count: fc.integer({ min: 1, max: 3 }),
       nth: fc.integer({ min: 1, max: 3 }),
-      how: fc.constantFrom("crash" as const, "kill" as const),
+      mode: fc.constantFrom("crash", "kill"),
       downMs: fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: timeout, max: timeout * 4 })),
-      unheard: fc.subarray([...members]),
+      delayedMembers: fc.subarray([...members]),
     })
-    .map(({ atMs, count, nth, how, downMs, unheard }) => {
+    .map(({ atMs, count, nth, mode, downMs, delayedMembers }) => {
       const on = { effect: "reply", detail: "committed", nth: Math.min(nth, count), edge: "after" } as const;
-      const death = { atMs, on, target: "self", downMs };
       return {
         faults: [
-          how === "crash" ? { kind: how, ...death, torn: false } : { kind: how, ...death },
+          outage(mode, { atMs, on }, "self", downMs),
           // The append arrives, but not the message after it, which has the commit index.
-          ...unheard.map((to): Fault => {
+          ...delayedMembers.map((to): Fault => {
             const answered = { effect: "send", detail: "appendEntriesReply", nth: 1, edge: "after" } as const;
             return { kind: "clog", atMs, on: answered, from: "leader", to, durationMs: timeout * 2 };
           }),

@@ -28,33 +28,25 @@ export class RaftNarrator implements Narrator<RaftSuiteTypes> {
     }
     if (what.kind === "step") {
       const { input, before } = what;
-      const told = narrateRaftStep(id, input, before, state);
-      if (input.kind !== "request") return told;
+      const lines = narrateRaftStep(id, input, before, state);
+      if (input.kind !== "request") return lines;
       const about = [input.id];
-      const asked = `asks ${requestText(input.body)} (${input.id})`;
-      return [{ who: CLIENT, whom: id, what: asked, weight: WEIGHT.change, about }, ...told];
+      const text = `asks ${requestText(input.body)} (${input.id})`;
+      return [{ who: CLIENT, whom: id, what: text, weight: WEIGHT.change, about }, ...lines];
     }
     if (what.kind !== "effect") return [];
     const { effect } = what;
     if (effect.kind === "send") this.#sent = effect.message;
     if (effect.kind !== "reply") return narrateRaftEffect(id, effect, durable);
     const answered = `answers ${effect.id}: ${responseText(effect.response)}`;
-    return [
-      {
-        who: id,
-        whom: CLIENT,
-        what: answered,
-        weight: WEIGHT.change,
-        about: [effect.id],
-        facts: factsOf(effect.response),
-      },
-    ];
+    const facts = factsOf(effect.response);
+    return [{ who: id, whom: CLIENT, what: answered, weight: WEIGHT.change, about: [effect.id], facts }];
   }
 }
 
 /** What a client learns from an answer. */
 function factsOf(response: RaftResponse): readonly string[] {
-  if (response.kind === "read") return [`told of index ${response.appliedIndex}`];
+  if (response.kind === "read") return [`lines of index ${response.appliedIndex}`];
   return response.kind === "committed" || response.kind === "superseded" ? [`index ${response.index}`] : [];
 }
 

@@ -26,7 +26,7 @@ export const SystemSchema = Schema.Struct({
 
 const at = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
 /** `to` is a member's id, a role such as `leader`, or `self`: the member that reached the point in `on`. */
-const asked = { ...at, to: withDefault(Schema.String, "leader") };
+const request = { ...at, to: withDefault(Schema.String, "leader") };
 
 const change = <K extends string>(kind: K) => Schema.Struct({ kind: Schema.Literal(kind), member: Schema.String });
 
@@ -35,14 +35,14 @@ export const OperationSchema = Schema.Union([
   /** Makes `count` proposals at once. Their commands are `command`, `command.1` and so on. */
   Schema.Struct({
     kind: Schema.Literal("propose"),
-    ...asked,
+    ...request,
     command: Schema.String,
     count: withDefault(integer(1, 1000), 1),
   }),
-  Schema.Struct({ kind: Schema.Literal("read"), ...asked }),
+  Schema.Struct({ kind: Schema.Literal("read"), ...request }),
   Schema.Struct({
     kind: Schema.Literal("changeMembership"),
-    ...asked,
+    ...request,
     changes: Schema.Array(
       Schema.Union([
         change("addVoter"),
@@ -54,9 +54,9 @@ export const OperationSchema = Schema.Union([
     ).check(Schema.isMinLength(1)),
     joint: withDefault(Schema.Boolean, false),
   }),
-  Schema.Struct({ kind: Schema.Literal("leaveJoint"), ...asked }),
+  Schema.Struct({ kind: Schema.Literal("leaveJoint"), ...request }),
   /** Asks the leader to hand leadership over to a member. */
-  Schema.Struct({ kind: Schema.Literal("transferLeadership"), ...asked, target: Schema.String }),
+  Schema.Struct({ kind: Schema.Literal("transferLeadership"), ...request, target: Schema.String }),
 ]);
 
 export const RaftScenarioSchema = Schema.Struct({
@@ -71,10 +71,6 @@ export type RaftSystemSpec = typeof SystemSchema.Type;
 export type RaftOperation = typeof OperationSchema.Type;
 export type RaftScenario = typeof RaftScenarioSchema.Type;
 
-export function memberIdsOf({
-  voters,
-  learners,
-  spares,
-}: Pick<RaftSystemSpec, "voters" | "learners" | "spares">): string[] {
-  return numberedIds("m", voters + learners + spares);
+export function memberIdsOf(system: Pick<RaftSystemSpec, "voters" | "learners" | "spares">): string[] {
+  return numberedIds("m", system.voters + system.learners + system.spares);
 }

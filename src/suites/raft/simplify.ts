@@ -1,13 +1,14 @@
-import { validate } from "../../harness/schema.ts";
+import { decode } from "../../harness/schema.ts";
 import { ELECTION_TIMINGS, fewerVoters, renameBy, simplerConfigs, withRenamed } from "../shared/simplify.ts";
-import { memberIdsOf, type RaftScenario, RaftScenarioSchema, type RaftSystemSpec } from "./scenario.ts";
+import { memberIdsOf, type RaftScenario, type RaftSystemSpec, SystemSchema } from "./scenario.ts";
 
 /** Simpler clusters, the greatest simplification first: fewer members, then switches at their defaults. */
 export function* simplerSystems(scenario: RaftScenario): Iterable<RaftScenario> {
   for (const system of fewerMembers(scenario.system)) yield withSystem(scenario, system);
   if (Object.keys(scenario.system.overrides).length > 0)
     yield withSystem(scenario, { ...scenario.system, overrides: {} });
-  for (const config of simplerConfigs(scenario.system.config, defaultConfig(), ELECTION_TIMINGS))
+  const defaults = decode(SystemSchema, { voters: 1 }, "the defaults of a Raft cluster").config;
+  for (const config of simplerConfigs(scenario.system.config, defaults, ELECTION_TIMINGS))
     yield withSystem(scenario, { ...scenario.system, config });
 }
 
@@ -38,10 +39,4 @@ function withSystem(scenario: RaftScenario, system: RaftSystemSpec): RaftScenari
     return to === null ? [] : [[to, override] as const];
   });
   return { ...withRenamed(scenario, rename), system: { ...system, overrides: Object.fromEntries(overrides) } };
-}
-
-function defaultConfig(): RaftSystemSpec["config"] {
-  const checked = validate(RaftScenarioSchema, { suite: "raft", system: { voters: 1 }, phases: { chaosMs: 0 } });
-  if (checked.kind === "flawed") throw new Error("the defaults of a Raft scenario do not fit its schema");
-  return checked.value.system.config;
 }

@@ -1,4 +1,5 @@
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
+import type { RaftRequest } from "../../../models/raft/types.ts";
 import { raftProperties } from "../../../properties/raft/index.ts";
 import { NameValidator, type ScenarioError } from "../../cluster/etcd/name-checks.ts";
 import { raftConfigError } from "../../cluster/etcd/raft-config.ts";
@@ -6,6 +7,7 @@ import { quorumExemption, ROLE_NAMES } from "../../cluster/etcd/raft-members.ts"
 import { requestId } from "../../harness/run.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
+import { standardProfiles } from "../shared/profiles.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
@@ -20,25 +22,18 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   name: "raft",
   summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
   schema: RaftScenarioSchema,
-  profiles: {
-    start: {
-      name: "start",
-      runs: 250,
-      chaosMsMax: 20_000,
-      operationsMax: 20,
-      faultsMax: 6,
-      episodesMax: 4,
-      regressionsOnly: true,
+  profiles: standardProfiles(
+    { start: 250, smoke: 2000, quick: 6000, ci: 10_000, long: 100_000 },
+    {
+      small: { chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
+      ci: { chaosMsMax: 30_000, operationsMax: 40, faultsMax: 12, episodesMax: 6 },
+      long: { chaosMsMax: 120_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
     },
-    smoke: { name: "smoke", runs: 2000, chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
-    quick: { name: "quick", runs: 6000, chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
-    ci: { name: "ci", runs: 10_000, chaosMsMax: 30_000, operationsMax: 40, faultsMax: 12, episodesMax: 6 },
-    long: { name: "long", runs: 100_000, chaosMsMax: 120_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
-  },
+  ),
   properties: raftProperties,
   rules: RAFT_NOTES,
   arbitrary: raftScenario,
-  contradiction,
+  contradiction: findScenarioError,
   system: raftSystem,
   perform,
   probe(world, poll) {
@@ -64,34 +59,20 @@ function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: 
     world.tell(() => `operation ${index}: there is no ${operation.to}`);
     return;
   }
-  switch (operation.kind) {
-    case "propose":
-      for (let i = 0; i < operation.count; i++)
-        world.request(to, requestId(index, i), {
-          kind: "propose",
-          command: i === 0 ? operation.command : `${operation.command}.${i}`,
-        });
-      return;
-    case "changeMembership":
-      world.request(to, requestId(index, 0), {
-        kind: "changeMembership",
-        changes: operation.changes,
-        joint: operation.joint,
-      });
-      return;
-    case "transferLeadership":
-      world.request(to, requestId(index, 0), { kind: "transferLeadership", to: operation.target });
-      return;
-    case "read":
-    case "leaveJoint":
-      world.request(to, requestId(index, 0), { kind: operation.kind });
-  }
+  const send = (request: RaftRequest, number = 0) => world.request(to, requestId(index, number), request);
+  if (operation.kind === "propose")
+    for (let i = 0; i < operation.count; i++)
+      send({ kind: "propose", command: i === 0 ? operation.command : `${operation.command}.${i}` }, i);
+  else if (operation.kind === "changeMembership")
+    send({ kind: "changeMembership", changes: operation.changes, joint: operation.joint });
+  else if (operation.kind === "transferLeadership") send({ kind: "transferLeadership", to: operation.target });
+  else send({ kind: operation.kind });
 }
 
 /**
  * Why a scenario that fits the schema is impossible: it names a missing member, or its timeouts contradict each other.
  */
-function contradiction({ system, workload, faults, phases }: RaftScenario): ScenarioError | null {
+function findScenarioError({ system, workload, faults, phases }: RaftScenario): ScenarioError | null {
   const members = new NameValidator(memberIdsOf(system));
   const names = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
   const inConfig = raftConfigError(system.config);
@@ -103,8 +84,8 @@ function contradiction({ system, workload, faults, phases }: RaftScenario): Scen
     if (found !== null) return found;
     if (operation.kind !== "changeMembership") continue;
     for (const [j, { member }] of operation.changes.entries()) {
-      const stranger = members.unknown(["workload", i, "changes", j, "member"], member);
-      if (stranger !== null) return stranger;
+      const unknownMember = members.unknown(["workload", i, "changes", j, "member"], member);
+      if (unknownMember !== null) return unknownMember;
     }
   }
   return (

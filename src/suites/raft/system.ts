@@ -75,10 +75,7 @@ export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>
 }
 
 /** The newest configuration that a member knows to be committed. */
-function committedConfiguration({
-  configurations,
-  commitIndex,
-}: RaftSuiteTypes["state"]): RaftSuiteTypes["state"]["configurations"][0] {
+function committedConfiguration({ configurations, commitIndex }: RaftSuiteTypes["state"]) {
   // The first configuration is that of the snapshot or of the boot.
   return configurations.findLast(({ index }) => index <= commitIndex) ?? configurations[0]!;
 }

@@ -2,9 +2,8 @@ import { describe, expect, test } from "vitest";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { sampleArbitrary } from "../../harness/fast-check.ts";
 import { validate } from "../../harness/schema.ts";
-import { schedulerScenario } from "./arbitrary.ts";
+import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS } from "./episodes.ts";
-import { SchedulerScenarioSchema } from "./scenario.ts";
 import { schedulerSuite } from "./suite.ts";
 import { POD_CONSTRAINTS, PRIORITIES, pod } from "./workloads.ts";
 

@@ -1,21 +1,25 @@
+import * as Schema from "effect/Schema";
+import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
-import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
-import type { Fault } from "../../simulator/faults.ts";
 import type { ClusterEpisodeContext } from "../kubernetes/episode.ts";
-import { withFaultsAndOperations } from "../kubernetes/faults.ts";
+import { type ChaosPlan, withFaultsAndOperations } from "../kubernetes/faults.ts";
 import type { OperationKind } from "../kubernetes/operations.ts";
-import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "../kubernetes/paces.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS } from "../kubernetes/paces.ts";
+import type { ClusterSize } from "../kubernetes/scenario.ts";
 import { IMAGE_BEHAVIOURS } from "../kubernetes/workloads.ts";
-import { clockDriftMax, weighted } from "../shared/arbitrary.ts";
+import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS, type SchedulingEpisodeKind, schedulingEpisode } from "./episodes.ts";
 import { type NodePlan, nodePlans } from "./nodes.ts";
-import type { SchedulerScenario } from "./scenario.ts";
 import { baseObjects, KINDS, workloadPlans } from "./workloads.ts";
+
+/** The same fields as in a scenario of `control-plane`. */
+export const SchedulerScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("scheduler") });
+export type SchedulerScenario = typeof SchedulerScenarioSchema.Type;
 
 /** Operations that give the scheduler work. */
 const OPERATIONS = [
@@ -31,33 +35,20 @@ const OPERATIONS = [
 ] as const satisfies readonly OperationKind[];
 
 /** The features of one run. Each run only uses some of them (swarm testing), so that runs differ more from each other. */
-interface Swarm {
-  readonly faults: readonly Fault["kind"][];
-  readonly operations: readonly OperationKind[];
+interface Swarm extends ChaosPlan {
   readonly episodes: readonly SchedulingEpisodeKind[];
-  readonly chaosMs: number;
-  readonly pace: Timings;
-  readonly plans: readonly WorkloadPlan[];
   readonly objects: readonly ManifestSpec[];
   readonly size: Size;
   readonly nodes: readonly NodePlan[];
-  readonly driftMax: number;
   /** Whether requests time out before the leader's lease does. */
-  readonly isHasty: boolean;
+  readonly hasShortTimeout: boolean;
   /** The maximum duration of a scheduling attempt. In a long one, as with many nodes, more can happen at the same time. */
   readonly attemptMaxMs: number;
   /** How long a pod waits for its claims. */
   readonly bindTimeoutMs: number;
 }
 
-interface Size {
-  readonly masters: number;
-  readonly nodes: number;
-  readonly etcd: "stacked" | "external";
-  readonly etcdMembers: number;
-  readonly zones: number;
-  readonly volumes: number;
-}
+type Size = Pick<ClusterSize, "masters" | "nodes" | "etcd" | "etcdMembers" | "zones"> & { readonly volumes: number };
 
 /** Most clusters have one master, because the suite `control-plane` already tests failures of masters. */
 const size: Arbitrary<Size> = fc.record({
@@ -85,21 +76,21 @@ function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
       faults: fc.subarray([...COMMON_FAULTS], { minLength: 0, maxLength: 6 }),
       operations: fc.subarray([...OPERATIONS], { minLength: 0 }),
       episodes: fc.subarray([...SCHEDULING_EPISODE_KINDS], { minLength: 1 }),
-      chaosMs: fc.integer({ min: 50, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
+      chaosMs: chaosDuration(5000, profile),
       pace: weighted([12, SHORT_TIMINGS], [1, REAL_TIMINGS]),
       kinds: fc.subarray([...KINDS], { minLength: 1 }),
       size,
       driftMax: clockDriftMax,
-      isHasty: fc.boolean(),
+      hasShortTimeout: fc.boolean(),
       attemptMaxMs: fc.constantFrom(5, 5, 50, 400),
       bindTimeoutMs: fc.constantFrom(3000, 30_000),
     })
     .chain(({ kinds, size, ...rest }) =>
       fc.tuple(workloadPlans(kinds), nodePlans(size.nodes)).map(([list, nodes]): Swarm => {
-        const ground = baseObjects(size.zones, size.volumes);
-        const made = list.flatMap(({ plan, beside }) => [plan.given!, ...beside]);
-        const ours = own === null ? [...ground, ...made] : [...ground, ...own.objects];
-        return { ...rest, size, nodes, plans: own === null ? list.map(({ plan }) => plan) : own.plans, objects: ours };
+        const base = baseObjects(size.zones, size.volumes);
+        const generated = list.flatMap(({ plan, beside }) => [plan.given!, ...beside]);
+        const objects = own === null ? [...base, ...generated] : [...base, ...own.objects];
+        return { ...rest, size, nodes, plans: own === null ? list.map(({ plan }) => plan) : own.plans, objects };
       }),
     );
 }
@@ -120,14 +111,14 @@ function systemOf(drawn: Swarm): ClusterSpec {
   };
 }
 
-function configOf({ pace: { config }, isHasty, attemptMaxMs, bindTimeoutMs }: Swarm) {
-  const client = isHasty ? { ...config.client, requestTimeoutMs: 1500 } : config.client;
+function configOf({ pace: { config }, hasShortTimeout, attemptMaxMs, bindTimeoutMs }: Swarm) {
+  const client = hasShortTimeout ? { ...config.client, requestTimeoutMs: 1500 } : config.client;
   const scheduler = { ...config.scheduler, attemptMaxMs, bindTimeoutMs };
   return settingsWith({ ...config, ...(client === undefined ? {} : { client }), scheduler });
 }
 
 function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<SchedulerScenario> {
-  const ground = { suite: "scheduler", system: systemOf(drawn) };
-  const episodeIn = (setting: ClusterEpisodeContext) => schedulingEpisode(drawn.episodes, setting);
-  return withFaultsAndOperations(ground, drawn, episodeIn, profile) as Arbitrary<SchedulerScenario>;
+  const base = { suite: "scheduler", system: systemOf(drawn) };
+  const episodeIn = (context: ClusterEpisodeContext) => schedulingEpisode(drawn.episodes, context);
+  return withFaultsAndOperations(base, drawn, episodeIn, profile) as Arbitrary<SchedulerScenario>;
 }

@@ -1,4 +1,5 @@
-import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import type { EpisodeGenerator } from "../kubernetes/episode.ts";
+import { episodeGenerator } from "../shared/episode.ts";
 import { allNodesUnschedulable, nodeReplaced, uncordonDuringAttempt } from "./episodes/nodes.ts";
 import {
   affinityTargetChurn,
@@ -8,7 +9,6 @@ import {
   preemptingPods,
   schedulerFailover,
 } from "./episodes/pods.ts";
-import type { ClusterEpisode, ClusterEpisodeContext, EpisodeGenerator } from "./episodes/setting.ts";
 import { lateBindingClaims, oneVolumeForTwo } from "./episodes/volumes.ts";
 
 /** The kinds of episode, with the functions that generate them. */
@@ -31,9 +31,4 @@ export type SchedulingEpisodeKind = keyof typeof KINDS;
 export const SCHEDULING_EPISODE_KINDS = Object.keys(KINDS) as readonly SchedulingEpisodeKind[];
 
 /** Generates an episode of one of these kinds. */
-export function schedulingEpisode(
-  kinds: readonly SchedulingEpisodeKind[],
-  setting: ClusterEpisodeContext,
-): Arbitrary<ClusterEpisode> {
-  return fc.oneof(...kinds.map((kind) => KINDS[kind](setting)));
-}
+export const schedulingEpisode = episodeGenerator(KINDS);

@@ -1,5 +1,6 @@
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import { planOfManifest } from "../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { IMAGES } from "../kubernetes/workloads.ts";
 import { weighted } from "../shared/arbitrary.ts";
@@ -133,7 +134,7 @@ const TOLERATIONS = ["not-ready", "unreachable"].map((key) => ({
 /** The spec of a pod or of a pod template. */
 export function podSpec(plan: PodPlan, more: Fields = {}): Fields {
   const { cpu, memory, image, priority, graceSeconds, wishes } = plan;
-  const has = (wish: PodConstraint) => wishes.includes(wish);
+  const has = (constraint: PodConstraint) => wishes.includes(constraint);
   const requests = { cpu, memory, ...(has("gpu") ? { [GPU]: 1 } : {}) };
   const limits = has("gpu") ? { limits: { [GPU]: 1 } } : {};
   const container = {
@@ -159,21 +160,21 @@ export function podSpec(plan: PodPlan, more: Fields = {}): Fields {
 }
 
 function spreadOf({ app, wishes }: PodPlan): readonly Fields[] {
-  const constraint = (topologyKey: string, whenUnsatisfiable: string, maxSkew: number) => ({
+  const spread = (topologyKey: string, whenUnsatisfiable: string, maxSkew: number) => ({
     maxSkew,
     topologyKey,
     whenUnsatisfiable,
     labelSelector: { matchLabels: { app } },
   });
   const found: Fields[] = [];
-  if (wishes.includes("spreadHosts")) found.push(constraint(HOST, "DoNotSchedule", 1));
-  if (wishes.includes("spreadZones")) found.push(constraint(ZONE, "DoNotSchedule", 1));
-  if (wishes.includes("softSpread")) found.push(constraint(found.length === 0 ? ZONE : DISK, "ScheduleAnyway", 1));
+  if (wishes.includes("spreadHosts")) found.push(spread(HOST, "DoNotSchedule", 1));
+  if (wishes.includes("spreadZones")) found.push(spread(ZONE, "DoNotSchedule", 1));
+  if (wishes.includes("softSpread")) found.push(spread(found.length === 0 ? ZONE : DISK, "ScheduleAnyway", 1));
   return found;
 }
 
 function affinityOf({ app, friend, wishes }: PodPlan): Fields {
-  const has = (wish: PodConstraint) => wishes.includes(wish);
+  const has = (constraint: PodConstraint) => wishes.includes(constraint);
   const term = (of: string, topologyKey: string) => ({ labelSelector: { matchLabels: { app: of } }, topologyKey });
   const soft = (of: string, topologyKey: string) => ({ weight: 10, podAffinityTerm: term(of, topologyKey) });
   const disk = (operator: string, values?: readonly string[]) => ({
@@ -229,7 +230,7 @@ interface Workload {
   readonly beside: readonly ManifestSpec[];
 }
 
-const rest = fc.record({
+const options = fc.record({
   replicas: fc.integer({ min: 1, max: 6 }),
   budget: weighted([2, null], [1, { maxUnavailable: 1 }], [1, { minAvailable: 1 }]),
   claims: weighted<string | null>([1, null], [2, ZONAL_CLASS], [1, PROVISIONED_CLASS]),
@@ -240,11 +241,11 @@ export function workloadPlans(kinds: readonly (typeof KINDS)[number][]): Arbitra
   const one = fc.record({
     kind: fc.constantFrom(...kinds),
     pods: podPlan,
-    rest,
+    options,
     friend: fc.integer({ min: 1, max: 4 }),
   });
   return fc.array(one, { minLength: 1, maxLength: 4, size: "max" }).map((list) =>
-    list.map(({ kind, pods, rest: { replicas, budget, claims }, friend }, i): Workload => {
+    list.map(({ kind, pods, options: { replicas, budget, claims }, friend }, i): Workload => {
       const name = `w${i + 1}`;
       const image = kind === "Job" ? IMAGES.job : pods.image;
       // A DaemonSet has no constraints, because some nodes would never meet them.
@@ -253,33 +254,14 @@ export function workloadPlans(kinds: readonly (typeof KINDS)[number][]): Arbitra
       const given = manifestOf(kind, name, replicas, plan, claims);
       const selector = { matchLabels: { app: name } };
       const metadata = { name, namespace: "default" };
-      const beside = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { ...budget, selector } };
+      const pdb = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { ...budget, selector } };
       return {
-        plan: { ...PLAN, kind, name, replicas, image, given },
-        beside: budget === null || kind === "Job" || kind === "DaemonSet" ? [] : [beside],
+        plan: { ...planOfManifest(given), replicas, image },
+        beside: budget === null || kind === "Job" || kind === "DaemonSet" ? [] : [pdb],
       };
     }),
   );
 }
-
-/** The other fields of a plan that already has its manifest. */
-const PLAN: Omit<WorkloadPlan, "kind" | "name"> = {
-  namespace: "default",
-  replicas: 1,
-  image: "",
-  graceSeconds: 2,
-  tolerationSeconds: 5,
-  minReadySeconds: 0,
-  readinessProbe: false,
-  livenessProbe: false,
-  surge: "25%",
-  unavailable: "25%",
-  recreate: false,
-  parallel: true,
-  budget: null,
-  service: false,
-  claims: "none",
-};
 
 export function manifestOf(
   kind: (typeof KINDS)[number],

@@ -1,5 +1,6 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Scenario } from "../../harness/scenario.ts";
+import type { Profile } from "../../harness/suite.ts";
 
 /** One of several values, with probabilities in proportion to their weights. */
 export function weighted<T>(...choices: readonly (readonly [weight: number, value: T])[]): Arbitrary<T> {
@@ -24,7 +25,7 @@ export const raftConfig = fc
     electionSpread: fc.constantFrom(2, 2, 2, 1.5),
     preVote: mostly(true),
     checkQuorum: mostly(true),
-    readMode: fc.constantFrom("readIndex" as const, "lease" as const),
+    readMode: fc.constantFrom("readIndex", "lease"),
     pipelining: mostly(true),
     inflightAppendsMax: fc.constantFrom(2, 8, 64),
     entriesPerAppendMax: fc.constantFrom(1, 4, 16, 64),
@@ -74,3 +75,13 @@ export const schedule = weighted<Scenario["schedule"]>(
   [1, { kind: "pct", depth: 3, windowMs: 20, steps: 5000 }],
   [1, { kind: "random", windowMs: 20 }],
 );
+
+/** Draws from both arbitraries, and merges the fields. */
+export function merged<A extends object, B extends object>(a: Arbitrary<A>, b: Arbitrary<B>): Arbitrary<A & B> {
+  return fc.tuple(a, b).map(([left, right]) => ({ ...left, ...right }));
+}
+
+/** The duration of the chaos phase: a multiple of 100 ms, up to the profile's limit. */
+export function chaosDuration(minMs: number, { chaosMsMax }: Profile): Arbitrary<number> {
+  return fc.integer({ min: minMs / 100, max: chaosMsMax / 100 }).map((n) => n * 100);
+}

@@ -1,12 +1,7 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Operation } from "../../harness/scenario.ts";
 import type { Fault, FaultPointSpec } from "../../simulator/faults.ts";
-
-/** Faults and operations that belong together in time, for situations that random actions rarely create. */
-export interface Episode<Op extends Operation> {
-  readonly faults: readonly Fault[];
-  readonly workload: readonly Op[];
-}
+import { type Episode, onSend, outage } from "./episode.ts";
 
 /** Creates the operations that episodes need. Operations that a run does not use are null. */
 export interface OperationFactory<Op extends Operation> {
@@ -27,9 +22,15 @@ export interface EpisodeContext<Op extends Operation> {
 }
 
 /** All kinds of episode that work for any Raft cluster, and for which the run has the operations. */
-export function raftEpisodes<Op extends Operation>(setting: EpisodeContext<Op>): Arbitrary<Episode<Op>>[] {
-  const kinds = [isolatedLeader(setting), laggard(setting), relay(setting), crossing(setting), lateVotes(setting)];
-  if (setting.asking.read !== null) kinds.push(muffledLeader(setting, setting.asking.read));
+export function raftEpisodes<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>>[] {
+  const kinds = [
+    isolatedLeader(context),
+    laggingMember(context),
+    leadersCrashInTurn(context),
+    reorderedAppends(context),
+    lateVotes(context),
+  ];
+  if (context.asking.read !== null) kinds.push(oneWayPartition(context, context.asking.read));
   return kinds;
 }
 
@@ -37,56 +38,46 @@ export function raftEpisodes<Op extends Operation>(setting: EpisodeContext<Op>):
  * The leader is paused or cut off, in one or both directions, while entries are in flight. The others elect a new leader, and
  * clients still send requests to the old one.
  */
-function isolatedLeader<Op extends Operation>({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-  asking,
-}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+function isolatedLeader<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
       lasts: fc.integer({ min: 2, max: 6 }),
-      how: fc.constantFrom("both" as const, "both" as const, "in" as const, "out" as const, "pause" as const),
+      mode: fc.constantFrom("both", "both", "in", "out", "pause"),
       inFlight: fc.integer({ min: 0, max: 3 }),
-      asksMs: fc.array(fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 6 }), { minLength: 1, maxLength: 4 }),
-      with: fc.option(fc.constantFrom(...members), { freq: 3 }),
+      requestsMs: fc.array(fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 6 }), {
+        minLength: 1,
+        maxLength: 4,
+      }),
+      other: fc.option(fc.constantFrom(...members), { freq: 3 }),
     })
-    .map(({ atMs, lasts, how, inFlight, asksMs, with: other }) => {
+    .map(({ atMs, lasts, mode, inFlight, requestsMs, other }) => {
       const durationMs = timeout * lasts;
+      const side = other === null ? ["leader"] : ["leader", other];
       const fault: Fault =
-        how === "pause"
+        mode === "pause"
           ? { kind: "pause", atMs, durationMs, target: "leader" }
-          : {
-              kind: "partition",
-              atMs,
-              durationMs,
-              direction: how,
-              side: other === null ? ["leader"] : ["leader", other],
-            };
+          : { kind: "partition", atMs, durationMs, direction: mode, side };
       const workload: Op[] = [];
       if (inFlight > 0) workload.push(asking.write(atMs, "leader", inFlight));
-      for (const askMs of asksMs) {
-        workload.push(asking.write(atMs + askMs, "leader", 1));
-        workload.push(asking.write(atMs + askMs, "staleLeader", 1));
-        if (asking.read !== null) workload.push(asking.read(atMs + askMs + 5, "staleLeader"));
-        if (asking.read !== null) workload.push(asking.read(atMs + askMs + 6, "leader"));
+      for (const requestMs of requestsMs) {
+        workload.push(asking.write(atMs + requestMs, "leader", 1));
+        workload.push(asking.write(atMs + requestMs, "staleLeader", 1));
+        if (asking.read !== null) workload.push(asking.read(atMs + requestMs + 5, "staleLeader"));
+        if (asking.read !== null) workload.push(asking.read(atMs + requestMs + 6, "leader"));
       }
       return { faults: [fault], workload };
     });
 }
 
 /** A member is away while much is committed. It comes back to a compacted log, and then another member goes away. */
-function laggard<Op extends Operation>({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-  asking,
-}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+function laggingMember<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
-      who: fc.constantFrom(...members),
+      member: fc.constantFrom(...members),
       awayMs: fc.integer({ min: timeout, max: timeout * 8 }),
       crashed: fc.boolean(),
       batches: fc.integer({ min: 1, max: 4 }),
@@ -94,11 +85,11 @@ function laggard<Op extends Operation>({
       nextMs: fc.integer({ min: -timeout, max: timeout }),
       nextAwayMs: fc.integer({ min: timeout, max: timeout * 5 }),
     })
-    .map(({ atMs, who, awayMs, crashed, batches, next, nextMs, nextAwayMs }) => ({
+    .map(({ atMs, member, awayMs, crashed, batches, next, nextMs, nextAwayMs }) => ({
       faults: [
         crashed
-          ? { kind: "crash", atMs, target: who, downMs: awayMs, torn: false }
-          : { kind: "partition", atMs, durationMs: awayMs, direction: "both", side: [who] },
+          ? { kind: "crash", atMs, target: member, downMs: awayMs, torn: false }
+          : { kind: "partition", atMs, durationMs: awayMs, direction: "both", side: [member] },
         {
           kind: "partition",
           atMs: Math.max(0, atMs + awayMs + nextMs),
@@ -123,7 +114,7 @@ export const ON_ELECTED: FaultPointSpec = { effect: "note", detail: "election/wo
  * Messages from the leader are lost, and messages to it arrive much later. By then there is a new leader, and clients have sent
  * requests to the old one.
  */
-function muffledLeader<Op extends Operation>(
+function oneWayPartition<Op extends Operation>(
   { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
   read: NonNullable<OperationFactory<Op>["read"]>,
 ): Arbitrary<Episode<Op>> {
@@ -154,15 +145,12 @@ function muffledLeader<Op extends Operation>(
 }
 
 /** Several leaders, one after the other, accept a proposal and crash before they have replicated it (Raft fig. 8). */
-function relay<Op extends Operation>({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  asking,
-}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+function leadersCrashInTurn<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+  const { electionTimeoutMs: timeout, chaosMs, asking } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
-      legs: fc.array(
+      terms: fc.array(
         fc.record({
           leadsMs: fc.integer({ min: timeout, max: timeout * 3 }),
           downMs: fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 4 }),
@@ -176,20 +164,20 @@ function relay<Op extends Operation>({
         { minLength: 2, maxLength: 5 },
       ),
     })
-    .map(({ atMs, legs }) => {
+    .map(({ atMs, terms }) => {
       const faults: Fault[] = [];
       const workload: Op[] = [];
       let at = atMs;
-      for (const { leadsMs, downMs, after, crash, torn, batch, at: effect } of legs) {
+      for (const { leadsMs, downMs, after, crash, torn, batch, at: effect } of terms) {
         workload.push(asking.write(at, "leader", batch));
         const on: NonNullable<Fault["on"]> =
           effect === "send"
-            ? { process: "leader", effect, detail: "appendEntries", nth: after, edge: "after" }
+            ? onSend("leader", "appendEntries", after)
             : { effect: "persist", detail: "entries", nth: after + 1, edge: "after" };
         faults.push(
           crash
             ? { kind: "crash", atMs: at, on, target: "self", downMs, torn }
-            : { kind: "partition", atMs: at, on, side: ["self"], direction: "both", durationMs: downMs },
+            : outage("partition", { atMs: at, on }, "self", downMs),
         );
         at += leadsMs;
       }
@@ -198,12 +186,8 @@ function relay<Op extends Operation>({
 }
 
 /** Messages from the leader to a member are reordered and duplicated, while there are many proposals. */
-function crossing<Op extends Operation>({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-  asking,
-}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+function reorderedAppends<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
@@ -213,10 +197,7 @@ function crossing<Op extends Operation>({
       delayMs: fc.constantFrom(0, 0, 20),
       proposals: fc.array(
         fc.record({ afterMs: fc.integer({ min: 0, max: 30 }), count: fc.integer({ min: 1, max: 4 }) }),
-        {
-          minLength: 3,
-          maxLength: 12,
-        },
+        { minLength: 3, maxLength: 12 },
       ),
     })
     .map(({ atMs, to, durationMs, loss, delayMs, proposals }) => {
@@ -226,32 +207,29 @@ function crossing<Op extends Operation>({
         at += afterMs;
         workload.push(asking.write(at, "leader", count));
       }
-      const noise = { loss, delayMs, duplicate: 0.5, reorder: 1 };
-      return { faults: [{ kind: "link", atMs, from: "leader", to, durationMs, ...noise }], workload };
+      const linkFaults = { loss, delayMs, duplicate: 0.5, reorder: 1 };
+      return { faults: [{ kind: "link", atMs, from: "leader", to, durationMs, ...linkFaults }], workload };
     });
 }
 
 /** The leader is paused, the votes for the first candidate arrive late, and members that have voted restart at once. */
-function lateVotes<Op extends Operation>({
-  electionTimeoutMs: timeout,
-  chaosMs,
-  members,
-}: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+function lateVotes<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+  const { electionTimeoutMs: timeout, chaosMs, members } = context;
   return fc
     .record({
       atMs: episodeStartMs(chaosMs, timeout),
-      goneMs: fc.integer({ min: timeout * 2, max: timeout * 6 }),
+      pausedMs: fc.integer({ min: timeout * 2, max: timeout * 6 }),
       heldMs: fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 3 }),
       from: fc.subarray([...members], { minLength: 1 }),
       what: fc.constantFrom("requestVote", "requestVote", "requestPreVote"),
       restarts: fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 3 }),
     })
-    .map(({ atMs, goneMs, heldMs, from, what, restarts }) => {
+    .map(({ atMs, pausedMs, heldMs, from, what, restarts }) => {
       const on = { effect: "send", detail: what, nth: 1, edge: "after" } as const;
       const voted = { effect: "send", detail: "requestVoteReply", edge: "after" } as const;
       return {
         faults: [
-          { kind: "pause", atMs, target: "leader", durationMs: goneMs },
+          { kind: "pause", atMs, target: "leader", durationMs: pausedMs },
           ...restarts.map((nth): Fault => ({ kind: "kill", atMs, on: { ...voted, nth }, target: "self", downMs: 1 })),
           ...from.map((member): Fault => ({ kind: "clog", atMs, on, from: member, to: "self", durationMs: heldMs })),
         ],
@@ -272,9 +250,9 @@ export function leadershipTransfer<Op extends Operation>(
       inFlight: fc.integer({ min: 0, max: 3 }),
       demoted: fc.integer({ min: 0, max: 5 }),
       delayMs: fc.integer({ min: 0, max: timeout * 2 }),
-      trouble: fc.constantFrom("none" as const, "clog" as const, "pause" as const),
+      faultKind: fc.constantFrom("none", "clog", "pause"),
     })
-    .map(({ atMs, target, inFlight, demoted, delayMs, trouble }) => {
+    .map(({ atMs, target, inFlight, demoted, delayMs, faultKind }) => {
       const workload: Op[] = [];
       if (inFlight > 0) workload.push(asking.write(atMs, "leader", inFlight));
       if (asking.demote !== null && demoted < 2) workload.push(asking.demote(atMs, target, demoted === 1));
@@ -282,10 +260,43 @@ export function leadershipTransfer<Op extends Operation>(
       if (asking.read !== null)
         for (const afterMs of [5, delayMs]) workload.push(asking.read(atMs + demoted + afterMs, "staleLeader"));
       const faults: Fault[] = [];
-      if (trouble === "clog") faults.push({ kind: "clog", atMs, from: "leader", to: target, durationMs: delayMs });
-      if (trouble === "pause") faults.push({ kind: "pause", atMs: atMs + demoted, target, durationMs: delayMs });
+      if (faultKind === "clog") faults.push({ kind: "clog", atMs, from: "leader", to: target, durationMs: delayMs });
+      if (faultKind === "pause") faults.push({ kind: "pause", atMs: atMs + demoted, target, durationMs: delayMs });
       return { faults, workload };
     });
+}
+
+/**
+ * The leader is cut off, and answers to its last heartbeats arrive late. They prove that it was the leader when it sent the
+ * heartbeats, but not that it still is. Clients write to the next leader and read from the old one before it notices that it has
+ * lost its quorum (thesis 6.4, 6.4.1).
+ */
+export function lateHeartbeatReplies<Op extends Operation>(
+  { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
+  read: NonNullable<OperationFactory<Op>["read"]>,
+): Arbitrary<Episode<Op>> {
+  const percent = (min: number, max: number) =>
+    fc.integer({ min, max }).map((share) => Math.ceil((timeout * share) / 100));
+  return fc
+    .record({
+      atMs: episodeStartMs(chaosMs, timeout),
+      cutMs: percent(20, 50),
+      lateMs: percent(70, 190),
+      writesMs: fc.array(percent(120, 200), { minLength: 2, maxLength: 4 }),
+      readsMs: fc.array(percent(130, 240), { minLength: 2, maxLength: 6 }),
+    })
+    .map(({ atMs, cutMs, lateMs, writesMs, readsMs }) => ({
+      faults: [
+        ...members.map((from): Fault => {
+          return { kind: "clog", atMs, from, to: "leader", messages: ["appendEntriesReply"], durationMs: lateMs };
+        }),
+        { kind: "partition", atMs: atMs + cutMs, side: ["leader"], direction: "both", durationMs: timeout * 3 },
+      ],
+      workload: [
+        ...writesMs.map((afterMs) => asking.write(atMs + afterMs, "leader", 1)),
+        ...readsMs.map((afterMs) => read(atMs + afterMs, "staleLeader")),
+      ],
+    }));
 }
 
 /** A start time at which there may already be a leader. */

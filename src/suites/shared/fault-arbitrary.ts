@@ -1,6 +1,6 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { FAULT_KINDS, type Fault, type FaultPointSpec } from "../../simulator/faults.ts";
-import { weighted } from "./arbitrary.ts";
+import { merged, weighted } from "./arbitrary.ts";
 
 /** An effect of a process at which a fault may strike. */
 export type EffectPoint = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
@@ -43,38 +43,44 @@ export interface FaultContext {
   readonly clockRates: readonly number[];
 }
 
+/** Up to `maxLength` faults of these kinds. */
+export function faultListArbitrary(
+  kinds: readonly Fault["kind"][],
+  context: FaultContext,
+  maxLength: number,
+): Arbitrary<Fault[]> {
+  if (kinds.length === 0) return fc.constant([]);
+  return fc.array(fc.oneof(...kinds.map((kind) => faultArbitrary(kind, context))), { maxLength, size: "max" });
+}
+
 /** A fault of one kind. */
-export function faultArbitrary(kind: Fault["kind"], setting: FaultContext): Arbitrary<Fault> {
-  const { electionTimeoutMs, processes, target } = setting;
-  const atMs = fc.integer({ min: 0, max: setting.chaosMs });
+export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbitrary<Fault> {
+  const { electionTimeoutMs, processes, target } = context;
+  const atMs = fc.integer({ min: 0, max: context.chaosMs });
   const process = fc.constantFrom(...processes);
   // Either shorter than an election timeout, or up to six times as long.
-  const duration = fc.oneof(
+  const durationMs = fc.oneof(
     fc.integer({ min: 1, max: electionTimeoutMs }),
     fc.integer({ min: electionTimeoutMs, max: electionTimeoutMs * 6 }),
   );
-  const durationMs = duration;
-  const struck = struckAt(atMs, target, setting.points);
-  const with_ = <R>(rest: Arbitrary<R>) => fc.tuple(struck, rest).map(([a, b]) => ({ ...a, ...b }));
-  const diskStruck = struckAt(atMs, setting.diskTarget, setting.points);
-  const onDisk = <R>(rest: Arbitrary<R>) => fc.tuple(diskStruck, rest).map(([a, b]) => ({ ...a, ...b }));
+  const onProcess = triggerAndTarget(atMs, target, context.points);
+  const onDisk = triggerAndTarget(atMs, context.diskTarget, context.points);
   const rate = fc.constantFrom(0.01, 0.1, 0.3);
   const link = { atMs, durationMs, from: target, to: process };
   switch (kind) {
     case "crash":
-      return with_(fc.record({ kind: fc.constant(kind), downMs: duration, torn: fc.boolean() }));
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), downMs: durationMs, torn: fc.boolean() }));
     case "kill":
-      return with_(fc.record({ kind: fc.constant(kind), downMs: duration }));
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), downMs: durationMs }));
     case "pause":
-      return with_(fc.record({ kind: fc.constant(kind), durationMs }));
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs }));
     case "slow":
-      return with_(fc.record({ kind: fc.constant(kind), durationMs, stepUs: fc.constantFrom(500, 5000) }));
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs, stepUs: fc.constantFrom(500, 5000) }));
     case "partition":
       return fc.oneof(
-        with_(fc.record({ kind: fc.constant(kind), durationMs, direction: directions })).map(({ target, ...rest }) => ({
-          ...rest,
-          side: [target],
-        })),
+        merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs, direction: directions })).map(
+          ({ target, ...rest }) => ({ ...rest, side: [target] }),
+        ),
         fc.record({
           kind: fc.constant(kind),
           atMs,
@@ -90,27 +96,32 @@ export function faultArbitrary(kind: Fault["kind"], setting: FaultContext): Arbi
     case "storm":
       return fc.record({ kind: fc.constant(kind), atMs, durationMs, loss: rate, duplicate: rate, reorder: rate });
     case "slowDisk":
-      return onDisk(fc.record({ kind: fc.constant(kind), durationMs, syncMs: fc.constantFrom(5, 50) }));
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs, syncMs: fc.constantFrom(5, 50) }));
     case "fullDisk":
-      return onDisk(fc.record({ kind: fc.constant(kind), durationMs }));
+    case "hungDisk":
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs }));
     case "corrupt":
-      return onDisk(fc.record({ kind: fc.constant(kind) }));
+      return merged(onDisk, fc.record({ kind: fc.constant(kind) }));
     case "partial":
-      return partlyConnected(setting.members ?? processes)
+      return partlyConnected(context.members ?? processes)
         .map((groups) => ({ kind, groups }))
         .chain((fault) => fc.record({ atMs, durationMs }).map((when) => ({ ...fault, ...when })));
     case "refuse":
       return fc
-        .tuple(setting.connecting ?? fc.record({ from: target, to: process }), fc.record({ atMs, durationMs }))
+        .tuple(context.connecting ?? fc.record({ from: target, to: process }), fc.record({ atMs, durationMs }))
         .map(([between, when]) => ({ kind, ...when, ...between }));
-    case "hungDisk":
-      return onDisk(fc.record({ kind: fc.constant(kind), durationMs }));
     case "crashByFile":
-      return onDisk(fc.record({ kind: fc.constant(kind), downMs: duration }));
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), downMs: durationMs }));
     case "clockRate":
-      return with_(fc.record({ kind: fc.constant(kind), durationMs, rate: fc.constantFrom(...setting.clockRates) }));
+      return merged(
+        onProcess,
+        fc.record({ kind: fc.constant(kind), durationMs, rate: fc.constantFrom(...context.clockRates) }),
+      );
     case "clockJump":
-      return with_(fc.record({ kind: fc.constant(kind), byMs: fc.constantFrom(-3_600_000, -1000, 1000, 3_600_000) }));
+      return merged(
+        onProcess,
+        fc.record({ kind: fc.constant(kind), byMs: fc.constantFrom(-3_600_000, -1000, 1000, 3_600_000) }),
+      );
   }
 }
 
@@ -129,23 +140,12 @@ function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
 }
 
 /** Strikes at a time, or at an effect of a process, which is then the target. */
-function struckAt(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
+function triggerAndTarget(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
+  const edge = fc.constantFrom("before", "after");
+  const on = merged(fc.constantFrom(...points), fc.record({ nth: fc.integer({ min: 1, max: 5 }), edge }));
   return fc.oneof(
     { weight: 2, arbitrary: fc.record({ atMs, target }) },
-    {
-      weight: 1,
-      arbitrary: fc.record({
-        atMs,
-        target: fc.constant("self"),
-        on: fc
-          .record({
-            point: fc.constantFrom(...points),
-            nth: fc.integer({ min: 1, max: 5 }),
-            edge: fc.constantFrom("before" as const, "after" as const),
-          })
-          .map(({ point, nth, edge }) => ({ ...point, nth, edge })),
-      }),
-    },
+    { weight: 1, arbitrary: fc.record({ atMs, target: fc.constant("self"), on }) },
   );
 }
 

@@ -3,35 +3,26 @@ import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import { FAULT_KINDS, type Fault } from "../../simulator/faults.ts";
 import {
+  chaosDuration,
   clockDriftMax,
-  environmentProfiles,
   inTimeOrder,
+  merged,
   mostly,
   raftConfig,
-  schedule,
   weighted,
 } from "../shared/arbitrary.ts";
-import {
-  CLOCK_RATES_OF_LEASES,
-  type EffectPoint,
-  type FaultContext,
-  faultArbitrary,
-  RAFT_POINTS,
-} from "../shared/fault-arbitrary.ts";
+import { CLOCK_RATES_OF_LEASES, type EffectPoint, type FaultContext, RAFT_POINTS } from "../shared/fault-arbitrary.ts";
+import { type RaftSwarm, scenarioOnRaft } from "../shared/raft-scenario.ts";
 import { EPISODE_KINDS, type EpisodeKind, storeEpisode } from "./episodes.ts";
 import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";
 import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
 
 /** The features that a run has (swarm testing). So runs differ in kind, not only in detail. */
-interface Swarm {
-  readonly faults: readonly Fault["kind"][];
+interface Swarm extends RaftSwarm<StoreSystemSpec> {
   readonly operations: readonly OperationKind[];
   readonly episodes: readonly EpisodeKind[];
-  readonly chaosMs: number;
-  readonly system: StoreSystemSpec;
   readonly keys: number;
-  readonly driftMax: number;
 }
 
 /** Random scenarios for a store and its clients. */
@@ -44,7 +35,7 @@ function swarm(profile: Profile): Arbitrary<Swarm> {
     faults: fc.subarray([...FAULT_KINDS], { minLength: 0 }),
     operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
     episodes: fc.subarray([...EPISODE_KINDS], { minLength: 1 }),
-    chaosMs: fc.integer({ min: 30, max: profile.chaosMsMax / 100 }).map((n) => n * 100),
+    chaosMs: chaosDuration(3000, profile),
     system: systemSpec,
     keys: fc.integer({ min: 2, max: 6 }),
     driftMax: clockDriftMax,
@@ -78,7 +69,7 @@ const clientConfig = fc.record({
 });
 
 /** How fast a watcher that is behind catches up: the revisions of a batch, and the milliseconds between batches. */
-const catchingUp = fc.constantFrom<[number, number][]>([2, 20], [3, 50], [10, 20], [10, 100]);
+const watchSyncRate = fc.constantFrom<[number, number][]>([2, 20], [3, 50], [10, 20], [10, 100]);
 
 /** The most revisions that a run usually makes. */
 const REVISIONS = 400;
@@ -91,21 +82,19 @@ const readMode = weighted<"readIndex" | "lease">([9, "readIndex"], [1, "lease"])
  * have no events for the client meanwhile. It must have the time to catch up, or the client begins again without end.
  */
 const configs = fc
-  .tuple(raftConfig, readMode, memberConfig, clientConfig, catchingUp)
+  .tuple(raftConfig, readMode, memberConfig, clientConfig, watchSyncRate)
   .map(([raft, readMode, member, client, [max, ms]]) => ({
     config: { ...raft, checkQuorum: true, readMode, ...member, watchBatchRevisionsMax: max, watchSyncIntervalMs: ms },
     client: { ...client, watchSilenceMs: Math.max(client.watchSilenceMs, Math.ceil(((REVISIONS / max) * ms) / 2)) },
   }));
 
-const systemSpec: Arbitrary<StoreSystemSpec> = fc
-  .tuple(
-    fc.record({
-      members: weighted([1, 1], [1, 2], [8, 3], [1, 4], [4, 5]),
-      clients: weighted([1, 1], [3, 2], [5, 3], [2, 5], [1, 10]),
-    }),
-    configs,
-  )
-  .map(([size, config]) => ({ ...size, ...config }));
+const systemSpec: Arbitrary<StoreSystemSpec> = merged(
+  fc.record({
+    members: weighted([1, 1], [1, 2], [8, 3], [1, 4], [4, 5]),
+    clients: weighted([1, 1], [3, 2], [5, 3], [2, 5], [1, 10]),
+  }),
+  configs,
+);
 
 function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
   const { system, chaosMs } = drawn;
@@ -115,49 +104,19 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
     sessions: system.client.sessions,
     keys: Array.from({ length: drawn.keys }, (_, i) => `k${i + 1}`),
   };
-  const faults = faultSetting(drawn, scope);
   const { electionTimeoutMs } = system.config;
-  const minority = Math.ceil(system.members / 2) - 1;
   const doing = new OperationMaker(scope);
-  const setting = { ...scope, chaosMs, electionTimeoutMs, doing, asking: doing.asking(true) };
-  return fc
-    .record({
-      ...environmentProfiles,
-      workload: fc.array(storeOperation(drawn.operations, scope, chaosMs), {
-        maxLength: profile.operationsMax,
-        size: "max",
-      }),
-      faults:
-        drawn.faults.length === 0
-          ? fc.constant([])
-          : fc.array(fc.oneof(...drawn.faults.map((kind) => faultArbitrary(kind, faults))), {
-              maxLength: profile.faultsMax,
-              size: "max",
-            }),
-      episodes: fc.array(storeEpisode(drawn.episodes, setting), { maxLength: profile.episodesMax, size: "max" }),
-      stayDown: weighted([3, 0], [1, 1], [1, 2]),
-      stayApart: weighted([4, 0], [1, 1], [1, 2]),
-      schedule,
-    })
-    .map(({ network, disk, skewMaxUs, workload, faults, episodes, stayDown, stayApart, schedule }) => ({
-      suite: "store",
-      seed: 0,
-      schedule,
-      system,
-      network,
-      disk,
-      clock: { driftMax: drawn.driftMax, skewMaxUs },
-      workload: workloadOf([...workload, ...episodes.flatMap((part) => part.workload)], drawn),
-      faults: inTimeOrder([...faults, ...episodes.flatMap((part) => part.faults)], chaosMs).map((fault) =>
-        withClients(fault, scope.clients),
-      ),
-      phases: {
-        chaosMs,
-        settleMs: 60_000,
-        stayDown: scope.members.slice(0, Math.min(stayDown, minority)),
-        stayApart: scope.members.slice(stayDown, Math.min(stayDown + stayApart, minority)),
-      },
-    }));
+  const generators = {
+    voters: scope.members,
+    operation: storeOperation(drawn.operations, scope, chaosMs),
+    episode: storeEpisode(drawn.episodes, { ...scope, chaosMs, electionTimeoutMs, doing, asking: doing.asking(true) }),
+    faultContext: faultContext(drawn, scope),
+  };
+  return scenarioOnRaft("store", drawn, generators, profile).map((scenario) => ({
+    ...scenario,
+    workload: workloadOf(scenario.workload, drawn),
+    faults: scenario.faults.map((fault) => withClients(fault, scope.clients)),
+  }));
 }
 
 function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm): StoreOperation[] {
@@ -189,7 +148,7 @@ export const STORE_POINTS: readonly EffectPoint[] = [
   { effect: "note", detail: "store/lease/expired" },
 ];
 
-function faultSetting({ system, chaosMs }: Swarm, { members, clients }: WorkloadScope): FaultContext {
+function faultContext({ system, chaosMs }: Swarm, { members, clients }: WorkloadScope): FaultContext {
   const leader = fc.constant("leader");
   const member = fc.constantFrom(...members);
   return {
@@ -197,10 +156,7 @@ function faultSetting({ system, chaosMs }: Swarm, { members, clients }: Workload
     electionTimeoutMs: system.config.electionTimeoutMs,
     processes: [...members, ...clients],
     members,
-    connecting: fc.record({
-      from: fc.constantFrom(...clients),
-      to: fc.oneof(leader, member),
-    }),
+    connecting: fc.record({ from: fc.constantFrom(...clients), to: fc.oneof(leader, member) }),
     target: fc.oneof(
       { weight: 3, arbitrary: leader },
       { weight: 5, arbitrary: member },

@@ -1,6 +1,5 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { leadershipTransfer, raftEpisodes } from "../shared/episodes.ts";
-import { lateHeartbeatReplies } from "../shared/late-answers.ts";
+import { lateHeartbeatReplies, leadershipTransfer, raftEpisodes } from "../shared/episodes.ts";
 import { crashAtCommit, defragmentedAndCrashed } from "./episodes/backend.ts";
 import { contention, delayedReadIndex, lostClient, newLeaderReads, unnoticedElection } from "./episodes/clients.ts";
 import { compactedTransaction, compactionAndCrash } from "./episodes/compaction.ts";
@@ -16,9 +15,9 @@ import { laggingWatch, slowWatcher } from "./episodes/watches.ts";
 
 /** The kinds of episode. `raft` stands for all those that the suites on Raft share. */
 const KINDS = {
-  raft: (setting: StoreEpisodeContext) => fc.oneof(...raftEpisodes(setting)),
-  transferAway: (setting: StoreEpisodeContext) => leadershipTransfer(setting, setting.asking.transfer!),
-  lateAnswers: (setting: StoreEpisodeContext) => lateHeartbeatReplies(setting, setting.asking.read!),
+  raft: (context: StoreEpisodeContext) => fc.oneof(...raftEpisodes(context)),
+  transferAway: (context: StoreEpisodeContext) => leadershipTransfer(context, context.asking.transfer!),
+  lateAnswers: (context: StoreEpisodeContext) => lateHeartbeatReplies(context, context.asking.read!),
   crashAtCommit,
   defragmentedAndCrashed,
   compactionAndCrash,
@@ -35,13 +34,13 @@ const KINDS = {
   heldConfirmation: delayedReadIndex,
   contention,
   lostClient,
-} as const satisfies Record<string, (setting: StoreEpisodeContext) => Arbitrary<StoreEpisode>>;
+} as const satisfies Record<string, (context: StoreEpisodeContext) => Arbitrary<StoreEpisode>>;
 
 export type EpisodeKind = keyof typeof KINDS;
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
 /** An episode of one of these kinds, at a random time of the chaos. */
-export function storeEpisode(kinds: readonly EpisodeKind[], setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  return fc.oneof(...kinds.map((kind) => ({ weight: kind === "raft" ? 5 : 1, arbitrary: KINDS[kind](setting) })));
+export function storeEpisode(kinds: readonly EpisodeKind[], context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  return fc.oneof(...kinds.map((kind) => ({ weight: kind === "raft" ? 5 : 1, arbitrary: KINDS[kind](context) })));
 }

@@ -1,5 +1,5 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { weighted } from "../shared/arbitrary.ts";
+import { merged, weighted } from "../shared/arbitrary.ts";
 import { ACCOUNTS, PLACEHOLDER_VALUE, type WorkloadScope } from "./operation-maker.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
 
@@ -48,7 +48,7 @@ function operationsOf(
 ): Record<OperationKind | "put", Arbitrary<StoreOperation>> {
   const atMs = fc.integer({ min: 0, max: chaosMs });
   const member = fc.constantFrom(...scope.members);
-  const asked = fc.record({
+  const session = fc.record({
     atMs,
     client: fc.constantFrom(...scope.clients),
     session: fc.integer({ min: 0, max: scope.sessions - 1 }),
@@ -59,9 +59,7 @@ function operationsOf(
     { weight: 2, arbitrary: fc.constantFrom("leader", "staleLeader", "follower") },
     { weight: 1, arbitrary: member },
   );
-  const called = fc.tuple(asked, to).map(([place, name]) => (name === null ? place : { ...place, to: name }));
-  const by = <P extends object, R extends object>(place: Arbitrary<P>, rest: Arbitrary<R>): Arbitrary<P & R> =>
-    fc.tuple(place, rest).map(([a, b]) => ({ ...a, ...b }));
+  const call = fc.tuple(session, to).map(([base, name]) => (name === null ? base : { ...base, to: name }));
   const is = <K extends string>(kind: K) => fc.constant(kind);
   const key = fc.constantFrom(...scope.keys);
   const count = weighted([3, 1], [1, 3], [1, 8]);
@@ -71,11 +69,11 @@ function operationsOf(
   const txnOp = fc.oneof<Arbitrary<TxnOpSpec>[]>(put, put, get, remove);
   const holding = { name: fc.constantFrom(...LOCKS), ttlMs, holdMs: fc.constantFrom(0, 200, 1000, 3000) };
   return {
-    put: by(called, by(put, fc.record({ count }))),
-    get: by(called, get),
-    delete: by(called, remove),
-    txn: by(
-      called,
+    put: merged(call, merged(put, fc.record({ count }))),
+    get: merged(call, get),
+    delete: merged(call, remove),
+    txn: merged(
+      call,
       fc.record({
         kind: is("txn"),
         compare: fc.array(compare(key), { maxLength: 2 }),
@@ -83,9 +81,9 @@ function operationsOf(
         failure: fc.array(txnOp, { maxLength: 2 }),
       }),
     ),
-    increment: by(asked, fc.record({ kind: is("increment"), key: fc.constantFrom(...COUNTERS), count })),
-    transfer: by(
-      asked,
+    increment: merged(session, fc.record({ kind: is("increment"), key: fc.constantFrom(...COUNTERS), count })),
+    transfer: merged(
+      session,
       fc.record({
         kind: is("transfer"),
         fromKey: fc.constantFrom(...ACCOUNTS),
@@ -94,19 +92,19 @@ function operationsOf(
       }),
     ),
     set: fc.oneof(
-      by(asked, fc.record({ kind: is("setAdd"), set: is("set"), element: is(PLACEHOLDER_VALUE), count })),
-      by(asked, fc.record({ kind: is("setRead"), set: is("set") })),
+      merged(session, fc.record({ kind: is("setAdd"), set: is("set"), element: is(PLACEHOLDER_VALUE), count })),
+      merged(session, fc.record({ kind: is("setRead"), set: is("set") })),
     ),
     queue: fc.oneof(
-      by(asked, fc.record({ kind: is("enqueue"), queue: is("queue"), value: is(PLACEHOLDER_VALUE), count })),
-      by(asked, fc.record({ kind: is("dequeue"), queue: is("queue"), count })),
+      merged(session, fc.record({ kind: is("enqueue"), queue: is("queue"), value: is(PLACEHOLDER_VALUE), count })),
+      merged(session, fc.record({ kind: is("dequeue"), queue: is("queue"), count })),
     ),
     lock: fc.oneof(
-      by(asked, fc.record({ kind: is("lock"), ...holding })),
-      by(asked, fc.record({ kind: is("campaign"), value: is(PLACEHOLDER_VALUE), ...holding })),
+      merged(session, fc.record({ kind: is("lock"), ...holding })),
+      merged(session, fc.record({ kind: is("campaign"), value: is(PLACEHOLDER_VALUE), ...holding })),
     ),
-    leaseHold: by(
-      asked,
+    leaseHold: merged(
+      session,
       fc.record({
         kind: is("leaseHold"),
         keys: fc.subarray([...scope.keys], { minLength: 1, maxLength: 2 }),
@@ -115,14 +113,14 @@ function operationsOf(
       }),
     ),
     lease: fc.oneof(
-      { weight: 4, arbitrary: by(called, fc.record({ kind: is("grant"), lease, ttlMs })) },
-      { weight: 2, arbitrary: by(called, fc.record({ kind: is("revoke"), lease })) },
-      { weight: 3, arbitrary: by(called, fc.record({ kind: is("keepAlive"), lease })) },
-      { weight: 2, arbitrary: by(called, fc.record({ kind: is("timeToLive"), lease })) },
+      { weight: 4, arbitrary: merged(call, fc.record({ kind: is("grant"), lease, ttlMs })) },
+      { weight: 2, arbitrary: merged(call, fc.record({ kind: is("revoke"), lease })) },
+      { weight: 3, arbitrary: merged(call, fc.record({ kind: is("keepAlive"), lease })) },
+      { weight: 2, arbitrary: merged(call, fc.record({ kind: is("timeToLive"), lease })) },
     ),
-    watch: by(
-      asked,
-      by(
+    watch: merged(
+      session,
+      merged(
         ranged,
         fc.record({
           kind: is("watch"),
@@ -136,9 +134,9 @@ function operationsOf(
       ),
     ),
     compact: fc.oneof(
-      by(asked, fc.record({ kind: is("compactTo"), keep: fc.integer({ min: 0, max: 6 }) })),
-      by(
-        called,
+      merged(session, fc.record({ kind: is("compactTo"), keep: fc.integer({ min: 0, max: 6 }) })),
+      merged(
+        call,
         fc.record({ kind: is("compact"), revision: fc.constantFrom<RevisionSpec>("seen", "seen-2", "seen+1", 3) }),
       ),
     ),
@@ -159,19 +157,17 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
     { weight: 2, arbitrary: fc.record({ key: fc.constantFrom("", "k"), ...rest, prefix: fc.constant(true) }) },
     { weight: 1, arbitrary: fc.record({ key, ...rest, rangeEnd: fc.constantFrom("k3", "k9", "\0") }) },
   );
-  const by = <A extends object, B extends object>(a: Arbitrary<A>, b: Arbitrary<B>): Arbitrary<A & B> =>
-    fc.tuple(a, b).map(([left, right]) => ({ ...left, ...right }));
   const put = fc.record({
-    kind: fc.constant("put" as const),
+    kind: fc.constant("put"),
     key,
     value: fc.constant(PLACEHOLDER_VALUE),
     lease,
     prevKv: fc.boolean(),
   });
-  const get = by(
+  const get = merged(
     ranged,
     fc.record({
-      kind: fc.constant("get" as const),
+      kind: fc.constant("get"),
       revision: fc.constantFrom<RevisionSpec>(0, 0, 0, 0, "seen", "seen-2", "seen-5", "seen+1"),
       limit: fc.constantFrom(0, 0, 0, 1, 2),
       serializable: weighted([3, false], [1, true]),
@@ -179,17 +175,17 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
       countOnly: weighted([5, false], [1, true]),
     }),
   );
-  const remove = by(ranged, fc.record({ kind: fc.constant("delete" as const), prevKv: fc.boolean() }));
+  const remove = merged(ranged, fc.record({ kind: fc.constant("delete"), prevKv: fc.boolean() }));
   return { put, get, remove, ranged };
 }
 
 function compare(key: Arbitrary<string>) {
-  const result = fc.constantFrom("equal" as const, "notEqual" as const, "greater" as const, "less" as const);
+  const result = fc.constantFrom("equal", "notEqual", "greater", "less");
   return fc.oneof(
-    fc.record({ key, target: fc.constant("value" as const), result, operand: fc.constantFrom("v0", "v5") }),
+    fc.record({ key, target: fc.constant("value"), result, operand: fc.constantFrom("v0", "v5") }),
     fc.record({
       key,
-      target: fc.constantFrom("version" as const, "create" as const, "mod" as const, "lease" as const),
+      target: fc.constantFrom("version", "create", "mod", "lease"),
       result,
       operand: fc.integer({ min: 0, max: 4 }),
     }),

@@ -58,31 +58,15 @@ export class OperationMaker {
   }
 
   put(atMs: number, to?: string, count = 1, lease = 0): StoreOperation {
-    const place = this.place(atMs);
-    return {
-      kind: "put",
-      atMs,
-      ...place,
-      ...at(to),
-      key: this.key(atMs),
-      value: PLACEHOLDER_VALUE,
-      lease,
-      prevKv: false,
-      count,
-    };
+    const write = { key: this.key(atMs), value: PLACEHOLDER_VALUE, lease, prevKv: false };
+    return { kind: "put", atMs, ...this.place(atMs), ...endpoint(to), ...write, count };
   }
 
   /** Reads one key, or every key with `all`. */
   get(atMs: number, options: { to?: string; revision?: RevisionSpec; serializable?: boolean; all?: boolean } = {}) {
     const { to, revision = 0, serializable = false, all = hashPair(atMs, 4) % 3 === 0 } = options;
-    const place = this.place(atMs + 1);
-    return {
-      kind: "get" as const,
-      atMs,
-      ...place,
-      ...at(to),
-      ...get(all ? "" : this.key(atMs), revision, serializable),
-    };
+    const read = get(all ? "" : this.key(atMs), revision, serializable);
+    return { kind: "get" as const, atMs, ...this.place(atMs + 1), ...endpoint(to), ...read };
   }
 
   /** Puts of several keys, half of the time followed by a delete of the last one. */
@@ -93,19 +77,12 @@ export class OperationMaker {
 
   /** Deletes the key that a put at the same time would write. */
   remove(atMs: number): StoreOperation {
-    return {
-      kind: "delete",
-      atMs,
-      ...this.place(atMs),
-      key: this.key(atMs),
-      prefix: false,
-      rangeEnd: "",
-      prevKv: true,
-    };
+    const range = { key: this.key(atMs), prefix: false, rangeEnd: "" };
+    return { kind: "delete", atMs, ...this.place(atMs), ...range, prevKv: true };
   }
 
   keepAlive(atMs: number, lease: number, to?: string): StoreOperation {
-    return { kind: "keepAlive", atMs, ...this.place(atMs), ...at(to), lease };
+    return { kind: "keepAlive", atMs, ...this.place(atMs), ...endpoint(to), lease };
   }
 
   /** A transaction that writes one key, and reads another at a revision. */
@@ -193,13 +170,13 @@ export function withUniqueValues(workload: readonly StoreOperation[]): StoreOper
   });
 }
 
-function at(to: string | undefined): { to?: string } {
+function endpoint(to: string | undefined): { to?: string } {
   return to === undefined ? {} : { to };
 }
 
 function get(key: string, revision: RevisionSpec, serializable: boolean) {
-  const whole = { limit: 0, keysOnly: false, countOnly: false, rangeEnd: "" };
-  return { key, prefix: key === "", revision, serializable, ...whole };
+  const defaults = { limit: 0, keysOnly: false, countOnly: false, rangeEnd: "" };
+  return { key, prefix: key === "", revision, serializable, ...defaults };
 }
 
 function pick<T>(list: readonly T[], number: number): T {

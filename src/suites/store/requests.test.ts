@@ -147,7 +147,7 @@ describe("the client's request for an operation", () => {
 
 test("the error for a wrong revision names both forms", () => {
   expect(() => asked({ kind: "compact", revision: "latest" })).toThrow(
-    'a whole number, or \\"seen\\", \\"seen-3\\", \\"seen+1\\"',
+    'an integer, or \\"seen\\", \\"seen-3\\", \\"seen+1\\"',
   );
 });
 

@@ -36,13 +36,13 @@ function performAtMember(
   index: number,
   self: string | null,
 ): string | null {
-  const member = memberNamed(world, operation.to, self);
+  const member = resolveMember(world, operation.to, self);
   if (member === null) return operation.to;
   if (operation.kind === "defragment") {
     world.request(member, requestId(index, 0), { kind: "defragment" });
     return null;
   }
-  const to = memberNamed(world, operation.target, self);
+  const to = resolveMember(world, operation.target, self);
   if (to === null) return operation.target;
   world.request(member, requestId(index, 0), { kind: "moveLeader", to });
   return null;
@@ -55,10 +55,10 @@ function performByClient(
   index: number,
   self: string | null,
 ): string | null {
-  const client = named(world, operation.client, self);
+  const client = resolveProcess(world, operation.client, self);
   if (client === null || !isClientId(client)) return operation.client;
   const to = "to" in operation ? operation.to : undefined;
-  const endpoint = to === undefined ? null : memberNamed(world, to, self);
+  const endpoint = to === undefined ? null : resolveMember(world, to, self);
   if (to !== undefined && endpoint === null) return to;
   const { state } = world.process(client);
   const seen = state?.kind === "client" ? state.seenRevision : 0;
@@ -69,17 +69,17 @@ function performByClient(
 }
 
 /** The member of that name. `self` is the member that reached the point for which the operation waited. */
-function memberNamed(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
-  const id = named(world, name, self);
+function resolveMember(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
+  const id = resolveProcess(world, name, self);
   return id === null || isClientId(id) ? null : id;
 }
 
-function named(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
+function resolveProcess(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
   return name === "self" ? self : (world.resolve(name)?.id ?? null);
 }
 
 /** The parameters of a request beside its operation. */
-interface Asking {
+interface RequestContext {
   /** The number of the request among those of the operation. */
   readonly number: number;
   readonly seen: Revision;
@@ -88,20 +88,14 @@ interface Asking {
 }
 
 /** The request that an operation makes to a client. */
-export function clientRequest(operation: ClientOperation, asking: Asking): ClientRequest {
+export function clientRequest(operation: ClientOperation, context: RequestContext): ClientRequest {
   const { session } = operation;
-  const { number, seen } = asking;
+  const { number, seen } = context;
   switch (operation.kind) {
     case "increment":
       return { kind: "increment", session, key: operation.key };
     case "transfer":
-      return {
-        kind: "transfer",
-        session,
-        from: operation.fromKey,
-        to: operation.toKey,
-        amount: operation.amount,
-      };
+      return { kind: "transfer", session, from: operation.fromKey, to: operation.toKey, amount: operation.amount };
     case "setAdd":
       return { kind: "setAdd", session, set: operation.set, element: numbered(operation.element, number) };
     case "setRead":
@@ -137,7 +131,7 @@ export function clientRequest(operation: ClientOperation, asking: Asking): Clien
     case "compactTo":
       return { kind: "compactTo", session, keep: operation.keep };
     default:
-      return { kind: "call", session, request: storeRequest(operation, asking), endpoint: asking.endpoint };
+      return { kind: "call", session, request: storeRequest(operation, context), endpoint: context.endpoint };
   }
 }
 
@@ -146,7 +140,7 @@ type Call = Extract<
   { kind: "put" | "get" | "delete" | "txn" | "grant" | "revoke" | "keepAlive" | "timeToLive" | "compact" }
 >;
 
-function storeRequest(operation: Call, { number, seen }: Asking): StoreRequest {
+function storeRequest(operation: Call, { number, seen }: RequestContext): StoreRequest {
   switch (operation.kind) {
     case "put":
     case "get":

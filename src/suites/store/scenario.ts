@@ -45,21 +45,13 @@ export const SystemSchema = Schema.Struct({
   client: withDefault(Schema.Struct(clientConfigFields), {}),
 });
 
+const trigger = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
 /** `client` is a client's id, or `self`: the client that reached the point in `on`. */
-const asked = {
-  atMs: withDefault(Milliseconds, 0),
-  on: Schema.optionalKey(PointSchema),
-  client: withDefault(Schema.String, "c1"),
-  session: withDefault(integer(0, 19), 0),
-};
+const byClient = { ...trigger, client: withDefault(Schema.String, "c1"), session: withDefault(integer(0, 19), 0) };
 /** `to` is a member's id, a role such as `leader`, or `self`. Without it the client asks the next member. */
-const called = { ...asked, to: Schema.optionalKey(Schema.String) };
+const call = { ...byClient, to: Schema.optionalKey(Schema.String) };
 /** Operators put these requests to a member. */
-const operated = {
-  atMs: withDefault(Milliseconds, 0),
-  on: Schema.optionalKey(PointSchema),
-  to: withDefault(Schema.String, "leader"),
-};
+const byOperator = { ...trigger, to: withDefault(Schema.String, "leader") };
 /** `count` makes several operations of the same kind. They write `x`, `x.1`, `x.2` and so on. */
 const counted = { count: withDefault(integer(1, 1000), 1) };
 
@@ -70,7 +62,7 @@ const counted = { count: withDefault(integer(1, 1000), 1) };
 const RevisionSchema = Schema.Union([
   integer(0, 1_000_000_000),
   Schema.String.check(
-    Schema.isPattern(/^seen([+-]\d{1,6})?$/, { expected: 'a whole number, or "seen", "seen-3", "seen+1"' }),
+    Schema.isPattern(/^seen([+-]\d{1,6})?$/, { expected: 'an integer, or "seen", "seen-3", "seen+1"' }),
   ),
 ]);
 
@@ -113,63 +105,64 @@ const CompareSchema = Schema.Struct({
   operand: Schema.Union([Schema.String, Schema.Int]),
 });
 
+const lock = { ttlMs: withDefault(Milliseconds, 2000), holdMs: withDefault(Milliseconds, 1000) };
+
 /** The operations of clients, and of the cluster's operators. */
 export const OperationSchema = Schema.Union([
-  Schema.Struct({ ...called, ...put, ...counted }),
-  Schema.Struct({ ...called, ...get }),
-  Schema.Struct({ ...called, ...remove }),
+  Schema.Struct({ ...call, ...put, ...counted }),
+  Schema.Struct({ ...call, ...get }),
+  Schema.Struct({ ...call, ...remove }),
   /** Carries out `success` if all compares hold, else `failure`. */
   Schema.Struct({
     kind: Schema.Literal("txn"),
-    ...called,
+    ...call,
     compare: withDefault(Schema.Array(CompareSchema), []),
     success: withDefault(Schema.Array(TxnOpSchema), []),
     failure: withDefault(Schema.Array(TxnOpSchema), []),
   }),
-  Schema.Struct({ kind: Schema.Literal("increment"), ...asked, key: Schema.String, ...counted }),
+  Schema.Struct({ kind: Schema.Literal("increment"), ...byClient, key: Schema.String, ...counted }),
   Schema.Struct({
     kind: Schema.Literal("transfer"),
-    ...asked,
+    ...byClient,
     fromKey: Schema.String,
     toKey: Schema.String,
     amount: integer(0, 1_000_000),
   }),
-  Schema.Struct({ kind: Schema.Literal("setAdd"), ...asked, set: Schema.String, element: Schema.String, ...counted }),
-  Schema.Struct({ kind: Schema.Literal("setRead"), ...asked, set: Schema.String }),
-  Schema.Struct({ kind: Schema.Literal("enqueue"), ...asked, queue: Schema.String, value: Schema.String, ...counted }),
-  Schema.Struct({ kind: Schema.Literal("dequeue"), ...asked, queue: Schema.String, ...counted }),
-  /** Takes a lock, holds it for a while, and releases it. */
   Schema.Struct({
-    kind: Schema.Literal("lock"),
-    ...asked,
-    name: Schema.String,
-    ttlMs: withDefault(Milliseconds, 2000),
-    holdMs: withDefault(Milliseconds, 1000),
+    kind: Schema.Literal("setAdd"),
+    ...byClient,
+    set: Schema.String,
+    element: Schema.String,
+    ...counted,
   }),
-  /** Takes a lock, as a candidate for leadership does, and proclaims a value while it holds the lock. */
+  Schema.Struct({ kind: Schema.Literal("setRead"), ...byClient, set: Schema.String }),
   Schema.Struct({
-    kind: Schema.Literal("campaign"),
-    ...asked,
-    name: Schema.String,
+    kind: Schema.Literal("enqueue"),
+    ...byClient,
+    queue: Schema.String,
     value: Schema.String,
-    ttlMs: withDefault(Milliseconds, 2000),
-    holdMs: withDefault(Milliseconds, 1000),
+    ...counted,
   }),
+  Schema.Struct({ kind: Schema.Literal("dequeue"), ...byClient, queue: Schema.String, ...counted }),
+  /** Takes a lock, holds it for a while, and releases it. */
+  Schema.Struct({ kind: Schema.Literal("lock"), ...byClient, name: Schema.String, ...lock }),
+  /** Takes a lock, as a candidate for leadership does, and proclaims a value while it holds the lock. */
+  Schema.Struct({ kind: Schema.Literal("campaign"), ...byClient, name: Schema.String, value: Schema.String, ...lock }),
   /** Asks for a lease, attaches keys to it, keeps it alive for a while, and leaves it to expire. */
   Schema.Struct({
     kind: Schema.Literal("leaseHold"),
-    ...asked,
+    ...byClient,
     keys: Schema.Array(Schema.String),
     ttlMs: withDefault(Milliseconds, 2000),
     keepMs: withDefault(Milliseconds, 2000),
   }),
-  Schema.Struct({ kind: Schema.Literal("grant"), ...called, lease, ttlMs: withDefault(Milliseconds, 2000) }),
-  Schema.Struct({ kind: Schema.Literal("revoke"), ...called, lease }),
-  Schema.Struct({ kind: Schema.Literal("keepAlive"), ...called, lease }),
-  Schema.Struct({ kind: Schema.Literal("timeToLive"), ...called, lease }),
+  Schema.Struct({ kind: Schema.Literal("grant"), ...call, lease, ttlMs: withDefault(Milliseconds, 2000) }),
+  Schema.Struct({ kind: Schema.Literal("revoke"), ...call, lease }),
+  Schema.Struct({ kind: Schema.Literal("keepAlive"), ...call, lease }),
+  Schema.Struct({ kind: Schema.Literal("timeToLive"), ...call, lease }),
   Schema.Struct({
     kind: Schema.Literal("watch"),
-    ...asked,
+    ...byClient,
     ...ranged,
     startRevision: withDefault(RevisionSchema, 0),
     prevKv: withDefault(Schema.Boolean, false),
@@ -180,11 +173,11 @@ export const OperationSchema = Schema.Union([
     forMs: withDefault(Milliseconds, 0),
   }),
   /** Compacts all revisions that the client has seen, except the latest `keep`. */
-  Schema.Struct({ kind: Schema.Literal("compactTo"), ...asked, keep: withDefault(integer(0, 1_000_000), 0) }),
-  Schema.Struct({ kind: Schema.Literal("compact"), ...called, revision: RevisionSchema }),
-  Schema.Struct({ kind: Schema.Literal("defragment"), ...operated }),
+  Schema.Struct({ kind: Schema.Literal("compactTo"), ...byClient, keep: withDefault(integer(0, 1_000_000), 0) }),
+  Schema.Struct({ kind: Schema.Literal("compact"), ...call, revision: RevisionSchema }),
+  Schema.Struct({ kind: Schema.Literal("defragment"), ...byOperator }),
   /** Asks the leader to hand leadership over to a member, given by its id or a role. */
-  Schema.Struct({ kind: Schema.Literal("moveLeader"), ...operated, target: Schema.String }),
+  Schema.Struct({ kind: Schema.Literal("moveLeader"), ...byOperator, target: Schema.String }),
 ]);
 
 export const StoreScenarioSchema = Schema.Struct({

@@ -1,11 +1,11 @@
-import type * as Schema from "effect/Schema";
-import { validate } from "../../harness/schema.ts";
+import { decode } from "../../harness/schema.ts";
 import {
   ELECTION_TIMINGS,
   fewerVoters,
   type Rename,
   renameBy,
   simplerConfigs,
+  withOneDefault,
   withRenamed,
 } from "../shared/simplify.ts";
 import {
@@ -15,8 +15,8 @@ import {
   OperationSchema,
   type StoreOperation,
   type StoreScenario,
-  StoreScenarioSchema,
   type StoreSystemSpec,
+  SystemSchema,
   TxnOpSchema,
 } from "./scenario.ts";
 
@@ -36,7 +36,7 @@ export function* simplerSystems(scenario: StoreScenario): Iterable<StoreScenario
     for (let left = system.clients; left >= 1; left--)
       yield withSystem(scenario, { ...system, clients: system.clients - 1 }, without(clientIdsOf(system), left - 1));
   }
-  const defaults = defaultSystem();
+  const defaults = decode(SystemSchema, { members: 1 }, "the defaults of a store");
   for (const config of simplerConfigs(system.config, defaults.config, ELECTION_TIMINGS))
     yield { ...scenario, system: { ...system, config } };
   for (const client of simplerConfigs(system.client, defaults.client))
@@ -52,14 +52,14 @@ export function* simplerWorkloads(scenario: StoreScenario): Iterable<StoreScenar
   const inOrder = workload.toSorted((a, b) => a.atMs - b.atMs);
   if (inOrder.some((operation, i) => operation !== workload[i])) yield { ...scenario, workload: inOrder };
   for (const gapMs of GAPS_MS) {
-    const together = counted(workload, gapMs);
-    if (together.length < workload.length) yield { ...scenario, workload: together };
+    const merged = mergeRepeated(workload, gapMs);
+    if (merged.length < workload.length) yield { ...scenario, workload: merged };
   }
   const plain = workload.map((operation) => {
-    let least = operation;
-    for (let next = first(simplerOperations(least)); next !== null; next = first(simplerOperations(least)))
-      least = next;
-    return least;
+    let simplest = operation;
+    for (let next = first(simplerOperations(simplest)); next !== null; next = first(simplerOperations(simplest)))
+      simplest = next;
+    return simplest;
   });
   if (plain.some((operation, i) => operation !== workload[i])) yield { ...scenario, workload: plain };
 }
@@ -73,15 +73,15 @@ const GAPS_MS = [Number.POSITIVE_INFINITY, 999];
  * Merges operations of the same kind that follow each other in one session: the first one stays, with the number of
  * them.
  */
-function counted(workload: readonly StoreOperation[], gapMs: number): readonly StoreOperation[] {
-  const together: StoreOperation[] = [];
+function mergeRepeated(workload: readonly StoreOperation[], gapMs: number): readonly StoreOperation[] {
+  const merged: StoreOperation[] = [];
   for (const operation of workload) {
-    const last = together.at(-1);
+    const last = merged.at(-1);
     if (last !== undefined && isCounted(last) && isCounted(operation) && isAlike(last, operation, gapMs))
-      together[together.length - 1] = { ...last, count: Math.min(1000, last.count + operation.count) };
-    else together.push(operation);
+      merged[merged.length - 1] = { ...last, count: Math.min(1000, last.count + operation.count) };
+    else merged.push(operation);
   }
-  return together;
+  return merged;
 }
 
 function isCounted(operation: StoreOperation): operation is Counted {
@@ -96,25 +96,12 @@ function isAlike(a: Counted, b: Counted, gapMs: number): boolean {
 
 /** An operation, or one in a transaction, with one option at its default. */
 export function* simplerOperations(operation: StoreOperation): Iterable<StoreOperation> {
-  yield* withDefaults(OperationSchema, operation);
+  yield* withOneDefault(OperationSchema, operation);
   if (operation.kind !== "txn") return;
   for (const branch of ["success", "failure"] as const)
     for (const [i, op] of operation[branch].entries())
-      for (const simpler of withDefaults(TxnOpSchema, op))
+      for (const simpler of withOneDefault(TxnOpSchema, op))
         yield { ...operation, [branch]: operation[branch].with(i, simpler) };
-}
-
-/** The value with one field at its default, or without it if it is optional. Times stay as they are. */
-function* withDefaults<T extends object>(schema: Schema.ConstraintDecoder<T>, value: T): Iterable<T> {
-  for (const key of Object.keys(value) as (keyof T & string)[]) {
-    if (key === "kind" || key === "atMs") continue;
-    const { [key]: _, ...rest } = value;
-    const checked = validate(schema, rest);
-    if (checked.kind === "flawed") continue;
-    if (!(key in checked.value)) yield rest as T;
-    else if (JSON.stringify(checked.value[key]) !== JSON.stringify(value[key]))
-      yield { ...value, [key]: checked.value[key] };
-  }
 }
 
 function first<T>(values: Iterable<T>): T | null {
@@ -130,12 +117,6 @@ function withoutAfter(ids: readonly string[], count: number): Rename {
   return renameBy(new Map(ids.map((id, i) => [id, i < count ? id : null])));
 }
 
-function without(ids: readonly string[], gone: number): Rename {
-  return renameBy(new Map(ids.map((id, i) => [id, i < gone ? id : i === gone ? null : ids[i - 1]!])));
-}
-
-function defaultSystem(): StoreSystemSpec {
-  const checked = validate(StoreScenarioSchema, { suite: "store", system: { members: 1 }, phases: { chaosMs: 0 } });
-  if (checked.kind === "flawed") throw new Error("the defaults of a store scenario do not fit its schema");
-  return checked.value.system;
+function without(ids: readonly string[], removed: number): Rename {
+  return renameBy(new Map(ids.map((id, i) => [id, i < removed ? id : i === removed ? null : ids[i - 1]!])));
 }

@@ -2,10 +2,12 @@ import { CLIENT_NOTES } from "../../../models/client/index.ts";
 import type { StoreWorldTypes } from "../../../models/client/types.ts";
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import { STORE_NOTES } from "../../../models/store/index.ts";
+import type { StoreRequest } from "../../../models/store/types.ts";
 import { storeProperties } from "../../../properties/store/index.ts";
 import { quorumExemption } from "../../cluster/etcd/raft-members.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
+import { standardProfiles } from "../shared/profiles.ts";
 import { storeScenario } from "./arbitrary.ts";
 import { StoreNarrator } from "./narrator.ts";
 import { ALL_KEYS, performOperation } from "./requests.ts";
@@ -22,21 +24,14 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   name: "store",
   summary: "an etcd-like store on Raft and its clients: transactions, leases, watches, compaction",
   schema: StoreScenarioSchema,
-  profiles: {
-    start: {
-      name: "start",
-      runs: 60,
-      chaosMsMax: 20_000,
-      operationsMax: 40,
-      faultsMax: 6,
-      episodesMax: 6,
-      regressionsOnly: true,
+  profiles: standardProfiles(
+    { start: 60, smoke: 400, quick: 1500, ci: 5000, long: 50_000 },
+    {
+      small: { chaosMsMax: 20_000, operationsMax: 40, faultsMax: 6, episodesMax: 6 },
+      ci: { chaosMsMax: 30_000, operationsMax: 60, faultsMax: 12, episodesMax: 8 },
+      long: { chaosMsMax: 60_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
     },
-    smoke: { name: "smoke", runs: 400, chaosMsMax: 20_000, operationsMax: 40, faultsMax: 6, episodesMax: 6 },
-    quick: { name: "quick", runs: 1500, chaosMsMax: 20_000, operationsMax: 40, faultsMax: 6, episodesMax: 6 },
-    ci: { name: "ci", runs: 5000, chaosMsMax: 30_000, operationsMax: 60, faultsMax: 12, episodesMax: 8 },
-    long: { name: "long", runs: 50_000, chaosMsMax: 60_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
-  },
+  ),
   properties: storeProperties,
   // No operation changes the membership.
   rules: [...RAFT_NOTES.filter((name) => !name.startsWith("configuration/")), ...STORE_NOTES, ...CLIENT_NOTES],
@@ -69,26 +64,10 @@ function lostEndpoint({ processes }: World<StoreWorldTypes>): string | null {
 /** A put by each client, and a linearizable read of everything. */
 function probe(world: World<StoreWorldTypes>, id: string): void {
   const clients = world.processes.filter((process) => isClientId(process.id) && process.status === "up");
-  for (const client of clients)
-    world.request(client.id, `${id}.${client.id}`, {
-      kind: "call",
-      session: 0,
-      request: { kind: "put", key: "probe", value: `${id}.${client.id}`, lease: 0, prevKv: false },
-      endpoint: null,
-    });
-  if (clients.length > 0)
-    world.request(clients[0]!.id, `${id}.all`, {
-      kind: "call",
-      session: 0,
-      request: {
-        kind: "range",
-        ...ALL_KEYS,
-        limit: 0,
-        revision: 0,
-        serializable: false,
-        keysOnly: false,
-        countOnly: false,
-      },
-      endpoint: null,
-    });
+  const call = (client: string, name: string, request: StoreRequest) =>
+    world.request(client, `${id}.${name}`, { kind: "call", session: 0, request, endpoint: null });
+  for (const { id: client } of clients)
+    call(client, client, { kind: "put", key: "probe", value: `${id}.${client}`, lease: 0, prevKv: false });
+  const options = { limit: 0, revision: 0, serializable: false, keysOnly: false, countOnly: false };
+  if (clients.length > 0) call(clients[0]!.id, "all", { kind: "range", ...ALL_KEYS, ...options });
 }

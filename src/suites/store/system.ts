@@ -41,16 +41,10 @@ export function storeSystem(scenario: StoreScenario): System<StoreWorldTypes> {
         machine: member,
         config: memberConfig(scenario, id, initial),
       })),
-      ...clients.map((id, index) => ({
-        id,
-        host: `host-${id}`,
-        machine: client,
-        config: clientConfig(
-          scenario,
-          id,
-          [...members.slice(index % members.length), ...members].slice(0, members.length),
-        ),
-      })),
+      ...clients.map((id, index) => {
+        const endpoints = [...members.slice(index % members.length), ...members].slice(0, members.length);
+        return { id, host: `host-${id}`, machine: client, config: clientConfig(scenario, id, endpoints) };
+      }),
     ],
     // Clients use gRPC. Members reconnect to one another by themselves.
     connected: (from, to) => isClientId(from) || isClientId(to),
@@ -128,7 +122,7 @@ function firstHolder(processes: readonly ProcessView<StoreWorldTypes>[]): string
 
 /** The fields that observers may name in their concerns. */
 const FIELDS = [
-  // Fields of a member. Raft's have to come first: see raftChanged.
+  // Fields of a member. Raft's have to come first: see changedRaftFields.
   ...RAFT_FIELDS,
   "server",
   "waits",

@@ -13,10 +13,10 @@ export function findScenarioError({ system, workload, faults, phases }: StoreSce
   const members = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
   const clients = new NameValidator([...clientIdsOf(system), ...CLIENT_ROLE_NAMES]);
   const all = new NameValidator([...processes, ...ROLE_NAMES, ...CLIENT_ROLE_NAMES]);
-  const inConfig = raftConfigError(system.config) ?? clientConfigContradiction(system);
+  const inConfig = raftConfigError(system.config) ?? clientConfigError(system);
   if (inConfig !== null) return inConfig;
   for (const [index, operation] of workload.entries()) {
-    const found = operationContradiction(operation, index, system, members, clients);
+    const found = operationError(operation, index, system, members, clients);
     if (found !== null) return found;
     const at = all.unknown(["workload", index, "on", "process"], operation.on?.process);
     if (at !== null) return at;
@@ -28,13 +28,13 @@ export function findScenarioError({ system, workload, faults, phases }: StoreSce
   );
 }
 
-function clientConfigContradiction({ client }: StoreSystemSpec): ScenarioError | null {
+function clientConfigError({ client }: StoreSystemSpec): ScenarioError | null {
   if (client.backoffMaxMs < client.backoffMs)
     return { path: ["system", "client", "backoffMaxMs"], message: "Expected at least backoffMs" };
   return null;
 }
 
-function operationContradiction(
+function operationError(
   operation: StoreOperation,
   index: number,
   { client: { sessions } }: StoreSystemSpec,
@@ -49,8 +49,8 @@ function operationContradiction(
   }
   if (operation.kind === "moveLeader") return members.unknown([...path, "target"], operation.target, waits);
   if (operation.kind === "defragment") return null;
-  const stranger = clients.unknown([...path, "client"], operation.client, waits);
-  if (stranger !== null) return stranger;
+  const unknownClient = clients.unknown([...path, "client"], operation.client, waits);
+  if (unknownClient !== null) return unknownClient;
   if (operation.session >= sessions)
     return { path: [...path, "session"], message: `Expected less than system.client.sessions, ${sessions}` };
   if (operation.kind !== "txn") return null;

@@ -2,8 +2,10 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "../episode.ts";
+import { outage } from "../../shared/episode.ts";
+import { type ClusterEpisodeContext, drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
+import { staleApiServer } from "./streams.ts";
 
 const STORAGE_CLASS: ManifestSpec = {
   apiVersion: "storage.k8s.io/v1",
@@ -23,44 +25,35 @@ const POINTS = [
 ] as const;
 
 /** A database with an operator is scaled, gets larger claims or is deleted, while the operator dies or sees an old state. */
-export function operatedDatabase(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  return fc
-    .record({
-      atMs: episodeStart(setting, 20_000),
-      replicas: fc.integer({ min: 1, max: 3 }),
-      to: fc.integer({ min: 0, max: 3 }),
-      grows: fc.boolean(),
-      back: fc.boolean(),
-      goes: fc.constantFrom("no" as const, "no" as const, "goes" as const, "again" as const),
-      afterMs: fc.integer({ min: 2000, max: 9000 }),
-      trouble: trouble(setting),
-      troubleMs: fc.integer({ min: 0, max: 3000 }),
-    })
-    .map(({ atMs, replicas, to, grows, back, goes, afterMs, trouble, troubleMs }) => {
-      const first = { replicas, storage: "1Gi" };
-      const make = (at: number): ClusterOperation => ({
-        kind: "apply",
-        atMs: at,
-        session: 1,
-        objects: [STORAGE_CLASS, database(first.replicas, first.storage)],
-        manifests: [],
-      });
-      const change = (at: number, spec: object): ClusterOperation => ({
-        ...DATABASE,
-        kind: "patch",
-        atMs: at,
-        session: 1,
-        type: "merge",
-        patch: { spec },
-      });
-      const changedAt = atMs + afterMs;
-      const workload = [make(atMs), change(changedAt, { replicas: to, ...(grows ? { storage: "2Gi" } : {}) })];
-      if (back) workload.push(change(changedAt + 4000, { replicas }));
-      if (goes !== "no") workload.push({ ...DATABASE, kind: "delete", atMs: changedAt + 8000, session: 1, wait: true });
-      if (goes === "again") workload.push(make(changedAt + 8001));
-      return { workload, faults: trouble(changedAt + troubleMs) };
+export const operatedDatabase: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 20_000),
+    replicas: fc.integer({ min: 1, max: 3 }),
+    to: fc.integer({ min: 0, max: 3 }),
+    grows: fc.boolean(),
+    scalesBack: fc.boolean(),
+    deletion: fc.constantFrom("none", "none", "delete", "recreate"),
+    afterMs: fc.integer({ min: 2000, max: 9000 }),
+    faultsAt: operatorFaults(context),
+    faultMs: fc.integer({ min: 0, max: 3000 }),
+  }).map(({ atMs, replicas, to, grows, scalesBack, deletion, afterMs, faultsAt, faultMs }) => {
+    const create = (at: number) => kubectl.apply(at, 1, [STORAGE_CLASS, database(replicas, "1Gi")]);
+    const change = (at: number, spec: object): ClusterOperation => ({
+      ...DATABASE,
+      kind: "patch",
+      atMs: at,
+      session: 1,
+      type: "merge",
+      patch: { spec },
     });
-}
+    const changedAt = atMs + afterMs;
+    const workload = [create(atMs), change(changedAt, { replicas: to, ...(grows ? { storage: "2Gi" } : {}) })];
+    if (scalesBack) workload.push(change(changedAt + 4000, { replicas }));
+    if (deletion !== "none")
+      workload.push({ ...DATABASE, kind: "delete", atMs: changedAt + 8000, session: 1, wait: true });
+    if (deletion === "recreate") workload.push(create(changedAt + 8001));
+    return { workload, faults: faultsAt(changedAt + faultMs) };
+  });
 
 const DATABASE = { resource: "databases.example.com", namespace: "default", name: "orders" } as const;
 
@@ -74,44 +67,33 @@ function database(replicas: number, storage: string): ManifestSpec {
 }
 
 /** Generates a function that returns faults which begin at a time. */
-function trouble({ cast, leaseMs }: ClusterEpisodeContext): Arbitrary<(atMs: number) => readonly Fault[]> {
+function operatorFaults({ cast, leaseMs }: ClusterEpisodeContext): Arbitrary<(atMs: number) => readonly Fault[]> {
   const dies = fc
     .record({
       detail: fc.constantFrom(...POINTS),
-      edge: fc.constantFrom("before" as const, "after" as const),
+      edge: fc.constantFrom("before", "after"),
       nth: fc.integer({ min: 1, max: 3 }),
       downMs: fc.constantFrom(200, leaseMs),
     })
-    .map(({ detail, edge, nth, downMs }) => (atMs: number): readonly Fault[] => [
-      {
-        kind: "kill",
-        atMs: Math.max(0, atMs - 3000),
-        on: { effect: "send", detail, nth, edge },
-        target: "self",
-        downMs,
-      },
+    .map(({ detail, edge, nth, downMs }) => (atMs: number) => [
+      outage("kill", { atMs: Math.max(0, atMs - 3000), on: { effect: "send", detail, nth, edge } }, "self", downMs),
     ]);
-  const blind = fc.integer({ min: 1000, max: 9000 }).map(
-    (lastsMs) =>
+  const delayed = fc.integer({ min: 1000, max: 9000 }).map(
+    (durationMs) =>
       (atMs: number): readonly Fault[] =>
-        cast.apiServers.map((from): Fault => ({ kind: "clog", atMs, durationMs: lastsMs, from, to: "managerLeader" })),
+        cast.apiServers.map((from): Fault => ({ kind: "clog", atMs, durationMs, from, to: "managerLeader" })),
   );
   // One API server lags, and the next controller manager may connect to it.
   const stale = fc
     .record({
       index: fc.integer({ min: 0, max: cast.apiServers.length - 1 }),
-      lastsMs: fc.integer({ min: 6000, max: 15_000 }),
+      durationMs: fc.integer({ min: 6000, max: 15_000 }),
     })
-    .map(({ index, lastsMs }) => (atMs: number): readonly Fault[] => {
-      const api = cast.apiServers[index]!;
-      const isStacked = cast.memberHosts[index] === cast.masters[index];
-      const member = cast.members[index];
+    .map(({ index, durationMs }) => (atMs: number): readonly Fault[] => {
       return [
-        ...(isStacked && member !== undefined
-          ? [{ kind: "partition", atMs, durationMs: lastsMs, side: [member], direction: "in" } as const]
-          : cast.members.map((from): Fault => ({ kind: "clog", atMs, durationMs: lastsMs, from, to: api }))),
-        { kind: "kill", atMs: atMs + Math.floor(lastsMs / 2), target: "managerLeader", downMs: 50 },
+        ...staleApiServer(cast, index, atMs, durationMs),
+        { kind: "kill", atMs: atMs + Math.floor(durationMs / 2), target: "managerLeader", downMs: 50 },
       ];
     });
-  return fc.oneof(dies, dies, blind, stale);
+  return fc.oneof(dies, dies, delayed, stale);
 }

@@ -1,105 +1,66 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
-import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import {
-  anyWorkload,
-  type ClusterEpisode,
-  type ClusterEpisodeContext,
-  EMPTY_EPISODE,
-  episodeStart,
-  workloadRef,
-} from "../episode.ts";
+import { onSend } from "../../shared/episode.ts";
+import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
 import { manifestsOf, resourceOf } from "../workloads.ts";
 
-const API_VERSIONS: Readonly<Record<WorkloadKind, string>> = {
-  Deployment: "apps/v1",
-  ReplicaSet: "apps/v1",
-  StatefulSet: "apps/v1",
-  DaemonSet: "apps/v1",
-  Job: "batch/v1",
-  CronJob: "batch/v1",
-};
-
 /** An object is deleted a second time during its deletion, with another propagation. */
-export function deletedTwice(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
-  if (workload === null) return EMPTY_EPISODE;
-  return fc
-    .record({
-      atMs: episodeStart(setting),
-      plan: workload,
-      pods: fc.boolean(),
-      first: fc.constantFrom("Background" as const, "Orphan" as const, "Foreground" as const),
-      second: fc.constantFrom("Foreground" as const, "Foreground" as const, "Orphan" as const),
-      afterMs: fc.constantFrom(1, 10, 100, 800),
-    })
-    .map(({ atMs, plan, pods, first, second, afterMs }) => {
-      const { name, namespace } = plan;
-      const what = pods ? { resource: "pods", namespace, name: `${name}-*` } : workloadRef(plan);
-      const gone = { kind: "delete", ...what, wait: false } as const;
-      const workload: ClusterOperation[] = [
-        { ...gone, atMs, session: 0, propagation: pods ? "Background" : first },
-        { ...gone, atMs: atMs + afterMs, session: 1, propagation: second },
-      ];
-      return { faults: [], workload };
-    });
-}
+export const deletedTwice: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job"),
+    pods: fc.boolean(),
+    first: fc.constantFrom("Background", "Orphan", "Foreground"),
+    second: fc.constantFrom("Foreground", "Foreground", "Orphan"),
+    afterMs: fc.constantFrom(1, 10, 100, 800),
+  }).map(({ atMs, plan, pods, first, second, afterMs }) => {
+    const { name, namespace } = plan;
+    const object = pods ? { resource: "pods", namespace, name: `${name}-*` } : workloadRef(plan);
+    const deletion = { kind: "delete", ...object, wait: false } as const;
+    const workload: ClusterOperation[] = [
+      { ...deletion, atMs, session: 0, propagation: pods ? "Background" : first },
+      { ...deletion, atMs: atMs + afterMs, session: 1, propagation: second },
+    ];
+    return { faults: [], workload };
+  });
 
 /** An owner is deleted while no controller manager is active, and sometimes created again. */
-export function ownerDeletedUnseen(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job", "DaemonSet");
-  if (workload === null) return EMPTY_EPISODE;
-  return fc
-    .record({
-      atMs: episodeStart(setting),
-      plan: workload,
-      afterMs: fc.integer({ min: 50, max: setting.leaseMs - 1000 }),
-      downMs: fc.constantFrom(200, setting.leaseMs * 2),
-      propagation: fc.constantFrom("Background" as const, "Background" as const, "Foreground" as const),
-      again: fc.boolean(),
-    })
-    .map(({ atMs, plan, afterMs, downMs, propagation, again }) => {
-      const at = { atMs: atMs + afterMs, session: 2 };
-      const workload: ClusterOperation[] = [{ kind: "delete", ...at, ...workloadRef(plan), propagation, wait: false }];
-      if (again)
-        workload.push({ kind: "apply", atMs: at.atMs + 1, session: 2, objects: manifestsOf(plan), manifests: [] });
-      return { faults: [{ kind: "kill", atMs, target: "managerLeader", downMs }], workload };
-    });
-}
+export const ownerDeletedUnseen: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job", "DaemonSet"),
+    afterMs: fc.integer({ min: 50, max: context.leaseMs - 1000 }),
+    downMs: fc.constantFrom(200, context.leaseMs * 2),
+    propagation: fc.constantFrom("Background", "Background", "Foreground"),
+    recreate: fc.boolean(),
+  }).map(({ atMs, plan, afterMs, downMs, propagation, recreate }) => {
+    const at = { atMs: atMs + afterMs, session: 2 };
+    const workload: ClusterOperation[] = [{ kind: "delete", ...at, ...workloadRef(plan), propagation, wait: false }];
+    if (recreate) workload.push(kubectl.apply(at.atMs + 1, 2, manifestsOf(plan)));
+    return { faults: [{ kind: "kill", atMs, target: "managerLeader", downMs }], workload };
+  });
 
 /** A workload is deleted with orphan propagation, just after it has created pods, which its controller may not have seen yet. */
-export function orphanDeletion(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet");
-  if (workload === null) return EMPTY_EPISODE;
-  return fc
-    .record({
-      atMs: episodeStart(setting),
-      plan: workload,
-      nth: fc.integer({ min: 1, max: 3 }),
-      afterMs: fc.integer({ min: 0, max: 30 }),
-      unseen: fc.boolean(),
-      again: fc.boolean(),
-    })
-    .map(({ atMs, plan, nth, afterMs, unseen, again }) => {
-      const named = workloadRef(plan);
-      const on = {
-        process: "managerLeader",
-        effect: "send",
-        detail: "apiCall create pods",
-        nth,
-        edge: "after",
-      } as const;
-      const workload: ClusterOperation[] = [
-        { kind: "delete", atMs, on, session: 2, ...named, propagation: "Orphan", wait: false },
-        { kind: "scale", atMs: atMs + afterMs, session: 1, ...named, replicas: plan.replicas + 3 },
-      ];
-      if (again)
-        workload.push({ kind: "apply", atMs: atMs + 3000, session: 2, objects: manifestsOf(plan), manifests: [] });
-      return { faults: unseen ? [lostEvent("pods", atMs, nth)] : [], workload };
-    });
-}
+export const orphanDeletion: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet"),
+    nth: fc.integer({ min: 1, max: 3 }),
+    afterMs: fc.integer({ min: 0, max: 30 }),
+    unseen: fc.boolean(),
+    recreate: fc.boolean(),
+  }).map(({ atMs, plan, nth, afterMs, unseen, recreate }) => {
+    const ref = workloadRef(plan);
+    const on = onSend("managerLeader", "apiCall create pods", nth);
+    const workload: ClusterOperation[] = [
+      { kind: "delete", atMs, on, session: 2, ...ref, propagation: "Orphan", wait: false },
+      kubectl.scale(atMs + afterMs, 1, ref, plan.replicas + 3),
+    ];
+    if (recreate) workload.push(kubectl.apply(atMs + 3000, 2, manifestsOf(plan)));
+    return { faults: unseen ? [lostEvent("pods", atMs, nth)] : [], workload };
+  });
 
 /** The active controller manager misses one watch event of a resource. */
 export function lostEvent(resource: string, atMs: number, nth: number): Fault {
@@ -111,38 +72,33 @@ export function lostEvent(resource: string, atMs: number, nth: number): Fault {
  * Somebody writes an owner reference with a wrong name, kind or namespace, alone or next to the right one. Sometimes the garbage
  * collector restarts.
  */
-export function wrongOwner(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job");
-  if (workload === null) return EMPTY_EPISODE;
-  return fc
-    .record({
-      atMs: episodeStart(setting, 10_000),
-      plan: workload,
-      wrong: fc.constantFrom("name" as const, "kind" as const, "namespace" as const, "namespace" as const),
-      alone: fc.boolean(),
-      restart: fc.boolean(),
-    })
-    .map(({ atMs, plan, wrong, alone, restart }) => {
-      const { kind, namespace, name } = plan;
-      const uid = `uidOf/${resourceOf(kind)}/${namespace}/${name}`;
-      const right = { apiVersion: API_VERSIONS[kind], kind, name, uid };
-      const bad = {
-        ...right,
-        ...(wrong === "name" ? { name: `${name}-of-old` } : {}),
-        ...(wrong === "kind" ? { apiVersion: "v1", kind: "Service" } : {}),
-      };
-      const elsewhere = wrong === "namespace";
-      const child: ManifestSpec = {
-        apiVersion: "v1",
-        kind: "ConfigMap",
-        metadata: {
-          name: `of-${name}`,
-          namespace: elsewhere ? "kube-public" : namespace,
-          ownerReferences: alone || elsewhere ? [bad] : [bad, right],
-        },
-      };
-      const make = { kind: "apply", session: 1, objects: [child], manifests: [] } as const;
-      const faults: Fault[] = restart ? [{ kind: "kill", atMs: atMs + 5, target: "managerLeader", downMs: 200 }] : [];
-      return { faults, workload: [{ ...make, atMs }] };
-    });
-}
+export const wrongOwner: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 10_000),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job"),
+    wrong: fc.constantFrom("name", "kind", "namespace", "namespace"),
+    alone: fc.boolean(),
+    restart: fc.boolean(),
+  }).map(({ atMs, plan, wrong, alone, restart }) => {
+    const { kind, namespace, name } = plan;
+    const uid = `uidOf/${resourceOf(kind)}/${namespace}/${name}`;
+    const right = { apiVersion: kind === "Job" ? "batch/v1" : "apps/v1", kind, name, uid };
+    const bad = {
+      ...right,
+      ...(wrong === "name" ? { name: `${name}-of-old` } : {}),
+      ...(wrong === "kind" ? { apiVersion: "v1", kind: "Service" } : {}),
+    };
+    const elsewhere = wrong === "namespace";
+    const child: ManifestSpec = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: {
+        name: `of-${name}`,
+        namespace: elsewhere ? "kube-public" : namespace,
+        ownerReferences: alone || elsewhere ? [bad] : [bad, right],
+      },
+    };
+    const creation = { kind: "apply", session: 1, objects: [child], manifests: [] } as const;
+    const faults: Fault[] = restart ? [{ kind: "kill", atMs: atMs + 5, target: "managerLeader", downMs: 200 }] : [];
+    return { faults, workload: [{ ...creation, atMs }] };
+  });

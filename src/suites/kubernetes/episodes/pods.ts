@@ -1,20 +1,23 @@
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
+import { onSend } from "../../shared/episode.ts";
 import {
   anyWorkload,
   type ClusterEpisode,
   type ClusterEpisodeContext,
-  EMPTY_EPISODE,
+  drawEpisode,
+  type EpisodeGenerator,
   episodeStart,
+  kubectl,
+  objectRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** A pod that is created without a workload, directly on a node. */
-interface Form {
+interface PodShape {
   readonly image: string;
   readonly spec?: Fields;
   readonly container?: Fields;
@@ -24,7 +27,7 @@ const probe = { httpGet: { path: "/", port: 80 }, periodSeconds: 1, failureThres
 const other = (image: string): Fields => ({ name: "other", image });
 
 /** Pods with probes, restart policies and containers that generated workloads do not have. */
-const FORMS: readonly Form[] = [
+const POD_SHAPES: readonly PodShape[] = [
   { image: IMAGES.v1, container: { readinessProbe: probe } },
   { image: IMAGES.v1, container: { startupProbe: probe } },
   { image: IMAGES.slow, container: { startupProbe: { ...probe, failureThreshold: 30 }, livenessProbe: probe } },
@@ -43,12 +46,11 @@ const FORMS: readonly Form[] = [
 ];
 
 /** Pods without a workload run on one node. They are deleted, and some are created again with the same names. */
-export function barePods(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  return onOneNode(setting, fc.array(fc.constantFrom(...FORMS), { minLength: 1, maxLength: 4, size: "max" }));
-}
+export const barePods: EpisodeGenerator = (context) =>
+  onOneNode(context, fc.array(fc.constantFrom(...POD_SHAPES), { minLength: 1, maxLength: 4, size: "max" }));
 
 /** Pods use more memory than their node has, so that some are evicted: first those that exceed their requests, then by priority. */
-export function memoryPressure(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+export const memoryPressure: EpisodeGenerator = (context) => {
   const one = fc
     .record({
       image: fc.constantFrom(IMAGES.hungry, IMAGES.hungry, IMAGES.greedy, IMAGES.v1),
@@ -57,22 +59,19 @@ export function memoryPressure(setting: ClusterEpisodeContext): Arbitrary<Cluste
       stubborn: fc.boolean(),
     })
     .map(
-      ({ image, memory, priorityClassName }): Form => ({
+      ({ image, memory, priorityClassName }): PodShape => ({
         image,
         container: { resources: { requests: { cpu: "100m", memory } } },
-        spec: {
-          terminationGracePeriodSeconds: 4,
-          ...(priorityClassName === "" ? {} : { priorityClassName }),
-        },
+        spec: { terminationGracePeriodSeconds: 4, ...(priorityClassName === "" ? {} : { priorityClassName }) },
       }),
     );
-  return onOneNode(setting, fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
-}
+  return onOneNode(context, fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
+};
 
 const PRIORITY = "important";
 
 /** Pods request more than their node has. It refuses some, which are created again while or after another one ends. */
-export function overcommittedNode(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
+export const overcommittedNode: EpisodeGenerator = (context) => {
   const one = fc
     .record({
       image: fc.constantFrom(IMAGES.v1, IMAGES.stubborn, IMAGES.job),
@@ -80,105 +79,73 @@ export function overcommittedNode(setting: ClusterEpisodeContext): Arbitrary<Clu
       restartPolicy: fc.constantFrom("Always", "Never"),
     })
     .map(
-      ({ image, cpu, restartPolicy }): Form => ({
+      ({ image, cpu, restartPolicy }): PodShape => ({
         image,
         container: { resources: { requests: { cpu, memory: "64Mi" } } },
         spec: { restartPolicy, terminationGracePeriodSeconds: 4 },
       }),
     );
-  return onOneNode(setting, fc.array(one, { minLength: 2, maxLength: 4, size: "max" }));
-}
+  return onOneNode(context, fc.array(one, { minLength: 2, maxLength: 4, size: "max" }));
+};
 
 /** A kubelet is cut off just before it reports the status of a pod that starts or ends. */
-export function statusLost(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet");
-  if (workload === null) return EMPTY_EPISODE;
-  return fc
-    .record({
-      atMs: episodeStart(setting, 8000),
-      plan: workload,
-      kubelet: fc.constantFrom(...setting.cast.kubelets),
-      nth: fc.integer({ min: 1, max: 4 }),
-      lastsMs: fc.integer({ min: 1000, max: 8000 }),
-      replicas: fc.integer({ min: 1, max: 6 }),
-    })
-    .map(({ atMs, plan, kubelet, nth, lastsMs, replicas }) => {
-      const on = {
-        process: kubelet,
-        effect: "send",
-        detail: "apiCall patch pods/status",
-        nth,
-        edge: "before",
-      } as const;
-      const objects = manifestsOf({ ...plan, replicas });
-      return {
-        faults: [{ kind: "partition", atMs, on, side: [kubelet], direction: "both", durationMs: lastsMs }],
-        workload: [{ kind: "apply", atMs: atMs + 10, session: 0, objects, manifests: [] }],
-      };
-    });
+export const statusLost: EpisodeGenerator = (context) =>
+  drawEpisode({
+    atMs: episodeStart(context, 8000),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet"),
+    kubelet: fc.constantFrom(...context.cast.kubelets),
+    nth: fc.integer({ min: 1, max: 4 }),
+    durationMs: fc.integer({ min: 1000, max: 8000 }),
+    replicas: fc.integer({ min: 1, max: 6 }),
+  }).map(({ atMs, plan, kubelet, nth, durationMs, replicas }) => {
+    const on = onSend(kubelet, "apiCall patch pods/status", nth, "before");
+    const objects = manifestsOf({ ...plan, replicas });
+    return {
+      faults: [{ kind: "partition", atMs, on, side: [kubelet], direction: "both", durationMs }],
+      workload: [kubectl.apply(atMs + 10, 0, objects)],
+    };
+  });
+
+function onOneNode(context: ClusterEpisodeContext, shapes: Arbitrary<readonly PodShape[]>): Arbitrary<ClusterEpisode> {
+  const { cast } = context;
+  return drawEpisode({
+    atMs: episodeStart(context, 15_000),
+    index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
+    shapes,
+    everyMs: fc.constantFrom(10, 500, 2000),
+    durationMs: fc.integer({ min: 500, max: 12_000 }),
+    first: fc.boolean(),
+    recreate: fc.boolean(),
+    faultKind: fc.constantFrom("none", "kubelet", "kubelet", "runtime", "host"),
+    faultMs: fc.integer({ min: 500, max: 12_000 }),
+  }).map(({ atMs, index, shapes, everyMs, durationMs, first, recreate, faultKind, faultMs }) => {
+    const node = cast.nodes[index]!;
+    const pods = shapes.map((shape, at) => podOf(`own-${at + 1}`, node, shape));
+    const create = (pod: ManifestSpec, atMs: number) => kubectl.apply(atMs, 3, [PRIORITY_CLASS, pod]);
+    const remove = (i: number, atMs: number, session: number) =>
+      kubectl.delete(atMs, session, objectRef("pods", "default", `own-${i + 1}`));
+    const workload = pods.map((pod, at) => create(pod, atMs + at * everyMs));
+    const endMs = atMs + pods.length * everyMs + durationMs;
+    // The first pod makes room before the others are created.
+    if (first)
+      workload.push(
+        remove(0, atMs + everyMs + 1000, 2),
+        create(podOf("own-late", node, shapes[0]!), atMs + everyMs + 1500),
+      );
+    if (recreate) workload.push(remove(0, endMs - 400, 2), create(pods[0]!, endMs - 399));
+    workload.push(...pods.map((_, at) => remove(at, context.chaosMs, 3)));
+    workload.push({ ...remove(0, context.chaosMs, 3), name: "own-late" });
+    return { workload, faults: nodeFaults(faultKind, context, index, atMs + faultMs) };
+  });
 }
 
-function onOneNode(setting: ClusterEpisodeContext, forms: Arbitrary<readonly Form[]>): Arbitrary<ClusterEpisode> {
-  const { cast } = setting;
-  return fc
-    .record({
-      atMs: episodeStart(setting, 15_000),
-      index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
-      forms,
-      everyMs: fc.constantFrom(10, 500, 2000),
-      lastsMs: fc.integer({ min: 500, max: 12_000 }),
-      first: fc.boolean(),
-      again: fc.boolean(),
-      trouble: fc.constantFrom(
-        "none" as const,
-        "kubelet" as const,
-        "kubelet" as const,
-        "runtime" as const,
-        "host" as const,
-      ),
-      troubleMs: fc.integer({ min: 500, max: 12_000 }),
-    })
-    .map(({ atMs, index, forms, everyMs, lastsMs, first, again, trouble, troubleMs }) => {
-      const node = cast.nodes[index]!;
-      const pods = forms.map((form, at) => podOf(`own-${at + 1}`, node, form));
-      const make = (pod: ManifestSpec, at: number): ClusterOperation => ({
-        kind: "apply",
-        atMs: at,
-        session: 3,
-        objects: [PRIORITY_CLASS, pod],
-        manifests: [],
-      });
-      const gone = (at: number, atMs: number, session: number): ClusterOperation => ({
-        kind: "delete",
-        atMs,
-        session,
-        resource: "pods",
-        namespace: "default",
-        name: `own-${at + 1}`,
-        wait: false,
-      });
-      const workload = pods.map((pod, at) => make(pod, atMs + at * everyMs));
-      const endMs = atMs + pods.length * everyMs + lastsMs;
-      // The first pod makes room before the others are created.
-      if (first)
-        workload.push(
-          gone(0, atMs + everyMs + 1000, 2),
-          make(podOf("own-late", node, forms[0]!), atMs + everyMs + 1500),
-        );
-      if (again) workload.push(gone(0, endMs - 400, 2), make(pods[0]!, endMs - 399));
-      workload.push(...pods.map((_, at) => gone(at, setting.chaosMs, 3)));
-      workload.push({ ...gone(0, setting.chaosMs, 3), name: "own-late" } as ClusterOperation);
-      return { workload, faults: troubleOf(trouble, setting, index, atMs + troubleMs) };
-    });
-}
-
-function troubleOf(
-  trouble: "none" | "kubelet" | "runtime" | "host",
+function nodeFaults(
+  faultKind: "none" | "kubelet" | "runtime" | "host",
   { cast }: ClusterEpisodeContext,
   index: number,
   atMs: number,
 ): readonly Fault[] {
-  switch (trouble) {
+  switch (faultKind) {
     case "none":
       return [];
     case "kubelet":
@@ -197,7 +164,7 @@ const PRIORITY_CLASS: ManifestSpec = {
   value: 1000,
 };
 
-function podOf(name: string, nodeName: string, { image, spec = {}, container = {} }: Form): ManifestSpec {
+function podOf(name: string, nodeName: string, { image, spec = {}, container = {} }: PodShape): ManifestSpec {
   const { otherContainers = [], ...rest } = spec as Fields & { readonly otherContainers?: readonly Fields[] };
   return {
     apiVersion: "v1",

@@ -1,22 +1,17 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import {
-  anyWorkload,
-  type ClusterEpisode,
-  type ClusterEpisodeContext,
-  EMPTY_EPISODE,
-  episodeStart,
-  workloadRef,
-} from "../episode.ts";
+import type { Trigger } from "../../shared/episode.ts";
+import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
 /** The active controller manager gets the watch events of one resource late. Its requests are not delayed. */
 export function delayedWatchEvents(
   { apiServers }: Topology,
   resource: string,
-  start: Pick<Fault, "atMs" | "on">,
+  start: Trigger,
   durationMs: number,
 ): readonly Fault[] {
   const messages = [`apiWatchEvents ${resource}`];
@@ -24,13 +19,23 @@ export function delayedWatchEvents(
 }
 
 /** An API server gets no watch events from the store, but still answers calls. */
-export function laggingServer(
-  { members }: Topology,
-  to: string,
-  start: Pick<Fault, "atMs" | "on">,
-  durationMs: number,
-) {
+export function laggingServer({ members }: Topology, to: string, start: Trigger, durationMs: number) {
   return members.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: ["watchResponse"] }));
+}
+
+/** One API server lags behind the store: messages to it, or to the member on its host, are late. */
+export function staleApiServer(
+  topology: Topology,
+  server: number,
+  atMs: number,
+  durationMs: number,
+  membersMin = 1,
+): readonly Fault[] {
+  const { members, memberHosts, masters, apiServers } = topology;
+  const local = members[server];
+  if (memberHosts[server] === masters[server] && local !== undefined && members.length >= membersMin)
+    return [{ kind: "partition", atMs, durationMs, side: [local], direction: "in" }];
+  return members.map((from): Fault => ({ kind: "clog", atMs, durationMs, from, to: apiServers[server]! }));
 }
 
 /** Writes of the active controller manager at which the episode may begin. */
@@ -40,36 +45,32 @@ const WRITES = ["create pods", "create pods", "delete pods", "patch pods", "crea
  * After one of its writes, the active controller manager does not see the results of its writes. Or the API servers do not see them,
  * and it restarts.
  */
-export function writesUnseen(setting: ClusterEpisodeContext): Arbitrary<ClusterEpisode> {
-  const { cast } = setting;
-  const workload = anyWorkload(setting, "Deployment", "StatefulSet", "ReplicaSet", "Job");
-  if (workload === null) return EMPTY_EPISODE;
-  return fc
-    .record({
-      atMs: episodeStart(setting, 10_000),
-      plan: workload,
-      write: fc.constantFrom(...WRITES),
-      nth: fc.integer({ min: 1, max: 3 }),
-      lastsMs: fc.integer({ min: 300, max: 3500 }),
-      restarts: fc.boolean(),
-      replicas: fc.integer({ min: 1, max: 5 }),
-    })
-    .map(({ atMs, plan, write, nth, lastsMs, restarts, replicas }) => {
-      const point = { process: "managerLeader", effect: "send", detail: `apiCall ${write}`, nth } as const;
-      const start = { atMs, on: { ...point, edge: "before" } } as const;
-      const faults: readonly Fault[] = restarts
-        ? [
-            ...cast.apiServers.flatMap((api) => laggingServer(cast, api, start, 3 * lastsMs)),
-            { kind: "kill", atMs, on: { ...point, nth: nth + 1, edge: "after" }, target: "self", downMs: 100 },
-          ]
-        : delayedWatchEvents(cast, "pods", start, lastsMs);
-      return { faults, workload: [changed({ ...plan, replicas }, atMs)] };
-    });
-}
+export const writesUnseen: EpisodeGenerator = (context) => {
+  const { cast } = context;
+  return drawEpisode({
+    atMs: episodeStart(context, 10_000),
+    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job"),
+    write: fc.constantFrom(...WRITES),
+    nth: fc.integer({ min: 1, max: 3 }),
+    durationMs: fc.integer({ min: 300, max: 3500 }),
+    restarts: fc.boolean(),
+    replicas: fc.integer({ min: 1, max: 5 }),
+  }).map(({ atMs, plan, write, nth, durationMs, restarts, replicas }) => {
+    const point = { process: "managerLeader", effect: "send", detail: `apiCall ${write}`, nth } as const;
+    const start = { atMs, on: { ...point, edge: "before" } } as const;
+    const faults: readonly Fault[] = restarts
+      ? [
+          ...cast.apiServers.flatMap((api) => laggingServer(cast, api, start, 3 * durationMs)),
+          { kind: "kill", atMs, on: { ...point, nth: nth + 1, edge: "after" }, target: "self", downMs: 100 },
+        ]
+      : delayedWatchEvents(cast, "pods", start, durationMs);
+    return { faults, workload: [growWorkload({ ...plan, replicas }, atMs)] };
+  });
+};
 
-function changed(plan: Parameters<typeof manifestsOf>[0], atMs: number): ClusterOperation {
+function growWorkload(plan: WorkloadPlan, atMs: number): ClusterOperation {
   const { kind, replicas } = plan;
-  if (kind !== "Job") return { kind: "scale", atMs, session: 3, ...workloadRef(plan), replicas };
+  if (kind !== "Job") return kubectl.scale(atMs, 3, workloadRef(plan), replicas);
   const objects = manifestsOf({ ...plan, name: `${plan.name}-more`, image: IMAGES.job });
-  return { kind: "apply", atMs, session: 3, objects, manifests: [] };
+  return kubectl.apply(atMs, 3, objects);
 }

@@ -1,15 +1,11 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
-import type { ClusterEpisode, ClusterEpisodeContext } from "../../kubernetes/episode.ts";
-
-export { anyNode, anyWorkload, EMPTY_EPISODE, episodeStart, workloadRef } from "../../kubernetes/episode.ts";
-export type { ClusterEpisode, ClusterEpisodeContext };
-
-/** Generates episodes of one kind. */
-export type EpisodeGenerator = (setting: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>;
+import type { ClusterEpisodeContext } from "../../kubernetes/episode.ts";
+import { kubectl, objectRef } from "../../kubernetes/episode.ts";
+import { outage } from "../../shared/episode.ts";
 
 export const LEADER = "schedulerLeader";
 
@@ -19,23 +15,16 @@ export function applyInSequence(
   atMs: number,
   { everyMs = 0, session = 2 }: { readonly everyMs?: number; readonly session?: number } = {},
 ): readonly ClusterOperation[] {
-  return objects.map((object, i) => ({
-    kind: "apply",
-    atMs: atMs + i * everyMs,
-    session,
-    objects: [object],
-    manifests: [],
-  }));
+  return objects.map((object, i) => kubectl.apply(atMs + i * everyMs, session, [object]));
 }
 
 /** Deletes a pod, if it still exists. */
 export function podDeleted(name: string, atMs: number, more: object = {}): ClusterOperation {
-  const named = { resource: "pods", namespace: "default", name };
-  return { kind: "delete", atMs, session: 3, ...named, wait: false, ...more } as ClusterOperation;
+  return { ...kubectl.delete(atMs, 3, objectRef("pods", "default", name)), ...more };
 }
 
 /** Delays messages from API servers to the active scheduler. Faults of links would not work: it has no link to the server on its host. */
-function heldUp(
+function delayMessages(
   { apiServers }: Topology,
   messages: readonly string[],
   when: object,
@@ -53,7 +42,12 @@ export function watchDelay(
   durationMs: number,
   resource: string | null,
 ): readonly Fault[] {
-  return heldUp(cast, [resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`], { atMs }, durationMs);
+  return delayMessages(
+    cast,
+    [resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`],
+    { atMs },
+    durationMs,
+  );
 }
 
 /**
@@ -62,12 +56,12 @@ export function watchDelay(
  */
 export function watchEventLoss(cast: Topology, atMs: number, forMs: number): readonly Fault[] {
   const kills = cast.apiServers.map((target): Fault => ({ kind: "kill", atMs: atMs + forMs, target, downMs: 200 }));
-  return [...heldUp(cast, ["apiWatchEvents"], { atMs }, forMs + 1000), ...kills];
+  return [...delayMessages(cast, ["apiWatchEvents"], { atMs }, forMs + 1000), ...kills];
 }
 
 /** Requests of the active scheduler succeed, but their answers are late. */
 export function delayedResponses(cast: Topology, when: object, durationMs: number): readonly Fault[] {
-  return heldUp(cast, ["apiAnswer"], when, durationMs);
+  return delayMessages(cast, ["apiAnswer"], when, durationMs);
 }
 
 /** The kinds of trouble for the active scheduler. */
@@ -80,20 +74,19 @@ export function schedulerFaults(
   kind: SchedulerFault,
   { cast, leaseMs }: ClusterEpisodeContext,
   atMs: number,
-  lastsMs: number,
+  durationMs: number,
 ): readonly Fault[] {
   switch (kind) {
     case "none":
       return [];
     case "kill":
-      return [{ kind: "kill", atMs, target: LEADER, downMs: lastsMs }];
+      return [outage(kind, { atMs }, LEADER, durationMs)];
     case "pause":
-      return [{ kind: "pause", atMs, target: LEADER, durationMs: lastsMs + leaseMs }];
     case "partition":
-      return [{ kind: "partition", atMs, side: [LEADER], direction: "both", durationMs: lastsMs + leaseMs }];
+      return [outage(kind, { atMs }, LEADER, durationMs + leaseMs)];
     case "lag":
-      return watchDelay(cast, atMs, lastsMs, null);
+      return watchDelay(cast, atMs, durationMs, null);
     case "loss":
-      return watchEventLoss(cast, atMs, lastsMs);
+      return watchEventLoss(cast, atMs, durationMs);
   }
 }

@@ -1,45 +1,35 @@
 import { unreachable } from "../../../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
+import { onSend, outage } from "../../shared/episode.ts";
 import { ON_ELECTED } from "../../shared/episodes.ts";
 import { ACCOUNTS, type ClientSession, PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
 import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
 
 /** The leader disappears just after writes, and clients ask the next leader at once (etcd#12680). */
-export function newLeaderReads(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, electionTimeoutMs: timeout } = setting;
+export function newLeaderReads(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, electionTimeoutMs: timeout } = context;
   return fc
     .record({
-      atMs: episodeStart(setting),
+      atMs: episodeStart(context),
       writes: writeCount,
-      how: fc.constantFrom("pause" as const, "kill" as const, "partition" as const),
-      goneMs: fc.integer({ min: timeout * 2, max: timeout * 5 }),
+      mode: fc.constantFrom("pause", "kill", "partition"),
+      downMs: fc.integer({ min: timeout * 2, max: timeout * 5 }),
       reads: fc.integer({ min: 1, max: 3 }),
       leaderMs: fc.integer({ min: 0, max: 20 }),
       // As soon as a client knows of a write. The others have the entry, and do not know yet that it is committed.
       answered: fc.option(fc.integer({ min: 1, max: 4 }), { freq: 2 }),
     })
-    .map(({ atMs, writes, how, goneMs, reads, leaderMs, answered }) => {
-      const begins =
-        answered === null
-          ? { atMs: atMs + leaderMs }
-          : {
-              atMs,
-              on: { process: "leader", effect: "send", detail: "answer", nth: answered, edge: "after" } as const,
-            };
-      const fault: Fault =
-        how === "kill"
-          ? { kind: how, ...begins, target: "leader", downMs: goneMs }
-          : how === "pause"
-            ? { kind: how, ...begins, target: "leader", durationMs: goneMs }
-            : { kind: how, ...begins, side: ["leader"], direction: "both", durationMs: goneMs };
+    .map(({ atMs, writes, mode, downMs, reads, leaderMs, answered }) => {
+      const trigger =
+        answered === null ? { atMs: atMs + leaderMs } : { atMs, on: onSend("leader", "answer", answered) };
       return {
-        faults: [fault],
+        faults: [outage(mode, trigger, "leader", downMs)],
         workload: [
           ...doing.burst(atMs, writes, "leader"),
           ...Array.from({ length: reads }, (_, i): StoreOperation => {
-            return { ...doing.get(begins.atMs + i, { to: "self", all: true }), on: ON_ELECTED };
+            return { ...doing.get(trigger.atMs + i, { to: "self", all: true }), on: ON_ELECTED };
           }),
         ],
       };
@@ -50,19 +40,19 @@ export function newLeaderReads(setting: StoreEpisodeContext): Arbitrary<StoreEpi
  * A member that does not hear the leader wins an election, and the leader does not hear of it. For a while there are
  * two leaders, and clients ask both (raft 926a44a). The second must not be elected while the first reads by its lease.
  */
-export function unnoticedElection(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, members, electionTimeoutMs: timeout } = setting;
+export function unnoticedElection(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, members, electionTimeoutMs: timeout } = context;
   return fc
     .record({
-      atMs: episodeStart(setting, timeout * 4),
+      atMs: episodeStart(context, timeout * 4),
       member: fc.constantFrom(...members),
       heldMs: fc.integer({ min: Math.ceil(timeout / 2), max: timeout * 2 }),
-      asks: fc.integer({ min: 4, max: 12 }),
+      requests: fc.integer({ min: 4, max: 12 }),
     })
-    .map(({ atMs, member, heldMs, asks }) => {
-      const campaigns = { process: member, effect: "send", detail: "requestVote", nth: 1, edge: "after" } as const;
+    .map(({ atMs, member, heldMs, requests }) => {
+      const campaigns = onSend(member, "requestVote");
       const cut = { atMs, durationMs: timeout * 4, loss: 1 };
-      const everyMs = (timeout * 2) / asks;
+      const everyMs = (timeout * 2) / requests;
       return {
         faults: [
           { kind: "link", ...cut, from: "leader", to: member },
@@ -71,10 +61,12 @@ export function unnoticedElection(setting: StoreEpisodeContext): Arbitrary<Store
             return { kind: "clog", atMs: atMs + 1, on: campaigns, from, to: "leader", durationMs: heldMs };
           }),
         ],
-        workload: Array.from({ length: asks }, (_, i) => atMs + timeout + Math.round(i * everyMs)).flatMap((askMs) => [
-          doing.put(askMs, "leader"),
-          doing.get(askMs + Math.round(everyMs / 2), { to: "staleLeader", all: true }),
-        ]),
+        workload: Array.from({ length: requests }, (_, i) => atMs + timeout + Math.round(i * everyMs)).flatMap(
+          (requestMs) => [
+            doing.put(requestMs, "leader"),
+            doing.get(requestMs + Math.round(everyMs / 2), { to: "staleLeader", all: true }),
+          ],
+        ),
       };
     });
 }
@@ -83,13 +75,13 @@ export function unnoticedElection(setting: StoreEpisodeContext): Arbitrary<Store
  * A member asks the leader whether its content is recent enough for a read, and the answer is delayed. Meanwhile others
  * write, and more reads come to the member (etcd#20418).
  */
-export function delayedReadIndex(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, members, electionTimeoutMs: timeout } = setting;
+export function delayedReadIndex(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, members, electionTimeoutMs: timeout } = context;
   return fc
     .record({
-      atMs: episodeStart(setting),
+      atMs: episodeStart(context),
       member: fc.constantFrom(...members),
-      asks: fc.constantFrom("readIndex", "readIndex", "appendEntries"),
+      detail: fc.constantFrom("readIndex", "readIndex", "appendEntries"),
       // The delay is often so long that the member asks again, and then gets the answer to its first question.
       heldMs: fc.oneof(
         fc.integer({ min: 20, max: Math.max(30, timeout) }),
@@ -99,8 +91,8 @@ export function delayedReadIndex(setting: StoreEpisodeContext): Arbitrary<StoreE
       writes: writeCount,
       reads: fc.integer({ min: 1, max: 4 }),
     })
-    .map(({ atMs, member, asks, heldMs, pausedMs, writes, reads }) => {
-      const on = { process: member, effect: "send", detail: asks, nth: 1, edge: "after" } as const;
+    .map(({ atMs, member, detail, heldMs, pausedMs, writes, reads }) => {
+      const on = onSend(member, detail);
       const faults: Fault[] = members
         .filter((other) => other !== member)
         .map((from) => ({ kind: "clog", atMs, on, from, to: member, durationMs: heldMs }));
@@ -120,74 +112,76 @@ export function delayedReadIndex(setting: StoreEpisodeContext): Arbitrary<StoreE
     });
 }
 
-type Contended = "increment" | "transfer" | "set" | "queue";
+type Recipe = "increment" | "transfer" | "set" | "queue";
 
 /** @param adds true to add an element, false to read or remove one */
-function contend(what: Contended, adds: boolean, asked: ClientSession & { readonly atMs: number }): StoreOperation {
-  switch (what) {
+function recipeOperation(
+  recipe: Recipe,
+  adds: boolean,
+  caller: ClientSession & { readonly atMs: number },
+): StoreOperation {
+  switch (recipe) {
     case "increment":
-      return { kind: "increment", ...asked, key: "counter/1", count: 3 };
+      return { kind: "increment", ...caller, key: "counter/1", count: 3 };
     case "transfer":
       // Two pairs of accounts share one account, so transfers often conflict in one account only.
-      return { kind: "transfer", ...asked, fromKey: ACCOUNTS[adds ? 0 : 1], toKey: ACCOUNTS[adds ? 1 : 2], amount: 1 };
+      return { kind: "transfer", ...caller, fromKey: ACCOUNTS[adds ? 0 : 1], toKey: ACCOUNTS[adds ? 1 : 2], amount: 1 };
     case "set":
-      if (!adds) return { kind: "setRead", ...asked, set: "set" };
-      return { kind: "setAdd", ...asked, set: "set", element: PLACEHOLDER_VALUE, count: 2 };
+      if (!adds) return { kind: "setRead", ...caller, set: "set" };
+      return { kind: "setAdd", ...caller, set: "set", element: PLACEHOLDER_VALUE, count: 2 };
     case "queue":
-      if (!adds) return { kind: "dequeue", ...asked, queue: "queue", count: 2 };
-      return { kind: "enqueue", ...asked, queue: "queue", value: PLACEHOLDER_VALUE, count: 2 };
+      if (!adds) return { kind: "dequeue", ...caller, queue: "queue", count: 2 };
+      return { kind: "enqueue", ...caller, queue: "queue", value: PLACEHOLDER_VALUE, count: 2 };
     default:
-      return unreachable(what);
+      return unreachable(recipe);
   }
 }
 
 /** Many clients change the same few keys at once, by a recipe that must not lose a change. */
-export function contention(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const what = fc.constantFrom<Contended[]>("increment", "transfer", "set", "queue");
+export function contention(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const recipe = fc.constantFrom<Recipe[]>("increment", "transfer", "set", "queue");
   return fc
     .record({
-      atMs: episodeStart(setting),
-      what,
-      by: fc.array(fc.record({ place: anySession(setting), afterMs: fc.nat({ max: 15 }), adds: fc.boolean() }), {
+      atMs: episodeStart(context),
+      recipe,
+      by: fc.array(fc.record({ place: anySession(context), afterMs: fc.nat({ max: 15 }), adds: fc.boolean() }), {
         minLength: 3,
         maxLength: 10,
       }),
-      gone: fc.option(fc.constantFrom("leader", ...setting.clients), { freq: 2 }),
+      victim: fc.option(fc.constantFrom("leader", ...context.clients), { freq: 2 }),
     })
-    .map(({ atMs, what, by, gone }) => ({
-      workload: by.map(({ place, afterMs, adds }) => contend(what, adds, { atMs: atMs + afterMs, ...place })),
-      faults: gone === null ? [] : [{ kind: "kill", atMs: atMs + 20, target: gone, downMs: 200 }],
+    .map(({ atMs, recipe, by, victim }) => ({
+      workload: by.map(({ place, afterMs, adds }) => recipeOperation(recipe, adds, { atMs: atMs + afterMs, ...place })),
+      faults: victim === null ? [] : [{ kind: "kill", atMs: atMs + 20, target: victim, downMs: 200 }],
     }));
 }
 
 /** A client dies, or is cut off, with calls under way. When it comes back, it knows nothing of them. */
-export function lostClient(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, electionTimeoutMs: timeout } = setting;
+export function lostClient(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, electionTimeoutMs: timeout } = context;
   return fc
     .record({
-      atMs: episodeStart(setting),
-      who: anySession(setting),
+      atMs: episodeStart(context),
+      caller: anySession(context),
       writes: writeCount,
-      how: fc.constantFrom("kill" as const, "pause" as const, "in" as const, "out" as const),
+      mode: fc.constantFrom("kill", "pause", "in", "out"),
       nth: fc.integer({ min: 1, max: 4 }),
-      lastsMs: fc.integer({ min: 1, max: timeout * 4 }),
+      durationMs: fc.integer({ min: 1, max: timeout * 4 }),
     })
-    .map(({ atMs, who, writes, how, nth, lastsMs }) => {
-      const on = { process: who.client, effect: "send", detail: "call", nth, edge: "after" } as const;
+    .map(({ atMs, caller, writes, mode, nth, durationMs }) => {
+      const on = onSend(caller.client, "call", nth);
       const fault: Fault =
-        how === "kill"
-          ? { kind: how, atMs, on, target: "self", downMs: lastsMs }
-          : how === "pause"
-            ? { kind: how, atMs, on, target: "self", durationMs: lastsMs }
-            : { kind: "partition", atMs, on, side: ["self"], direction: how, durationMs: lastsMs };
-      const mine = doing.as(who);
+        mode === "kill" || mode === "pause"
+          ? outage(mode, { atMs, on }, "self", durationMs)
+          : { kind: "partition", atMs, on, side: ["self"], direction: mode, durationMs };
+      const session = doing.as(caller);
       return {
         faults: [fault],
         workload: [
-          ...mine.burst(atMs, writes),
+          ...session.burst(atMs, writes),
           ...doing.burst(atMs + 10, 2),
-          mine.get(atMs + lastsMs + 100, { all: true }),
-          ...mine.burst(atMs + lastsMs + 120, 2),
+          session.get(atMs + durationMs + 100, { all: true }),
+          ...session.burst(atMs + durationMs + 120, 2),
         ],
       };
     });

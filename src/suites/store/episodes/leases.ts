@@ -1,5 +1,6 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
+import { onSend, outage } from "../../shared/episode.ts";
 import { PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
 import { anySession, earlyEpisodeStart, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./setting.ts";
@@ -8,21 +9,21 @@ import { anySession, earlyEpisodeStart, episodeStart, type StoreEpisode, type St
  * A lease lives through changes of the leader. The old leader does not learn of some of them. The lease is renewed at
  * the new leader, at the old one, or not at all (etcd#12528, #15247, PR 14253, #20813).
  */
-export function leaseFailover(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, members, keys, electionTimeoutMs: timeout } = setting;
+export function leaseFailover(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, members, keys, electionTimeoutMs: timeout } = context;
   const change = fc.record({
-    how: fc.constantFrom("pause" as const, "pause" as const, "partition" as const, "crash" as const, "move" as const),
+    mode: fc.constantFrom("pause", "pause", "partition", "crash", "move"),
     gapMs: fc.integer({ min: 50, max: timeout * 3 }),
-    lastsMs: fc.integer({ min: timeout, max: timeout * 5 }),
+    durationMs: fc.integer({ min: timeout, max: timeout * 5 }),
     target: fc.constantFrom(...members),
   });
   return fc
     .record({
-      atMs: episodeStart(setting, 6000),
+      atMs: episodeStart(context, 6000),
       lease: fc.constantFrom(1, 2, 3),
       ttlMs: fc.constantFrom(1000, 2000, 4000),
       key: fc.constantFrom(...keys),
-      holder: fc.option(anySession(setting), { freq: 1 }),
+      holder: fc.option(anySession(context), { freq: 1 }),
       changes: fc.array(change, { minLength: 1, maxLength: 4 }),
       renewals: fc.array(
         fc.record({
@@ -49,15 +50,12 @@ export function leaseFailover(setting: StoreEpisodeContext): Arbitrary<StoreEpis
         workload.push({ kind: "revoke", atMs: atMs + revokeMs, ...doing.place(revokeMs), lease });
       const faults: Fault[] = [];
       let at = atMs;
-      for (const { how, gapMs, lastsMs, target } of changes) {
+      for (const { mode, gapMs, durationMs, target } of changes) {
         at += gapMs;
-        if (how === "move") workload.push({ kind: "moveLeader", atMs: at, to: "leader", target });
-        else if (how === "crash")
-          faults.push({ kind: "crash", atMs: at, target: "leader", downMs: lastsMs, torn: false });
-        else if (how === "pause") faults.push({ kind: "pause", atMs: at, target: "leader", durationMs: lastsMs });
-        else faults.push({ kind: "partition", atMs: at, side: ["leader"], direction: "both", durationMs: lastsMs });
+        if (mode === "move") workload.push({ kind: "moveLeader", atMs: at, to: "leader", target });
+        else faults.push(outage(mode, { atMs: at }, "leader", durationMs));
         // Most changes begin after the one before has ended, so they strike a new leader.
-        at += Math.min(lastsMs, timeout * 3);
+        at += Math.min(durationMs, timeout * 3);
       }
       workload.push(doing.get(at, { all: true }));
       return { faults, workload };
@@ -68,35 +66,35 @@ export function leaseFailover(setting: StoreEpisodeContext): Arbitrary<StoreEpis
  * A leader is paused, cut off, or waits for its disk, and does not know that another leads. A client revokes the lease
  * at the new leader, and another then renews it at the old one (etcd#15247, #20813).
  */
-export function renewedAtOldLeader(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, electionTimeoutMs: timeout } = setting;
+export function renewedAtOldLeader(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, electionTimeoutMs: timeout } = context;
   return fc
     .record({
-      atMs: episodeStart(setting, 4000),
+      atMs: episodeStart(context, 4000),
       lease: fc.constantFrom(1, 2, 3),
       // Long enough for the lease to live, by the old leader's clock, when the renewal comes.
       ttlMs: fc.constantFrom(5000, 10_000),
-      near: anySession(setting),
-      far: anySession(setting),
-      how: fc.constantFrom("pause" as const, "partition" as const, "hungDisk" as const),
+      near: anySession(context),
+      far: anySession(context),
+      mode: fc.constantFrom("pause", "partition", "hungDisk"),
       lasts: fc.integer({ min: 4, max: 8 }),
       revokes: fc.integer({ min: 25, max: 50 }),
       renewals: fc.array(fc.integer({ min: 5, max: timeout * 3 }), { minLength: 1, maxLength: 3 }),
     })
-    .map(({ atMs, lease, ttlMs, near, far, how, lasts, revokes, renewals }) => {
+    .map(({ atMs, lease, ttlMs, near, far, mode, lasts, revokes, renewals }) => {
       const cutMs = atMs + 50;
       const durationMs = timeout * lasts;
       const revokeMs = cutMs + Math.round((timeout * revokes) / 10);
       const fault: Fault =
-        how === "partition"
-          ? { kind: how, atMs: cutMs, side: ["leader", near.client], direction: "both", durationMs }
-          : { kind: how, atMs: cutMs, target: "leader", durationMs };
+        mode === "partition"
+          ? { kind: mode, atMs: cutMs, side: ["leader", near.client], direction: "both", durationMs }
+          : { kind: mode, atMs: cutMs, target: "leader", durationMs };
       return {
         faults: [fault],
         workload: [
           { kind: "grant", atMs, ...far, to: "leader", lease, ttlMs },
           // The old leader cannot write this to its disk.
-          ...(how === "hungDisk" ? [doing.put(cutMs, "leader")] : []),
+          ...(mode === "hungDisk" ? [doing.put(cutMs, "leader")] : []),
           { kind: "revoke", atMs: revokeMs, ...far, to: "leader", lease },
           ...renewals.map((afterMs) => doing.as(near).keepAlive(revokeMs + afterMs, lease, "staleLeader")),
         ],
@@ -105,41 +103,38 @@ export function renewedAtOldLeader(setting: StoreEpisodeContext): Arbitrary<Stor
 }
 
 /** Several clients want one lock. The holder, or the leader, is paused, cut off or killed. */
-export function lockHandover(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { electionTimeoutMs: timeout } = setting;
-  const trouble = fc.record({
+export function lockHandover(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { electionTimeoutMs: timeout } = context;
+  const anyOutage = fc.record({
     afterMs: fc.integer({ min: 0, max: 4000 }),
     target: fc.constantFrom("holder", "holder", "leader"),
-    how: fc.constantFrom("pause" as const, "partition" as const, "kill" as const),
-    lastsMs: fc.integer({ min: timeout, max: timeout * 5 }),
+    mode: fc.constantFrom("pause", "partition", "kill"),
+    durationMs: fc.integer({ min: timeout, max: timeout * 5 }),
   });
   return fc
     .record({
-      atMs: episodeStart(setting, 6000),
+      atMs: episodeStart(context, 6000),
       name: fc.constantFrom("lock/a", "lock/b"),
       ttlMs: fc.constantFrom(500, 1500, 3000),
-      wants: fc.array(
+      contenders: fc.array(
         fc.record({
-          by: anySession(setting),
+          by: anySession(context),
           afterMs: fc.integer({ min: 0, max: 2000 }),
           holdMs: fc.constantFrom(100, 500, 2000),
           campaigns: fc.boolean(),
         }),
         { minLength: 2, maxLength: 5 },
       ),
-      troubles: fc.array(trouble, { minLength: 1, maxLength: 3 }),
+      outages: fc.array(anyOutage, { minLength: 1, maxLength: 3 }),
     })
-    .map(({ atMs, name, ttlMs, wants, troubles }) => ({
-      workload: wants.map(({ by, afterMs, holdMs, campaigns }): StoreOperation => {
+    .map(({ atMs, name, ttlMs, contenders, outages }) => ({
+      workload: contenders.map(({ by, afterMs, holdMs, campaigns }): StoreOperation => {
         const lock = { atMs: atMs + afterMs, ...by, name, ttlMs, holdMs };
         return campaigns ? { kind: "campaign", ...lock, value: PLACEHOLDER_VALUE } : { kind: "lock", ...lock };
       }),
-      faults: troubles.map(({ afterMs, target, how, lastsMs }): Fault => {
-        const begins = { atMs: atMs + afterMs };
-        if (how === "kill") return { kind: how, ...begins, target, downMs: lastsMs };
-        if (how === "pause") return { kind: how, ...begins, target, durationMs: lastsMs };
-        return { kind: how, ...begins, side: [target], direction: "both", durationMs: lastsMs };
-      }),
+      faults: outages.map(({ afterMs, target, mode, durationMs }) =>
+        outage(mode, { atMs: atMs + afterMs }, target, durationMs),
+      ),
     }));
 }
 
@@ -147,20 +142,20 @@ export function lockHandover(setting: StoreEpisodeContext): Arbitrary<StoreEpiso
  * The answer to a renewal comes late, and then the holder of a lock is cut off. So its lease ends sooner than one TTL
  * after that answer, and others want the lock (Jepsen, etcd 3.4.3).
  */
-export function lateRenewal(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { members } = setting;
+export function lateRenewal(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { members } = context;
   return fc
     .record({
       ttlMs: fc.constantFrom(3000, 3000, 5000),
-      atMs: earlyEpisodeStart(setting, 5000),
+      atMs: earlyEpisodeStart(context, 5000),
       name: fc.constantFrom("lock/a", "lock/b"),
-      holder: anySession(setting),
-      rivals: fc.array(anySession(setting), { minLength: 2, maxLength: 4 }),
+      holder: anySession(context),
+      contenders: fc.array(anySession(context), { minLength: 2, maxLength: 4 }),
       // The delay, in percent of the time after which the client asks again (a third of the TTL).
       late: fc.integer({ min: 85, max: 96 }),
       cutMs: fc.integer({ min: 5, max: 60 }),
     })
-    .map(({ atMs, ttlMs, name, holder, rivals, late, cutMs }) => {
+    .map(({ atMs, ttlMs, name, holder, contenders, late, cutMs }) => {
       // The client sends the first renewal a third of the TTL after the grant was answered.
       const clogMs = atMs + Math.floor(ttlMs / 3) - 20;
       const lateMs = Math.floor((ttlMs * late) / 300);
@@ -170,8 +165,8 @@ export function lateRenewal(setting: StoreEpisodeContext): Arbitrary<StoreEpisod
       });
       faults.push({ kind: "partition", atMs: clogMs + lateMs + cutMs, side, direction: "both", durationMs: ttlMs * 2 });
       const workload: StoreOperation[] = [{ kind: "lock", atMs, ...holder, name, ttlMs, holdMs: ttlMs * 3 }];
-      for (const [i, rival] of rivals.entries())
-        workload.push({ kind: "lock", atMs: clogMs + ttlMs + 100 * (i + 1), ...rival, name, ttlMs, holdMs: 100 });
+      for (const [i, contender] of contenders.entries())
+        workload.push({ kind: "lock", atMs: clogMs + ttlMs + 100 * (i + 1), ...contender, name, ttlMs, holdMs: 100 });
       return { faults, workload };
     });
 }
@@ -180,22 +175,22 @@ export function lateRenewal(setting: StoreEpisodeContext): Arbitrary<StoreEpisod
  * A leader dies just after it has answered a renewal. The others have the entry that it made for the renewal, and do
  * not know yet that it is committed (etcd, applyEntryNormal).
  */
-export function renewedByDyingLeader(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, members } = setting;
+export function renewedByDyingLeader(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, members } = context;
   return fc
     .record({
-      atMs: earlyEpisodeStart(setting, 6000),
+      atMs: earlyEpisodeStart(context, 6000),
       lease: fc.constantFrom(1, 2, 3),
       ttlMs: fc.constantFrom(3000, 5000),
-      owner: anySession(setting),
+      owner: anySession(context),
       renewal: fc.integer({ min: 50, max: 95 }),
       downMs: fc.integer({ min: 2000, max: 6000 }),
     })
     .map(({ atMs, lease, ttlMs, owner, renewal, downMs }) => {
       const renewMs = atMs + Math.floor((ttlMs * renewal) / 100);
-      const answered = { process: "leader", effect: "send", detail: "answer", nth: 1, edge: "after" } as const;
+      const answered = onSend("leader", "answer");
       const faults: Fault[] = members.map((member) => {
-        const on = { process: member, effect: "send", detail: "appendEntriesReply", nth: 1, edge: "after" } as const;
+        const on = onSend(member, "appendEntriesReply");
         return { kind: "clog", atMs: renewMs, on, from: "leader", to: member, durationMs: downMs };
       });
       faults.push({ kind: "kill", atMs: renewMs, on: answered, target: "self", downMs });

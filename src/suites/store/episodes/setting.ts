@@ -1,5 +1,6 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
-import { type Episode, type EpisodeContext, episodeStartMs } from "../../shared/episodes.ts";
+import type { Episode } from "../../shared/episode.ts";
+import { type EpisodeContext, episodeStartMs } from "../../shared/episodes.ts";
 import type { ClientSession, OperationMaker, WorkloadScope } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
 
@@ -12,19 +13,22 @@ export interface StoreEpisodeContext extends EpisodeContext<StoreOperation>, Wor
 }
 
 /**
- * When an episode begins: after the first election timeout, and `lastsMs` before the end of the chaos, if that is long
+ * When an episode begins: after the first election timeout, and `durationMs` before the end of the chaos, if that is long
  * enough.
  */
-export function episodeStart({ chaosMs, electionTimeoutMs }: StoreEpisodeContext, lastsMs = 1000): Arbitrary<number> {
-  return episodeStartMs(Math.max(Math.ceil(chaosMs / 2), chaosMs - lastsMs), electionTimeoutMs);
+export function episodeStart(
+  { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
+  durationMs = 1000,
+): Arbitrary<number> {
+  return episodeStartMs(Math.max(Math.ceil(chaosMs / 2), chaosMs - durationMs), electionTimeoutMs);
 }
 
 /** When an episode begins that is of no use unless it ends before the chaos does. */
 export function earlyEpisodeStart(
   { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
-  lastsMs: number,
+  durationMs: number,
 ): Arbitrary<number> {
-  return episodeStartMs(Math.max(electionTimeoutMs * 2 + 1, chaosMs - lastsMs), electionTimeoutMs);
+  return episodeStartMs(Math.max(electionTimeoutMs * 2 + 1, chaosMs - durationMs), electionTimeoutMs);
 }
 
 /** A random session of a random client. */

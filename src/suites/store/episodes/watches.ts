@@ -7,33 +7,33 @@ import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext }
  * Watchers cannot keep up, because they or their connections are slow while clients write, delete and compact much
  * (etcd#15220, #17247, #17529).
  */
-export function slowWatcher(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, electionTimeoutMs: timeout, members } = setting;
+export function slowWatcher(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, electionTimeoutMs: timeout, members } = context;
   return fc
     .record({
-      atMs: episodeStart(setting),
-      who: anySession(setting),
+      atMs: episodeStart(context),
+      caller: anySession(context),
       from: fc.constantFrom<RevisionSpec>(0, 0, 1, "seen-3"),
-      how: fc.constantFrom("pause", "slow", "clog", "clog", "link"),
+      mode: fc.constantFrom("pause", "slow", "clog", "clog", "link"),
       via: fc.constantFrom("leader", ...members),
       slowMs: fc.integer({ min: 50, max: timeout * 4 }),
       bursts: fc.array(fc.integer({ min: 2, max: 8 }), { minLength: 2, maxLength: 5 }),
       everyMs: fc.integer({ min: 5, max: timeout }),
       compactions: fc.array(fc.record({ after: fc.nat({ max: 4 }), keep: fc.nat({ max: 4 }) }), { maxLength: 2 }),
     })
-    .map(({ atMs, who, from, how, via, slowMs, bursts, everyMs, compactions }) => {
+    .map(({ atMs, caller, from, mode, via, slowMs, bursts, everyMs, compactions }) => {
       const slowAtMs = atMs + 100;
       const lasts = { atMs: slowAtMs, durationMs: slowMs };
-      const workload: StoreOperation[] = [doing.as(who).watch(atMs, from)];
+      const workload: StoreOperation[] = [doing.as(caller).watch(atMs, from)];
       for (const [i, count] of bursts.entries()) workload.push(...doing.burst(slowAtMs + i * everyMs, count));
       for (const { after, keep } of compactions)
         workload.push(doing.compactTo(slowAtMs + Math.round((after + 0.5) * everyMs), keep));
-      return { faults: slowing(how, who.client, via, lasts), workload };
+      return { faults: slowdown(mode, caller.client, via, lasts), workload };
     });
 }
 
-function slowing(how: string, client: string, via: string, lasts: { atMs: number; durationMs: number }): Fault[] {
-  switch (how) {
+function slowdown(mode: string, client: string, via: string, lasts: { atMs: number; durationMs: number }): Fault[] {
+  switch (mode) {
     case "pause":
       return [{ kind: "pause", ...lasts, target: client }];
     case "slow":
@@ -49,14 +49,14 @@ function slowing(how: string, client: string, via: string, lasts: { atMs: number
  * A member hears nothing from the others for a while. Clients watch at that member, also from revisions that it does
  * not have yet. Then it catches up, or installs a snapshot (etcd#15271, #20221).
  */
-export function laggingWatch(setting: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const { doing, electionTimeoutMs: timeout, members, clients } = setting;
+export function laggingWatch(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+  const { doing, electionTimeoutMs: timeout, members, clients } = context;
   return fc
     .record({
-      atMs: episodeStart(setting),
+      atMs: episodeStart(context),
       member: fc.nat({ max: members.length - 1 }),
       round: fc.nat({ max: 2 }),
-      sessions: fc.array(anySession(setting), { minLength: 1, maxLength: 3 }),
+      sessions: fc.array(anySession(context), { minLength: 1, maxLength: 3 }),
       lagMs: fc.integer({ min: timeout, max: timeout * 5 }),
       watchesMs: fc.array(fc.nat({ max: 100 }), { minLength: 1, maxLength: 3 }),
       from: fc.array(fc.constantFrom<RevisionSpec>(0, "seen", "seen+1", "seen+1", "seen+2", "seen-2"), {
@@ -85,7 +85,7 @@ export function laggingWatch(setting: StoreEpisodeContext): Arbitrary<StoreEpiso
         const watchMs = atMs + Math.floor((lagMs * whenMs) / 100);
         // A revision that is new to this member can be named only if the client has seen it elsewhere. Another session
         // asks for it, because a session stays with the member that answered last.
-        const other = { client: place.client, session: (place.session + 1) % setting.sessions };
+        const other = { client: place.client, session: (place.session + 1) % context.sessions };
         workload.push(doing.as({ ...other, client: near ?? other.client }).get(watchMs, { to: "leader" }));
         workload.push(watcher.watch(watchMs + 40, from[i]!));
       }
