@@ -7,7 +7,7 @@ import { validate } from "../../harness/schema.ts";
 import { filesIn } from "../../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
 import { RELEASED } from "../../loader/hooks/compat.mjs";
-import { libraryRoots } from "../../loader/project.ts";
+import { libraryRoots, PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { didYouMean } from "../../narration/nearest.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
@@ -15,7 +15,7 @@ import type { PatchedBug } from "../tasks/judge.ts";
 /** A seeded bug and the file that describes it. */
 export interface CataloguedBug {
   readonly bug: Bug;
-  /** The directory from which its edits name files. */
+  /** The directory from which its edits name files. They may also name seatrial's models. */
   readonly root: string;
   readonly document: SourceDocument;
 }
@@ -61,7 +61,7 @@ export function loadBug(root: string, file: string): CataloguedBug {
 
 /** A bug in the form that workers need. Throws UsageError when an edit does not apply. */
 export function patchedBug({ bug, root, document }: CataloguedBug): PatchedBug {
-  const patch = patchOf(`bug ${bug.id}`, bug.edits, [root], document);
+  const patch = patchOf(`bug ${bug.id}`, bug.edits, [...new Set([root, PROJECT_ROOT])], document);
   return { patch, properties: bug.properties ?? null };
 }
 

@@ -1,0 +1,91 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { beforeAll, expect, test } from "vitest";
+import { PROJECT_ROOT } from "../../src/loader/project.ts";
+import { InstalledProject } from "../package.ts";
+import { RELEASED_MODULES } from "./released.ts";
+
+let project: InstalledProject;
+
+beforeAll(async () => {
+  const { peerDependencies } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8"));
+  project = await InstalledProject.create(["@types/node", ...Object.keys(peerDependencies)]);
+});
+
+/** Runs a module in the project, and returns what it prints as JSON. */
+function evaluate(source: string, file = "evaluate.mjs") {
+  project.write(file, source);
+  const { status, stdout, stderr } = project.run(process.execPath, [file]);
+  expect(status, stderr).toBe(0);
+  return JSON.parse(stdout);
+}
+
+/** The values that each module exports, or the error of its import. */
+function importAll(specifiers: readonly string[]): Record<string, string[] | string> {
+  return evaluate(`
+    globalThis.__vitest_worker__ = { config: {}, environment: { name: "node" } };
+    const names = {};
+    for (const specifier of ${JSON.stringify(specifiers)})
+      names[specifier] = await import(specifier).then(Object.keys, (error) => error.code ?? error.message);
+    process.stdout.write(JSON.stringify(names), () => process.exit());`);
+}
+
+/** Programs for simulated hosts: an import starts a server or an engine. Only tsc checks their names. */
+const PROGRAMS = /neighbours\/\w+\/(server|engine|lua)\.ts$/;
+
+test("each released path has exactly its released values", () => {
+  const modules = RELEASED_MODULES.filter(({ specifier }) => specifier.endsWith(".ts") && !PROGRAMS.test(specifier));
+  expect(importAll(modules.map(({ specifier }) => specifier))).toEqual(
+    Object.fromEntries(modules.map(({ specifier, values }) => [specifier, values])),
+  );
+});
+
+test("tsc finds each released value and type", () => {
+  const lines = RELEASED_MODULES.map(({ specifier, values, types }, i) => {
+    const clauses = [...values, ...types.map((name) => `type ${name}`)].map((name, j) => `${name} as _${i}_${j}`);
+    return `export { ${clauses.join(", ")} } from "${specifier}";`;
+  });
+  project.write("all.mts", lines.join("\n"));
+  // With `skipLibCheck`, tsc would not notice a declaration that re-exports a missing name.
+  const compilerOptions = { strict: true, noEmit: true, module: "nodenext", target: "es2023", types: ["node"] };
+  project.write("tsconfig.json", JSON.stringify({ compilerOptions, files: ["all.mts"] }));
+  const { stdout } = project.run(process.execPath, [join(PROJECT_ROOT, "node_modules/typescript/bin/tsc"), "-p", "."]);
+  expect(stdout.split("\n").filter((line) => /^(all\.mts|node_modules\/seatrial\/|error)/.test(line))).toEqual([]);
+});
+
+test("the entry points have the values in entries.txt (UPDATE=1 rewrites it), the released ones among them", () => {
+  const { exports } = JSON.parse(project.read("node_modules/seatrial/package.json"));
+  const entries = Object.keys(exports).flatMap((path) => (/\.(ts|json)$/.test(path) ? [] : `seatrial${path.slice(1)}`));
+  const names = importAll(entries);
+  for (const { specifier, values } of RELEASED_MODULES.filter(({ specifier }) => !specifier.endsWith(".ts")))
+    expect(names[specifier]).toEqual(expect.arrayContaining(values));
+  const text = entries
+    .map(
+      (entry) =>
+        `${entry}\n${[names[entry]]
+          .flat()
+          .map((name) => `  ${name}\n`)
+          .join("")}`,
+    )
+    .join("");
+  const file = new URL("entries.txt", import.meta.url);
+  if (process.env["UPDATE"] === "1") writeFileSync(file, text);
+  expect(text).toBe(readFileSync(file, "utf8"));
+});
+
+test("every other file is private", () => {
+  const files = readdirSync(project.at("node_modules/seatrial/dist/compat"), { recursive: true, encoding: "utf8" });
+  expect(files.flatMap((file) => (file.endsWith(".js") ? `seatrial/${file.slice(0, -3)}.ts` : [])).sort()).toEqual(
+    RELEASED_MODULES.flatMap(({ specifier }) => (specifier.endsWith(".ts") ? specifier : [])).sort(),
+  );
+  expect(importAll(["seatrial/src/loader/project.ts", "seatrial/dist/src/loader/project.js"])).toEqual({
+    "seatrial/src/loader/project.ts": "ERR_MODULE_NOT_FOUND",
+    "seatrial/dist/src/loader/project.js": "ERR_PACKAGE_PATH_NOT_EXPORTED",
+  });
+});
+
+test("`require` gives the same class by an old path as by its entry point", () => {
+  const source = `console.log(require("seatrial/src/suites/cluster/index.ts").Cluster === require("seatrial/cluster").Cluster)`;
+  expect(evaluate(source, "evaluate.cjs")).toBe(true);
+});
