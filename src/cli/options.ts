@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from "commander";
+import { parseSeconds } from "../../models/machinery/duration.ts";
 import type { ReplayCheck } from "../runner/replay/command.ts";
-import { secondsIn } from "../tools/outages/expectations-file.ts";
 
-/** Parses a whole number in a range. */
+/** Parses an integer in a range. */
 export function integerOption(minimum: number, maximum: number): (text: string) => number {
   return (text) => {
     const value = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
@@ -12,9 +12,9 @@ export function integerOption(minimum: number, maximum: number): (text: string) 
   };
 }
 
-/** Parses a duration such as `90s`, `5m`, `1.5h` or `500ms` into seconds. A number without a unit means seconds. */
+/** Parses a duration such as `90s`, `1m30s`, `1.5h` or `500ms` into seconds. A number without a unit means seconds. */
 export function durationOption(text: string): number {
-  const seconds = secondsIn(text) ?? 0;
+  const seconds = parseSeconds(text) ?? 0;
   if (seconds <= 0) throw new InvalidArgumentError("Expected a duration such as 90s, 5m or 1h.");
   return seconds;
 }

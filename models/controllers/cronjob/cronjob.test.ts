@@ -19,6 +19,9 @@ describe("schedules", () => {
     ["5-10/2 1 * * *", "2026-01-01T01:05:00Z", "2026-01-01T01:07:00Z"],
     ["7/20 * * * *", "2026-01-01T00:08:00Z", "2026-01-01T00:27:00Z"],
     ["@every 90s", "2026-01-01T00:00:00Z", "2026-01-01T00:01:30Z"],
+    ["@every 1.5m", "2026-01-01T00:00:00Z", "2026-01-01T00:01:30Z"],
+    ["@every 500ms", "2026-01-01T00:00:00Z", "2026-01-01T00:00:01Z"],
+    ["+5,,7 * * * *", "2026-01-01T00:00:00Z", "2026-01-01T00:05:00Z"],
   ])("%s after %s: %s", (text, from, next) => {
     expect(timeOf(nextAfter(parseSchedule(text)!, wallOf(from))!)).toBe(next);
   });
@@ -66,6 +69,15 @@ const finish = (d: D, job: Job, type = "Complete") =>
   }));
 
 describe("cron job", () => {
+  test("runs every 90 s if its schedule is @every 1.5m", () => {
+    const d = drill({ schedule: "@every 1.5m" });
+    for (let i = 0; i < 21; i++) {
+      d.advance(MINUTE / 6);
+      d.settle();
+    }
+    expect(jobs(d).map(({ metadata }) => metadata.name)).toEqual(["tick-29455201", "tick-29455203"]);
+  });
+
   test("creates a Job every minute, named after the minute", () => {
     const d = drill();
     pass(d, 2);

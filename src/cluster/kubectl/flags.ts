@@ -1,3 +1,4 @@
+import { parseSeconds } from "../../../models/machinery/duration.ts";
 import { didYouMean } from "../../narration/nearest.ts";
 import { CommandError } from "./types.ts";
 
@@ -13,42 +14,42 @@ const text = (name: string, letter?: string): Flag => ({
   kind: "text",
   ...(letter === undefined ? {} : { letter }),
 });
-const turn = (name: string, letter?: string): Flag => ({ ...text(name, letter), kind: "switch" });
+const toggle = (name: string, letter?: string): Flag => ({ ...text(name, letter), kind: "switch" });
 
 /** All flags that some command has. */
 export const KUBECTL_FLAGS = {
-  all: turn("all"),
-  allNamespaces: turn("all-namespaces", "A"),
+  all: toggle("all"),
+  allNamespaces: toggle("all-namespaces", "A"),
   cascade: text("cascade"),
-  deleteEmptydirData: turn("delete-emptydir-data"),
+  deleteEmptydirData: toggle("delete-emptydir-data"),
   filename: text("filename", "f"),
-  follow: turn("follow", "f"),
+  follow: toggle("follow", "f"),
   for: text("for"),
-  force: turn("force"),
+  force: toggle("force"),
   fromLiteral: text("from-literal"),
   gracePeriod: text("grace-period"),
-  help: turn("help", "h"),
-  ignoreDaemonsets: turn("ignore-daemonsets"),
+  help: toggle("help", "h"),
+  ignoreDaemonsets: toggle("ignore-daemonsets"),
   image: text("image"),
   labelColumns: text("label-columns", "L"),
   name: text("name"),
   namespace: text("namespace", "n"),
-  noHeaders: turn("no-headers"),
+  noHeaders: toggle("no-headers"),
   output: text("output", "o"),
-  overwrite: turn("overwrite"),
+  overwrite: toggle("overwrite"),
   patch: text("patch", "p"),
   port: text("port"),
   replicas: text("replicas"),
   restart: text("restart"),
   selector: text("selector", "l"),
-  showLabels: turn("show-labels"),
+  showLabels: toggle("show-labels"),
   sortBy: text("sort-by"),
   targetPort: text("target-port"),
   timeout: text("timeout"),
   toRevision: text("to-revision"),
   type: text("type"),
-  wait: turn("wait"),
-  watch: turn("watch", "w"),
+  wait: toggle("wait"),
+  watch: toggle("watch", "w"),
 } as const;
 
 /** The values of flags, by their names. */
@@ -72,23 +73,23 @@ export class Flags {
     return value === undefined ? otherwise : value !== "false";
   }
 
-  /** A duration such as `90s`, `5m` or `1h`, in seconds; null: the flag is not there. */
+  /** A duration such as `90s` or `1m30s`, in seconds; null: the flag is not there. */
   seconds(flag: Flag): number | null {
     const value = this.text(flag);
     if (value === null) return null;
-    const match = /^(\d+)(s|m|h)?$/.exec(value);
-    if (match !== null) return Number(match[1]) * { s: 1, m: 60, h: 3600 }[(match[2] ?? "s") as "s" | "m" | "h"];
+    const seconds = parseSeconds(value);
+    if (seconds !== null) return seconds;
     throw new CommandError(
       `error: invalid argument "${value}" for "--${flag.name}" flag: expected a duration such as 90s`,
     );
   }
 
-  /** A whole number; null: the flag is not there. */
+  /** An integer; null: the flag is not there. */
   whole(flag: Flag): number | null {
     const value = this.text(flag);
     if (value === null) return null;
     if (/^-?\d+$/.test(value)) return Number(value);
-    throw new CommandError(`error: invalid argument "${value}" for "--${flag.name}" flag: expected a whole number`);
+    throw new CommandError(`error: invalid argument "${value}" for "--${flag.name}" flag: expected an integer`);
   }
 }
 

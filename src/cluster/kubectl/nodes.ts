@@ -65,7 +65,7 @@ export function kubectlDrain(given: ParsedCommand): CommandResult {
     const text = `node/${node} cordoned\nerror: unable to drain node "${node}" due to error: ${reason}, continuing command...`;
     return { kind: "steps", text: "", steps: [{ ...cordonStep("cordon", node), says: () => text }] };
   }
-  const timeoutMs = 1000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 0);
+  const timeoutMs = Math.ceil(1000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 0));
   const gracePeriodSeconds = flags.whole(KUBECTL_FLAGS.gracePeriod) ?? -1;
   const evicted = others.map((pod) => `evicting pod ${nameOfPod(pod)}`);
   const step: CommandStep = {

@@ -31,7 +31,7 @@ export function kubectlWait(given: ParsedCommand): CommandResult {
     objects.map(({ metadata: { uid, name } }) => ({ resource, uid, name })),
   );
   if (awaited.length === 0) throw new CommandError("error: no matching resources found");
-  const endUs = view.wallUs + 1_000_000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 30);
+  const endUs = view.wallUs + Math.round(1_000_000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 30));
   let left = awaited;
   return {
     kind: "follows",

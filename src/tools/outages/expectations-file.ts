@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { parseSeconds } from "../../../models/machinery/duration.ts";
 import { decodeFileText, displayPath } from "../../cluster/manifests/files.ts";
 import type { ValidationError } from "../../harness/schema.ts";
 import { SourceDocument } from "../../loader/document.ts";
@@ -16,7 +17,7 @@ const FIGURES: Readonly<Record<string, LimitedFigure>> = {
   recovered: "recoveredAfterSeconds",
 };
 
-/** What an expectation may name. */
+/** The names that an expectation may use. */
 interface Known {
   /** `shop/web` */
   readonly services: readonly string[];
@@ -24,7 +25,7 @@ interface Known {
 }
 
 /**
- * The expectations beside the manifests. Those for a single manifest may name services of its neighbours.
+ * The expectations beside the manifests. Those for a single manifest may name services of the manifests beside it.
  *
  * @param paths files and folders with manifests
  * @param files the manifests in them
@@ -40,18 +41,18 @@ export function loadExpectations(
   if (named !== undefined) return expectationsIn(named, known, true);
   const folders = paths.filter((path) => existsSync(path) && statSync(path).isDirectory());
   const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
-  const isWhole = folders.length === paths.length;
+  const isComplete = folders.length === paths.length;
   return [...near]
     .map((folder) => join(folder, EXPECTATIONS_FILE))
     .filter((file) => existsSync(file))
-    .flatMap((file) => expectationsIn(file, known, isWhole));
+    .flatMap((file) => expectationsIn(file, known, isComplete));
 }
 
-function expectationsIn(file: string, known: Known, isWhole: boolean): readonly Expectation[] {
+function expectationsIn(file: string, known: Known, isComplete: boolean): readonly Expectation[] {
   const document = new SourceDocument(displayPath(file), textOf(file));
-  const flaws: ValidationError[] = [];
+  const errors: ValidationError[] = [];
   const found: Expectation[] = [];
-  const reject = (path: ValidationError["path"], message: string) => void flaws.push({ path, message });
+  const reject = (path: ValidationError["path"], message: string) => void errors.push({ path, message });
   const figuresAt = (path: readonly string[], value: unknown, service: string, incident: string) => {
     for (const [key, given] of entriesOf(value)) {
       const figure = FIGURES[key];
@@ -66,7 +67,7 @@ function expectationsIn(file: string, known: Known, isWhole: boolean): readonly 
     reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
   for (const [name, value] of entriesOf(document.value)) {
     const service = name === "*" || name.includes("/") ? name : `default/${name}`;
-    if (service !== "*" && isWhole && !known.services.includes(service))
+    if (service !== "*" && isComplete && !known.services.includes(service))
       reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);
     if (!isMapping(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
     const [figures, incidents] = partsOf(value, (key) => key in FIGURES);
@@ -78,7 +79,7 @@ function expectationsIn(file: string, known: Known, isWhole: boolean): readonly 
       else figuresAt([name, incident], expected, service, incident);
     }
   }
-  if (flaws.length > 0) document.reject(flaws);
+  if (errors.length > 0) document.reject(errors);
   return found;
 }
 
@@ -102,7 +103,7 @@ function shapeOf(figure: LimitedFigure): string {
 /** Seconds, or a share of 1. Null: it is neither. */
 function mostOf(figure: LimitedFigure, value: unknown): number | null {
   if (value === "any") return Number.POSITIVE_INFINITY;
-  if (figure !== "failedShare") return secondsIn(String(value));
+  if (figure !== "failedShare") return parseSeconds(String(value));
   const percent = /^(\d+(?:\.\d+)?) ?%$/.exec(String(value));
   const share = percent === null ? value : Number(percent[1]) / 100;
   return typeof share === "number" && share >= 0 && share <= 1 ? share : null;
@@ -119,10 +120,4 @@ function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
 
 function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-/** The seconds of a duration, or null if the text is none. */
-export function secondsIn(text: string): number | null {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text);
-  return match === null ? null : Number(match[1]) * { ms: 0.001, s: 1, m: 60, h: 3600 }[match[2] ?? "s"]!;
 }
