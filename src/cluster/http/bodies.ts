@@ -1,4 +1,4 @@
-import { parse } from "yaml";
+import { parseValue } from "../manifests/documents.ts";
 import { fromProtobuf } from "./protobuf.ts";
 
 /** Fields with microseconds. All other times of the API have whole seconds. */
@@ -17,9 +17,8 @@ export function parseBody(body: string, type: string): unknown {
   const bytes = Buffer.from(body, "latin1");
   if (type === "application/vnd.kubernetes.protobuf") return fromProtobuf(bytes);
   const text = bytes.toString("utf8");
-  // JSON is YAML too, and is read faster.
-  const isYaml = type.endsWith("yaml") && !text.startsWith("{");
-  return isYaml ? JSON.parse(JSON.stringify(parse(text)), withoutFractions) : JSON.parse(text, withoutFractions);
+  // The way through JSON also separates the values that aliases share.
+  return JSON.parse(type.endsWith("yaml") ? JSON.stringify(parseValue(text)) : text, withoutFractions);
 }
 
 function withoutFractions(key: string, value: unknown): unknown {

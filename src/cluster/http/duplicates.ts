@@ -1,3 +1,5 @@
+import { renderPath } from "../../harness/schema.ts";
+
 /** The paths of fields that an object in a JSON text has twice. `JSON.parse` keeps the last one, and says nothing. */
 export function duplicateFields(text: string): readonly string[] {
   const found: string[] = [];
@@ -14,16 +16,9 @@ export function duplicateFields(text: string): readonly string[] {
     } else if (token.endsWith(":") && place?.names) {
       const name = JSON.parse(token.slice(0, -1)) as string;
       place.at = name;
-      if (place.names.has(name)) found.push(pathOf(around.map(({ at }) => at)));
+      if (place.names.has(name)) found.push(renderPath(around.map(({ at }) => at)));
       place.names.add(name);
     }
   }
   return found;
-}
-
-function pathOf(steps: readonly (string | number)[]): string {
-  return steps.reduce<string>(
-    (path, step) => (typeof step === "number" ? `${path}[${step}]` : path === "" ? step : `${path}.${step}`),
-    "",
-  );
 }

@@ -40,7 +40,7 @@ test("a bookmark in a watch of tables has a row that says nothing but the versio
   expect(row.object.metadata).toEqual({ resourceVersion: "7" });
 });
 
-test("a request that meets a flaw of ours gets an answer, and the server goes on", () => {
+test("a request that meets a bug of ours gets an answer, and the server goes on", () => {
   const broken = { apiVersion: "v1", kind: "Pod", metadata: { name: "p" } };
   const call: ApiBackend["call"] = (_http, _request, answer) =>
     answer({ kind: "object", object: broken, warnings: [] });

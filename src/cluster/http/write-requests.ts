@@ -3,6 +3,8 @@ import type { PatchRequest } from "../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../../models/machinery/status.ts";
 import { structOfKind } from "../../../models/machinery/types/index.ts";
+import { renderPath } from "../../harness/schema.ts";
+import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_TYPES, parseBody } from "./bodies.ts";
 import { toStoredVersion } from "./conversions.ts";
 import type { KindName } from "./discovery/resources.ts";
@@ -171,9 +173,12 @@ function directiveIn(query: URLSearchParams, options: string): string {
   throw notSupported(options, "fieldValidation", directive, ["", ...DIRECTIVES]);
 }
 
-/** The fields that the body has twice. Only JSON can have them. */
+/** The fields that the body has twice. Protobuf cannot have any. */
 function duplicatesIn(http: HttpRequest): readonly string[] {
-  return contentType(http).endsWith("json") ? duplicateFields(http.body) : [];
+  const type = contentType(http);
+  if (type.endsWith("json") || (type.endsWith("yaml") && http.body.startsWith('{"'))) return duplicateFields(http.body);
+  if (!type.endsWith("yaml")) return [];
+  return parseYaml(Buffer.from(http.body, "latin1").toString()).repeated.map(({ path }) => renderPath(path));
 }
 
 function warningsFor(

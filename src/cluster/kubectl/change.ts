@@ -1,6 +1,7 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
+import { parseValue } from "../manifests/documents.ts";
 import type { KubectlCommand } from "../system/requests.ts";
 import { KUBECTL_FLAGS } from "./flags.ts";
 import { objectsInFiles } from "./manifests.ts";
@@ -208,7 +209,7 @@ export function kubectlPatch(given: ParsedCommand): CommandResult {
   const type = flags.text(KUBECTL_FLAGS.type) ?? "strategic";
   if (type !== "merge" && type !== "strategic")
     throw new CommandError(`error: --type must be one of [merge strategic], not "${type}"`);
-  const content = jsonOf(flags.text(KUBECTL_FLAGS.patch));
+  const content = parsePatch(flags.text(KUBECTL_FLAGS.patch));
   return steps(
     targetsOf(given, given.words).map((target) =>
       stepFor(
@@ -221,14 +222,14 @@ export function kubectlPatch(given: ParsedCommand): CommandResult {
   );
 }
 
-function jsonOf(text: string | null): Readonly<Record<string, unknown>> {
+function parsePatch(text: string | null): Readonly<Record<string, unknown>> {
   if (text === null) throw new CommandError("error: must specify --patch or -p containing the contents of the patch");
   try {
-    const content: unknown = JSON.parse(text);
+    const content = parseValue(text);
     if (typeof content === "object" && content !== null && !Array.isArray(content))
       return content as Readonly<Record<string, unknown>>;
   } catch {
     // The message is the same.
   }
-  throw new CommandError(`error: unable to parse "${text}": expected a JSON object`);
+  throw new CommandError(`error: unable to parse "${text}": expected an object in JSON or YAML`);
 }

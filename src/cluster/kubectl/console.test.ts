@@ -111,6 +111,9 @@ test("reads what the cluster's kubectl is to do", () => {
   expect(commandsOf(run("delete pod web-1 --force"))).toMatchObject([
     { kind: "delete", gracePeriodSeconds: 0, wait: false },
   ]);
+  expect(commandsOf(run("patch deploy web -p 'spec: {paused: yes, replicas: 010}'"))).toMatchObject([
+    { patch: { spec: { paused: true, replicas: 8 } } },
+  ]);
   expect(commandsOf(run(`patch deploy web -p '{"spec":{"paused":true}}'`))).toMatchObject([
     { patch: { spec: { paused: true } } },
   ]);
@@ -140,7 +143,7 @@ test("watches: first all, then only what has changed", () => {
 });
 
 test("waits for a condition, or until time is up", () => {
-  const ready = run("wait --for=condition=Ready pod/web-1 --timeout=1m");
+  const ready = run("wait --for=condition=Ready pod/web-1 --timeout=0.5m30s");
   if (ready.kind !== "follows") throw new Error(ready.kind);
   expect(ready.following.look(view)).toEqual({ text: "", hasEnded: false });
   const later = { ...view, wallUs: view.wallUs + 60_000_000 };

@@ -1,7 +1,7 @@
-import { stringify } from "yaml";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 import { type Cell, compileJsonPath, type Table, tableOf } from "../http/tables/index.ts";
+import { stringifyYaml } from "../manifests/yaml.ts";
 import { alignColumns } from "./align.ts";
 import { KUBECTL_FLAGS } from "./flags.ts";
 import { CRD_RESOURCE, kindName, parseResourceArgs, type ResourceSelection, selectObjects } from "./resources.ts";
@@ -181,14 +181,7 @@ function formatted(format: string, found: readonly Found[], isOne: boolean): str
 
 /** An object as `kubectl get -o yaml` prints it. */
 export function yamlText(content: object): string {
-  return stringify(content, {
-    // Texts that an older reader would take for something else, such as times, have quotation marks.
-    version: "1.1",
-    sortMapEntries: true,
-    lineWidth: 0,
-    indentSeq: false,
-    aliasDuplicateObjects: false,
-  }).trimEnd();
+  return stringifyYaml(content, { sortMapEntries: true, indentSeq: false }).trimEnd();
 }
 
 function inOrder(_: string, value: unknown): unknown {

@@ -28,11 +28,11 @@ export const JSON_CHARACTERS_MAX = 200_000_000;
 const ALIASED_VALUES_MAX = 1_000_000;
 
 /**
- * Reads the documents of a file as kubectl does: YAML with one or more documents, or JSON objects one after another. Empty
- * documents are left out. A syntax error ends its own document only.
+ * Reads the documents of a file as kubectl does: YAML with one or more documents, or JSON objects one after
+ * another. Empty documents are left out. A syntax error ends its own document only.
  */
 export function parseDocuments(text: string): Documents {
-  const found = new Found(text);
+  const found = new ParsedFile(text);
   const json = /^\s*\{/.test(text) ? jsonValues(text) : null;
   const max = json === null ? YAML_CHARACTERS_MAX : JSON_CHARACTERS_MAX;
   if (text.length > max) {
@@ -43,14 +43,29 @@ export function parseDocuments(text: string): Documents {
   return found;
 }
 
+/**
+ * Reads the one value of a request's body, a patch or an editor, as {@link parseDocuments} does. Null: it is empty.
+ *
+ * @throws SyntaxError with line and column
+ */
+export function parseValue(text: string): unknown {
+  const {
+    documents,
+    flaws: [error],
+  } = parseDocuments(text);
+  if (error !== undefined) throw new SyntaxError(`line ${error.line}, column ${error.col}: ${error.message}`);
+  if (documents.length > 1) throw new SyntaxError(`expected one document, not ${documents.length}`);
+  return documents[0]?.value ?? null;
+}
+
 /** A part of a file with a document of its own. */
 interface Chunk {
   readonly at: number;
   readonly text: string;
 }
 
-/** What a file has, with places that are only computed for messages, because that takes long. */
-class Found implements Documents {
+/** The content of a file. Positions are only computed for messages, because that takes long. */
+class ParsedFile implements Documents {
   readonly documents: ManifestDocument[] = [];
   readonly warnings: ManifestSyntaxError[] = [];
   readonly flaws: ManifestSyntaxError[] = [];
@@ -197,7 +212,7 @@ function sizeProblem(value: unknown, hasAliases: boolean): string | null {
 
 /** Parses a field as the API writes it: `spec.containers[0].image`, `spec.resources.limits[cpu]`. */
 export function parseFieldPath(field: string): FieldPath {
-  return [...field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g)].map(([whole, index]) =>
-    index === undefined ? whole : /^[0-9]+$/.test(index) ? Number(index) : index,
+  return [...field.matchAll(/\[([^\]]*)\]|[^.[\]]+/g)].map(([name, index]) =>
+    index === undefined ? name : /^[0-9]+$/.test(index) ? Number(index) : index,
   );
 }

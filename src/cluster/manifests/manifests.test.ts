@@ -81,13 +81,13 @@ describe("YAML as kubectl reads it", () => {
 
   test("octal numbers, and yes and no as booleans", () => {
     const { objects } = read(
-      "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: w}\nspec: {mode: 0644, on: yes, off: 'no', n: 0, m: -010}\n",
+      "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: w}\nspec: {mode: 0644, on: yes, off: 'no', k: 0, m: -010}\n",
     );
     expect((objects[0]!.object as { spec?: unknown }).spec).toEqual({
       mode: 420,
       true: true,
       false: "no",
-      n: 0,
+      k: 0,
       m: -8,
     });
   });
