@@ -1,68 +1,75 @@
+import { type CsvError, parse } from "csv-parse/sync";
 import { eventsOfRecord, recordFields } from "./call-records.ts";
 import { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import { type EventStream, historyError } from "./events.ts";
-import { forEachLine } from "./text.ts";
 
-/** What spreadsheets put between fields, with a field and what follows it. */
-const SEPARATORS = {
-  ",": /("(?:[^"]|"")*"|[^,]*)(,|$)/y,
-  ";": /("(?:[^"]|"")*"|[^;]*)(;|$)/y,
-  "\t": /("(?:[^"]|"")*"|[^\t]*)(\t|$)/y,
-} as const;
-
-type Separator = keyof typeof SEPARATORS;
+/** A file is parsed in pieces of about this many characters, so that a reader can stop early and hold little. */
+const PIECE_LENGTH = 65_536;
 
 /**
- * Reads a table with one call per line: see {@link eventsOfRecord}. The first line has the names of the fields. Whole
- * numbers are numbers, empty fields are nothing, and everything else is text. Between fields are commas, semicolons or tabs.
+ * Reads a table with one call per record: see {@link eventsOfRecord}. The first line has the names of the fields,
+ * between commas, semicolons or tabs. Integers are numbers, empty fields are nothing, and everything else is text.
  */
 export function* readCsv(text: string): EventStream {
   const clock = new TimestampReader();
+  const delimiter = delimiterOf(/\S.*/.exec(text)?.[0] ?? "");
   let names: readonly string[] | null = null;
-  let separator: Separator = ",";
-  let calls = 0;
-  for (const { line, content } of forEachLine(text)) {
-    if (names === null) {
-      separator = separatorOf(content);
-      names = cellsOf(content, separator);
-      continue;
-    }
-    const cells = cellsOf(content, separator);
-    // Tabs at the end of a line are white space, which is gone.
-    while (separator === "\t" && cells.length < names.length) cells.push("");
+  let [nextLine, calls] = [1, 0];
+  for (const cells of recordsOf(text, delimiter)) {
+    const line = nextLine;
+    if (cells === null) return yield historyError(line, null, "expected a quotation mark at the end of a quoted field");
+    nextLine += cells.join("").split("\n").length;
     if (cells.every((cell) => cell === "")) continue;
-    const fields = recordFields(Object.fromEntries(names.map((name, i) => [name, cells[i] ?? ""])));
-    if (cells.length !== names.length)
+    // Editors drop and add tabs at the end of a line.
+    while (delimiter === "\t" && cells.at(-1) === "") cells.pop();
+    while (delimiter === "\t" && cells.length < (names?.length ?? 0)) cells.push("");
+    if (names === null) names = cells;
+    else if (cells.length !== names.length)
       yield historyError(line, null, `expected ${names.length} fields, as in the first line, not ${cells.length}`);
-    else yield* eventsOfRecord(fields!, { line, call: calls++, clock, ednOf });
+    else {
+      const fields = recordFields(Object.fromEntries(names.map((name, i) => [name, cells[i]])));
+      yield* eventsOfRecord(fields!, { line, call: calls++, clock, ednOf });
+    }
   }
 }
 
 /** Whether a line has the names of the fields that a table of calls needs. */
 export function isCsvHeader(line: string): boolean {
-  const names = cellsOf(line, separatorOf(line));
-  const fields = names.length < 4 ? null : recordFields(Object.fromEntries(names.map((name) => [name, ""])));
+  const [names] = recordsOf(line, delimiterOf(line));
+  const fields = names && names.length >= 4 ? recordFields(Object.fromEntries(names.map((name) => [name, ""]))) : null;
   return fields?.has("f") === true && fields.has("process");
 }
 
-/** The separator that a header has most of. */
-function separatorOf(header: string): Separator {
-  const count = (separator: Separator) => header.split(separator).length;
-  const [first, ...others] = Object.keys(SEPARATORS) as Separator[];
-  return others.reduce((best, other) => (count(other) > count(best) ? other : best), first!);
+/** The delimiter that a header has most of. */
+function delimiterOf(header: string): string {
+  const count = (delimiter: string) => header.split(delimiter).length;
+  return [",", ";", "\t"].reduce((best, other) => (count(other) > count(best) ? other : best));
 }
 
-function cellsOf(line: string, separator: Separator): string[] {
-  const cells: string[] = [];
-  const field = SEPARATORS[separator];
-  field.lastIndex = 0;
-  for (let match = field.exec(line); match !== null; match = field.exec(line)) {
-    const cell = match[1]!;
-    cells.push(cell.startsWith('"') ? cell.slice(1, -1).replaceAll('""', '"') : cell.trim());
-    if (match[2] === "") break;
+/** The records of a text, one for each empty line too. Null: a record whose quotes are wrong, and nothing follows. */
+function* recordsOf(text: string, delimiter: string): Generator<string[] | null> {
+  for (let [from, length] = [0, PIECE_LENGTH]; from < text.length; ) {
+    const end = text.indexOf("\n", from + length) + 1 || text.length;
+    const errors: CsvError[] = [];
+    const records = parse(text.slice(from, end).replaceAll("\r\n", "\n"), {
+      delimiter,
+      record_delimiter: "\n",
+      trim: true,
+      relax_quotes: true,
+      relax_column_count: true,
+      skip_records_with_error: true,
+      on_skip: (error) => void errors.push(error!),
+    });
+    const [error] = errors;
+    // The piece may end within quotes.
+    if (error?.code === "CSV_QUOTE_NOT_CLOSED" && end < text.length) length = 2 * (end - from);
+    else if (error !== undefined) return yield* [...records.slice(0, Number(error["records"])), null];
+    else {
+      yield* records;
+      [from, length] = [end, PIECE_LENGTH];
+    }
   }
-  return cells;
 }
 
 function ednOf(value: unknown, line: number): Edn {
