@@ -120,6 +120,12 @@ spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minRe
     expect(result.incidents[0]!.workloads).toMatchObject([{ wanted: 3, readyMin: 2 }]);
   });
 
+  test("counts a pod that has succeeded as healthy", async () => {
+    const spec = "{restartPolicy: Never, containers: [{name: main, image: busybox, command: [date]}]}";
+    const { status, result } = await checked(`apiVersion: v1\nkind: Pod\nmetadata: {name: once}\nspec: ${spec}\n`);
+    expect([status, result.loaded]).toMatchObject([0, [{ name: "once", state: "running", reason: "" }]]);
+  });
+
   test("says nothing about what it cannot simulate", async () => {
     const { status, result } = await checked(
       "apiVersion: v1\nkind: ReplicationController\nmetadata: {name: web}\nspec: {replicas: 3}\n",

@@ -3,7 +3,6 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../properties/cluster/ledger.ts";
 import type { Monitor, MonitorContext, Property } from "../../checkers/property.ts";
-import type { ClusterOptions } from "../../cluster/index.ts";
 import { readManifestPaths } from "../../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX } from "../../cluster/manifests/index.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
@@ -12,6 +11,7 @@ import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { performOperation } from "../../cluster/system/requests.ts";
+import type { ClusterOptions } from "../../cluster/system/system.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import { requestId } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
@@ -30,9 +30,9 @@ import { applySettings, type ProgramSettings } from "../program-settings.ts";
 import { type ConditionContext, runningProcesses } from "../properties.ts";
 import { type ClientRequest, requestSchema } from "../requests.ts";
 import type { ContainerTypes } from "./container.ts";
+import { inClusterConfig } from "./container.ts";
 import { operatorScenario } from "./generate.ts";
 import { OperatorNarrator } from "./narrator.ts";
-import { inClusterConfig } from "./programs.ts";
 import { isProgram, type OperatorTypes, operatorSystem, PROGRAM_FIELD } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
 

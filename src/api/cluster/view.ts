@@ -1,10 +1,10 @@
+import type * as kinds from "../../../models/machinery/kinds/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { keyFor } from "../../../models/machinery/meta.ts";
 import { resourceNamed } from "../../../models/machinery/resources.ts";
 import type { ClusterLedger, Stored } from "../../../properties/cluster/ledger.ts";
 import type { RunningProcess } from "../properties.ts";
 import type { ContainerTypes } from "./container.ts";
-import type { ObjectsByResource } from "./resources.ts";
 
 /** What conditions on a cluster see: its objects as they are in the store, and the programs beside it. */
 export interface ClusterView {
@@ -54,4 +54,29 @@ export function clusterViewOf(
     list: list as ClusterView["list"],
     get: get as ClusterView["get"],
   };
+}
+
+/** The types of the objects of each resource that the models know. */
+export interface ObjectsByResource {
+  readonly configmaps: kinds.ConfigMap;
+  readonly controllerrevisions: kinds.ControllerRevision;
+  readonly cronjobs: kinds.CronJob;
+  readonly daemonsets: kinds.DaemonSet;
+  readonly deployments: kinds.Deployment;
+  readonly endpointslices: kinds.EndpointSlice;
+  readonly events: kinds.Event;
+  readonly jobs: kinds.Job;
+  readonly leases: kinds.Lease;
+  readonly namespaces: kinds.Namespace;
+  readonly nodes: kinds.Node;
+  readonly persistentvolumeclaims: kinds.PersistentVolumeClaim;
+  readonly persistentvolumes: kinds.PersistentVolume;
+  readonly poddisruptionbudgets: kinds.PodDisruptionBudget;
+  readonly pods: kinds.Pod;
+  readonly priorityclasses: kinds.PriorityClass;
+  readonly replicasets: kinds.ReplicaSet;
+  readonly secrets: kinds.Secret;
+  readonly services: kinds.Service;
+  readonly statefulsets: kinds.StatefulSet;
+  readonly storageclasses: kinds.StorageClass;
 }

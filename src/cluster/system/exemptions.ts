@@ -1,6 +1,5 @@
 import { chargeOf } from "../../../models/apiserver/index.ts";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import { mapEntries } from "../../../models/kernel/index.ts";
 import type {
   DaemonSet,
   Job,
@@ -23,6 +22,7 @@ import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.t
 import { wallOf } from "../../../models/machinery/time.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import { quorumExemption } from "../etcd/raft-members.ts";
+import { cachedObjects } from "./objects.ts";
 import { membersOf } from "./roles.ts";
 
 type View = ProcessView<ClusterTypes>;
@@ -186,17 +186,4 @@ function tolerates({ spec: { tolerations = [] } }: Pod, taint: Taint): boolean {
   );
 }
 
-/** The objects of a resource in the most up-to-date cache of any running API server. */
-export function cachedObjects<O extends KubeObject>(processes: readonly View[], resource: string): readonly O[] {
-  let found: readonly O[] = [];
-  let latest = -1;
-  for (const { status, state } of processes) {
-    if (status !== "up" || state?.kind !== "apiServer") continue;
-    const cache = state.caches.find((one) => one.resource === resource);
-    const { phase, revision } = state.reflector;
-    if (cache === undefined || phase !== "ready" || revision <= latest) continue;
-    latest = revision;
-    found = mapEntries(cache.objects).map(([, object]) => object as O);
-  }
-  return found;
-}
+export { cachedObjects };

@@ -17,12 +17,15 @@ import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../.
 import { CONNECTION_RESET, storeRefusal } from "../etcd/connections.ts";
 import { bypassesDisk } from "../etcd/disk-bypass.ts";
 import { quorumLost } from "../etcd/raft-members.ts";
-import type { ClusterSpec } from "../scenario/schema.ts";
+import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
 import { digestMessage, digestState, messageDetail } from "./digest.ts";
 import { ProcessConfigs } from "./process-configs.ts";
 import { ADMIN_HOST, KUBECTL, topologyOf } from "./process-ids.ts";
 import { membersOf, resolveClusterRole } from "./roles.ts";
+
+/** The options of a cluster: the field `system` of a scenario. Every field may be left out. */
+export type ClusterOptions = typeof SystemSchema.Encoded;
 
 /** An API server as in all clusters, with some rules of its own. */
 export function apiServerWith(rules: Partial<ApiRules>): Machine<ApiServerTypes> {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { readManifests } from "../../cluster/manifests/index.ts";
-import { parseIncidentNames } from "../../tools/outages/incident-names.ts";
+import { parseIncidentNames } from "../../tools/outages/incidents.ts";
 import { applyManifests, planExperiments } from "../../tools/outages/index.ts";
 import { WorkerPool } from "../workers/pool.ts";
 

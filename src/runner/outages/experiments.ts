@@ -1,19 +1,10 @@
 import { availableParallelism } from "node:os";
 import { setImmediate } from "node:timers/promises";
-import type { Node } from "../../../models/machinery/kinds/index.ts";
-import type { Manifests } from "../../cluster/manifests/index.ts";
-import { runUnclaimedExperiments } from "../../tools/outages/experiment-tasks.ts";
-import { type Incident, type IncidentResult, planExperiments, type SteadyState } from "../../tools/outages/index.ts";
+import { type ExperimentsTask, runUnclaimedExperiments } from "../../tools/outages/experiment-tasks.ts";
+import type { Incident } from "../../tools/outages/incidents.ts";
+import { type IncidentResult, planExperiments } from "../../tools/outages/index.ts";
+import type { SteadyState } from "../../tools/outages/steady-state.ts";
 import { WorkerPool } from "../workers/pool.ts";
-
-/** What strikes what. */
-interface Given {
-  readonly manifests: Manifests;
-  readonly nodes: readonly Node[];
-  readonly incidents: readonly Incident[];
-  /** Whether to keep what happened to each service, node and pod. */
-  readonly isFilmed: boolean;
-}
 
 /** Another thread needs some seconds to start, and then a calm run of its own. */
 const ORDEALS_A_THREAD = 12;
@@ -27,7 +18,12 @@ const ORDEALS_A_THREAD = 12;
  */
 export async function runExperiments(
   calm: SteadyState,
-  { manifests, nodes, incidents, isFilmed }: Given,
+  {
+    manifests,
+    nodes,
+    incidents,
+    isFilmed,
+  }: Omit<ExperimentsTask, "incidents" | "taken"> & { readonly incidents: readonly Incident[] },
   workers = availableParallelism(),
   tell: (incident: string, target: string) => void = () => {},
 ): Promise<readonly IncidentResult[]> {

@@ -1,4 +1,5 @@
-import type { FaultController, ServedCluster } from "../../tools/serve/index.ts";
+import type { ServedCluster } from "../../tools/serve/cluster.ts";
+import type { FaultController } from "../../tools/serve/control/control.ts";
 import type { Listener } from "../../tools/serve/server/server.ts";
 import { LiveCluster } from "../../web/play/live.ts";
 import type { PageRequest } from "../../web/play/protocol.ts";
@@ -29,7 +30,7 @@ export function pageListener(cluster: ServedCluster, control: FaultController): 
     const fail = (error: unknown) => send(500, "text/plain", String((error as Error)?.stack ?? error));
     if (request.method === "GET") {
       // It is made when somebody wants to see it.
-      page ??= import("./html.ts").then(({ renderServedPage: pageOfServed }) => pageOfServed());
+      page ??= import("./html.ts").then(({ renderServedPage }) => renderServedPage());
       page.then((html) => send(200, "text/html", html), fail);
       return;
     }

@@ -1,7 +1,7 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
-import { displayName, objectNameOf } from "./names.ts";
-import type { CheckFinding } from "./result.ts";
+import type { CheckFinding } from "../../cluster/driver/names.ts";
+import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
 import type { Trial } from "./trial.ts";
 
 export const SHORT_DEADLINE = "short-deadline";

@@ -1,6 +1,6 @@
 import type { Node } from "../../../models/machinery/kinds/index.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
-import { parseIncidentNames } from "./incident-names.ts";
+import { parseIncidentNames } from "./incidents.ts";
 import { applyManifests, type Experiment, type IncidentResult, planExperiments } from "./index.ts";
 
 /** What a worker needs to take its share of incidents. */

@@ -1,15 +1,15 @@
 import type { EndpointSlice, KubeObject, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { attachedDisks } from "../../cluster/driver/disks.ts";
+import { isIngress } from "../../cluster/driver/ingress.ts";
+import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
+import { type EntryPoint, Reachability } from "../../cluster/driver/reachability.ts";
+import { podsOf, SERVING_KINDS, servicesWithPods, whyNotRunning } from "../../cluster/driver/workloads.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { decidingField } from "./deciding-fields.ts";
-import { attachedDisks } from "./disks.ts";
 import type { Incident, IncidentTarget } from "./incidents.ts";
-import { isIngress } from "./ingress.ts";
-import { podsOf, SERVING_KINDS, servicesWithPods, whyNotRunning } from "./loaded.ts";
 import { type MeasuredSubjects, OutageMeter } from "./meter.ts";
-import { displayName, objectNameOf } from "./names.ts";
-import { type EntryPoint, Reachability } from "./reach.ts";
 import type { BlockedOperation, IncidentResult } from "./result.ts";
 import { nodeStatusOf, podStatusOf, type Status, StatusRecorder, serviceStatusOf } from "./status-history.ts";
 import type { SteadyState } from "./steady-state.ts";
@@ -115,10 +115,11 @@ export function runExperiment(
 
 function sightsOf(trial: Trial, services: readonly EntryPoint[], shares: readonly number[]): readonly Status[] {
   const reach = new Reachability(trial);
+  const { lost } = trial;
   const slices = trial.objects<EndpointSlice>("endpointslices");
   return [
     ...services.map((service, i) => serviceStatusOf(service, slices, shares[i]!)),
-    ...trial.nodes.map((node) => nodeStatusOf(node, !trial.lost.has(node.metadata.name))),
+    ...trial.nodes.map((node) => nodeStatusOf(node, !lost.has(node.metadata.name))),
     ...trial.pods.map((pod) => podStatusOf(pod, reach.isWorking(pod))),
   ];
 }

@@ -1,13 +1,16 @@
 import type { Deployment, KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
-import type { KubectlCommand } from "../../cluster/index.ts";
+import { BROKEN_REGISTRY, NEW_VERSION } from "../../cluster/driver/images.ts";
+import type { ObjectName } from "../../cluster/driver/names.ts";
+import { displayName } from "../../cluster/driver/names.ts";
+import { isMaster, isNodeReady, zoneOf } from "../../cluster/driver/nodes.ts";
+import { podsOf } from "../../cluster/driver/workloads.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
+import type { KubectlCommand } from "../../cluster/system/requests.ts";
 import { resolveClusterRole } from "../../cluster/system/roles.ts";
-import { BROKEN_REGISTRY, isMaster, NEW_VERSION, ZONE } from "./cluster.ts";
-import { podsOf } from "./loaded.ts";
-import { displayName } from "./names.ts";
-import type { BlockedOperation, ObjectName } from "./result.ts";
-import { isNodeReady, type Trial } from "./trial.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import type { BlockedOperation } from "./result.ts";
+import type { Trial } from "./trial.ts";
 
 /** Where an incident strikes: some nodes, or one workload. */
 export interface IncidentTarget {
@@ -275,9 +278,24 @@ const LEADERS = ["leader", "managerLeader", "schedulerLeader"];
 
 function byZone(nodes: readonly Node[]): ReadonlyMap<string, readonly string[]> {
   const zones = new Map<string, string[]>();
-  for (const { metadata } of nodes) {
-    const zone = metadata.labels?.[ZONE] ?? "";
-    zones.set(zone, [...(zones.get(zone) ?? []), metadata.name]);
-  }
+  for (const node of nodes) zones.set(zoneOf(node), [...(zones.get(zoneOf(node)) ?? []), node.metadata.name]);
   return zones;
+}
+
+/** `node-lost`, or two that happen together: `node-drained+rollout`. */
+export function parseIncidentNames(names: readonly string[] | undefined): readonly Incident[] {
+  return names === undefined
+    ? INCIDENTS
+    : names.map((name) => {
+        const [first, second, ...more] = name.split("+").map((part) => incidentNamed(part.trim()));
+        if (more.length > 0) throw new UsageError(`--incidents ${name}: expected at most two that happen together`);
+        return second === undefined ? first! : combineIncidents(first!, second);
+      });
+}
+
+function incidentNamed(name: string): Incident {
+  const known = INCIDENTS.find((incident) => incident.name === name);
+  if (known !== undefined) return known;
+  const names = INCIDENTS.map((incident) => incident.name).join(", ");
+  throw new UsageError(`--incidents ${name}: expected one or more of ${names}, with commas between them`);
 }

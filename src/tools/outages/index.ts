@@ -1,27 +1,24 @@
 import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
+import { attachedDisks } from "../../cluster/driver/disks.ts";
+import { isIngress } from "../../cluster/driver/ingress.ts";
+import type { CheckFinding } from "../../cluster/driver/names.ts";
+import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
+import { PODS_MAX, totalDesiredPods } from "../../cluster/driver/sizing.ts";
+import { podsOf } from "../../cluster/driver/workloads.ts";
 import { ignoredFieldsIn, type Manifests, podSpecOf } from "../../cluster/manifests/index.ts";
 import { withoutSecrets } from "../../cluster/scenario/secrets.ts";
-import { PODS_MAX, totalDesiredPods } from "./cluster.ts";
-import { attachedDisks } from "./disks.ts";
+import { UsageError } from "../../loader/usage-error.ts";
 import { runExperiment, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "./incidents.ts";
-import { isIngress } from "./ingress.ts";
-import { podsOf } from "./loaded.ts";
-import { displayName, objectNameOf } from "./names.ts";
 import { PHASES_MS, worstOfPhases } from "./phases.ts";
-import type { CheckFinding, IncidentResult, LoadedObject } from "./result.ts";
+import type { IncidentResult, LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 import type { Trial } from "./trial.ts";
 
-export { PODS_MAX, totalDesiredPods } from "./cluster.ts";
 export type { Expectation, LimitedFigure } from "./expectations.ts";
-export { combineIncidents, INCIDENTS, type Incident } from "./incidents.ts";
-export { problemsIn } from "./problems.ts";
-export { renderIncidents, renderSteadyState } from "./render.ts";
-export { checkAsJunit, checkAsMarkdown } from "./reports.ts";
+export { INCIDENTS } from "./incidents.ts";
 export type * from "./result.ts";
-export type { SteadyState } from "./steady-state.ts";
 
 /** Applies manifests to a cluster without any fault, and says what became of each object. */
 export function applyManifests({ objects: read, flaws }: Manifests, nodes: readonly Node[]): SteadyState {
@@ -45,6 +42,12 @@ export function applyManifests({ objects: read, flaws }: Manifests, nodes: reado
     loaded: [...calm.loaded, ...idle.map(({ loaded }) => loaded), ...refused.values()],
     findings: [...objects.filter((object) => !isIdle.has(object)).flatMap(ignoredFields), ...calm.findings],
   };
+}
+
+/** @throws UsageError if the objects ask for more pods than a simulated cluster may have */
+export function assertFewEnoughPods(objects: readonly KubeObject[]): void {
+  const pods = totalDesiredPods(objects);
+  if (pods > PODS_MAX) throw new UsageError(`the manifests ask for ${pods} pods: expected at most ${PODS_MAX}`);
 }
 
 const DEPENDS_ON_HEARTBEATS: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];

@@ -1,10 +1,11 @@
 import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
-import { LoadBalancers } from "./balancers.ts";
-import { isIngress } from "./ingress.ts";
-import { podsByWorkload } from "./loaded.ts";
-import { displayName, objectNameOf } from "./names.ts";
-import { type EntryPoint, Reachability } from "./reach.ts";
-import type { ObjectName, ServiceFigures, WorkloadFigures } from "./result.ts";
+import { LoadBalancers } from "../../cluster/driver/balancers.ts";
+import { isIngress } from "../../cluster/driver/ingress.ts";
+import type { ObjectName } from "../../cluster/driver/names.ts";
+import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
+import { type EntryPoint, Reachability } from "../../cluster/driver/reachability.ts";
+import { podsByWorkload } from "../../cluster/driver/workloads.ts";
+import type { ServiceFigures, WorkloadFigures } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
 /** What is watched during an incident: services that answered, and workloads that had all their pods. */

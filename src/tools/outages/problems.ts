@@ -1,5 +1,5 @@
+import { displayName } from "../../cluster/driver/names.ts";
 import { type Expectation, expectationFor, type LimitedFigure } from "./expectations.ts";
-import { displayName } from "./names.ts";
 import type { CheckProblem, CheckResult, IncidentResult } from "./result.ts";
 import { type PeakFigures, peaksOf } from "./worst.ts";
 

@@ -1,6 +1,6 @@
 import type { Container, Json, KubeObject, PodSpec } from "../../../models/machinery/kinds/index.ts";
+import type { CheckFinding, ObjectName } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import type { CheckFinding, ObjectName } from "./result.ts";
 
 /** A ConfigMap or Secret that a pod needs before its containers start. */
 interface Reference {

@@ -1,16 +1,10 @@
+import type { CheckFinding } from "../../cluster/driver/names.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { formatTable, pluralize, wrapText } from "../../reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../reporters/text.ts";
 import { serviceCell, workloadCell } from "./cells.ts";
-import { displayName } from "./names.ts";
-import type {
-  CheckFinding,
-  CheckProblem,
-  CheckResult,
-  IncidentResult,
-  LoadedObject,
-  ServiceFigures,
-} from "./result.ts";
+import type { CheckProblem, CheckResult, IncidentResult, LoadedObject, ServiceFigures } from "./result.ts";
 import { totalDowntime, type WorstFigures, worstFiguresOf } from "./worst.ts";
 
 const WIDTH = 100;

@@ -1,9 +1,9 @@
+import { entryPointName } from "../../cluster/driver/ingress.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import { printable } from "../../narration/text.ts";
 import { escapeXml } from "../../reporters/junit.ts";
 import { markdownCell } from "../../reporters/markdown.ts";
 import { fixAsMarkdown } from "./fix/report.ts";
-import { entryPointName } from "./ingress.ts";
-import { displayName } from "./names.ts";
 import { matrixRows, SERVICE_CELLS } from "./render.ts";
 import type { CheckProblem, CheckResult } from "./result.ts";
 

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { CheckFinding, ObjectName } from "../../cluster/driver/names.ts";
 import type { StatusHistory } from "./status-history.ts";
 
 /** The result of `seatrial check`. `--json` writes it as it is. */
@@ -48,23 +49,10 @@ export interface FixedWorkload extends ObjectName {
   readonly leftOut: string;
 }
 
-export interface ObjectName {
-  readonly kind: string;
-  /** Empty for objects without a namespace. */
-  readonly namespace: string;
-  readonly name: string;
-}
-
 export interface LoadedObject extends ObjectName {
   readonly state: "running" | "not started" | "refused" | "not simulated";
   /** In the words of the API, the scheduler or the kubelet; empty if there is nothing to say. */
   readonly reason: string;
-}
-
-/** Something that people should know, whatever happens. */
-export interface CheckFinding extends ObjectName {
-  readonly id: string;
-  readonly text: string;
 }
 
 /** What one incident did to the services and workloads. Times are in seconds from its beginning. */

@@ -1,11 +1,13 @@
 import type { EndpointSlice, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
-import { isIngress } from "./ingress.ts";
-import type { EntryPoint } from "./reach.ts";
-import { isNodeReady } from "./trial.ts";
+import { type Tone, toneOfShare } from "../../cluster/driver/health.ts";
+import { isIngress } from "../../cluster/driver/ingress.ts";
+import { isNodeReady } from "../../cluster/driver/nodes.ts";
+import type { EntryPoint } from "../../cluster/driver/reachability.ts";
+import { slicesOf } from "../../cluster/driver/reachability.ts";
+import { podHealth } from "../../cluster/driver/workloads.ts";
 
-/** How something is: `part` is in between, `gone` is no longer there. */
-export type HealthLevel = "good" | "part" | "bad" | "leaving" | "gone";
+/** `gone`: it no longer exists. */
+export type HealthLevel = Tone | "gone";
 
 /** How something in a cluster is at one moment. */
 export interface Status {
@@ -36,9 +38,9 @@ export class StatusRecorder {
     { kind: Status["kind"]; name: string; changes: StatusSeries["changes"][number][] }
   >();
 
-  take(atSeconds: number, sights: readonly Status[]): void {
+  take(atSeconds: number, statuses: readonly Status[]): void {
     const missing = new Set(this.#tracks.keys());
-    for (const { kind, name, tone, text } of sights) {
+    for (const { kind, name, tone, text } of statuses) {
       const key = `${kind} ${name}`;
       missing.delete(key);
       const track = this.#tracks.get(key) ?? { kind, name, changes: [] };
@@ -80,8 +82,9 @@ export function podStatusOf(pod: Pod, runs: boolean): Status {
     text: nodeName === "" ? text : `${text} on ${nodeName}`,
   });
   if (deletionTimestamp !== undefined) return as("leaving", "is being deleted");
-  if (isPodTerminal(pod)) return as("gone", pod.status?.phase === "Failed" ? "has failed" : "has ended");
-  if (isPodReady(pod)) return runs ? as("good", "ready") : as("bad", "does not run, still called ready");
+  const health = podHealth(pod);
+  if (health === "ready") return runs ? as("good", "ready") : as("bad", "does not run, still called ready");
+  if (health !== "unready") return as("gone", health === "failed" ? "has failed" : "has ended");
   return nodeName === "" ? as("bad", "waits for a node") : as("part", "not ready");
 }
 
@@ -91,27 +94,19 @@ export function podStatusOf(pod: Pod, runs: boolean): Status {
  * @param answeredShare the share of requests that get an answer; null: nobody sends any
  */
 export function serviceStatusOf(
-  front: EntryPoint,
+  entryPoint: EntryPoint,
   slices: readonly EndpointSlice[],
   answeredShare: number | null,
 ): Status {
-  const { namespace = "default", name } = front.metadata;
-  const endpoints = slices
-    .filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SERVICE_NAME] === name)
-    .flatMap((slice) => slice.endpoints ?? []);
+  const { namespace = "default", name } = entryPoint.metadata;
+  const endpoints = slicesOf(entryPoint, slices).flatMap((slice) => slice.endpoints ?? []);
   const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
   const listed = `${ready} of ${endpoints.length} endpoints ready`;
   const share = answeredShare ?? (endpoints.length === 0 ? 0 : ready / endpoints.length);
-  const tone = share >= 1 ? "good" : share > 0 ? "part" : "bad";
-  const answers =
-    share >= 1
-      ? "all requests answered"
-      : share > 0
-        ? `${Math.round(share * 100)} % of requests answered`
-        : "no answer";
-  if (isIngress(front)) return { kind: "service", name: `Ingress ${namespace}/${name}`, tone, text: answers };
+  const tone = toneOfShare(share);
+  const some = share >= 1 ? "all" : `${Math.round(share * 100)} % of`;
+  const answers = share > 0 ? `${some} requests answered` : "no answer";
+  if (isIngress(entryPoint)) return { kind: "service", name: `Ingress ${namespace}/${name}`, tone, text: answers };
   const text = answeredShare === null ? listed : `${answers}; ${listed}`;
   return { kind: "service", name: `${namespace}/${name}`, tone, text };
 }
-
-const SERVICE_NAME = "kubernetes.io/service-name";

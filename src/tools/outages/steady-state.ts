@@ -7,18 +7,20 @@ import type {
   Service,
 } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
+import { ingressFindings, isIngress } from "../../cluster/driver/ingress.ts";
+import type { CheckFinding, ObjectName } from "../../cluster/driver/names.ts";
+import { objectNameOf } from "../../cluster/driver/names.ts";
+import { isNodeReady } from "../../cluster/driver/nodes.ts";
+import { Reachability } from "../../cluster/driver/reachability.ts";
+import { startClusterFor } from "../../cluster/driver/sizing.ts";
+import { servicesWithPods, whyNotRunning } from "../../cluster/driver/workloads.ts";
 import { podSpecOf, prerequisitesOf } from "../../cluster/manifests/index.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
-import { startClusterFor } from "./cluster.ts";
 import { ProgressDeadlines } from "./deadlines.ts";
-import { ingressFindings, isIngress } from "./ingress.ts";
-import { servicesWithPods, whyNotRunning } from "./loaded.ts";
-import { objectNameOf } from "./names.ts";
-import { Reachability } from "./reach.ts";
 import { ASSUMED_TO_EXIST, externalReferences, missingReferenceOf } from "./references.ts";
-import type { CheckFinding, LoadedObject, ObjectName } from "./result.ts";
-import { isNodeReady, Trial } from "./trial.ts";
+import type { LoadedObject } from "./result.ts";
+import { Trial } from "./trial.ts";
 
 /** A cluster in which the manifests have been applied, and everything that can run does. */
 export interface SteadyState {

@@ -1,8 +1,8 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
+import { type AttachedDisk, diskOnOtherNode } from "../../cluster/driver/disks.ts";
 import { joinNames } from "../../narration/text.ts";
-import { type AttachedDisk, diskOnOtherNode } from "./disks.ts";
 import type { TimelineEntry } from "./result.ts";
 
 interface Seen {

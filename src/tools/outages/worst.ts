@@ -1,5 +1,6 @@
-import { displayName } from "./names.ts";
-import type { IncidentResult, ObjectName, ServiceFigures, WorkloadFigures } from "./result.ts";
+import type { ObjectName } from "../../cluster/driver/names.ts";
+import { displayName } from "../../cluster/driver/names.ts";
+import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 
 /** The figures of one service or workload, of the worst target of each incident. */
 export interface WorstFigures<F> {

@@ -2,12 +2,14 @@ import type { ApiServerState, CacheEvent } from "../../../models/apiserver/types
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { at } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Namespace, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
-import { cachedObjects } from "../../cluster/system/exemptions.ts";
+import { isNodeReady } from "../../cluster/driver/nodes.ts";
+import { podHealth } from "../../cluster/driver/workloads.ts";
+import { cachedObjects } from "../../cluster/system/objects.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import { CONTROL_API_GROUP } from "./control/group.ts";
+
+/** The API group of the objects with which clients cause trouble and control time. */
+export const CONTROL_API_GROUP = "seatrial.io";
 
 /** Resources that change all the time, or only tell of other changes. */
 const MURMUR: readonly string[] = ["leases", "events"];
@@ -66,13 +68,13 @@ function withoutTimes(node: unknown): string {
 /** Whether the cluster has reached what its objects ask for, so that only clients and the calendar can change anything. */
 export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
   return (
-    cachedObjects<Node>(processes, "nodes").every(({ status }) => isConditionTrue(status?.conditions, "Ready")) &&
+    cachedObjects<Node>(processes, "nodes").every(isNodeReady) &&
     cachedObjects<Namespace>(processes, "namespaces").every(({ status }) => status?.phase !== "Terminating") &&
     cachedObjects<Pod>(processes, "pods").every(
       (pod) =>
         pod.metadata.deletionTimestamp === undefined &&
         // A task that runs will end.
-        (isPodTerminal(pod) || (isPodReady(pod) && pod.spec.restartPolicy === "Always")),
+        (podHealth(pod) === "ready" ? pod.spec.restartPolicy === "Always" : podHealth(pod) !== "unready"),
     )
   );
 }

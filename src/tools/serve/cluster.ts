@@ -1,6 +1,5 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Micros, RequestId } from "../../../models/kernel/index.ts";
-import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type {
   ApiRequest,
   ApiResponse,
@@ -11,6 +10,8 @@ import type {
 } from "../../../models/machinery/api.ts";
 import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
+import { Cluster, startWorld } from "../../cluster/driver/cluster.ts";
+import { DirectInput } from "../../cluster/driver/events.ts";
 import {
   type ApiBackend,
   customResources,
@@ -18,17 +19,13 @@ import {
   type ServedResource,
   type Watcher,
 } from "../../cluster/http/index.ts";
-import { cachedObjects } from "../../cluster/system/exemptions.ts";
+import { isServing } from "../../cluster/system/objects.ts";
 import { KUBECTL } from "../../cluster/system/process-ids.ts";
 import { requestId } from "../../harness/run.ts";
-import { FAULT_KINDS } from "../../simulator/faults.ts";
-import type { Observer, ProcessView } from "../../simulator/system.ts";
-import { World } from "../../simulator/world.ts";
-import { type ApiActivity, activityIn, isClientVisible, isWriteRequest } from "./changes.ts";
+import type { Observer, ProcessView, System } from "../../simulator/system.ts";
+import type { World } from "../../simulator/world.ts";
+import { type ApiActivity, activityIn, CONTROL_API_GROUP, isClientVisible, isWriteRequest } from "./changes.ts";
 import type { ClientRequest, ClientResponse } from "./clients.ts";
-import { CONNECTION_HEADER } from "./connection.ts";
-import { CONTROL_API_GROUP } from "./control/group.ts";
-import type { RequestInterceptor } from "./control/interceptor.ts";
 import { EventWriter } from "./events.ts";
 import { applyServedEvent, type ServedEvent, type ServedScenario } from "./suite.ts";
 import { type ServedTypes, servedSystem } from "./system.ts";
@@ -36,6 +33,9 @@ import { ClientWatches } from "./watches.ts";
 
 /** An event without its time, which is that of the moment at which it happens. */
 type Happening = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
+
+/** The header in which the server says on which connection a request came. */
+export const CONNECTION_HEADER = "x-seatrial-connection";
 
 /** Who the clients are. They may do everything. */
 const USER = "kubernetes-admin";
@@ -58,11 +58,22 @@ const WATCH_SECONDS_DEFAULT = 3600;
 /** Calls an admission webhook. It never fails, but tells how the call has ended. */
 export type WebhookCaller = (call: ReviewCall, review: Json) => Promise<ReviewOutcome>;
 
+/** A fault in the requests or watches of clients. */
+export interface Interceptor {
+  /** The number of requests that it has affected. */
+  readonly times: number;
+  readonly isOver: boolean;
+  before(request: ApiRequest): void;
+  during(id: RequestId, request: ApiRequest): void;
+  lagUs(resource: string): Micros;
+}
+
 /**
  * A simulated cluster, and the clients outside that use its API. What they ask for happens at the cluster's present time. All of it is
  * recorded, so that a run of the recording does the same.
  */
 export class ServedCluster implements ApiBackend {
+  readonly driver: Cluster;
   readonly world: World<ServedTypes>;
   /** When anything of interest has last changed, in virtual time. */
   changedAt: Micros = 0;
@@ -75,9 +86,9 @@ export class ServedCluster implements ApiBackend {
   /** When a client was last at work, by its own clock. */
   busyAtUs: Micros = 0;
   /** Trouble with the requests of clients. */
-  meddlings: () => readonly RequestInterceptor[] = () => [];
+  meddlings: () => readonly Interceptor[] = () => [];
   /** Called when the kubectl of the simulation has an answer. */
-  readonly whenCommanded = new Set<(id: RequestId, response: KubectlResponse) => void>();
+  readonly whenCommanded: Cluster["onAnswer"];
   /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
   whenControlled: () => void = () => {};
   readonly #record: (event: ServedEvent) => void;
@@ -93,8 +104,8 @@ export class ServedCluster implements ApiBackend {
   clientsWallUs = (): Micros => this.wallUs();
   readonly #writer = new EventWriter();
   /** Events that are not in the cluster yet. */
-  #written: Event[] = [];
-  #replies: { readonly id: RequestId; readonly response: ClientResponse }[] = [];
+  readonly #written: Event[] = [];
+  readonly #replies: { readonly id: RequestId; readonly response: ClientResponse }[] = [];
   #events = 0;
   /** The definitions of custom resources, and what they define. */
   #custom: { readonly definitions: readonly KubeObject[]; readonly resources: readonly ServedResource[] } = {
@@ -107,15 +118,21 @@ export class ServedCluster implements ApiBackend {
    * @param clockUs the monotonic clock of the clients
    */
   constructor(scenario: ServedScenario, record: (event: ServedEvent) => void, clockUs: () => Micros) {
-    const { system, seed, network, disk, clock } = scenario;
     this.#record = record;
     this.clockUs = clockUs;
-    this.world = new World(servedSystem(system), { seed, network, disk, clock, faultKinds: FAULT_KINDS });
-    this.world.observe([
+    // The types of the cluster's own processes are among those of all.
+    const world = startWorld(scenario, servedSystem(scenario.system) as unknown as System<ClusterTypes>);
+    this.world = world as unknown as World<ServedTypes>;
+    this.driver = new Cluster({ ...scenario, workload: [] }, world, {
+      isOnlyClient: false,
+      send: (_, event) => this.happen(event),
+      copy: () => new DirectInput(),
+    });
+    this.whenCommanded = this.driver.onAnswer;
+    this.driver.observe([
       {
         onReply: ({ id: process }, id, response) => {
-          if (process === KUBECTL) for (const tell of this.whenCommanded) tell(id, response as KubectlResponse);
-          else this.#replies.push({ id, response: response as ClientResponse });
+          if (process !== KUBECTL) this.#replies.push({ id, response: response as unknown as ClientResponse });
         },
       },
       newsObserver((news) => {
@@ -129,23 +146,20 @@ export class ServedCluster implements ApiBackend {
         },
       },
     ]);
-    this.world.start();
   }
 
   /** The cluster's own processes. */
   get processes(): readonly ProcessView<ClusterTypes>[] {
-    return this.world.processes.slice(0, -1) as unknown as readonly ProcessView<ClusterTypes>[];
+    return this.driver.world.processes.slice(0, -1);
   }
 
   objects<O extends KubeObject>(resource: string): readonly O[] {
-    return cachedObjects<O>(this.processes, resource);
+    return this.driver.objects<O>(resource);
   }
 
   /** Whether an API server answers, so that the objects are known. */
   get isReachable(): boolean {
-    return this.processes.some(
-      ({ status, state }) => status === "up" && state?.kind === "apiServer" && state.reflector.phase === "ready",
-    );
+    return this.driver.world.processes.some(isServing);
   }
 
   /** Whether a client waits for an answer, or for the beginning of a watch. */
@@ -155,12 +169,9 @@ export class ServedCluster implements ApiBackend {
 
   /** Lets time pass. False: there was too much to do on the way, and it has not got there yet. */
   pass(untilUs: Micros, eventsMax = Number.POSITIVE_INFINITY): boolean {
-    const { world } = this;
-    world.eventsMax = world.events + eventsMax;
-    world.run(untilUs);
-    world.eventsMax = Number.POSITIVE_INFINITY;
+    this.driver.runTo(untilUs, eventsMax);
     this.#tell();
-    return world.now >= untilUs;
+    return this.world.now >= untilUs;
   }
 
   /** Something comes from outside. */
@@ -219,7 +230,7 @@ export class ServedCluster implements ApiBackend {
     connection: string,
     request: ApiRequest,
     answer: (response: ApiResponse | null) => void,
-    meddlings: readonly RequestInterceptor[] = [],
+    meddlings: readonly Interceptor[] = [],
   ): void {
     const isWrite = isWriteRequest(request) && isClientVisible(request.resource);
     if (isWrite) this.busyAtUs = this.clockUs();
@@ -259,7 +270,7 @@ export class ServedCluster implements ApiBackend {
   }
 
   wallUs(): Micros {
-    return this.world.processes[0]!.clock.read(this.world.now).wall;
+    return this.driver.wallUs;
   }
 
   custom(): readonly ServedResource[] {
@@ -274,9 +285,9 @@ export class ServedCluster implements ApiBackend {
 
   /** A cluster in the state of this one, to see what comes next. `tell` hears of it. */
   forecast(tell: (news: ApiActivity) => void): World<ServedTypes> {
-    const copy = this.world.copy();
+    const copy = this.driver.world.copy();
     copy.observe([newsObserver(tell)]);
-    return copy;
+    return copy as unknown as World<ServedTypes>;
   }
 
   #ask(body: ClientRequest): RequestId {
@@ -288,10 +299,8 @@ export class ServedCluster implements ApiBackend {
   }
 
   #writeEvents(): void {
-    const written = this.#written;
-    this.#written = [];
     const at = { resource: "events", name: "", subresource: "", dryRun: false } as const;
-    for (const object of written) {
+    for (const object of this.#written.splice(0)) {
       const { namespace = "" } = object.metadata;
       this.#ask({
         kind: "call",
@@ -307,9 +316,7 @@ export class ServedCluster implements ApiBackend {
     if (this.#written.length > 0) this.#writeEvents();
     this.#watches.tellLate(this.world.now);
     if (this.#replies.length === 0) return;
-    const replies = this.#replies;
-    this.#replies = [];
-    for (const { id, response } of replies) {
+    for (const { id, response } of this.#replies.splice(0)) {
       if (response.kind === "review") {
         this.#review(id, response);
         continue;
@@ -334,7 +341,7 @@ export class ServedCluster implements ApiBackend {
   }
 }
 
-function newsObserver(tell: (news: ApiActivity) => void): Observer<ServedTypes> {
+function newsObserver(tell: (news: ApiActivity) => void): Observer<ClusterTypes> {
   return {
     concerns: { changes: ["caches"] },
     onStep(_process, before, after) {

@@ -2,6 +2,7 @@ import type { ApiServerState } from "../../../models/apiserver/types.ts";
 import { findCondition, isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Event, Job, KubeObject, Node, Pod, ReplicaSet, Time } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
+import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { changesAfter } from "./changes.ts";
 
 /** What a component says about an object. */
@@ -145,9 +146,9 @@ function ofJob(job: Job, before: Job | null): readonly Said[] {
 }
 
 function ofNode(node: Node, before: Node | null): readonly Said[] {
-  const isReady = (one: Node | null) => isConditionTrue(one?.status?.conditions, "Ready");
-  if (isReady(node) === isReady(before)) return [];
-  const reason = isReady(node) ? "NodeReady" : "NodeNotReady";
+  const isReady = isNodeReady(node);
+  if (isReady === (before !== null && isNodeReady(before))) return [];
+  const reason = isReady ? "NodeReady" : "NodeNotReady";
   const message = `Node ${node.metadata.name} status is now: ${reason}`;
-  return [{ about: referenceTo(node), by: isReady(node) ? "kubelet" : "node-controller", reason, message }];
+  return [{ about: referenceTo(node), by: isReady ? "kubelet" : "node-controller", reason, message }];
 }

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, Event, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { runScenario } from "../../harness/run.ts";
-import { bareFaults } from "./control/bare.ts";
+import { bareFaults } from "./control/definitions.ts";
 import { servedSuite } from "./suite.ts";
 import { TestCluster } from "./testing.ts";
 
@@ -78,7 +78,7 @@ test("an API server ends after a write, and the client gets no answer; an update
   expect(served.create("configmaps", configMap("a"))).toBeNull();
   served.until(() => served.cluster.isReachable);
   const a = served.get("configmaps", "a")!;
-  const over = { phase: "Over", message: "it has struck 1 request", struck: [] };
+  const over = { phase: "Over", message: "it has affected 1 request", struck: [] };
   served.until(() => isDeepStrictEqual(served.statusOf("crash"), over));
   served.create("faults.seatrial.io", fault("other", { conflicts: {} }));
   expect(served.update("configmaps", a)).toMatchObject({ status: { reason: "Conflict" } });
@@ -94,7 +94,7 @@ test("an API server ends after a write, and the client gets no answer; an update
 test("a Fault that asks for something impossible says what is wrong, or is refused", () => {
   const served = new TestCluster({ nodes: 1 });
   for (const [spec, message] of [
-    [{ nodeLost: { node: "x" } }, 'there is no node "x": expected one of node-1'],
+    [{ nodeLost: { node: "x" } }, 'there is no node "x": expected one of node-1, master-1'],
     [{ cut: { between: ["clients"], and: ["x"] } }, /^nothing is called "x": expected control-plane, .*node-1/],
     [{}, /^spec: expected one of nodeLost, zoneLost/],
   ] as const) {

@@ -1,7 +1,8 @@
 import type { Micros } from "../../../models/kernel/index.ts";
-import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { prerequisitesOf, storageClass } from "../../cluster/manifests/index.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
@@ -39,8 +40,9 @@ export function startServedCluster(
 function isReady(cluster: ServedCluster, nodesWanted: number): boolean {
   const nodes = cluster.objects<Node>("nodes");
   return (
+    cluster.isReachable &&
     nodes.length >= nodesWanted &&
-    nodes.every(({ status }) => isConditionTrue(status?.conditions, "Ready")) &&
+    nodes.every(isNodeReady) &&
     cluster.objects("namespaces").some(({ metadata }) => metadata.name === "default")
   );
 }
@@ -56,9 +58,14 @@ function inOrder(objects: readonly KubeObject[]): readonly KubeObject[] {
 /** Creates an object. Returns why the API refuses it, if it does. */
 function createObject(cluster: ServedCluster, object: KubeObject): readonly string[] {
   const { name: resource } = resourceOfKind(object.apiVersion, object.kind);
-  const { namespace = "" } = object.metadata;
-  const at = { resource, namespace, name: "", subresource: "", dryRun: false } as const;
+  const at = {
+    resource,
+    namespace: object.metadata.namespace ?? "",
+    name: "",
+    subresource: "",
+    dryRun: false,
+  } as const;
   const answer = cluster.ask({ verb: "create", ...at, object });
   if (answer.kind !== "status" || answer.status.reason === "AlreadyExists") return [];
-  return [`${object.kind} ${namespace === "" ? "" : `${namespace}/`}${object.metadata.name}: ${answer.status.message}`];
+  return [`${displayNameOf(object)}: ${answer.status.message}`];
 }

@@ -3,13 +3,13 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import type { Property } from "../../checkers/property.ts";
+import { applyClusterEvent } from "../../cluster/driver/events.ts";
 import { BUILT_IN_RESOURCES } from "../../cluster/http/index.ts";
-import type { ClusterOptions } from "../../cluster/index.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import { OperationSchema } from "../../cluster/scenario/operations.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import { performOperation as performCommand } from "../../cluster/system/requests.ts";
+import type { ClusterOptions } from "../../cluster/system/system.ts";
 import { fc } from "../../harness/fast-check.ts";
 import { requestId } from "../../harness/run.ts";
 import { FaultSchema, type Scenario } from "../../harness/scenario.ts";
@@ -17,7 +17,6 @@ import { decode, described, integer, numberIn, withDefault } from "../../harness
 import type { AnySuite, Suite } from "../../harness/suite.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientRequest } from "./clients.ts";
-import { namedFaultsOf } from "./control/injection.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 
 /** A recording may be of any length. */
@@ -105,17 +104,11 @@ export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, 
     case "request":
       ask(event.body as ClientRequest);
       return;
-    case "fault":
-      namedFaultsOf(world).begin(event.name, event.fault);
-      return;
-    case "heal":
-      namedFaultsOf(world).end(event.name);
-      return;
-    case "command":
-      performCommand(world as unknown as World<ClusterTypes>, event.operation, index);
-      return;
     case "checkpoint":
       ask({ kind: "checkpoint", recorded: event.hash, reached: world.hash.digest() });
+      return;
+    default:
+      applyClusterEvent(world as unknown as World<ClusterTypes>, event, index);
   }
 }
 

@@ -1,15 +1,10 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import {
-  ClockPacer,
-  type ServedCluster,
-  type ServedEvent,
-  type ServedScenario,
-  type Speed,
-  servedScenario,
-  startServedCluster,
-} from "./index.ts";
+import type { ServedCluster } from "./cluster.ts";
+import { ClockPacer, type Speed } from "./pace.ts";
+import { startServedCluster } from "./start.ts";
+import { type ServedEvent, type ServedScenario, servedScenario } from "./suite.ts";
 
 const HTTP = { method: "", url: "", headers: {}, body: "" };
 

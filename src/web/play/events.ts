@@ -1,5 +1,6 @@
-import type { FeedEvent, NodeSummary, PodSummary, Tone } from "./protocol.ts";
-import type { ObservedStatus } from "./status.ts";
+import type { NodeSummary, ObservedStatus, PodSummary, Tone } from "../../cluster/driver/health.ts";
+import { toneOfShare } from "../../cluster/driver/health.ts";
+import type { FeedEvent } from "./protocol.ts";
 
 interface Known {
   readonly pod: PodSummary;
@@ -34,9 +35,12 @@ export class StatusChangeNarrator {
       const key = `${namespace}/${name}`;
       const before = this.#services.get(key) ?? 0;
       if (before === share) continue;
-      const tone = share >= 1 ? "good" : share > 0 ? "part" : "bad";
       const part = `answers ${Math.round(share * 100)} % of requests`;
-      tell(`service ${shortened(key)}`, share >= 1 ? "answers" : share > 0 ? part : "gives no answer", tone);
+      tell(
+        `service ${shortened(key)}`,
+        share >= 1 ? "answers" : share > 0 ? part : "gives no answer",
+        toneOfShare(share),
+      );
     }
     this.#pods = pods;
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));

@@ -1,3 +1,4 @@
+import { BROKEN_REGISTRY } from "../../cluster/driver/images.ts";
 import type { Incident } from "./incidents.ts";
 import type { ClusterSummary } from "./protocol.ts";
 
@@ -70,6 +71,3 @@ export const EXPERIMENTS: readonly Experiment[] = [
     },
   },
 ];
-
-/** Images of this registry can never be pulled. */
-export const BROKEN_REGISTRY = "broken.example.com";

@@ -1,61 +1,39 @@
 import { unreachable } from "../../../models/kernel/index.ts";
-import type { Fault } from "../../simulator/faults.ts";
+import type { ClusterFaults } from "../../cluster/driver/faults.ts";
 
-/** Something that people break, and repair when they want to. */
+/** A fault that the page has a switch for. */
 export type Incident =
-  /** The power of a host fails. */
   | { readonly kind: "power"; readonly host: string }
-  /** A host is cut off from all others. */
   | { readonly kind: "network"; readonly host: string }
-  /** Two hosts do not hear each other. */
   | { readonly kind: "link"; readonly host: string; readonly other: string }
-  /** A process does not run. */
   | { readonly kind: "process"; readonly process: string };
 
-/** The fault of a scenario that an incident is. */
-export function incidentToFault(incident: Incident, atMs: number, durationMs: number): Fault {
+/** The named fault of an incident, and the lines of the feed for its beginning and its end. */
+export function describeIncident(incident: Incident) {
+  const fault = <Kind extends keyof ClusterFaults>(
+    kind: Kind,
+    fields: ClusterFaults[Kind],
+    who: string,
+    ...[begins, ends]: string[]
+  ) => ({ kind, fields, begins: `${who} ${begins}`, ends: `${who} ${ends}` });
   switch (incident.kind) {
     case "power":
-      return { kind: "crash", atMs, target: incident.host, downMs: durationMs, torn: false };
+      return fault("nodeLost", { node: incident.host }, incident.host, "has no power", "has power again");
     case "network":
-      return { kind: "partition", atMs, durationMs, side: [incident.host], direction: "both" };
-    case "link":
-      return { kind: "partial", atMs, durationMs, groups: [[incident.host], [incident.other]] };
+      return fault("nodeCutOff", { node: incident.host }, incident.host, "is cut off", "is connected again");
+    case "link": {
+      const { host, other } = incident;
+      const sides = { between: [host], and: [other] };
+      return fault("cut", sides, `${host} and ${other}`, "do not hear each other", "hear each other again");
+    }
     case "process":
-      return { kind: "kill", atMs, target: incident.process, downMs: durationMs };
+      return fault("processDown", { process: incident.process }, incident.process, "does not run", "starts again");
     default:
       return unreachable(incident);
   }
 }
 
-/** What comes after an incident. */
-export function repairText(incident: Incident): string {
-  switch (incident.kind) {
-    case "power":
-      return `${incident.host} has power again`;
-    case "network":
-      return `${incident.host} is connected again`;
-    case "link":
-      return `${incident.host} and ${incident.other} hear each other again`;
-    case "process":
-      return `${incident.process} starts again`;
-    default:
-      return unreachable(incident);
-  }
-}
-
-/** What is the case while an incident lasts. */
+/** Describes an active incident. */
 export function incidentText(incident: Incident): string {
-  switch (incident.kind) {
-    case "power":
-      return `${incident.host} has no power`;
-    case "network":
-      return `${incident.host} is cut off`;
-    case "link":
-      return `${incident.host} and ${incident.other} do not hear each other`;
-    case "process":
-      return `${incident.process} does not run`;
-    default:
-      return unreachable(incident);
-  }
+  return describeIncident(incident).begins;
 }

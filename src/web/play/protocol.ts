@@ -1,7 +1,13 @@
+import type { ConsoleOutput } from "../../cluster/driver/command-runner.ts";
+import type { ClusterHealth, Tone } from "../../cluster/driver/health.ts";
+import type { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
 import type { PageData } from "../data.ts";
 import type { Incident } from "./incidents.ts";
 
-/** What the page asks of the cluster behind it. */
+/** A scenario without the actions of the user. Fields with their defaults may be left out. */
+export type InitialScenario = Pick<typeof NetworkScenarioSchema.Encoded, "title" | "seed" | "system">;
+
+/** A request of the page to its cluster. */
 export type PageRequest =
   /** Lets time pass, but no more than this number of events: the page has to stay smooth. */
   | { readonly kind: "advance"; readonly ms: number; readonly eventsMax: number }
@@ -34,20 +40,6 @@ export type PageUpdate =
   | { readonly kind: "review"; readonly data: PageData }
   | { readonly kind: "broken"; readonly message: string };
 
-/** How good something is. */
-export type Tone = "good" | "part" | "bad" | "leaving";
-
-/** Output of a line. */
-export interface ConsoleOutput {
-  readonly id: number;
-  readonly text: string;
-  readonly isError: boolean;
-  /** Whether nothing more follows. */
-  readonly hasEnded: boolean;
-  /** Whether it goes on until somebody stops it. */
-  readonly isEndless: boolean;
-}
-
 /** Something that has happened, in words. */
 export interface FeedEvent {
   readonly atMs: number;
@@ -56,66 +48,27 @@ export interface FeedEvent {
   readonly tone: Tone;
 }
 
-export interface PodSummary {
-  readonly uid: string;
-  readonly namespace: string;
-  readonly name: string;
-  /** `1/1` */
-  readonly ready: string;
-  /** The column `STATUS` of kubectl, unless that is wrong. */
-  readonly status: string;
-  readonly tone: Tone;
-  /** Whether kubectl still says that all its containers are ready, although they are not. */
-  readonly isUnnoticed: boolean;
-}
-
-export interface NodeSummary {
-  readonly name: string;
-  readonly zone: string;
-  readonly status: string;
-  readonly tone: Tone;
-  readonly isCordoned: boolean;
-  readonly pods: readonly PodSummary[];
-}
-
 /** The share of requests that a service has answered from a time on. */
 export type AvailabilitySample = readonly [fromMs: number, share: number];
 
-export interface ServiceSummary {
-  readonly namespace: string;
-  readonly name: string;
-  readonly share: number;
-  readonly history: readonly AvailabilitySample[];
-}
+export type ServiceSummary = ClusterHealth["services"][number] & { readonly history: readonly AvailabilitySample[] };
 
-export interface WorkloadSummary {
-  readonly kind: string;
-  readonly resource: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly ready: number;
-  readonly wanted: number;
-  readonly images: readonly string[];
-}
-
-/** A process of the control plane. */
-export interface ProcessSummary {
-  readonly id: string;
-  readonly host: string;
-  readonly isUp: boolean;
-  readonly isLeader: boolean;
-}
-
-/** The cluster at a moment, as far as the page shows it. */
-export interface ClusterSummary {
-  readonly nodes: readonly NodeSummary[];
-  /** Pods on no node. */
-  readonly waiting: readonly PodSummary[];
+/** The cluster at one moment, as the page shows it. */
+export interface ClusterSummary extends ClusterHealth {
   readonly services: readonly ServiceSummary[];
-  readonly workloads: readonly WorkloadSummary[];
-  readonly masters: readonly ProcessSummary[];
-  /** Incidents that last. */
+  /** The active incidents. */
   readonly incidents: readonly Incident[];
   /** The names of Faults that clients have created in a served cluster. */
   readonly faults?: readonly string[];
 }
+
+/** Adds a share to a history, if it differs from the last one. Only the last changes are kept. */
+export function appendSample(
+  history: readonly AvailabilitySample[],
+  atMs: number,
+  share: number,
+): readonly AvailabilitySample[] {
+  return history.at(-1)?.[1] === share ? history : [...history.slice(-HISTORY_MAX), [atMs, share]];
+}
+
+const HISTORY_MAX = 500;

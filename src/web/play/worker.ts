@@ -1,5 +1,4 @@
-import type { InitialScenario } from "./journal.ts";
-import type { PageRequest, PageUpdate } from "./protocol.ts";
+import type { InitialScenario, PageRequest, PageUpdate } from "./protocol.ts";
 import { Session } from "./session.ts";
 
 /** A worker of the browser, as seen from inside. */

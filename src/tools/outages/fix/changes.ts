@@ -1,7 +1,7 @@
 import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
 import type { Deployment, Json, KubeObject, Probe, Toleration } from "../../../../models/machinery/kinds/index.ts";
+import { ZONE } from "../../../cluster/driver/nodes.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { ZONE } from "../cluster.ts";
 import { includesIncident, type Shortfall } from "./needs.ts";
 import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } from "./unit.ts";
 

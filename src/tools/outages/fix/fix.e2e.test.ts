@@ -3,9 +3,9 @@ import type { Deployment, KubeObject } from "../../../../models/machinery/kinds/
 import { readManifests } from "../../../cluster/manifests/index.ts";
 import { applyManifests, INCIDENTS, planExperiments } from "../index.ts";
 import { candidateChanges } from "./changes.ts";
-import { type FixSearchInput, kustomizeComponent, renderFix, searchForFix, summarizeFix } from "./index.ts";
-import { patchesOf } from "./patches.ts";
-import { fixAsMarkdown } from "./report.ts";
+import { kustomizeComponent, patchesOf } from "./patches.ts";
+import { fixAsMarkdown, renderFix, summarizeFix } from "./report.ts";
+import { type FixSearchInput, searchForFix } from "./search.ts";
 import { fixTargetsOf } from "./unit.ts";
 
 const deployment = (name: string, spec = "", pod = "") => `apiVersion: apps/v1

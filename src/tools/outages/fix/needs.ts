@@ -1,6 +1,6 @@
+import { displayName } from "../../../cluster/driver/names.ts";
 import { SHORT_DEADLINE } from "../deadlines.ts";
 import { type Expectation, expectationFor, type LimitedFigure } from "../expectations.ts";
-import { displayName } from "../names.ts";
 import type { IncidentResult } from "../result.ts";
 import type { SteadyState } from "../steady-state.ts";
 import { type PeakFigures, peaksOf } from "../worst.ts";

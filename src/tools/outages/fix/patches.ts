@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
+import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
-import { displayName, objectNameOf } from "../names.ts";
 import type { ManifestChange } from "./changes.ts";
 
 /** One strategic merge patch for each object, and the new objects. */

@@ -1,9 +1,9 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { joinNames, printable, printableLines } from "../../../narration/text.ts";
 import { markdownCell } from "../../../reporters/markdown.ts";
 import { type Colors, NO_COLORS } from "../../../reporters/text.ts";
-import { displayName, objectNameOf } from "../names.ts";
 import { hangingIndent, serviceMatrix } from "../render.ts";
 import type { Fix, FixedWorkload, IncidentResult } from "../result.ts";
 import { worstFiguresOf } from "../worst.ts";

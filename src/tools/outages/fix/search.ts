@@ -1,11 +1,11 @@
 import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
+import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../../cluster/driver/workloads.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
 import type { Expectation } from "../expectations.ts";
 import { runExperiment, subjectsToMeasure } from "../experiment.ts";
 import { type Incident, targetsOf } from "../incidents.ts";
 import { applyManifests } from "../index.ts";
-import { SERVING_KINDS } from "../loaded.ts";
-import { displayName, objectNameOf } from "../names.ts";
 import type { IncidentResult } from "../result.ts";
 import type { SteadyState } from "../steady-state.ts";
 import { subjectName } from "../worst.ts";

@@ -10,10 +10,10 @@ import type {
   StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOf, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
+import { backendsOf, isIngress } from "../../../cluster/driver/ingress.ts";
+import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
+import { SERVING_KINDS } from "../../../cluster/driver/workloads.ts";
 import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
-import { backendsOf, isIngress } from "../ingress.ts";
-import { SERVING_KINDS } from "../loaded.ts";
-import { displayName, objectNameOf } from "../names.ts";
 import type { Shortfall } from "./needs.ts";
 
 /** A workload with everything that has a part in how long its services are down. */

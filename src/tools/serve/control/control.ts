@@ -1,12 +1,18 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { InjectedFault } from "../../../cluster/driver/cluster.ts";
+import {
+  CLUSTER_FAULTS,
+  type ClusterFaults,
+  simulatorFaultsOf,
+  UnknownTargetError,
+} from "../../../cluster/driver/faults.ts";
 import { renderPath, type Validated, validate } from "../../../harness/schema.ts";
+import type { Fault } from "../../../simulator/faults.ts";
+import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
-import { toSimulatorFaults, UnknownTargetError } from "./faults.ts";
-import { CONTROL_API_GROUP } from "./group.ts";
-import { namedFaultsOf } from "./injection.ts";
 import { RequestInterceptor } from "./interceptor.ts";
 import { ClockSpec, FaultSpec } from "./schemas.ts";
 
@@ -24,8 +30,7 @@ interface Trouble {
   readonly metadata: KubeObject["metadata"];
   /** What it asks for, as JSON. */
   readonly spec: string;
-  /** The names of its strikes. */
-  readonly strikes: readonly string[];
+  readonly injected: InjectedFault | null;
   readonly meddling: RequestInterceptor | null;
   readonly endsAtUs: Micros;
   told: Told;
@@ -44,10 +49,9 @@ export class FaultController {
   readonly #cluster: ServedCluster;
   readonly #troubles = new Map<string, Trouble>();
   /** API servers that start again. */
-  readonly #restarts = new Map<string, Micros>();
+  readonly #restarts = new Map<InjectedFault, Micros>();
   /** When each Clock was first seen, in this order, and what it was told last. */
   readonly #clocks = new Map<string, { readonly sinceUs: Micros; told: Told }>();
-  #strikes = 0;
   /** When the status of an object may be written again, by the clock of the clients. */
   readonly #retriesAt = new Map<string, Micros>();
 
@@ -81,10 +85,10 @@ export class FaultController {
   step(): void {
     const cluster = this.#cluster;
     const { now } = cluster.world;
-    for (const [name, atUs] of this.#restarts)
+    for (const [crash, atUs] of this.#restarts)
       if (atUs <= now) {
-        this.#restarts.delete(name);
-        cluster.happen({ kind: "heal", name });
+        this.#restarts.delete(crash);
+        cluster.driver.heal(crash);
       }
     for (const trouble of this.#troubles.values())
       if (trouble.endsAtUs <= now) this.#end(trouble, "it has lasted as long as it should");
@@ -130,7 +134,7 @@ export class FaultController {
     const trouble = {
       metadata: fault.metadata,
       spec: specText(fault),
-      strikes: [],
+      injected: null,
       meddling: null,
       endsAtUs: Number.POSITIVE_INFINITY,
     };
@@ -139,18 +143,14 @@ export class FaultController {
     if (typeof read === "string") return refused(read);
     try {
       const faults = toSimulatorFaults(cluster, read);
-      const strikes = faults.map((one) => {
-        const name = `fault/${++this.#strikes}`;
-        cluster.happen({ kind: "fault", name, fault: one });
-        return name;
-      });
-      const struck = [...new Set(strikes.flatMap((name) => namedFaultsOf(cluster.world).struck(name)?.targets ?? []))];
       const seconds = read.seconds ?? secondsOf(read.simulated);
       const endsAtUs = seconds === undefined ? Number.POSITIVE_INFINITY : now + seconds * SECOND_US;
       if (faults.length > 0) {
+        const injected = cluster.driver.injectSimulated(faults);
+        const struck = injected.targets;
         const phase = struck.length > 0 ? "Active" : "Waiting";
-        const message = struck.length > 0 ? "" : "it has found nothing to strike yet";
-        return { ...trouble, strikes, endsAtUs, told: { phase, message, struck } };
+        const message = struck.length > 0 ? "" : "it has found no target yet";
+        return { ...trouble, injected, endsAtUs, told: { phase, message, struck } };
       }
       const meddling = new RequestInterceptor(cluster, read, (server, after) => this.#crash(server, after));
       return { ...trouble, meddling, endsAtUs, told: { phase: "Active", message: "" } };
@@ -162,22 +162,19 @@ export class FaultController {
 
   #end(trouble: Trouble, message: string): void {
     if (trouble.told.phase === "Over") return;
-    for (const name of trouble.strikes) this.#cluster.happen({ kind: "heal", name });
+    if (trouble.injected !== null) this.#cluster.driver.heal(trouble.injected);
     trouble.told = { ...trouble.told, phase: "Over", message };
     this.#cluster.causedAt = this.#cluster.world.now;
   }
 
   #crash(server: string, seconds: number): void {
-    const name = `fault/${++this.#strikes}`;
-    const { world } = this.#cluster;
-    const fault = { kind: "kill", atMs: 0, downMs: 0, target: server } as const;
-    this.#cluster.happen({ kind: "fault", name, fault });
-    this.#restarts.set(name, world.now + seconds * SECOND_US);
+    const { driver, world } = this.#cluster;
+    this.#restarts.set(driver.inject("processDown", { process: server }), world.now + seconds * SECOND_US);
   }
 
   #tellOfMeddling(trouble: Trouble, meddling: RequestInterceptor): void {
     if (trouble.told.phase === "Over" || meddling.times === 0) return;
-    const message = `it has struck ${meddling.times} ${meddling.times === 1 ? "request" : "requests"}`;
+    const message = `it has affected ${meddling.times} ${meddling.times === 1 ? "request" : "requests"}`;
     trouble.told = { phase: meddling.isOver ? "Over" : "Active", message };
   }
 
@@ -262,6 +259,16 @@ export class FaultController {
       this.#retriesAt.set(uid, answer?.kind === "object" ? 0 : this.#cluster.clockUs() + SECOND_US);
     });
   }
+}
+
+/**
+ * The faults of the simulator that a Fault stands for. None if it affects only the requests of clients.
+ *
+ * @throws UnknownTargetError
+ */
+export function toSimulatorFaults({ driver }: ServedCluster, spec: FaultSpec): readonly Fault[] {
+  const kind = (Object.keys(CLUSTER_FAULTS) as (keyof ClusterFaults)[]).find((name) => spec[name] !== undefined);
+  return kind === undefined ? [spec.simulated ?? []].flat() : simulatorFaultsOf(driver, kind, spec[kind]);
 }
 
 function specText(object: KubeObject): string {

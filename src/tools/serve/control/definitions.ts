@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { CONTROL_API_GROUP } from "./group.ts";
+import { CONTROL_API_GROUP } from "../changes.ts";
 import { ClockSpec, FaultSpec } from "./schemas.ts";
 
 const FREE = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
@@ -91,4 +91,14 @@ export function controlCrds(): readonly KubeObject[] {
       ["Message", ".status.message"],
     ]),
   ];
+}
+
+const MISSING = { "no-controllers": "controller-manager-1", "no-scheduler": "scheduler-1" };
+
+/** Faults that leave little more than the API of a cluster, as envtest has it. Without one of them, its part is there again. */
+export function bareFaults(): readonly KubeObject[] {
+  return Object.entries(MISSING).map(([name, target]) => {
+    const spec = { simulated: { kind: "kill", target, downMs: 0 } };
+    return { apiVersion: `${CONTROL_API_GROUP}/v1`, kind: "Fault", metadata: { name }, spec };
+  });
 }

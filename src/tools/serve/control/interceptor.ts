@@ -1,10 +1,9 @@
 import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../../models/machinery/api.ts";
-import { isWriteRequest } from "../changes.ts";
+import { CONTROL_API_GROUP, isWriteRequest } from "../changes.ts";
 import type { ClientsState } from "../clients.ts";
-import type { ServedCluster } from "../cluster.ts";
+import type { Interceptor, ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
-import { CONTROL_API_GROUP } from "./group.ts";
 import type { FaultSpec } from "./schemas.ts";
 
 /** How far a request has got when its write is on the way to the store. */
@@ -13,8 +12,7 @@ const STEP_US = 20;
 const WRITE_US = 20_000;
 
 /** Trouble with the requests of clients. */
-export class RequestInterceptor {
-  /** How often it has struck. */
+export class RequestInterceptor implements Interceptor {
   times = 0;
   readonly #spec: FaultSpec;
   readonly #cluster: ServedCluster;

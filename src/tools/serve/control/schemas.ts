@@ -1,25 +1,21 @@
 import * as Schema from "effect/Schema";
+import { CLUSTER_FAULTS } from "../../../cluster/driver/faults.ts";
 import { described, integer, numberIn, withDefault } from "../../../harness/schema.ts";
 import { FaultSchema } from "../../../simulator/fault-kinds.ts";
 
 const Seconds = numberIn(0, 1e9);
-const Names = Schema.Array(Schema.String).check(Schema.isMinLength(1));
 const ANY = "Left out: any.";
 const optional = Schema.optionalKey;
 
-/** What a Fault asks for: one kind of trouble. */
+const NAMED_FAULTS = Object.fromEntries(
+  Object.entries(CLUSTER_FAULTS).map(([kind, { schema }]) => [kind, optional(schema)]),
+) as {
+  readonly [Kind in keyof typeof CLUSTER_FAULTS]: Schema.optionalKey<(typeof CLUSTER_FAULTS)[Kind]["schema"]>;
+};
+
+/** The spec of a Fault object: one kind of fault. */
 export const FaultSpec = Schema.Struct({
-  nodeLost: optional(described(Schema.Struct({ node: Schema.String }), "The power of a node fails.")),
-  zoneLost: optional(described(Schema.Struct({ zone: Schema.String }), "The power of all nodes of a zone fails.")),
-  cut: optional(
-    described(
-      Schema.Struct({
-        between: described(Names, "Nodes, processes such as api-1, control-plane, or clients: everybody outside."),
-        and: described(Names, "The other side, named in the same way."),
-      }),
-      "Two sides do not reach each other.",
-    ),
-  ),
+  ...NAMED_FAULTS,
   apiServerCrash: optional(
     described(
       Schema.Struct({
@@ -56,12 +52,6 @@ export const FaultSpec = Schema.Struct({
         times: withDefault(integer(1, 1e6), 1, "How many updates get a conflict."),
       }),
       "Somebody else changes an object just before a client updates it.",
-    ),
-  ),
-  slowDisk: optional(
-    described(
-      Schema.Struct({ milliseconds: described(numberIn(0, 3_600_000), "How much longer each fsync takes.") }),
-      "The disks of etcd are slow.",
     ),
   ),
   simulated: optional(described(FaultSchema, "Any fault of seatrial's scenarios; seatrial list shows the kinds.")),

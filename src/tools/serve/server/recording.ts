@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { moduleOf, PROJECT_ROOT } from "../../../loader/project.ts";
 import { makeDirectory } from "../../../loader/writing.ts";
-import type { ServedEvent, ServedScenario } from "../index.ts";
+import type { ServedEvent, ServedScenario } from "../suite.ts";
 
 /** The module whose suite runs recordings. */
 export const SERVED_SUITE_MODULE = fileURLToPath(

@@ -5,7 +5,7 @@ import { createServer as createNetServer, type Server as NetServer, type Socket 
 import { failure, unauthorized } from "../../../../models/machinery/status.ts";
 import { type ApiBackend, createApiListener, toStatusResponse } from "../../../cluster/http/index.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
-import { CONNECTION_HEADER } from "../connection.ts";
+import { CONNECTION_HEADER } from "../cluster.ts";
 import type { TlsIdentity } from "./certificates.ts";
 
 /** The most that a request may send (apiserver server/config.go, MaxRequestBodyBytes). */

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { ConsoleOutput, WorkloadSummary } from "../protocol.ts";
+import type { ConsoleOutput } from "../../../cluster/driver/command-runner.ts";
+import type { WorkloadSummary } from "../../../cluster/driver/health.ts";
 import { useAutoScroll } from "./feed.tsx";
 
 /** A line that was typed, with what came of it so far. */

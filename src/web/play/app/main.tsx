@@ -1,10 +1,10 @@
 import { render } from "preact";
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import type { ConsoleOutput } from "../../../cluster/driver/command-runner.ts";
 import type { PageData } from "../../data.ts";
 import type { UserAction } from "../experiments.ts";
 import type { Incident } from "../incidents.ts";
-import type { InitialScenario } from "../journal.ts";
-import type { ClusterSummary, ConsoleOutput, FeedEvent, PageRequest, PageUpdate } from "../protocol.ts";
+import type { ClusterSummary, FeedEvent, InitialScenario, PageRequest, PageUpdate } from "../protocol.ts";
 import { ControlBar } from "./bar.tsx";
 import { Console, type Entry } from "./console.tsx";
 import { Editor } from "./editor.tsx";

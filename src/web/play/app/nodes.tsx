@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
+import type { NodeSummary, PodSummary, ProcessSummary } from "../../../cluster/driver/health.ts";
 import { type Incident, incidentText } from "../incidents.ts";
-import type { ClusterSummary, NodeSummary, PodSummary, ProcessSummary } from "../protocol.ts";
+import type { ClusterSummary } from "../protocol.ts";
 
 interface Actions {
   readonly onToggle: (incident: Incident) => void;

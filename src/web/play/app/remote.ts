@@ -1,5 +1,4 @@
-import type { InitialScenario } from "../journal.ts";
-import type { PageRequest, PageUpdate } from "../protocol.ts";
+import type { InitialScenario, PageRequest, PageUpdate } from "../protocol.ts";
 
 /** How often the page looks at the cluster, in milliseconds. */
 const LOOK_MS = 100;

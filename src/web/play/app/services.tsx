@@ -1,5 +1,6 @@
-import { BROKEN_REGISTRY } from "../experiments.ts";
-import type { AvailabilitySample, ServiceSummary, WorkloadSummary } from "../protocol.ts";
+import type { WorkloadSummary } from "../../../cluster/driver/health.ts";
+import { BROKEN_REGISTRY } from "../../../cluster/driver/images.ts";
+import type { AvailabilitySample, ServiceSummary } from "../protocol.ts";
 
 /** The last minutes that a service's line shows. */
 const WINDOW_MS = 10 * 60_000;

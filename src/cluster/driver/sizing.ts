@@ -2,28 +2,19 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ControllerSettings } from "../../../models/controllers/types.ts";
 import type { KubeObject, Node, Service } from "../../../models/machinery/kinds/index.ts";
 import { podRequests, requestOf } from "../../../models/machinery/pods.ts";
-import { Cluster, type ClusterOptions } from "../../cluster/index.ts";
-import { desiredPodCount, podSpecOf, topologyNeeded } from "../../cluster/manifests/index.ts";
-import { scenarioWith } from "../../cluster/scenario/scenario.ts";
-import { controllerSettingsFor } from "../../cluster/system/optional-controllers.ts";
-import { clusterSystem } from "../../cluster/system/system.ts";
-import { withNetwork } from "../../cluster/system/with-network.ts";
-import { FAULT_KINDS } from "../../simulator/faults.ts";
 import type { ProcessSpec } from "../../simulator/system.ts";
-import { World } from "../../simulator/world.ts";
-import { sampleProxies } from "./trial.ts";
+import { desiredPodCount, podSpecOf, topologyNeeded } from "../manifests/index.ts";
+import { scenarioWith } from "../scenario/scenario.ts";
+import { controllerSettingsFor } from "../system/optional-controllers.ts";
+import { type ClusterOptions, clusterSystem } from "../system/system.ts";
+import { withNetwork } from "../system/with-network.ts";
+import { Cluster, startWorld } from "./cluster.ts";
+import { IMAGES } from "./images.ts";
+import { isMaster, ZONE } from "./nodes.ts";
+import { sampleProxies } from "./reachability.ts";
 
 /** The version whose behaviour the models have. */
 const KUBERNETES_VERSION = "v1.36.3";
-
-/** Images from this registry cannot be pulled. */
-export const BROKEN_REGISTRY = "broken.example.com";
-
-/** What a rollout brings. It answers only after a second, so that a missing readiness probe shows. */
-export const NEW_VERSION = "registry.example.com/new-version:2";
-
-/** Programs take no new connections after SIGTERM, and end once they have answered. */
-const ORDINARY = { image: "*", closesOnSigterm: true, pullMs: 1000, stopsAfterMs: 1000 };
 
 const ZONES = 3;
 const NODES_A_ZONE = 2;
@@ -43,11 +34,7 @@ export function clusterSpecFor(objects: readonly KubeObject[], nodes: readonly N
   return {
     runtime: "containerd",
     kubernetesVersion: KUBERNETES_VERSION,
-    images: [
-      { image: `${BROKEN_REGISTRY}/*`, pullFails: true },
-      { ...ORDINARY, image: NEW_VERSION, startsAfterMs: 1000 },
-      ORDINARY,
-    ],
+    images: IMAGES,
     config: {
       controllers: {
         "service-lb-controller": {},
@@ -66,27 +53,27 @@ const OPTIONAL = [{ kind: "ResourceQuota" }, { kind: "LimitRange" }, { kind: "Ho
 export function interactiveClusterSpec(objects: readonly KubeObject[], nodes: readonly Node[]): ClusterOptions {
   const { config, ...system } = clusterSpecFor(objects, nodes);
   const controllers = controllerSettingsFor(OPTIONAL, config?.controllers as ControllerSettings);
-  // Several commands of kubectl may wait for something at the same time.
-  return { ...system, config: { ...config, controllers, kubectl: { sessions: 20 } } };
+  return withConsoleSessions({ ...system, config: { ...config, controllers } });
+}
+
+/** Lets several commands of kubectl wait for something at the same time. */
+export function withConsoleSessions<Options extends ClusterOptions>(options: Options): Options {
+  return { ...options, config: { ...options.config, kubectl: { ...options.config?.kubectl, sessions: 20 } } };
 }
 
 /** Starts a cluster for these objects. */
 export function startClusterFor(objects: readonly KubeObject[], nodes: readonly Node[]): Cluster {
   const scenario = scenarioWith({ system: clusterSpecFor(objects, nodes) });
-  const { seed, network, disk, clock } = scenario;
   const networked = withNetwork(clusterSystem(scenario.system), { onNodes: [], outside: [] });
-  const system = { ...networked, processes: neededOf(networked.processes, objects) };
-  const world = new World(system, { seed, network, disk, clock, faultKinds: FAULT_KINDS });
-  world.start();
-  return new Cluster(scenario, world);
+  const system = { ...networked, processes: neededProcesses(networked.processes, objects) };
+  return new Cluster(scenario, startWorld(scenario, system));
 }
 
 /**
- * The processes without which nothing changes. Nobody sends requests: what they would meet is read from the rules of some proxies,
- * and each further proxy would make every change of an endpoint more expensive. A Service with the
- * traffic policy Local needs them all.
+ * Leaves out the processes that change no result. Nobody sends requests: their outcome is read from the rules of some
+ * proxies, and each further proxy makes every change of an endpoint cost more. The traffic policy Local needs them all.
  */
-function neededOf(
+function neededProcesses(
   processes: readonly ProcessSpec<ClusterTypes>[],
   objects: readonly KubeObject[],
 ): readonly ProcessSpec<ClusterTypes>[] {
@@ -123,13 +110,6 @@ function largeEnough(objects: readonly KubeObject[]): ClusterOptions {
       pods: Math.max(110, 2 * pods),
     },
   };
-}
-
-export const ZONE = "topology.kubernetes.io/zone";
-const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
-
-export function isMaster({ metadata: { labels = {} } }: Node): boolean {
-  return CONTROL_PLANE.some((label) => label in labels);
 }
 
 /** The nodes of a real cluster. Their masters count only if the cluster shows them. */

@@ -1,6 +1,6 @@
 import type { KubeObject, Service } from "../../../models/machinery/kinds/index.ts";
-import { displayName, objectNameOf } from "./names.ts";
-import type { CheckFinding } from "./result.ts";
+import type { CheckFinding } from "./names.ts";
+import { displayName, type ObjectName, objectNameOf } from "./names.ts";
 
 /** A port of a Service to which an Ingress sends requests, by its name or number. */
 export interface Backend {
@@ -37,29 +37,30 @@ export function backendsOf({ spec = {} }: Ingress): readonly Backend[] {
   return [...found.values()];
 }
 
-/** What is wrong with a backend, or null. An ingress controller answers its requests with an error. */
-function flawOf({ metadata }: Ingress, { service: name, port }: Backend, services: readonly Service[]): string | null {
+export function backendService({ metadata }: Ingress, name: string, services: readonly Service[]): Service | undefined {
   const { namespace = "default" } = metadata;
-  const service = services.find((one) => one.metadata.name === name && one.metadata.namespace === namespace);
-  if (service === undefined) return `sends requests to Service ${name}, which does not exist`;
-  if (service.spec.type === "ExternalName" || portOf(service, port) !== undefined) return null;
-  return `sends requests to port ${port} of Service ${name}, which has no such port`;
+  return services.find((one) => one.metadata.name === name && one.metadata.namespace === namespace);
 }
 
+/** Finds the backends that do not exist. An ingress controller answers their requests with an error. */
 export function ingressFindings(ingress: Ingress, services: readonly Service[]): readonly CheckFinding[] {
-  const flaws = backendsOf(ingress).map((backend) => flawOf(ingress, backend, services));
-  return flaws.filter((text) => text !== null).map((text) => ({ ...objectNameOf(ingress), id: "no-backend", text }));
+  return backendsOf(ingress).flatMap(({ service: name, port }) => {
+    const service = backendService(ingress, name, services);
+    if (service !== undefined && (service.spec.type === "ExternalName" || portOf(service, port) !== undefined))
+      return [];
+    const target =
+      service === undefined
+        ? `Service ${name}, which does not exist`
+        : `port ${port} of Service ${name}, which has no such port`;
+    return [{ ...objectNameOf(ingress), id: "no-backend", text: `sends requests to ${target}` }];
+  });
 }
 
 export function portOf({ spec: { ports = [] } }: Service, wanted: Backend["port"]) {
   return ports.find(({ name, port }) => wanted === name || wanted === port);
 }
 
-/** How a Service or an Ingress is named in results: most are Services. */
-export function entryPointName(front: {
-  readonly kind?: string;
-  readonly namespace: string;
-  readonly name: string;
-}): string {
-  return displayName({ kind: "Service", ...front });
+/** The name of a Service or an Ingress in results, which leave out the kind of a Service. */
+export function entryPointName(name: Omit<ObjectName, "kind"> & { readonly kind?: string }): string {
+  return displayName({ kind: "Service", ...name });
 }

@@ -1,20 +1,29 @@
 import { findCondition, isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, Job, KubeObject, Pod, ReplicaSet, Service } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
-import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
-import { desiredPodCount } from "../../cluster/manifests/index.ts";
+import { isPodReady } from "../../../models/machinery/pods.ts";
+import { desiredPodCount } from "../manifests/index.ts";
 import { attachedDisks, diskOnOtherNode } from "./disks.ts";
+import type { ObjectName } from "./names.ts";
 import { displayName, objectNameOf } from "./names.ts";
-import type { ObjectName } from "./result.ts";
-import type { Trial } from "./trial.ts";
+import type { ObjectSource } from "./reachability.ts";
 
 /** Kinds that should have pods all the time. */
 export const SERVING_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Pod"];
 
+/** The one rule for the health of a pod. A pod that has succeeded is not ready, and yet nothing is wrong with it. */
+export function podHealth(pod: Pod): "ready" | "unready" | "succeeded" | "failed" {
+  const phase = pod.status?.phase;
+  return phase === "Succeeded" ? "succeeded" : phase === "Failed" ? "failed" : isPodReady(pod) ? "ready" : "unready";
+}
+
 /** The pods of all workloads, by their {@link displayName} names. A Deployment has those of its ReplicaSets. */
-export function podsByWorkload(trial: Trial, pods = trial.pods): ReadonlyMap<string, readonly Pod[]> {
+export function podsByWorkload(
+  cluster: ObjectSource,
+  pods = cluster.objects<Pod>("pods"),
+): ReadonlyMap<string, readonly Pod[]> {
   const aboveSets = new Map(
-    trial.objects<ReplicaSet>("replicasets").map((set) => [displayName(objectNameOf(set)), ownerOf(set)]),
+    cluster.objects<ReplicaSet>("replicasets").map((set) => [displayName(objectNameOf(set)), ownerOf(set)]),
   );
   const byName = new Map<string, Pod[]>();
   for (const pod of pods) {
@@ -35,43 +44,51 @@ function ownerOf(object: KubeObject): string | null {
 }
 
 /** The pods of a workload, through its ReplicaSets if it has some. */
-export function podsOf(trial: Trial, workload: ObjectName, pods = trial.pods): readonly Pod[] {
-  return podsByWorkload(trial, pods).get(displayName(workload)) ?? [];
+export function podsOf(
+  cluster: ObjectSource,
+  workload: ObjectName,
+  pods = cluster.objects<Pod>("pods"),
+): readonly Pod[] {
+  return podsByWorkload(cluster, pods).get(displayName(workload)) ?? [];
 }
 
 /** Why a workload does not run yet, in the words of the scheduler, the kubelet or the API; null if it does. */
-export function whyNotRunning(trial: Trial, object: KubeObject): string | null {
-  const pods = podsOf(trial, objectNameOf(object));
+export function whyNotRunning(cluster: ObjectSource, object: KubeObject): string | null {
+  const pods = podsOf(cluster, objectNameOf(object));
   if (object.kind === "Job") {
-    const { status, spec } = trial.objects<Job>("jobs").find((job) => isSame(job, object)) ?? (object as Job);
+    const { status, spec } = cluster.objects<Job>("jobs").find((job) => isSame(job, object)) ?? (object as Job);
     if (isConditionTrue(status?.conditions, "Complete") || spec.suspend === true) return null;
   }
   if (object.kind === "CronJob") return null;
   const wanted = object.kind === "DaemonSet" ? pods.length : desiredPodCount(object);
-  const waiting = pods.filter((pod) => !isPodReady(pod) && !isPodTerminal(pod));
-  const ready = pods.filter(isPodReady).length;
-  if (ready >= wanted && waiting.length === 0) return null;
-  const [first] = waiting;
+  const having = (health: ReturnType<typeof podHealth>) => pods.filter((pod) => podHealth(pod) === health);
+  // A Job says itself when enough of its pods have succeeded.
+  const ready = having("ready").length + (object.kind === "Pod" ? having("succeeded").length : 0);
+  const [[waiting], [failed]] = [having("unready"), having("failed")];
+  if (ready >= wanted && waiting === undefined) return null;
   const count = wanted > 1 ? `${ready} of ${wanted} pods are ready: ` : "";
-  if (first !== undefined) return count + whyWaiting(first, trial);
-  return `${count}${whyNoPods(trial, object) ?? "no pod was created"}`;
+  if (waiting !== undefined) return count + whyWaiting(waiting, cluster);
+  if (failed !== undefined) return `${count}pod ${failed.metadata.name} has failed`;
+  return (
+    count + (whyNoPods(cluster, object) ?? (pods.length === 0 ? "no pod was created" : "too few pods were created"))
+  );
 }
 
 function isSame(one: KubeObject, other: KubeObject): boolean {
   return one.metadata.name === other.metadata.name && one.metadata.namespace === other.metadata.namespace;
 }
 
-function whyWaiting(pod: Pod, trial: Trial): string {
+function whyWaiting(pod: Pod, cluster: ObjectSource): string {
   const { metadata, spec, status } = pod;
   const scheduled = findCondition(status?.conditions, "PodScheduled");
   if ((spec.nodeName ?? "") === "") {
     const missing = Object.entries(spec.nodeSelector ?? {}).filter(([key, value]) =>
-      trial.nodes.every((node) => node.metadata.labels?.[key] !== value),
+      cluster.objects("nodes").every((node) => node.metadata.labels?.[key] !== value),
     );
     const hint = missing.map(([key, value]) => `; no node has the label ${key}=${value}`).join("");
     return `${scheduled?.message || "the scheduler has not tried it yet"}${hint}`;
   }
-  const disk = diskOnOtherNode(pod, attachedDisks(trial));
+  const disk = diskOnOtherNode(pod, attachedDisks(cluster));
   if (disk !== null)
     return `pod ${metadata.name} waits for the disk of claim ${disk.claim}, which ${disk.node} still has`;
   const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
@@ -85,17 +102,17 @@ function whyWaiting(pod: Pod, trial: Trial): string {
 }
 
 /** The message of the API that keeps a ReplicaSet from creating pods. */
-function whyNoPods(trial: Trial, object: KubeObject): string | null {
+function whyNoPods(cluster: ObjectSource, object: KubeObject): string | null {
   const conditions = [
-    ...trial.objects<ReplicaSet>("replicasets").filter((set) => controllerOf(set)?.name === object.metadata.name),
-    ...trial.objects<Deployment>("deployments").filter((one) => isSame(one, object)),
+    ...cluster.objects<ReplicaSet>("replicasets").filter((set) => controllerOf(set)?.name === object.metadata.name),
+    ...cluster.objects<Deployment>("deployments").filter((one) => isSame(one, object)),
   ].map(({ status }) => findCondition((status as ReplicaSet["status"])?.conditions, "ReplicaFailure"));
   return conditions.find((condition) => condition !== null)?.message ?? null;
 }
 
 /** Services that have pods of their own behind them. */
-export function servicesWithPods(trial: Pick<Trial, "objects">): readonly Service[] {
-  return trial
+export function servicesWithPods(cluster: ObjectSource): readonly Service[] {
+  return cluster
     .objects<Service>("services")
     .filter(({ spec }) => spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0);
 }

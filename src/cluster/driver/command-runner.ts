@@ -1,15 +1,14 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { KubectlCommand } from "../../cluster/index.ts";
 import {
   type CommandResult,
   type CommandStep,
   type KubectlContext,
   type OutputStream,
   runCommandLine,
-} from "../../cluster/kubectl/index.ts";
-import type { ConsoleOutput } from "./protocol.ts";
+} from "../kubectl/index.ts";
+import type { KubectlCommand } from "../system/requests.ts";
 
 /** A line of the console that has not ended. */
 interface Task {
@@ -29,7 +28,7 @@ export class CommandRunner {
   readonly #ask: Ask;
   readonly #answers = new Map<RequestId, KubectlResponse>();
   #tasks: readonly Task[] = [];
-  #printed: ConsoleOutput[] = [];
+  readonly #printed: ConsoleOutput[] = [];
 
   constructor(view: KubectlContext, ask: Ask) {
     this.#view = view;
@@ -62,7 +61,13 @@ export class CommandRunner {
     return this.#tasks.some((task) => task.id === id && task.following === null);
   }
 
-  /** Ends a command that only looks. What kubectl has begun goes on. */
+  /** Lets all lines continue, and returns whether this one has ended. */
+  hasEnded(id: number): boolean {
+    this.goOn();
+    return this.#tasks.every((task) => task.id !== id);
+  }
+
+  /** Ends a command that only watches. What kubectl has begun goes on. */
   stop(id: number): void {
     if (!this.#tasks.some((task) => task.id === id && task.following !== null)) return;
     this.#tasks = this.#tasks.filter((task) => task.id !== id);
@@ -80,9 +85,7 @@ export class CommandRunner {
 
   /** What was printed since the last call. */
   taken(): readonly ConsoleOutput[] {
-    const printed = this.#printed;
-    this.#printed = [];
-    return printed;
+    return this.#printed.splice(0);
   }
 
   #look({ id, following }: Task): boolean {
@@ -131,4 +134,15 @@ export class CommandRunner {
   #print(id: number, text: string, isError: boolean, hasEnded: boolean): void {
     this.#printed.push({ id, text, isError, hasEnded, isEndless: false });
   }
+}
+
+/** Output of a line. */
+export interface ConsoleOutput {
+  readonly id: number;
+  readonly text: string;
+  readonly isError: boolean;
+  /** Whether nothing more follows. */
+  readonly hasEnded: boolean;
+  /** Whether it goes on until somebody stops it. */
+  readonly isEndless: boolean;
 }

@@ -1,5 +1,6 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { type Micros, mapGet } from "../../../models/kernel/index.ts";
+import { ATTACHMENTS } from "../../../models/machinery/attachments.ts";
 import type { EndpointSlice, KubeObject, Pod, Service } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import type { PortRule, Target } from "../../../models/proxy/index.ts";
@@ -7,9 +8,10 @@ import { listenerAt } from "../../../models/runtime/packets.ts";
 import type { RuntimeConfig, RuntimeState } from "../../../models/runtime/types.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import { LoadBalancers } from "./balancers.ts";
-import { type Backend, backendsOf, isIngress, portOf } from "./ingress.ts";
+import { type Backend, backendService, backendsOf, isIngress, portOf } from "./ingress.ts";
 
 type View = ProcessView<ClusterTypes>;
+type Address = Pick<Target, "ip" | "port" | "node">;
 
 /** A cluster to which clients send requests. */
 export interface RoutedCluster {
@@ -21,12 +23,15 @@ export interface RoutedCluster {
   objects<O extends KubeObject>(resource: string): readonly O[];
 }
 
+export type ObjectSource = Pick<RoutedCluster, "objects">;
+
 /** A Service or an Ingress: where clients send requests. */
 export type EntryPoint = KubeObject;
 
 /** What requests would meet at one moment, from the tables of all proxies and the programs that run. */
 export class Reachability {
-  readonly #trial: RoutedCluster;
+  readonly #cluster: RoutedCluster;
+  readonly #lost: ReadonlySet<string>;
   readonly #runtimes = new Map<string, { readonly state: RuntimeState; readonly config: RuntimeConfig }>();
   readonly #proxies: readonly View[];
   /** Whether a program answers, by node, address and port. */
@@ -34,18 +39,19 @@ export class Reachability {
   /** Whether the same programs run as at the earlier look. */
   readonly hasSamePrograms: boolean;
   /** Rules of which all targets answer. They go on to do so until the programs on some node change. */
-  readonly #whole: WeakSet<PortRule>;
+  readonly #healthyRules: WeakSet<PortRule>;
 
-  /** @param before an earlier look at the same trial: this one then costs less */
-  constructor(trial: RoutedCluster, before: Reachability | null = null) {
-    this.#trial = trial;
-    const { processes } = trial.world;
+  /** @param before an earlier look at the same cluster: this one then costs less */
+  constructor(cluster: RoutedCluster, before: Reachability | null = null) {
+    this.#cluster = cluster;
+    this.#lost = cluster.lost;
+    const { processes } = cluster.world;
     for (const process of processes)
       if (process.state?.kind === "runtime" && process.config.kind === "runtime" && this.#isUp(process))
         this.#runtimes.set(process.host, { state: process.state, config: process.config });
-    this.#proxies = processes.filter((process) => trial.proxies.has(process.id) && this.#isUp(process));
+    this.#proxies = processes.filter((process) => cluster.proxies.has(process.id) && this.#isUp(process));
     this.hasSamePrograms = before !== null && this.#hasProgramsOf(before);
-    this.#whole = before !== null && this.hasSamePrograms ? before.#whole : new WeakSet();
+    this.#healthyRules = before !== null && this.hasSamePrograms ? before.#healthyRules : new WeakSet();
   }
 
   #hasProgramsOf(before: Reachability): boolean {
@@ -74,23 +80,22 @@ export class Reachability {
    *
    * @param balancers what load balancers remember; left out: they know everything at once
    */
-  answeredShare(front: EntryPoint, balancers = new LoadBalancers()): number {
-    if (isIngress(front)) {
-      const shares = backendsOf(front)
-        .map((backend) => this.#throughIngress(front, backend))
+  answeredShare(entryPoint: EntryPoint, balancers = new LoadBalancers()): number {
+    if (isIngress(entryPoint)) {
+      const shares = backendsOf(entryPoint)
+        .map((backend) => this.#throughIngress(entryPoint, backend))
         .filter((share) => share !== null);
       return shares.length === 0 ? 0 : Math.min(...shares);
     }
-    const service = front as Service;
+    const service = entryPoint as Service;
+    // In a cluster without proxies, requests go straight to the endpoints.
+    if (this.#cluster.proxies.size === 0) return this.#shareOf(this.#namedBy(service));
     return Math.min(this.#fromInside(service), this.#fromOutside(service, balancers));
   }
 
   /** An ingress controller sends each request to a ready pod, and not through a proxy. Null: the backend does not exist. */
-  #throughIngress({ metadata }: KubeObject, { service: name, port }: Backend): number | null {
-    const { namespace = "default" } = metadata;
-    const service = this.#trial
-      .objects<Service>("services")
-      .find((one) => one.metadata.name === name && one.metadata.namespace === namespace);
+  #throughIngress(ingress: KubeObject, { service: name, port }: Backend): number | null {
+    const service = backendService(ingress, name, this.#cluster.objects<Service>("services"));
     const named = service === undefined ? undefined : portOf(service, port);
     if (service === undefined || named === undefined) return null;
     // What is outside the cluster is not simulated.
@@ -106,11 +111,11 @@ export class Reachability {
     const isLocal = externalTrafficPolicy === "Local";
     const near = new Set(isLocal ? this.#namedBy(service).map(({ node }) => node) : []);
     const shares: number[] = [];
-    for (const proxy of this.#trial.world.processes) {
-      if (proxy.config.kind !== "proxy" || (!isLocal && !this.#trial.proxies.has(proxy.id))) continue;
+    for (const proxy of this.#cluster.world.processes) {
+      if (proxy.config.kind !== "proxy" || (!isLocal && !this.#cluster.proxies.has(proxy.id))) continue;
       const isUp = this.#isUp(proxy);
       const isUseful = isUp && (!isLocal || near.has(proxy.config.node));
-      if (!balancers.uses(uid, proxy.host, isUseful, this.#trial.world.now / 1000)) continue;
+      if (!balancers.uses(uid, proxy.host, isUseful, this.#cluster.world.now / 1000)) continue;
       const [rule] =
         isUp && proxy.state.kind === "proxy" ? (mapGet(proxy.state.kernel.rules, `${namespace}/${name}`) ?? []) : [];
       shares.push(rule === undefined ? 0 : this.#shareOf(isLocal ? rule.local : rule.cluster));
@@ -133,54 +138,73 @@ export class Reachability {
   }
 
   #shareBehind(rule: PortRule): number {
-    if (this.#whole.has(rule)) return 1;
+    if (this.#healthyRules.has(rule)) return 1;
     const share = this.#shareOf(rule.internalLocal ? rule.local : rule.cluster);
-    if (share === 1) this.#whole.add(rule);
+    if (share === 1) this.#healthyRules.add(rule);
     return share;
   }
 
   #isUp({ status, host }: View): boolean {
-    return status === "up" && !this.#trial.lost.has(host);
+    return status === "up" && !this.#lost.has(host);
   }
 
-  #shareOf(targets: readonly Pick<Target, "ip" | "port" | "node">[]): number {
+  #shareOf(targets: readonly Address[]): number {
     const answering = targets.filter((target) => this.#answers(target)).length;
     return targets.length === 0 ? 0 : answering / targets.length;
   }
 
-  #answers({ ip, port, node }: Pick<Target, "ip" | "port" | "node">): boolean {
+  #answers({ ip, port, node }: Address): boolean {
     const key = `${node} ${ip}:${port}`;
     const known = this.#known.get(key);
     if (known !== undefined) return known;
-    const answers = this.#listens(node, ip, port);
+    const runtime = this.#runtimes.get(node);
+    const { now } = this.#cluster.world;
+    const answers = runtime !== undefined && listenerAt({ ...runtime, now }, ip, port, "open")?.container != null;
     this.#known.set(key, answers);
     return answers;
   }
 
-  #listens(node: string, ip: string, port: number): boolean {
-    const runtime = this.#runtimes.get(node);
-    if (runtime === undefined) return false;
-    const { now } = this.#trial.world;
-    return listenerAt({ ...runtime, now }, ip, port, "open")?.container != null;
-  }
-
   /** The ready endpoints of a service, which its name stands for if it is headless. Without a port, those of its first one. */
-  #namedBy({ metadata }: Service, portName?: string): readonly Pick<Target, "ip" | "port" | "node">[] {
-    return this.#trial
-      .objects<EndpointSlice>("endpointslices")
-      .filter(
-        (slice) =>
-          slice.metadata.namespace === metadata.namespace &&
-          slice.metadata.labels?.["kubernetes.io/service-name"] === metadata.name,
-      )
-      .flatMap(({ endpoints, ports }) =>
-        (endpoints ?? [])
-          .filter(({ conditions }) => conditions?.ready !== false)
-          .map(({ addresses, nodeName = "" }) => ({
-            ip: addresses[0] ?? "",
-            port: (portName === undefined ? ports?.[0] : ports?.find(({ name = "" }) => name === portName))?.port ?? 0,
-            node: nodeName,
-          })),
-      );
+  #namedBy(service: Service, portName?: string): readonly Address[] {
+    return slicesOf(service, this.#cluster.objects<EndpointSlice>("endpointslices")).flatMap(({ endpoints, ports }) =>
+      (endpoints ?? [])
+        .filter(({ conditions }) => conditions?.ready !== false)
+        .map(({ addresses, nodeName = "" }) => ({
+          ip: addresses[0] ?? "",
+          port: (portName === undefined ? ports?.[0] : ports?.find(({ name = "" }) => name === portName))?.port ?? 0,
+          node: nodeName,
+        })),
+    );
   }
+}
+
+export function slicesOf({ metadata }: KubeObject, slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
+  const { namespace = "default", name } = metadata;
+  return slices.filter(
+    (slice) => slice.metadata.namespace === namespace && slice.metadata.labels?.[SERVICE_NAME] === name,
+  );
+}
+
+const SERVICE_NAME = "kubernetes.io/service-name";
+const PROXIES_MAX = 8;
+
+/** All proxies of a small cluster, some in each part of a large one. */
+export function sampleProxies(
+  processes: readonly Pick<ProcessView<ClusterTypes>, "id" | "config">[],
+): ReadonlySet<string> {
+  const all = processes.filter(({ config }) => config.kind === "proxy").map(({ id }) => id);
+  const step = Math.ceil(all.length / PROXIES_MAX);
+  // Nodes are often in three zones in turn, and all three should have some.
+  const apart = step % 3 === 0 ? step + 1 : step;
+  return new Set(all.filter((_, i) => i % apart === 0));
+}
+
+const WATCHED: readonly string[] = ["pods", "nodes", "endpointslices", ATTACHMENTS];
+
+/** Whether a step changes what requests meet, or what the API says of pods and nodes. */
+export function affectsAvailability(before: ClusterTypes["state"], after: ClusterTypes["state"]): boolean {
+  if (after.kind !== "apiServer" || before.kind !== "apiServer") return true;
+  return after.caches.some(
+    ({ resource, objects }, i) => WATCHED.includes(resource) && objects !== before.caches[i]?.objects,
+  );
 }

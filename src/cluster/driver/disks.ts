@@ -1,7 +1,7 @@
 import { ATTACHMENTS, NO_ATTACHER, type VolumeAttachment } from "../../../models/machinery/attachments.ts";
 import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import type { PersistentVolume, Pod } from "../../../models/machinery/kinds/index.ts";
-import type { Trial } from "./trial.ts";
+import type { ObjectSource } from "./reachability.ts";
 
 /** A disk that a node has. */
 export interface AttachedDisk {
@@ -11,12 +11,14 @@ export interface AttachedDisk {
 }
 
 /** All disks that are attached to a node. Directories of a host and shares of a network are none. */
-export function attachedDisks(trial: Trial): readonly AttachedDisk[] {
-  const attachments = trial
+export function attachedDisks(cluster: ObjectSource): readonly AttachedDisk[] {
+  const attachments = cluster
     .objects<VolumeAttachment>(ATTACHMENTS)
     .filter(({ spec, status }) => spec.attacher !== NO_ATTACHER && status?.attached === true);
   if (attachments.length === 0) return [];
-  const volumes = new Map(trial.objects<PersistentVolume>("persistentvolumes").map((one) => [one.metadata.name, one]));
+  const volumes = new Map(
+    cluster.objects<PersistentVolume>("persistentvolumes").map((one) => [one.metadata.name, one]),
+  );
   return attachments.map(({ spec }) => {
     const { namespace, name } = volumes.get(spec.source.persistentVolumeName)?.spec.claimRef ?? {};
     return { claim: `${namespace}/${name}`, node: spec.nodeName };

@@ -1,18 +1,16 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import { mapEach } from "../../../models/kernel/index.ts";
+import { mapEach, mapEntries } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { RESOURCES, resourceNamed } from "../../../models/machinery/resources.ts";
+import { resourceNamed } from "../../../models/machinery/resources.ts";
 import type { StoreState } from "../../../models/store/types.ts";
 import { STORED_OBJECTS } from "../../../properties/cluster/stored-objects.ts";
-import { cachedObjects } from "../../cluster/system/exemptions.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 
 type View = ProcessView<ClusterTypes>;
 
-const CACHED = new Set(RESOURCES.map(({ name }) => name));
-
-function serves({ status, state }: View): boolean {
+/** Whether a process is an API server that answers. */
+export function isServing({ status, state }: View): boolean {
   return status === "up" && state?.kind === "apiServer" && state.reflector.phase === "ready";
 }
 
@@ -24,18 +22,16 @@ function serves({ status, state }: View): boolean {
 export function whyUnreachable(processes: readonly View[], lost: ReadonlySet<string>): string | null {
   const servers = processes.filter(({ config }) => config.kind === "apiServer");
   const near = servers.filter(({ host }) => !lost.has(host));
-  if (near.some(serves)) return null;
+  if (near.some(isServing)) return null;
   return near.length > 0
     ? `The connection to the server ${near[0]!.host}:6443 was refused - did you specify the right host or port?`
     : `Unable to connect to the server: dial tcp: lookup ${servers[0]!.host}: i/o timeout`;
 }
 
-/**
- * All objects of a resource. While an API server runs, they are as it has them. It keeps no cache of resources that no controller
- * works on: these are read from the store, as are all while no server runs.
- */
-export function objectsIn<O extends KubeObject>(processes: readonly View[], resource: ResourceName): readonly O[] {
-  if (CACHED.has(resource) && processes.some(serves)) return cachedObjects<O>(processes, resource);
+/** All objects of a resource: from the cache of an API server, or from the store if no running server has one. */
+export function currentObjects<O extends KubeObject>(processes: readonly View[], resource: ResourceName): readonly O[] {
+  const cached = newestCache<O>(processes, resource);
+  if (cached !== null) return cached;
   let latest: StoreState | null = null;
   for (const { state } of processes)
     if (state?.kind === "member" && state.raft.application.revision > (latest?.revision ?? 0))
@@ -47,5 +43,24 @@ export function objectsIn<O extends KubeObject>(processes: readonly View[], reso
       const last = versions.at(-1);
       if (last !== undefined && last.version > 0) found.push(STORED_OBJECTS.decode(last) as O);
     });
+  return found;
+}
+
+/** The objects of a resource in the most up-to-date cache of any running API server. */
+export function cachedObjects<O extends KubeObject>(processes: readonly View[], resource: string): readonly O[] {
+  return newestCache<O>(processes, resource) ?? [];
+}
+
+function newestCache<O extends KubeObject>(processes: readonly View[], resource: string): readonly O[] | null {
+  let found: readonly O[] | null = null;
+  let latest = -1;
+  for (const { status, state } of processes) {
+    if (status !== "up" || state?.kind !== "apiServer") continue;
+    const cache = state.caches.find((one) => one.resource === resource);
+    const { phase, revision } = state.reflector;
+    if (cache === undefined || phase !== "ready" || revision <= latest) continue;
+    latest = revision;
+    found = mapEntries(cache.objects).map(([, object]) => object as O);
+  }
   return found;
 }

@@ -1,2 +1,0 @@
-/** The header in which the server says on which connection a request came. */
-export const CONNECTION_HEADER = "x-seatrial-connection";

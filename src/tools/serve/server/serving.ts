@@ -1,0 +1,95 @@
+import { randomBytes } from "node:crypto";
+import { performance } from "node:perf_hooks";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { timeOf, wallOf } from "../../../../models/machinery/time.ts";
+import { interactiveClusterSpec } from "../../../cluster/driver/sizing.ts";
+import { formatDiagnostics, readManifests } from "../../../cluster/manifests/index.ts";
+import { filesBelow, loadManifestFile } from "../../../loader/manifests.ts";
+import { loadNodes } from "../../../loader/nodes.ts";
+import { UsageError } from "../../../loader/usage-error.ts";
+import { assertWritable } from "../../../loader/writing.ts";
+import type { ServedCluster } from "../cluster.ts";
+import type { FaultController } from "../control/control.ts";
+import { bareFaults } from "../control/definitions.ts";
+import { ClockPacer, type Speed } from "../pace.ts";
+import { startServedCluster } from "../start.ts";
+import { servedScenario, withNamespaceDefaults } from "../suite.ts";
+import { createTlsIdentity } from "./certificates.ts";
+import { assertOwnKubeconfig, writeKubeconfig } from "./kubeconfig.ts";
+import { RecordingWriter } from "./recording.ts";
+import { apiListener, type Listener, LocalServer } from "./server.ts";
+import { Ticker } from "./ticker.ts";
+import { callWebhook } from "./webhooks.ts";
+
+/** The options of `serve`. */
+export interface ServeCommandOptions {
+  readonly kubeconfig: string;
+  readonly manifests?: readonly string[];
+  readonly nodes?: readonly string[];
+  /** Only the API, without nodes, controllers or a scheduler. */
+  readonly bare?: boolean;
+  readonly port: number;
+  readonly speed: Speed;
+  readonly record: string;
+  readonly open?: boolean;
+}
+
+/** The cluster's clock starts this far behind, so that little of what runs ahead is in the future. */
+const BEHIND_US = 15_000_000;
+
+const clockUs = () => Math.round(performance.now() * 1000);
+const wallUs = () => wallOf(new Date().toISOString());
+
+/** Starts a cluster and its server, and writes the kubeconfig. Time passes while `ticker` runs; then call `close`. */
+export async function startServing(
+  options: ServeCommandOptions,
+  pageListener: (cluster: ServedCluster, control: FaultController) => Listener,
+  warn: (line: string) => void,
+) {
+  assertWritable({ "--kubeconfig": options.kubeconfig, "--record": options.record });
+  assertOwnKubeconfig(options.kubeconfig);
+  const objects = loadObjects(options.manifests ?? [], warn);
+  const identity = await createTlsIdentity();
+  const isBare = options.bare === true;
+  const spec = interactiveClusterSpec(objects, loadNodes(options.nodes ?? []));
+  const scenario = servedScenario(withNamespaceDefaults(isBare ? { ...spec, nodes: 0 } : spec, identity.ca));
+  const first = isBare ? [...objects, ...bareFaults()] : objects;
+  let answer: Listener = () => {};
+  const server = new LocalServer(identity, (request, response) => answer(request, response));
+  // A taken port shows before the cluster starts.
+  const port = await server.listen(options.port);
+  const recording = new RecordingWriter(options.record, scenario);
+  const cluster = startServedCluster(
+    scenario,
+    (event) => recording.add(event),
+    clockUs,
+    timeOf(wallUs() - BEHIND_US),
+    first,
+  );
+  cluster.reviewer = callWebhook;
+  cluster.clientsWallUs = wallUs;
+  for (const line of cluster.refusals) warn(line);
+  const token = randomBytes(16).toString("hex");
+  const pace = new ClockPacer(cluster, options.speed, clockUs());
+  const ticker = new Ticker(() => pace.step(clockUs()));
+  const api = apiListener(cluster, token, pageListener(cluster, pace.control));
+  answer = (request, response) => {
+    api(request, response);
+    ticker.wake();
+  };
+  writeKubeconfig(options.kubeconfig, port, identity.ca, token);
+  const close = () => {
+    server.close();
+    cluster.checkpoint();
+    return recording.end();
+  };
+  return { cluster, ticker, close, pageUrl: `http://127.0.0.1:${port}/${token}/page` };
+}
+
+function loadObjects(paths: readonly string[], warn: (line: string) => void): readonly KubeObject[] {
+  if (paths.length === 0) return [];
+  const { objects, warnings, flaws } = readManifests(paths.flatMap(filesBelow).map(loadManifestFile));
+  for (const line of formatDiagnostics(warnings)) warn(line);
+  if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
+  return objects.map(({ object }) => object);
+}
