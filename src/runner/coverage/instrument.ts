@@ -1,39 +1,36 @@
+import type { ParserPlugin } from "@babel/parser";
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../sandbox/node/counters.ts";
+import { applyInsertions, sourceMapComment } from "../../sandbox/node/instrument/insertions.ts";
+import { parseSyntax } from "../../sandbox/node/instrument/syntax.ts";
 import { type Probes, placeProbes } from "./probes.ts";
-import { sourceMapComment } from "./source-map.ts";
+import { sourceMapOf } from "./source-map.ts";
 import { hashSource, type SourceFile } from "./sources.ts";
-import { parseSource } from "./syntax.ts";
 
 const GETTER = "$seatrialHits";
 
 /**
  * A source that counts what runs in it. It is in the same language, and has every token on the same line.
  *
- * Coverage is not taken from V8: while V8 counts, it keeps every realm that has run, and its ranges differ between versions of
- * Node, and between a checkout and a package.
+ * Coverage is not taken from V8: while V8 counts, it keeps every realm that has run, and its ranges differ between
+ * versions of Node, and between a checkout and a package.
  *
  * @throws SyntaxError that names the file
  */
 export function instrumentForCoverage(file: SourceFile, source: string): string {
   const probes = probesOf(file, source);
   if (probes.counters === 0) return source;
-  const parts: string[] = [];
-  let copied = 0;
-  for (const { offset, text } of probes.insertions) {
-    parts.push(source.slice(copied, offset), text);
-    copied = offset;
-  }
   const layout = JSON.stringify(JSON.stringify(layoutOf(file, source, probes)));
   // Both declarations are hoisted: in a cycle of imports, a function may be called before its module is evaluated.
   const counters = `${GETTER}Array ??= ${COUNTERS_GLOBAL}(${layout}, ${probes.counters + 1})`;
-  parts.push(source.slice(copied), `\n;var ${GETTER}Array; function ${GETTER}() { return ${counters}; }\n`);
-  if (file.origin === "seatrial") return parts.join("");
+  const getter = `\n;var ${GETTER}Array; function ${GETTER}() { return ${counters}; }\n`;
+  if (file.origin === "seatrial") return applyInsertions(source, probes.insertions).code + getter;
   // The last counter says that the file was loaded: it has to be reported even if none of its functions is called.
-  parts.push(`${GETTER}()[${probes.counters}]++;\n`);
-  // What a program prints is a part of the trace hash, and so are the columns of its stack traces.
-  parts.push(sourceMapComment(file.file, source, probes.insertions));
-  return parts.join("");
+  const loaded = `${GETTER}()[${probes.counters}]++;\n`;
+  // A program's output is a part of the trace hash, and so are the columns of its stack traces.
+  const original = sourceMapOf(file.file, source);
+  const { code, mappings } = applyInsertions(source, probes.insertions, original.mappings);
+  return `${code}${getter}${loaded}${sourceMapComment({ ...original.map, mappings })}\n`;
 }
 
 /**
@@ -46,11 +43,43 @@ export function layoutOf(file: SourceFile, source: string, probes: Probes = prob
 }
 
 function probesOf({ origin, path }: SourceFile, source: string): Probes {
+  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+  if (/\.[cm]?tsx?$/.test(path)) plugins.push("typescript");
+  // In other TypeScript, `<T>value` is a type assertion.
+  if (!/\.[cm]?ts$/.test(path)) plugins.push("jsx");
   try {
-    const { program, ignoredLines } = parseSource(source, path);
-    return placeProbes(program, { counters: `${GETTER}()`, countsModuleLevel: origin === "project", ignoredLines });
+    const tree = parseSyntax(source, { sourceType: "unambiguous", plugins, allowReturnOutsideFunction: true });
+    const ignoredLines = ignoredLinesOf(source, tree);
+    return placeProbes(tree.program, {
+      counters: `${GETTER}()`,
+      countsModuleLevel: origin === "project",
+      ignoredLines,
+    });
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw new SyntaxError(`${path}: --coverage cannot parse it: ${error.message}. Exclude it in .c8rc.json`);
   }
+}
+
+/** The lines that comments such as `c8 ignore next` leave out of coverage. */
+function ignoredLinesOf(source: string, { comments, lastLine }: ReturnType<typeof parseSyntax>): ReadonlySet<number> {
+  const ignoredLines = new Set<number>();
+  const ignore = (first: number, last: number) => {
+    for (let line = first; line <= Math.min(last, lastLine); line++) ignoredLines.add(line);
+  };
+  let since: number | null = null;
+  for (const { value, loc, start } of comments) {
+    const [, hint, count] = /^\s*[cv]8 ignore (next|start|stop)(?: (\d+))?/.exec(value) ?? [];
+    const { line, column } = loc!.start;
+    if (hint === "start") since ??= line;
+    else if (hint === "stop" && since !== null) {
+      ignore(since, line);
+      since = null;
+    } else if (hint === "next") {
+      const followsCode = source.slice(start! - column, start).trim() !== "";
+      ignore(line, followsCode && count === undefined ? line : line + Number(count ?? 1));
+    }
+  }
+  if (since !== null) ignore(since, Number.POSITIVE_INFINITY);
+  return ignoredLines;
 }

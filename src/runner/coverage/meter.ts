@@ -3,6 +3,7 @@ import Module from "node:module";
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { registerHooks } from "../../loader/hooks/typescript.mjs";
+import { SOURCE_EXTENSION } from "../../sandbox/node/bundle.ts";
 import { type FileHits, startCounting, takeHits } from "../../sandbox/node/counters.ts";
 import { clearAllCaches } from "../../simulator/remembered.ts";
 import { HitSum } from "./hits.ts";
@@ -24,7 +25,7 @@ export class ThreadCoverage {
       return file?.origin === "project" ? instrumentForCoverage(file, readFileSync(path, "utf8")) : null;
     };
     startCounting(instrumentFile);
-    registerHooks("./coverage/hooks.mjs", { data: settings });
+    registerHooks(new URL(`./hooks${SOURCE_EXTENSION}`, import.meta.url).href, { data: settings });
     instrumentCommonJs(instrumentFile);
   }
 

@@ -1,19 +1,14 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
-import { childrenOf, type SyntaxNode } from "./syntax.ts";
+import type { Insertion } from "../../sandbox/node/instrument/insertions.ts";
+import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../sandbox/node/instrument/syntax.ts";
 
-/** Text that goes into a source before the character at an offset. It has no line break. */
-export interface Insertion {
-  readonly offset: number;
-  readonly text: string;
-}
-
-/** What is counted in a file. Each number of hits is the index of a counter. */
+/** The counted parts of a file. Each number of hits is the index of a counter. */
 export type Layout = Pick<FileCoverage, "lines" | "branches" | "functions">;
 
 export interface Probes {
   readonly layout: Layout;
   readonly counters: number;
-  /** In the order of the source. */
+  /** At one offset, what was opened last is closed first. */
   readonly insertions: readonly Insertion[];
 }
 
@@ -35,15 +30,6 @@ export interface ProbeOptions {
 export function placeProbes(program: SyntaxNode, options: ProbeOptions): Probes {
   return new ProbePlacer(options).place(program);
 }
-
-const FUNCTIONS = new Set([
-  "FunctionDeclaration",
-  "FunctionExpression",
-  "ArrowFunctionExpression",
-  "ObjectMethod",
-  "ClassMethod",
-  "ClassPrivateMethod",
-]);
 
 /** Methods of arrays that have called their callback when they return. */
 const ITERATORS = new Set("every filter find flatMap forEach from map reduce some sort toSorted".split(" "));
@@ -72,8 +58,7 @@ class ProbePlacer {
         functions: this.#functions.sort(byFirst),
       },
       counters: this.#counters,
-      // The sort is stable: at one offset, what was opened last is closed first.
-      insertions: this.#insertions.sort((a, b) => a.offset - b.offset),
+      insertions: this.#insertions,
     };
   }
 
@@ -94,7 +79,7 @@ class ProbePlacer {
     if (/^(Program|BlockStatement|StaticBlock|TSModuleBlock|SwitchCase)$/.test(parent.type)) {
       if (isExecutable(child)) this.#insert(child.start, this.#statementFor(this.#countLine(child)));
       this.#visit(child, parent);
-    } else if (/^(For|ForIn|ForOf|While|DoWhile|With)Statement$/.test(parent.type) && child === parent.body)
+    } else if ((LOOPS.has(parent.type) || parent.type === "WithStatement") && child === parent.body)
       this.#visitBody(child, parent, null);
     else if (/^Class(Private)?Property$/.test(parent.type) && child === parent.value && !isAnonymous(child))
       this.#visitExpression(child, parent, this.#countLine(child));
@@ -110,10 +95,7 @@ class ProbePlacer {
     if (counter !== null) this.#functions.push([lineOf(node), nameOf(node, parent), counter]);
     const { body } = node;
     if (body.type === "BlockStatement") {
-      // "use strict" has to stay first, and may lack its semicolon.
-      const directive = body.directives.at(-1);
-      if (directive === undefined) this.#insert(body.start + 1, this.#statementFor(counter));
-      else this.#insert(directive.end, `;${this.#statementFor(counter)}`);
+      this.#insertions.push(atBodyStart(body, this.#statementFor(counter)));
       this.#visit(body, node);
     } else {
       if (counter !== null && this.#isNewLine(body)) this.#lines.set(lineOf(body), counter);

@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { pathToFileURL } from "node:url";
-import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
-import type { Insertion } from "./probes.ts";
+import { decode, type SourceMapMappings, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 
 interface SourceMap {
   readonly sources: readonly string[];
@@ -10,28 +9,11 @@ interface SourceMap {
   readonly sourceRoot?: string;
 }
 
-/** A comment that maps a source with insertions to what it was. If that has a source map itself, the comment leads where it does. */
-export function sourceMapComment(file: string, source: string, insertions: readonly Insertion[]): string {
-  // Each line keeps its line break.
-  const lines = source.split(/(?<=\n|\r(?!\n)|[\u2028\u2029])/);
+/** The source map that a compiler has left for a file, or else one that maps the file to itself. */
+export function sourceMapOf(file: string, source: string): { map: object; mappings: SourceMapMappings } {
   const own = ownMapOf(file, source);
-  const mappings = own === null ? lines.map(identityOf) : decode(own.mappings);
-  let next = 0;
-  let lineStart = 0;
-  for (const [i, line] of lines.entries()) {
-    let shift = 0;
-    for (const segment of mappings[i] ?? []) {
-      const offset = lineStart + Math.min(segment[0], line.length - 1);
-      for (; next < insertions.length && insertions[next]!.offset <= offset; next++)
-        shift += insertions[next]!.text.length;
-      segment[0] += shift;
-    }
-    lineStart += line.length;
-    while (next < insertions.length && insertions[next]!.offset < lineStart) next++;
-  }
-  const map = { version: 3, sources: [encodeURIComponent(basename(file))], names: [], ...own };
-  const text = JSON.stringify({ ...map, mappings: encode(mappings) });
-  return `//# sourceMappingURL=data:application/json;base64,${Buffer.from(text).toString("base64")}\n`;
+  const mappings = own === null ? source.split(/\r\n?|[\n\u2028\u2029]/).map(identityOf) : decode(own.mappings);
+  return { map: { version: 3, sources: [encodeURIComponent(basename(file))], names: [], ...own }, mappings };
 }
 
 /** Maps each word and each other character of a line to itself. */
@@ -39,7 +21,7 @@ function identityOf(text: string, line: number): SourceMapSegment[] {
   return [...text.matchAll(/[\w$]+|\S/g)].map(({ index }) => [index, 0, line, index]);
 }
 
-/** The source map that a compiler has left for a file; null if there is none that can be read. */
+/** Null if there is none that can be read. */
 function ownMapOf(file: string, source: string): SourceMap | null {
   const address = [...source.matchAll(/^\/\/[#@] sourceMappingURL=(\S+)/gm)].at(-1)?.[1];
   if (address === undefined) return null;

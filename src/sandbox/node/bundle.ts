@@ -1,17 +1,59 @@
 import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { createHash, randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir, userInfo } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, extname, join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { instrumentedSources } from "./counters.ts";
 
-const BUNDLER = fileURLToPath(new URL("./bundle.mjs", import.meta.url));
-const INSTRUMENTER = new URL("./instrument.mjs", import.meta.url);
-
 /** The directory of all bundles. */
 export const BUNDLE_DIRECTORY = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
+
+const FOLDER = fileURLToPath(new URL(".", import.meta.url));
+/** Sources are TypeScript in a checkout, and JavaScript in a package. */
+export const SOURCE_EXTENSION = extname(import.meta.url);
+
+let sourceHash: string | undefined;
+
+/** A path for a cached file that depends on some inputs, and on the sources in this folder. */
+export function cachePathOf(...inputs: readonly string[]): string {
+  const hashOf = (value: unknown) => createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 24);
+  sourceHash ??= hashOf(
+    readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(SOURCE_EXTENSION) && !file.includes(".test."))
+      .sort()
+      .map((file) => readFileSync(FOLDER + file, "utf8")),
+  );
+  return join(BUNDLE_DIRECTORY, hashOf([sourceHash, ...inputs]));
+}
+
+/** Creates a file of the bundle directory under another name first: other workers must never read half of it. */
+export function createAtomically(file: string, write: (draft: string) => void): void {
+  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
+  const draft = `${file}-${randomUUID()}`;
+  write(draft);
+  renameSync(draft, file);
+}
+
+/**
+ * Compiles a module of this folder and its imports into one cached script, for places that have no loader of TypeScript
+ * or of modules: a child process, or a realm. Returns its path.
+ *
+ * @param module its path in this folder, without the extension
+ * @param around the code before and after it. It is CommonJS, and requires packages
+ */
+export function compileScript(module: string, around: readonly [string, string]): string {
+  const file = `${cachePathOf(module, ...around)}.script.cjs`;
+  if (existsSync(file)) return file;
+  const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
+  const entryPoints = [FOLDER + module + SOURCE_EXTENSION];
+  const [banner, footer] = around.map((js) => ({ js }));
+  const options = { bundle: true, format: "cjs", platform: "node", packages: "external", tsconfigRaw: {} } as const;
+  createAtomically(file, (outfile) => buildSync({ ...options, entryPoints, outfile, banner, footer }));
+  return file;
+}
 
 /** A program that is ready to run in a realm. */
 export interface ProgramBundle {
@@ -32,7 +74,7 @@ export function bundledPrograms(): readonly string[] {
 }
 
 /**
- * A program with its packages as one script. It is made again when one of its files has changed, and shared by all workers.
+ * A program with its packages as one script. All workers share it, and it is made again when one of its files changes.
  *
  * @param entry the program's main file: JavaScript or TypeScript
  * @param within the directory that it sees as `/app`. Left out: that of its installation
@@ -55,24 +97,20 @@ function bundleOf(
   sources: Readonly<Record<string, string>>,
 ): { readonly file: string; readonly inputs: Inputs } {
   const input = JSON.stringify(sources);
-  const name = createHash("sha256")
-    .update(input)
-    .update(`${readFileSync(BUNDLER)}\n${readFileSync(INSTRUMENTER)}\n${main}\n${root}`)
-    .digest("hex")
-    .slice(0, 24);
-  const list = join(BUNDLE_DIRECTORY, `${name}.json`);
+  const name = cachePathOf(input, main, root);
+  const list = `${name}.json`;
   const known = existsSync(list) ? (JSON.parse(readFileSync(list, "utf8")) as { file: string; inputs: Inputs }) : null;
   if (known !== null && existsSync(known.file) && isCurrent(known.inputs)) return known;
-  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
+  // The plugins of esbuild are asynchronous, so the bundler is a process of its own.
+  const ownPackages = `require = require("node:module").createRequire(${JSON.stringify(FOLDER)});`;
+  const bundler = compileScript("bundler", [ownPackages, ""]);
   // Other workers may be reading the old bundle, or making this one.
-  const file = join(BUNDLE_DIRECTORY, `${name}-${process.pid}-${process.hrtime.bigint()}.cjs`);
-  const made = spawnSync(process.execPath, [BUNDLER, main, file, root], { cwd: root, encoding: "utf8", input });
+  const file = `${name}-${randomUUID()}.cjs`;
+  const made = spawnSync(process.execPath, [bundler, main, file, root], { cwd: root, encoding: "utf8", input });
   if (made.status !== 0) throw new Error(`${main} cannot be bundled: ${made.stderr || String(made.error)}`);
   const inputs = (JSON.parse(made.stdout) as readonly string[]).map((path) => resolve(root, path));
-  const part = `${file}.json`;
   const bundle = { file, inputs: Object.fromEntries(inputs.map((path) => [path, changedAt(path)])) };
-  writeFileSync(part, JSON.stringify(bundle));
-  renameSync(part, list);
+  createAtomically(list, (draft) => writeFileSync(draft, JSON.stringify(bundle)));
   return bundle;
 }
 

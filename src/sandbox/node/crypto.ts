@@ -1,8 +1,15 @@
 import crypto from "node:crypto";
 
-/** Functions with the arguments of node:crypto's. */
-// biome-ignore lint/suspicious/noExplicitAny: they are called from another realm, with whatever a program gives them
-type Loose = any;
+type Binary = ArrayBufferView | ArrayBuffer;
+type SeededCrypto = Omit<typeof crypto, "webcrypto" | "subtle"> & {
+  readonly webcrypto: { readonly subtle: { digest(algorithm: string | { name: string }, data: Binary): ArrayBuffer } };
+};
+
+export function viewOf(data: Binary): Uint8Array {
+  return ArrayBuffer.isView(data)
+    ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
+    : new Uint8Array(data);
+}
 
 /**
  * The platform's cryptography, with the process's own randomness and without threads.
@@ -11,18 +18,18 @@ type Loose = any;
  * @param later calls a function in a later turn of the event loop
  * @param wallMs reads the process's calendar
  */
-export function seededCrypto(random: () => number, later: (fn: () => void) => void, wallMs = () => 0): Loose {
-  const fill = (view: Loose, offset = 0, size: number = view.byteLength - offset) => {
-    const bytes = new Uint8Array(view.buffer, view.byteOffset + offset, size);
+export function seededCrypto(random: () => number, later: (fn: () => void) => void, wallMs = () => 0): SeededCrypto {
+  const fill = <T extends Binary>(view: T, offset = 0, size = view.byteLength - offset) => {
+    const bytes = viewOf(view).subarray(offset, offset + size);
     for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(random() * 256);
     return view;
   };
   /** The same function, also with a callback as its last argument, which is called in a later turn. */
   const eitherWay =
-    (act: (...args: Loose[]) => unknown) =>
-    (...args: Loose[]) => {
+    <Args extends unknown[]>(act: (...args: Args) => unknown) =>
+    (...args: Args) => {
       if (typeof args.at(-1) !== "function") return act(...args);
-      const done = args.pop();
+      const done = args.pop() as (error: unknown, result?: unknown) => void;
       let error: unknown = null;
       let result: unknown;
       try {
@@ -39,14 +46,14 @@ export function seededCrypto(random: () => number, later: (fn: () => void) => vo
   );
   /** RFC 9562: version 7 begins with the time, in 48 bits. */
   const uuid = (version: 4 | 7) => {
-    const bytes = fill(Buffer.alloc(16)) as Buffer;
+    const bytes = fill(Buffer.alloc(16));
     if (version === 7) bytes.writeUIntBE(wallMs(), 0, 6);
     bytes[6] = (bytes[6]! & 15) | (version << 4);
     bytes[8] = (bytes[8]! & 63) | 128;
     return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
   };
   const randomUUID = () => uuid(4);
-  const getRandomValues = (view: Loose) => fill(view);
+  const getRandomValues = (view: Binary) => fill(view);
   const own: Record<string, unknown> = {
     randomBytes,
     pseudoRandomBytes: randomBytes,
@@ -57,19 +64,15 @@ export function seededCrypto(random: () => number, later: (fn: () => void) => vo
     randomFillSync: fill,
     randomFill: eitherWay(fill),
   };
-  const real = crypto as unknown as Readonly<Record<string, (...args: Loose[]) => unknown>>;
+  const real = crypto as unknown as Readonly<Record<string, (...args: unknown[]) => unknown>>;
   for (const name of ["pbkdf2", "scrypt", "hkdf", "generateKey", "generateKeyPair"])
     own[name] = eitherWay(real[`${name}Sync`]!);
   for (const name of ["sign", "verify"]) own[name] = eitherWay(real[name]!);
   /** The one function of `subtle` that needs no key. The realm makes a promise of its result. */
-  const digest = (algorithm: Loose, data: Loose) => {
-    const { buffer, byteOffset, byteLength } = crypto
-      .createHash(String(algorithm.name ?? algorithm).replace("-", ""))
-      .update(new Uint8Array(data.buffer ?? data))
-      .digest();
-    return buffer.slice(byteOffset, byteOffset + byteLength);
+  const digest = (algorithm: string | { readonly name: string }, data: Binary) => {
+    const name = typeof algorithm === "string" ? algorithm : algorithm.name;
+    return new Uint8Array(crypto.createHash(name.replace("-", "")).update(viewOf(data)).digest()).buffer;
   };
-  const made: Loose = { ...crypto, ...own, webcrypto: { getRandomValues, randomUUID, subtle: { digest } } };
-  made.default = made;
-  return made;
+  const made = { ...crypto, ...own, webcrypto: { getRandomValues, randomUUID, subtle: { digest } } };
+  return Object.assign(made, { default: made });
 }

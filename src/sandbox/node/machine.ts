@@ -4,29 +4,23 @@ import { dirname } from "node:path";
 import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../models/kernel/index.ts";
 import { hashText } from "../../simulator/hash.ts";
+import { compileScript } from "./bundle.ts";
 import { shareCounters } from "./counters.ts";
+import type { HttpAnswer, HttpRequest } from "./http.ts";
 import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
+import type { Host } from "./realm/host.ts";
+import type { createKernel } from "./realm/kernel.ts";
 import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
-/** A request to the program's own server. */
-export interface HttpRequest {
-  readonly method?: string;
-  readonly path?: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  /** Text, or plain data that is sent as JSON. */
-  readonly body?: unknown;
-}
+export type { HttpAnswer, HttpRequest };
 
-/** What the program answered, or why there is no answer. */
-export type HttpAnswer = { readonly status: number; readonly body: string } | { readonly error: string };
-
-/** What can be seen of a program. */
+/** The observable state of a program. */
 export interface ProgramView {
-  /** What the program's main module exports, as plain data: a map is a list of its entries. Functions are left out. */
+  /** The exports of its main module, as plain data: a map is a list of its entries. Functions are left out. */
   readonly exports: unknown;
-  /** What it answered when it was looked at last; null: it was not. */
+  /** Its answer to the last probe; null: there was none. */
   readonly seen: HttpAnswer | null;
   /** Null while it runs. */
   readonly exitCode: number | null;
@@ -51,11 +45,11 @@ export interface ProgramConfig {
   readonly files?: Readonly<Record<string, string>>;
   /** The CPU time after which a step counts as one that does not return: see `watchdog.ts`. */
   readonly stepLimitMs?: number;
-  /** Names of gaps that only throw their error, and are no obstacle. */
+  /** Names of gaps that only throw their error, and do not leave the run undecided. */
   readonly allowUnsupported?: readonly string[];
 }
 
-/** Why a run cannot show what a program does. */
+/** A call that the sandbox lacks (a gap), or a step that does not return. The rest of the run proves nothing. */
 export type Blocker = {
   readonly host: ProcessId;
   /** The program's own frames, innermost first. */
@@ -66,14 +60,14 @@ export type Blocker = {
   | { readonly kind: "stall" | "busyWait" }
 );
 
-const obstacles = new WeakMap<ProgramConfig, Blocker>();
+const blockers = new WeakMap<ProgramConfig, Blocker>();
 
-/** The first obstacle that a process has met, in any of its starts; null: none. Each run has configs of its own. */
+/** The first one that a process has met, in any of its starts; null: none. Each run has configs of its own. */
 export function firstBlockerOf(config: ProgramConfig): Blocker | null {
-  return obstacles.get(config) ?? null;
+  return blockers.get(config) ?? null;
 }
 
-/** What JSON does not show of a state. */
+/** The key of the part of a state that JSON does not show. */
 const HIDDEN = Symbol("hidden");
 
 /** Whether a process runs a program, and so needs Node. */
@@ -97,18 +91,16 @@ export interface ProgramTypes {
   readonly config: ProgramConfig;
 }
 
-/** Functions and objects of another realm. */
-// biome-ignore lint/suspicious/noExplicitAny: they are JavaScript
-type Foreign = any;
+type Kernel = ReturnType<typeof createKernel>;
 
-const PARTS = "clock gaps network names datagrams bindings process modules disk files messaging globals".split(" ");
-const scriptOf = (name: string) =>
-  new vm.Script(readFileSync(new URL(`./realm/${name}.js`, import.meta.url), "utf8"), {
-    filename: `seatrial:host/${name}.js`,
-  });
-const SCRIPTS = PARTS.map((name) => [name, scriptOf(name)] as const);
-const KERNEL = scriptOf("kernel");
-const UNCONTEXTIFIED = (vm.constants as Foreign).DONT_CONTEXTIFY;
+let kernelScript: vm.Script | undefined;
+
+/** The folder `realm` as one script, whose value is `createKernel`. */
+function compileKernel(): vm.Script {
+  const file = compileScript("realm/kernel", ['((module) => { "use strict";', "return createKernel; })({})"]);
+  return new vm.Script(readFileSync(file, "utf8"), { filename: "seatrial:realm" });
+}
+
 /** Evaluating anything settles the promises of a realm. */
 const DRAIN = new vm.Script("0");
 const CALL = new vm.Script("$call()");
@@ -132,17 +124,17 @@ function programOf(file: string): vm.Script {
 
 type Stepped = Step<ProgramTypes>;
 
-/** One start of a process: a JavaScript realm with time, chance, network and disk of its own. */
+/** One start of a process: a JavaScript realm with time, randomness, network and disk of its own. */
 export class Realm {
-  /** Its global object is an ordinary one. That of other contexts asks the host at each access to a global variable. */
-  readonly #context: Foreign = vm.createContext(UNCONTEXTIFIED, { microtaskMode: "afterEvaluate" });
-  readonly #modules = new Map<string, Foreign>();
-  readonly #kernel: Foreign;
+  /** Its global object is an ordinary one. That of other contexts asks the host at each access to a global. */
+  readonly #context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { microtaskMode: "afterEvaluate" });
+  readonly #modules = new Map<string, { exports: unknown }>();
+  readonly #kernel: Kernel;
   readonly #program: string;
   readonly #config: ProgramConfig;
   readonly #watchdog: Watchdog;
   /** The program as a function. It is made before anything runs, like those of Node's library. */
-  readonly #main: Foreign;
+  readonly #main: ReturnType<typeof vm.compileFunction>;
   #armedUs: Micros | null = null;
   #state: ProgramTypes["state"] | null = null;
   /** The state as JSON. */
@@ -150,50 +142,48 @@ export class Realm {
 
   constructor(config: ProgramConfig, seed: number) {
     const { id, program, root, peers, env, services = {}, files = {}, seed: seedOfRun, resident } = config;
-    const evaluate = (script: vm.Script): Foreign => script.runInContext(this.#context);
-    const library = evaluate(NODE_LIBRARY);
-    const parts = Object.fromEntries(SCRIPTS.map(([name, script]) => [name, evaluate(script)]));
+    const evaluate = <T>(script: vm.Script): T => script.runInContext(this.#context);
+    const library = evaluate<Host["library"]>(NODE_LIBRARY);
     this.#program = program;
     this.#config = config;
     this.#watchdog = new Watchdog(program, config.stepLimitMs);
     this.#main = evaluate(programOf(program));
-    const shippedFile = (path: string) => {
-      if (Object.hasOwn(files, path)) return Buffer.from(files[path]!);
-      if (!path.startsWith("/app/")) return undefined;
-      try {
-        return readFileSync(root + path.slice("/app".length));
-      } catch {
-        return undefined;
-      }
-    };
-    const placeIn = (file: string, line: number, column: number) => locateStackLine(program, root, file, line, column);
-    const host = {
+    const installed = (path: string) => (path.startsWith("/app/") ? root + path.slice("/app".length) : path);
+    const host: Host = {
       ...HOST_SERVICES,
-      shippedFile,
-      placeOf: placeIn,
+      ...{ id, seed, peers, services, env, library },
+      timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
+      drain: () => void evaluate(DRAIN),
+      shippedFile(path) {
+        if (Object.hasOwn(files, path)) return Buffer.from(files[path]!);
+        try {
+          return path.startsWith("/app/") ? readFileSync(installed(path)) : undefined;
+        } catch {
+          return undefined;
+        }
+      },
+      resolveFile(name, from) {
+        try {
+          return createRequire(installed(from)).resolve(installed(name));
+        } catch {
+          return null;
+        }
+      },
+      loadFile: (file) => this.#load(file),
+      locateFrame: (file, line, column) => locateStackLine(program, root, file, line, column),
       pollTicks: POLL_TICKS,
-      poll: (tick: number, clockReads: number) => this.#watchdog.poll(tick, clockReads),
-      reportGap: (name: string, sites?: readonly NodeJS.CallSite[]) => {
+      poll: (tick, clockReads) => this.#watchdog.poll(tick, clockReads),
+      reportGap: (name, sites) => {
         if (!config.allowUnsupported?.includes(name)) this.#report({ kind: "gap", name }, sites ?? captureCallSites());
       },
     };
-    const timerSlackMs = seedOfRun % 4 === 0 ? 16 : 1;
-    const drain = () => void evaluate(DRAIN);
-    this.#kernel = evaluate(KERNEL)({ id, seed, timerSlackMs, peers, services, env, library, drain, host, parts });
+    kernelScript ??= compileKernel();
+    this.#kernel = evaluate<typeof createKernel>(kernelScript)(host);
     shareCounters(this.#context);
     if (resident !== undefined) this.#context.$resident = resident();
-    this.#kernel.loader.resolve = (name: string, from: string) => {
-      const installed = (path: string) => (path.startsWith("/app/") ? root + path.slice("/app".length) : path);
-      try {
-        return createRequire(installed(from)).resolve(installed(name));
-      } catch {
-        return null;
-      }
-    };
-    this.#kernel.loader.load = (file: string) => this.#load(file);
   }
 
-  /** What the main module exports, as it is there. */
+  /** The exports of the main module themselves, not a copy. */
   get exports(): unknown {
     return this.#modules.get(this.#program)?.exports;
   }
@@ -227,8 +217,8 @@ export class Realm {
 
   #report(what: { kind: "gap"; name: string } | { kind: "stall" | "busyWait" }, sites: readonly NodeJS.CallSite[]) {
     const config = this.#config;
-    if (obstacles.has(config)) return;
-    obstacles.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });
+    if (blockers.has(config)) return;
+    blockers.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });
   }
 
   /** How far a stalled step got depends on the machine. So it has no effects, and the state is that before it. */
@@ -251,11 +241,11 @@ export class Realm {
       effects.push({ kind: "setTimer", name: "wake", minUs: dueUs, maxUs: dueUs });
     else if (armedUs === null && this.#armedUs !== null) effects.push({ kind: "cancelTimer", name: "wake" });
     this.#armedUs = armedUs;
-    return { state: this.#look(), effects };
+    return { state: this.#observe(), effects };
   }
 
   /** The state is the same object as long as nothing can be seen to have changed. */
-  #look(): ProgramTypes["state"] {
+  #observe(): ProgramTypes["state"] {
     const text: string = this.#kernel.view();
     if (this.#state !== null && this.#seen === text) return this.#state;
     const [exports, seen, exitCode, printed] = JSON.parse(text);
@@ -264,10 +254,10 @@ export class Realm {
     return this.#state;
   }
 
-  #load(file: string): Foreign {
+  #load(file: string): unknown {
     const known = this.#modules.get(file);
     if (known !== undefined) return known.exports;
-    const module: Foreign = { exports: {}, id: file, filename: file, paths: [], children: [] };
+    const module = { exports: {}, id: file, filename: file, paths: [], children: [] };
     const near = createRequire(file);
     this.#modules.set(file, module);
     const require = (name: string) =>

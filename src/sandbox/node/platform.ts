@@ -1,32 +1,35 @@
-import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+// The parts of the running Node that a realm gets: the sources of its library, the pure bindings, and some classes.
+import asyncHooks, { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import buffer from "node:buffer";
 import crypto from "node:crypto";
+import fs from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import os from "node:os";
+import path from "node:path";
 import process from "node:process";
+import url from "node:url";
 import * as util from "node:util";
 import v8 from "node:v8";
 import vm from "node:vm";
-import { seededCrypto } from "./crypto.ts";
+import zlib from "node:zlib";
+import { seededCrypto, viewOf } from "./crypto.ts";
 import { apiMembersOf, withoutWarnings } from "./surface.ts";
-
-/** What a realm gets from the Node that runs it: the sources of its library, the bindings that are pure, and some classes. */
 
 const require = createRequire(import.meta.url);
 
-/** Functions and classes of another realm. Their types do not matter here. */
-// biome-ignore lint/suspicious/noExplicitAny: what is handed into a realm is JavaScript there
-type Foreign = any;
+type Method = (...args: unknown[]) => unknown;
 
-/** The bindings of Node's C++ that its library needs and that touch nothing outside the process. */
-const BINDINGS = ["natives", "uv", "zlib"] as const;
+/** Node's private parser of http. The constants `kOn…` of its class are the indexes of its callbacks. */
+type NativeParser = Record<string | number, Method>;
+type NativeParserClass = (new () => NativeParser) & Record<`kOn${string}` | "REQUEST", number>;
 
 const failures: string[] = [];
 
-/** Why this version of Node cannot run programs; empty if no reason is known. Everything else in seatrial works without them. */
+/** Why this version of Node cannot run programs; empty if no reason is known. The rest of seatrial still works. */
 export const PLATFORM_FAILURES: readonly string[] = failures;
 
 /** One of Node's private parts, or an empty object if this version does not give it. */
-function takePrivate(name: string, take: () => Foreign): Foreign {
+function takePrivate<T>(name: string, take: () => Record<string, T>): Readonly<Record<string, T>> {
   try {
     return withoutWarnings(take);
   } catch (error) {
@@ -35,23 +38,24 @@ function takePrivate(name: string, take: () => Foreign): Foreign {
   }
 }
 
-// process.binding is deprecated. There is no other way to Node's own sources.
-const native = Object.fromEntries(
-  BINDINGS.map((name) => [name, takePrivate(`the binding ${name}`, () => (process as Foreign).binding(name))]),
-) as Readonly<Record<(typeof BINDINGS)[number], Foreign>>;
+/** A binding of Node's C++ that touches nothing outside the process. `process.binding` is deprecated, but the only way. */
+function takeBinding<T>(name: "natives" | "uv" | "zlib") {
+  const node = process as unknown as { binding(name: string): Record<string, T> };
+  return takePrivate(`the binding ${name}`, () => node.binding(name));
+}
 
-// Each realm runs the same code again. Without its bytecode, which V8 drops when it is not used for a while, that takes longer.
+// Each realm runs the same code again. That takes longer once V8 has dropped the bytecode that was not used lately.
 v8.setFlagsFromString("--no-flush-bytecode");
 
 /** The parser of http. `process.binding` has none in newer versions of Node, but the library keeps its class. */
-function httpParser(): Foreign {
+function httpParser(): Record<string, unknown> {
   // biome-ignore lint/style/useNodejsImportProtocol: node: has no such name
-  const { HTTPParser } = require("_http_common") as Foreign;
-  const { METHODS } = require("node:http") as Foreign;
-  const isBusy = ({ incoming }: Foreign) => incoming !== null && incoming !== undefined && !incoming.complete;
+  const { HTTPParser } = require("_http_common") as { HTTPParser: NativeParserClass };
+  const { METHODS } = require("node:http") as typeof import("node:http");
+  const isBusy = ({ incoming }: Parser) => incoming !== null && incoming !== undefined && !incoming.complete;
   /** The connections of a server, by their parsers. It takes the place of a class in C++ that the parser fills. */
   class ConnectionsList {
-    readonly parsers = new Set<Foreign>();
+    readonly parsers = new Set<Parser>();
     all = () => [...this.parsers];
     idle = () => this.all().filter((parser) => !isBusy(parser));
     active = () => this.all().filter(isBusy);
@@ -59,8 +63,15 @@ function httpParser(): Foreign {
     expired = (): readonly never[] => [];
   }
   class Parser extends parserThatEnds(HTTPParser) {
+    declare incoming?: { readonly complete: boolean } | null;
     #list: ConnectionsList | undefined;
-    initialize(type: number, resource: object, headerSizeMax: number, leniency: number, list?: ConnectionsList): void {
+    override initialize(
+      type: number,
+      resource: object,
+      headerSizeMax: number,
+      leniency: number,
+      list?: ConnectionsList,
+    ) {
       super.initialize(type, resource, headerSizeMax, leniency);
       this.#list = list;
       list?.parsers.add(this);
@@ -74,17 +85,17 @@ function httpParser(): Foreign {
 }
 
 /**
- * Node keeps a parser, and everything that it knows, until somebody closes it. The realm of a process that was killed never does.
- * So the parser that Node keeps knows nothing of the realm: it calls back only while one of its methods runs, and is closed
- * after the end of the one that the realm has.
+ * Node keeps a parser, and everything that it knows, until somebody closes it. The realm of a killed process never
+ * does. So the parser that Node keeps knows nothing of the realm: it calls back only while one of its methods runs, and
+ * is closed after the end of the one that the realm has.
  */
-function parserThatEnds(HTTPParser: Foreign): Foreign {
+function parserThatEnds(HTTPParser: NativeParserClass): new () => { initialize(...args: unknown[]): void } {
   const outside = AsyncLocalStorage.snapshot();
-  const ended = new FinalizationRegistry((inner: Foreign) => void inner.close());
+  const ended = new FinalizationRegistry((inner: NativeParser) => void inner.close());
   let running: Parser | null = null;
-  class Inner extends HTTPParser {}
+  class Inner extends (HTTPParser as new () => NativeParser) {}
   class Parser {
-    readonly inner: Foreign = outside(() => new Inner());
+    readonly inner = outside(() => new Inner());
     context = new AsyncResource("HTTPPARSER");
     constructor() {
       ended.register(this, this.inner, this);
@@ -101,7 +112,7 @@ function parserThatEnds(HTTPParser: Foreign): Foreign {
   Object.setPrototypeOf(Parser, HTTPParser);
   for (const name of Object.getOwnPropertyNames(HTTPParser.prototype)) {
     if (Object.hasOwn(Parser.prototype, name)) continue;
-    (Parser.prototype as Foreign)[name] = function (this: Parser, ...args: readonly unknown[]) {
+    (Parser.prototype as unknown as NativeParser)[name] = function (this: Parser, ...args: readonly unknown[]) {
       const before = running;
       running = this;
       try {
@@ -111,16 +122,16 @@ function parserThatEnds(HTTPParser: Foreign): Foreign {
       }
     };
   }
-  for (const event of Object.keys(HTTPParser).filter((name) => name.startsWith("kOn")))
-    Inner.prototype[HTTPParser[event]] = (...args: readonly unknown[]) => {
-      const callback = (running as Foreign)[HTTPParser[event]];
+  for (const [, event] of Object.entries(HTTPParser).filter(([name]) => name.startsWith("kOn")))
+    Inner.prototype[event] = (...args: readonly unknown[]) => {
+      const callback = (running as unknown as NativeParser)[event];
       return typeof callback === "function" ? running!.context.runInAsyncScope(callback, running, ...args) : 0;
     };
   return Parser;
 }
 
 /** The parser tells a method by its number, and no version of Node says which is which. */
-function methodsByNumber(HTTPParser: Foreign, names: readonly string[]): readonly string[] {
+function methodsByNumber(HTTPParser: NativeParserClass, names: readonly string[]): readonly string[] {
   const methods: string[] = [];
   for (const name of names) {
     const parser = new HTTPParser();
@@ -144,12 +155,12 @@ function isWanted([name, source]: readonly [string, unknown]): boolean {
 }
 
 /**
- * All of Node's library as one script that makes the functions of its modules. It has to be one, and evaluated before anything
- * runs: whenever the evaluation of a script ends, Node settles the promises of its realm, which must not happen in the middle of
- * a callback.
+ * All of Node's library as one script that makes the functions of its modules. It has to be one, and evaluated before
+ * anything runs: whenever the evaluation of a script ends, Node settles the promises of its realm, which must not
+ * happen in the middle of a callback.
  */
 export const NODE_LIBRARY = new vm.Script(
-  `({${Object.entries(native.natives as Readonly<Record<string, unknown>>)
+  `({${Object.entries(takeBinding("natives"))
     .filter(isWanted)
     .map(([name, source]) => {
       const parameters = name.endsWith("/primordials")
@@ -183,52 +194,47 @@ const wasm = new Map<string, unknown>();
 
 /** Compiled once in a worker. Each realm gets an object of its own, whose class it can make its own. */
 function compileWasm(bytes: ArrayBuffer | ArrayBufferView): unknown {
-  const view = ArrayBuffer.isView(bytes)
-    ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-    : new Uint8Array(bytes);
+  const view = viewOf(bytes);
   const key = crypto.createHash("sha1").update(view).digest("hex");
-  const { Module } = (globalThis as Foreign).WebAssembly;
+  const { Module } = Reflect.get(globalThis, "WebAssembly") as { Module: new (bytes: Uint8Array) => unknown };
   if (!wasm.has(key)) wasm.set(key, new Module(view));
   return structuredClone(wasm.get(key));
 }
 
 const { constants: ofOs, ...restOfOs } = os;
 
-/** What every realm is given. */
-export const HOST_SERVICES: Foreign = {
-  buffer: require("node:buffer"),
-  string_decoder: require("node:string_decoder"),
-  path: require("node:path"),
-  url: require("node:url"),
-  querystring: require("node:querystring"),
+/** The services that are the same for every realm. */
+export const HOST_SERVICES = {
+  buffer,
+  string_decoder: require("node:string_decoder") as unknown,
+  path,
+  url,
+  querystring: require("node:querystring") as unknown,
   punycode: {},
   vm,
   isBuiltin,
   membersOf: apiMembersOf,
   version: process.version,
   versions: process.versions,
-  asyncHooks: require("node:async_hooks"),
+  asyncHooks,
   crypto: seededCrypto,
-  globals: Object.fromEntries(SHARED.map((name) => [name, (globalThis as Foreign)[name]])),
-  uv: native.uv,
+  globals: Object.fromEntries(SHARED.map((name) => [name, Reflect.get(globalThis, name)])) as Pick<
+    typeof globalThis,
+    "structuredClone" | "DOMException"
+  >,
+  uv: takeBinding<number>("uv"),
   httpParser: takePrivate("the parser of http", httpParser),
-  zlibBinding: native.zlib,
+  zlibBinding: takeBinding<new () => { init(...args: unknown[]): unknown; writeSync: Method }>("zlib"),
   types: util.types,
-  errorMap: () => (util as Foreign).getSystemErrorMap(),
-  constants: {
-    os: ofOs,
-    fs: require("node:fs").constants,
-    zlib: require("node:zlib").constants,
-    crypto: crypto.constants,
-    trace: {},
-  },
+  errorMap: () => util.getSystemErrorMap(),
+  constants: { os: ofOs, fs: fs.constants, zlib: zlib.constants, crypto: crypto.constants, trace: {} },
   inspecting: {
     ...util,
     getStringWidth: (text: string) => text.length,
     isError: util.types.isNativeError,
     identicalSequenceRange: () => ({ len: 0, offset: 0 }),
-  },
-  os: (hostname: string) => ({
+  } as unknown as typeof util & { readonly getSystemErrorMessage?: Method },
+  os: (hostname: string): object => ({
     ...restOfOs,
     constants: ofOs,
     hostname: () => hostname,
@@ -240,7 +246,7 @@ export const HOST_SERVICES: Foreign = {
     freemem: () => 1e9,
     totalmem: () => 2e9,
   }),
-  /** Node tells of rejections when it is done with its own ticks. They are worked off here, so that it tells now. */
+  /** Node reports rejections when it is done with its own ticks. They are run here, so that it reports them now. */
   unhandledRejections(): readonly { readonly reason: unknown; readonly promise: unknown }[] {
     listenForRejections();
     unhandled = [];

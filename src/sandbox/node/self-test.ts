@@ -1,16 +1,14 @@
-import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
-import { BUNDLE_DIRECTORY } from "./bundle.ts";
+import { BUNDLE_DIRECTORY, cachePathOf } from "./bundle.ts";
 import { PLATFORM_FAILURES } from "./platform.ts";
 import { runUntilIdle } from "./standalone.ts";
 
 /** The versions of Node that CI runs programs with. */
 const TESTED = "20, 22, 24 and 26";
 
-/** What nearly every service needs: timers, files, streams, http on both sides, and UDP. It has the form of a bundle. */
+/** A bundle that uses what nearly every service needs: timers, files, streams, http on both sides, and UDP. */
 const PROGRAM = `(function (exports, require) {
   const { once } = require("node:events");
   const fs = require("node:fs/promises");
@@ -33,14 +31,14 @@ const PROGRAM = `(function (exports, require) {
 let hasPassed = false;
 
 /**
- * Checks that programs can run on this version of Node. They run on its own library, whose private parts change from version to
- * version. A pass is stored beside the bundles, so the test runs once for each version of Node and of the realm.
+ * Checks that programs can run on this version of Node. They run on its own library, whose private parts change between
+ * versions. A pass is stored beside the bundles, so the test runs once for each version of Node and of the realm.
  *
  * @throws Error that says what does not work
  */
 export function checkPlatform(): void {
   if (hasPassed) return;
-  const mark = join(BUNDLE_DIRECTORY, `platform-${digestPlatform()}`);
+  const mark = `${cachePathOf(process.version, process.execPath)}.platform`;
   const failure = PLATFORM_FAILURES[0] ?? (existsSync(mark) ? null : runSelfTest(mark));
   if (failure !== null)
     throw new Error(
@@ -50,7 +48,7 @@ export function checkPlatform(): void {
   hasPassed = true;
 }
 
-/** What fails, or null after the mark of a pass was written. */
+/** The failure, or null after the mark of a pass was written. */
 function runSelfTest(mark: string): string | null {
   mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
   const program = `${mark}-${process.pid}-${threadId}.cjs`;
@@ -66,11 +64,4 @@ function runSelfTest(mark: string): string | null {
   }
   writeFileSync(mark, "");
   return null;
-}
-
-function digestPlatform(): string {
-  const hash = createHash("sha256").update(`${process.version} ${process.execPath} ${PROGRAM}`);
-  const realm = new URL("./realm/", import.meta.url);
-  for (const file of readdirSync(realm).sort()) hash.update(readFileSync(new URL(file, realm)));
-  return hash.digest("hex").slice(0, 24);
 }

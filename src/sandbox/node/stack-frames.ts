@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { dirname, relative, resolve } from "node:path";
+import { splitAtSourceMap } from "./instrument/insertions.ts";
 
 const maps = new Map<string, SourceMap | null>();
 
@@ -42,8 +43,7 @@ function mapOf(program: string): SourceMap | null {
 
 /** The source map at the end of a script. */
 export function inlineSourceMapOf(script: string): SourceMapPayload | null {
-  const found = /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)/.exec(script);
-  return found === null ? null : JSON.parse(Buffer.from(found[1]!, "base64").toString());
+  return splitAtSourceMap(script)?.map ?? null;
 }
 
 const FRAMES_MAX = 200;

@@ -54,7 +54,7 @@ interface Search {
 
 /**
  * Decides that a step of a program does not return. It counts the CPU time of this thread, so a busy machine makes no difference.
- * The program calls it from its functions and loops: see `instrument.mjs`.
+ * The program calls it from its functions and loops: see `instrument/ticks.ts`.
  */
 export class Watchdog {
   stall: Stall | null = null;

@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, extname, join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { BUNDLE_DIRECTORY } from "../node/bundle.ts";
+import { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "../node/bundle.ts";
 import type { ResidentProgram } from "../node/resident.ts";
 import type { Service } from "../service.ts";
 import { formatPostgresMessage } from "./wording.ts";
@@ -19,13 +19,11 @@ export interface PostgresOptions extends Pick<Service, "mayFail"> {
 
 const PACKAGE = "@electric-sql/pglite";
 const TEMPLATE = fileURLToPath(new URL("./template.mjs", import.meta.url));
-/** Sources are TypeScript in a checkout, and JavaScript in a package. */
-const extension = extname(import.meta.url);
 
 /**
  * A real Postgres for {@link simulate}, at port 5432 of its host:
  *
- *     neighbours: { db: postgres({ schema: "./schema.sql" }) }
+ *     services: { db: postgres({ schema: "./schema.sql" }) }
  *
  * It needs the package `@electric-sql/pglite`.
  */
@@ -35,13 +33,13 @@ export function postgres({ schema, look, mayFail = true }: PostgresOptions = {})
   if (file !== null && !existsSync(file)) throw new Error(`${file}: there is no such schema`);
   let engine: ResidentProgram | null = null;
   return {
-    program: new URL(`./server${extension}`, import.meta.url),
+    program: new URL(`./server${SOURCE_EXTENSION}`, import.meta.url),
     env: look === undefined ? {} : { LOOK: look },
     mayFail,
     wording: formatPostgresMessage,
     resident() {
       engine ??= {
-        program: new URL(`./engine${extension}`, import.meta.url),
+        program: new URL(`./engine${SOURCE_EXTENSION}`, import.meta.url),
         env: { PGLITE: `/app${library}`, TEMPLATE: `/app${templateOf(library, file)}` },
       };
       return engine;
@@ -67,11 +65,10 @@ function templateOf(library: string, schema: string | null): string {
   if (schema !== null) hash.update(readFileSync(schema));
   const file = join(BUNDLE_DIRECTORY, `${hash.digest("hex").slice(0, 24)}.postgres`);
   if (existsSync(file)) return file;
-  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
-  const part = `${file}-${process.pid}-${process.hrtime.bigint()}`;
-  const args = [TEMPLATE, part, empty, ...(schema === null ? [] : [schema])];
-  const { status, stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });
-  if (status !== 0) throw new Error(stderr || String(error));
-  renameSync(part, file);
+  createAtomically(file, (draft) => {
+    const args = [TEMPLATE, draft, empty, ...(schema === null ? [] : [schema])];
+    const { status, stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });
+    if (status !== 0) throw new Error(stderr || String(error));
+  });
   return file;
 }

@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import { extname } from "node:path";
+import { SOURCE_EXTENSION } from "../node/bundle.ts";
 import type { Service } from "../service.ts";
 import { formatRedisMessage } from "./wording.ts";
 
@@ -11,13 +11,10 @@ export interface RedisOptions extends Pick<Service, "mayFail"> {
   readonly appendfsync?: "always" | "everysec";
 }
 
-/** Sources are TypeScript in a checkout, and JavaScript in a package. */
-const extension = extname(import.meta.url);
-
 /**
  * A Redis for {@link simulate}, at port 6379 of its host:
  *
- *     neighbours: { cache: redis() }
+ *     services: { cache: redis() }
  *
  * Scripts need the packages `fengari` and `@msgpack/msgpack`.
  */
@@ -25,14 +22,14 @@ export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Servi
   if (appendfsync !== undefined && !["always", "everysec"].includes(appendfsync))
     throw new Error(`redis(): appendfsync is "always" or "everysec", not ${JSON.stringify(appendfsync)}`);
   const server: Service = {
-    program: new URL(`./server${extension}`, import.meta.url),
+    program: new URL(`./server${SOURCE_EXTENSION}`, import.meta.url),
     env: appendfsync === undefined ? {} : { APPENDFSYNC: appendfsync },
     mayFail,
     wording: formatRedisMessage,
   };
   if (!isInstalled("fengari") || !isInstalled("@msgpack/msgpack")) return server;
   const env = { FENGARICONF: '{"LUA_COMPAT_FLOATSTRING":true}' };
-  return { ...server, resident: () => ({ program: new URL(`./lua${extension}`, import.meta.url), env }) };
+  return { ...server, resident: () => ({ program: new URL(`./lua${SOURCE_EXTENSION}`, import.meta.url), env }) };
 }
 
 function isInstalled(name: string): boolean {

@@ -1,10 +1,25 @@
-// The object `process` of a simulated process. It becomes an event emitter once Node's modules can be loaded.
-({ id, env, host, clock, exit, print, internalBinding, requireModule, importModule, gaps }) => {
-  const nothing = () => {};
+import type { Clock } from "./clock.ts";
+import type { Gaps } from "./gaps.ts";
+import { bytesOf, type Callback, type Host, nothing, type RequireModule, underNames } from "./host.ts";
 
+/** The members of `process` that the realm itself uses. The kernel adds those of an event emitter, and `nextTick`. */
+export type Process = NodeJS.EventEmitter & Pick<NodeJS.Process, "cwd" | "exitCode"> & { nextTick: Callback };
+
+/** The kernel's services for `process`, modules and globals. */
+export interface Runtime {
+  readonly clock: Clock;
+  readonly gaps: Gaps;
+  readonly requireModule: RequireModule;
+  /** `requireModule` on behalf of the program. */
+  importModule(name: string): object;
+  print(text: string): void;
+}
+
+export function createProcess(host: Host, runtime: Runtime, internalBinding: unknown, exit: (code: number) => never) {
+  const { clock, gaps, requireModule, importModule, print } = runtime;
   /** The standard streams have no events, and no input ever comes. */
-  const inert = (names) => Object.fromEntries(names.split(" ").map((name) => [name, returnThis]));
-  function returnThis() {
+  const inert = (names: string) => underNames(names, returnThis);
+  function returnThis(this: unknown) {
     return this;
   }
   const ofStreams = {
@@ -14,20 +29,20 @@
     listenerCount: () => 0,
   };
 
-  const output = (fd) => ({
+  const output = (fd: number) => ({
     ...ofStreams,
     ...inert("end cork uncork destroy setDefaultEncoding"),
     fd,
     isTTY: false,
     writable: true,
-    write(text, ...rest) {
-      print(String(text));
-      rest.findLast((one) => typeof one === "function")?.();
+    write(chunk: string | Uint8Array, ...rest: unknown[]) {
+      print(String(ArrayBuffer.isView(chunk) ? bytesOf(chunk) : chunk));
+      rest.findLast((one): one is Callback => typeof one === "function")?.();
       return true;
     },
   });
 
-  function hrtime(since) {
+  function hrtime(since?: readonly [number, number]) {
     const us = clock.readUs() - (since === undefined ? 0 : since[0] * 1e6 + since[1] / 1000);
     return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
   }
@@ -54,7 +69,7 @@
     execArgv: [],
     allowedNodeEnvironmentFlags: new Set(),
     execPath: "/usr/bin/node",
-    env: { HOSTNAME: id, ...env },
+    env: { HOSTNAME: host.id, ...host.env } as NodeJS.ProcessEnv,
     pid: 1,
     ppid: 0,
     stdout: output(1),
@@ -79,10 +94,10 @@
     getActiveResourcesInfo: () => [],
     setSourceMapsEnabled: nothing,
     hasUncaughtExceptionCaptureCallback: () => false,
-    ref: (handle) => void handle?.ref?.(),
-    unref: (handle) => void handle?.unref?.(),
+    ref: (handle?: Partial<NodeJS.RefCounted>) => void handle?.ref?.(),
+    unref: (handle?: Partial<NodeJS.RefCounted>) => void handle?.unref?.(),
     loadEnvFile,
-    getBuiltinModule: (name) => (host.isBuiltin(name) ? importModule(name) : undefined),
+    getBuiltinModule: (name: string) => (host.isBuiltin(name) ? importModule(name) : undefined),
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(clock.readUs()) * 1000n }),
     exit,
     abort: () => exit(134),
@@ -91,6 +106,6 @@
   };
   // A worker thread does not have them, so they are named here.
   for (const name of ["setuid", "setgid", "seteuid", "setegid", "setgroups", "initgroups"])
-    process[name] = gaps.stub(`process.${name}`);
-  return gaps.complete("process", process);
-};
+    Object.assign(process, { [name]: gaps.stub(`process.${name}`) });
+  return gaps.complete("process", process) as unknown as Process;
+}

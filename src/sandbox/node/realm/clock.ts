@@ -1,6 +1,18 @@
-// What differs from one computer to another, and from one moment to the next: time, chance, the garbage collector, and the
-// paths in stack traces.
-({ seed, host }) => {
+import type { Callback, Host } from "./host.ts";
+
+// The types of Node and of ES2023 have neither of these.
+declare const WebAssembly: Record<"Module" | "Instance", new (...args: unknown[]) => object>;
+declare const Temporal: {
+  readonly Instant: {
+    fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): Record<string, Callback> };
+  };
+  readonly Now: { timeZoneId(): string };
+};
+
+export type Clock = ReturnType<typeof installClock>["clock"];
+
+/** Replaces all that differs between computers and moments: time, randomness, garbage collection and stack traces. */
+export function installClock(host: Host) {
   /** Microseconds: the monotonic clock and the calendar. The simulator sets them before each step. */
   const clock = {
     now: 0,
@@ -17,7 +29,7 @@
     },
   };
 
-  let state = seed | 0;
+  let state = host.seed | 0;
   const random = () => {
     state = (state + 0x6d2b79f5) | 0;
     let t = Math.imul(state ^ (state >>> 15), 1 | state);
@@ -26,23 +38,22 @@
   };
   Math.random = random;
 
-  const named = (name, made) => Object.defineProperty(made, "name", { value: name });
   const RealDate = Date;
   // No class: `Date()` may be called without `new`, and copies of dates have the prototype of the real one.
-  function VirtualDate(...given) {
+  function VirtualDate(...given: unknown[]): unknown {
     if (new.target === undefined) return String(new RealDate(clock.readWallMs()));
     return Reflect.construct(RealDate, given.length > 0 ? given : [clock.readWallMs()], new.target);
   }
   Object.assign(VirtualDate, { prototype: RealDate.prototype, parse: RealDate.parse, UTC: RealDate.UTC });
   VirtualDate.now = () => clock.readWallMs();
   RealDate.prototype.constructor = VirtualDate;
-  globalThis.Date = named("Date", VirtualDate);
+  globalThis.Date = Object.defineProperty(VirtualDate, "name", { value: "Date" }) as unknown as DateConstructor;
 
   // Without a date, these format the present.
   const formats = globalThis.Intl?.DateTimeFormat.prototype;
   if (formats !== undefined) {
     const { formatToParts } = formats;
-    const { get: formatOf } = Object.getOwnPropertyDescriptor(formats, "format");
+    const formatOf: () => Callback = Object.getOwnPropertyDescriptor(formats, "format")!.get!;
     Object.defineProperty(formats, "format", {
       get() {
         const format = formatOf.call(this);
@@ -54,74 +65,71 @@
     };
   }
 
-  if (globalThis.Temporal !== undefined) {
+  if (typeof Temporal !== "undefined") {
     const { Now, Instant } = Temporal;
-    Now.instant = () => Instant.fromEpochMilliseconds(clock.readWallMs());
-    Now.zonedDateTimeISO = (zone = Now.timeZoneId()) => Now.instant().toZonedDateTimeISO(zone);
-    Now.plainDateTimeISO = (zone) => Now.zonedDateTimeISO(zone).toPlainDateTime();
-    Now.plainDateISO = (zone) => Now.zonedDateTimeISO(zone).toPlainDate();
-    Now.plainTimeISO = (zone) => Now.zonedDateTimeISO(zone).toPlainTime();
+    const instant = () => Instant.fromEpochMilliseconds(clock.readWallMs());
+    const zonedDateTimeISO = (zone: unknown = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+    const plain = (type: string) => (zone?: unknown) => zonedDateTimeISO(zone)[`toPlain${type}`]();
+    const plains = { plainDateTimeISO: plain("DateTime"), plainDateISO: plain("Date"), plainTimeISO: plain("Time") };
+    Object.assign(Now, { instant, zonedDateTimeISO }, plains);
   }
 
   // Buffers are the host's, and so the classes that they extend must be: `Buffer.alloc(1) instanceof Uint8Array`.
   Object.assign(globalThis, host.globals, { global: globalThis });
 
   // When something is collected depends on the machine. As far as the program can see, nothing ever is.
-  globalThis.WeakRef = named(
-    "WeakRef",
-    class {
-      #target;
-      constructor(target) {
+  Object.assign(globalThis, {
+    WeakRef: class {
+      readonly #target: object;
+      constructor(target: object) {
         this.#target = target;
       }
       deref() {
         return this.#target;
       }
     },
-  );
-  globalThis.FinalizationRegistry = named(
-    "FinalizationRegistry",
-    class {
+    FinalizationRegistry: class {
       register() {}
       unregister() {
         return false;
       }
     },
-  );
+  });
 
   // WebAssembly is compiled by threads, unless it is asked to do it at once.
   const { Module, Instance } = WebAssembly;
-  const compile = (bytes) => Object.setPrototypeOf(host.compileWasm(bytes), Module.prototype);
-  const isModule = (given) => Object.prototype.toString.call(given) === "[object WebAssembly.Module]";
-  WebAssembly.compile = async (bytes) => compile(bytes);
-  WebAssembly.instantiate = async (given, imports) => {
-    if (isModule(given)) return new Instance(given, imports);
-    const module = compile(given);
-    return { module, instance: new Instance(module, imports) };
-  };
+  const compile = (bytes: ArrayBuffer): object => Object.setPrototypeOf(host.compileWasm(bytes), Module.prototype);
+  Object.assign(WebAssembly, {
+    compile: async (bytes: ArrayBuffer) => compile(bytes),
+    async instantiate(given: ArrayBuffer, imports: unknown) {
+      if (Object.prototype.toString.call(given) === "[object WebAssembly.Module]") return new Instance(given, imports);
+      const module = compile(given);
+      return { module, instance: new Instance(module, imports) };
+    },
+  });
 
-  /** What V8 says when code meets something that is not there. In Node's library, that is something which the simulator lacks. */
+  /** V8's messages about something missing. In Node's library, that is something which the simulator lacks. */
   const ABSENT = /is not (a function|a constructor|defined|iterable)|^Cannot (read|set|destructure) propert/;
-  function reportIfGap(error, sites) {
-    const isOfEngine = (error instanceof TypeError || error instanceof ReferenceError) && error.code === undefined;
+  function reportIfGap(error: Error, sites: readonly NodeJS.CallSite[]) {
+    const isOfEngine = (error instanceof TypeError || error instanceof ReferenceError) && !("code" in error);
     if (!isOfEngine || !ABSENT.test(error.message)) return;
     const file = sites.map((site) => site.getFileName()).find(Boolean) ?? "";
     if (/^(node:lib$|seatrial:)/.test(file)) host.reportGap(`a part of Node's library (${error.message})`, sites);
   }
 
   /** `overrides`: errors whose stacks Node's library formats by itself. The kernel sets it. */
-  const stacks = { overrides: new WeakMap() };
+  const stacks = { overrides: new WeakMap<Error, Callback>() };
   // Without the frames of the simulator, and with the user's own files and lines.
   Error.prepareStackTrace = (error, sites) => {
-    if (stacks.overrides.has(error)) return stacks.overrides.get(error)(error, sites);
+    if (stacks.overrides.has(error)) return stacks.overrides.get(error)!(error, sites);
     reportIfGap(error, sites);
     const frames = sites.flatMap((site) => {
       const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber(), site.getColumnNumber()];
-      const place = host.placeOf(file, line, column);
+      const place = host.locateFrame(file, line ?? 0, column ?? 0);
       return place === null ? [] : [`\n    at ${String(site).replace(`${file}:${line}:${column}`, () => place)}`];
     });
     return `${Error.prototype.toString.call(error)}${frames.join("")}`;
   };
 
   return { clock, random, stacks };
-};
+}

@@ -1,13 +1,18 @@
-// What Node has and the simulator lacks. A call of it fails with its name, and the run can no longer be decided.
-({ host }) => {
+import type { ApiMember } from "../surface.ts";
+import type { Host, Members } from "./host.ts";
+
+export type Gaps = ReturnType<typeof createGaps>;
+
+/** Stand-ins for the parts of Node that the simulator lacks. A call fails with its name, and the run is undecided. */
+export function createGaps(host: Host) {
   /** Reports the gap, and throws. */
-  function unsupported(name) {
+  function unsupported(name: string): never {
     host.reportGap(name);
     throw new Error(`${name} cannot be simulated`);
   }
 
   /** A function or class that exists, and fails when it is used. */
-  const stub = (name) =>
+  const stub = (name: string) =>
     function unavailable() {
       unsupported(name);
     };
@@ -16,8 +21,8 @@
   const PROBED = new Set(["then", "__esModule", "default"]);
 
   /** An object that inherits what `make` returns for a key. The bundler keeps the prototype when it copies a module. */
-  function inheriting(make, own) {
-    const get = (all, key) => {
+  function inheriting(make: (key: string) => unknown, own: object): object {
+    const get = (all: Members, key: string | symbol) => {
       if (typeof key === "symbol" || PROBED.has(key)) return undefined;
       all[key] ??= make(key);
       return all[key];
@@ -26,19 +31,19 @@
   }
 
   /** A module that may be imported. Each function that is not in `own` fails. */
-  const unavailable = (name, own = {}) => inheriting((key) => stub(`${name}.${key}`), own);
+  const unavailableModule = (name: string, own = {}) => inheriting((key) => stub(`${name}.${key}`), own);
 
-  /** What stands in for a member of Node's API, by its description: see `Member` in `surface.ts`. */
-  function standIn(name, member) {
+  function standIn(name: string, member: ApiMember | undefined) {
     if (member?.kind === "function") return stub(name);
-    return member?.kind === "object" ? unavailable(name) : member?.value;
+    return member?.kind === "constant" ? member.value : member && unavailableModule(name);
   }
 
   /** A module of which only `own` is simulated. It also has all other members of the real one. */
-  const partial = (name, own) => inheriting((key) => standIn(`${name}.${key}`, host.membersOf(name).get(key)), own);
+  const partial = (name: string, own: object) =>
+    inheriting((key) => standIn(`${name}.${key}`, host.membersOf(name).get(key)), own);
 
   /** Adds the members of a real object that its simulated one lacks. */
-  function complete(name, target) {
+  function complete<T extends object>(name: string, target: T) {
     for (const [key, member] of host.membersOf(name)) {
       if (key in target || member.kind === "constant") continue;
       const value = standIn(name === "globalThis" ? key : `${name}.${key}`, member);
@@ -47,5 +52,5 @@
     return target;
   }
 
-  return { unsupported, stub, unavailable, partial, complete };
-};
+  return { unsupported, stub, unavailable: unavailableModule, partial, complete };
+}

@@ -1,5 +1,5 @@
-// bundle.mjs ENTRY OUTPUT ROOT: a program and its packages as one script, for a realm of its own. Prints the files in it, as JSON.
-// Standard input is JSON, too: by path, what to bundle in the place of some files.
+// bundler ENTRY OUTPUT ROOT: a program and its packages as one script for a realm. Prints the files in it, as JSON.
+// Standard input is JSON, too: by path, the texts that replace some files.
 //
 // esbuild brings TypeScript, ES modules, top-level await and the nearest tsconfig.json.
 import { realpathSync } from "node:fs";
@@ -8,25 +8,25 @@ import { isBuiltin } from "node:module";
 import { dirname, relative, resolve } from "node:path";
 import process from "node:process";
 import { json } from "node:stream/consumers";
-import { build } from "esbuild";
-import { instrument } from "./instrument.mjs";
+import { type BuildFailure, build, type Loader, type Message, type Metafile, type Plugin } from "esbuild";
+import { insertTicks, type ProgramFile } from "./instrument/ticks.ts";
 
 const [entry, outfile, root] = process.argv.slice(2);
 
-/** What the program asks for and is not there. Node would miss it only where it is used, and so does the simulator. */
+/** Imports that are missing. Node would miss them only where they are used, and so does the simulator. */
 const gaps = {
   /** Paths that nobody can resolve, as `importer path`. */
-  modules: new Set(),
+  modules: new Set<string>(),
   /** Lines with a `require` of a computed path, as `file:line`. */
-  lines: new Set(),
+  lines: new Set<string>(),
   /** Kinds of file that are no code, such as `.md`. */
-  loaders: {},
+  loaders: {} as Record<string, Loader>,
 };
 
-const sources = await json(process.stdin);
+let sources: Readonly<Record<string, string>> = {};
 
 /** With `--coverage`, the program's own files count what runs in them. */
-const replacements = {
+const replacements: Plugin = {
   name: "replacements",
   setup(bundler) {
     if (Object.keys(sources).length === 0) return;
@@ -37,18 +37,17 @@ const replacements = {
 };
 
 /** Packages look for files beside them. They are told where these lie in `/app`. */
-const places = {
-  name: "places",
+const packageFiles: Plugin = {
+  name: "package-files",
   setup(bundler) {
     bundler.onLoad({ filter: /node_modules.*\.[cm]?js$/ }, async ({ path }) => {
       const at = `/app/${relative(root, dirname(path))}`;
       const text = await readFile(path, "utf8");
-      const naming = (name, place) => (all) =>
+      const define = (all: string, name: string, place: string) =>
         new RegExp(`\\b(const|let|var) ${name}\\b`).test(all)
           ? all
           : all.replace(new RegExp(`(?<![.\\w$])${name}\\b`, "g"), JSON.stringify(place));
-      const contents = [naming("__dirname", at), naming("__filename", `${at}/module.js`)]
-        .reduce((all, change) => change(all), text)
+      const contents = define(define(text, "__dirname", at), "__filename", `${at}/module.js`)
         .replace(/\bimport\.meta\.url\b/g, JSON.stringify(`file://${at}/module.js`))
         // A realm of node:vm has no import(), and `require` may be a variable of the package there.
         .replace(/\bimport\(\s*(["'])(?:node:)?([\w/]+)\1\s*\)/g, (all, _quote, name) =>
@@ -65,15 +64,15 @@ const places = {
   },
 };
 
-function withoutGaps(path, contents) {
-  const lines = contents.split("\n");
-  return lines
+function withoutGaps(path: string, contents: string): string {
+  return contents
+    .split("\n")
     .map((line, i) => (gaps.lines.has(`${path}:${i + 1}`) ? line.replace(/\brequire\(/g, "globalThis.$absent(") : line))
     .join("\n");
 }
 
-/** A native addon reaches out of the realm. It is refused when it is used: many packages load one that they never need. */
-const nativeAddons = {
+/** A native addon reaches out of the realm. It is refused only when used: many packages load one and never need it. */
+const nativeAddons: Plugin = {
   name: "native-addons",
   setup(bundler) {
     bundler.onResolve({ filter: /^(node-gyp-build|bindings|bufferutil|utf-8-validate)$|\.node$/ }, ({ path }) => ({
@@ -96,13 +95,13 @@ const nativeAddons = {
 };
 
 /** A file as the program sees it. esbuild has resolved symbolic links in the paths of the source map. */
-function locate(source) {
+function locate(source: string): ProgramFile {
   const file = resolve(realpathSync(dirname(outfile)), source);
   const isMain = file === entry || file === realpathSync(entry);
   return { path: `/app/${isMain ? relative(root, entry) : relative(realpathSync(root), file)}`, isMain };
 }
 
-/** The script is a function like that which Node makes of a module. With it in the file, places in the two are the same. */
+/** The script is a function, as Node makes of a module. It is written into the file, so positions in both agree. */
 const PARAMETERS = "exports,require,module,__filename,__dirname";
 const START = `(function(${PARAMETERS}){globalThis.process.argv[1] = ${JSON.stringify(locate(entry).path)};`;
 const WRAPPERS = {
@@ -110,18 +109,18 @@ const WRAPPERS = {
   esm: [`${START}const $default = (module) => module?.default ?? module; (async () => {`, "})();})"],
 };
 
-/** Modules that are required are evaluated in the order in which Node does it. Those that are imported are not, if some are CommonJS. */
-const WAY_IN = {
+/** Required modules are evaluated in Node's order. Imported ones are not, if some of them are CommonJS. */
+const ENTRY_OPTIONS = {
   cjs: { stdin: { contents: `module.exports = require(${JSON.stringify(entry)});`, resolveDir: dirname(entry) } },
   esm: { entryPoints: [entry] },
 };
 
-const bundle = (format) =>
+const bundle = (format: "cjs" | "esm") =>
   build({
-    ...WAY_IN[format],
+    ...ENTRY_OPTIONS[format],
     outfile,
     bundle: true,
-    // What nobody uses is there in Node, too, and reports of coverage show it.
+    // Unused code is there in Node, too, and reports of coverage show it.
     treeShaking: false,
     platform: "node",
     format,
@@ -129,7 +128,7 @@ const bundle = (format) =>
     loader: gaps.loaders,
     define: { "import.meta": "$$meta", __dirname: "$$meta.dirname", __filename: "$$meta.filename" },
     logLevel: "silent",
-    plugins: [replacements, places, nativeAddons],
+    plugins: [replacements, packageFiles, nativeAddons],
     banner: { js: WRAPPERS[format][0] },
     footer: { js: WRAPPERS[format][1] },
     // Some packages look classes up by their names.
@@ -139,12 +138,14 @@ const bundle = (format) =>
     metafile: true,
   });
 
-/** Each attempt shows more of what is not there. */
-async function bundleWithGaps(format = "cjs") {
+const errorsOf = (failure: unknown): readonly Message[] => (failure as Partial<BuildFailure>).errors ?? [];
+
+/** Each attempt shows more of the missing imports. */
+async function bundleWithGaps(format: "cjs" | "esm" = "cjs"): Promise<{ readonly metafile: Metafile }> {
   try {
     return await bundle(format);
   } catch (error) {
-    const errors = error.errors ?? [];
+    const errors = errorsOf(error);
     if (format === "cjs" && errors.some(({ text }) => text.startsWith("Top-level await"))) {
       const made = await bundleWithGaps("esm");
       await writeFile(outfile, asBody(await readFile(outfile, "utf8")));
@@ -155,8 +156,8 @@ async function bundleWithGaps(format = "cjs") {
   }
 }
 
-/** Remembers what is not there. False if that is a mistake of the program: its own files have to exist. */
-function isGap({ text, location }) {
+/** Remembers a missing import. False if that is a mistake of the program: its own files have to exist. */
+function isGap({ text, location }: Message): boolean {
   const kind = /^No loader is configured for "(\.[^"]+)" files/.exec(text)?.[1];
   if (kind !== undefined) {
     gaps.loaders[kind] = "empty";
@@ -176,19 +177,22 @@ function isGap({ text, location }) {
 }
 
 /**
- * A module with top-level await as the body of a function that fills `exports`. esbuild writes imports of Node's modules and the
- * list of exports on lines of their own.
+ * A module with top-level await as the body of a function that fills `exports`. esbuild writes imports of Node's
+ * modules and the list of exports on lines of their own.
  */
-function asBody(module) {
+function asBody(module: string): string {
   return module
     .replace(/^import \* as (\S+) from ("[^"]+");$/gm, "const $1 = require($2);")
     .replace(/^import (\w+) from ("[^"]+");$/gm, "const $1 = $default(require($2));")
-    .replace(/^import (?:(\w+), )?\{([^}]*)\} from ("[^"]+");$/gm, (_, whole, names, from) => {
-      const first = whole === undefined ? "" : `const ${whole} = $default(require(${from})); `;
-      return `${first}const {${names.replace(/ as /g, ": ")}} = require(${from});`;
-    })
+    .replace(
+      /^import (?:(\w+), )?\{([^}]*)\} from ("[^"]+");$/gm,
+      (_, whole: string | undefined, names: string, from) => {
+        const first = whole === undefined ? "" : `const ${whole} = $default(require(${from})); `;
+        return `${first}const {${names.replace(/ as /g, ": ")}} = require(${from});`;
+      },
+    )
     .replace(/^import ("[^"]+");$/gm, "require($1);")
-    .replace(/^export \{([^}]*)\};$/gm, (_, names) => {
+    .replace(/^export \{([^}]*)\};$/gm, (_, names: string) => {
       const pairs = names.split(",").map((name) => name.trim().split(" as "));
       return pairs
         .map(([own, shown = own]) => (own === "" ? "" : `exports[${JSON.stringify(shown)}] = ${own};`))
@@ -205,14 +209,17 @@ function* installations() {
   }
 }
 
-try {
+async function main(): Promise<void> {
+  sources = (await json(process.stdin)) as typeof sources;
   const { metafile } = await bundleWithGaps();
-  await writeFile(outfile, instrument(await readFile(outfile, "utf8"), locate));
+  await writeFile(outfile, insertTicks(await readFile(outfile, "utf8"), locate));
   const files = Object.keys(metafile.inputs).filter((path) => !/^(native:|absent:|<stdin>)/.test(path));
   process.stdout.write(JSON.stringify([...files, ...(gaps.modules.size > 0 ? installations() : [])]));
-} catch (error) {
-  const first = error.errors?.[0];
+}
+
+main().catch((error: unknown) => {
+  const first = errorsOf(error).at(0);
   const place = first?.location ? `${first.location.file}:${first.location.line}:${first.location.column}: ` : "";
   process.stderr.write(first === undefined ? String(error) : place + first.text);
   process.exitCode = 1;
-}
+});

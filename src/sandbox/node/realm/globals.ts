@@ -1,54 +1,44 @@
-// What a program finds in `globalThis`, and what is not JavaScript's own.
-({ host, requireModule, importModule, binding, carry, print, process, gaps, messaging }) => {
-  const { inspecting } = host;
+import type { Bindings } from "./bindings.ts";
+import { type Callback, type Host, nothing, underNames } from "./host.ts";
+import { createMessaging } from "./messaging.ts";
+import type { Process, Runtime } from "./process.ts";
+
+const WEB_STREAMS = `ReadableStream WritableStream TransformStream ByteLengthQueuingStrategy CountQueuingStrategy
+  TextDecoderStream TextEncoderStream CompressionStream DecompressionStream ReadableByteStreamController
+  ReadableStreamBYOBReader ReadableStreamBYOBRequest ReadableStreamDefaultController ReadableStreamDefaultReader
+  TransformStreamDefaultController WritableStreamDefaultController WritableStreamDefaultWriter`.split(/\s+/);
+
+/** Adds Node's globals to JavaScript's own, and the functions that bundles call. */
+export function installGlobals(
+  host: Host,
+  { requireModule, importModule, print, gaps }: Runtime,
+  { bindings }: Bindings,
+  process: Process,
+  carry: <T>(fn: T) => T,
+): void {
   const timers = requireModule("timers");
   for (const name of ["setTimeout", "setInterval", "setImmediate"]) {
     const real = timers[name];
-    const carrying = (fn, ...args) => real(carry(fn), ...args);
+    const carrying = (fn: unknown, ...args: unknown[]) => real(carry(fn), ...args);
     timers[name] = Object.defineProperties(carrying, Object.getOwnPropertyDescriptors(real));
   }
   const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = timers;
   const { AbortController, AbortSignal } = requireModule("internal/abort_controller");
   const { Event, EventTarget, CustomEvent } = requireModule("internal/event_target");
 
-  const say = (...args) => print(`${inspecting.format(...args)}\n`);
-  const nothing = () => {};
+  const say = (...args: unknown[]) => print(`${host.inspecting.format(...args)}\n`);
   const console = {
-    ...Object.fromEntries(
-      ["log", "info", "warn", "error", "debug", "trace", "table", "dir", "group", "groupCollapsed"].map((name) => [
-        name,
-        say,
-      ]),
-    ),
-    assert: (holds, ...args) => void (holds || say("Assertion failed", ...args)),
-    ...Object.fromEntries(
-      [
-        "groupEnd",
-        "time",
-        "timeEnd",
-        "timeLog",
-        "count",
-        "countReset",
-        "clear",
-        "profile",
-        "profileEnd",
-        "timeStamp",
-      ].map((name) => [name, nothing]),
-    ),
+    ...underNames("log info warn error debug trace table dir group groupCollapsed", say),
+    assert: (holds: unknown, ...args: unknown[]) => void (holds || say("Assertion failed", ...args)),
+    ...underNames("groupEnd time timeEnd timeLog count countReset clear profile profileEnd timeStamp", nothing),
   };
-  const { now } = binding.bindings.performance;
   const performance = {
-    now,
+    now: bindings.performance.now,
     timeOrigin: 0,
-    mark: nothing,
-    measure: nothing,
-    markResourceTiming: nothing,
-    getEntries: () => [],
-    getEntriesByName: () => [],
-    getEntriesByType: () => [],
-    clearMarks: nothing,
-    clearMeasures: nothing,
-    timerify: (fn) => fn,
+    ...underNames("mark measure markResourceTiming", nothing),
+    ...underNames("getEntries getEntriesByName getEntriesByType", () => []),
+    ...underNames("clearMarks clearMeasures", nothing),
+    timerify: (fn: Callback) => fn,
     eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
   };
 
@@ -65,17 +55,17 @@
     Event,
     EventTarget,
     CustomEvent,
-    ...messaging({ host, Event, EventTarget }),
-    queueMicrotask: (fn) => void Promise.resolve().then(carry(fn)),
+    ...createMessaging(host, { Event, EventTarget }),
+    queueMicrotask: (fn: Callback) => void Promise.resolve().then(carry(fn)),
     performance: gaps.complete("performance", performance),
     console,
-    fetch: (input, init) => requireModule("internal/deps/undici/undici").fetch(input, init),
+    fetch: (input: unknown, init: unknown) => requireModule("internal/deps/undici/undici").fetch(input, init),
     // The bundler puts a call of this in the place of a module that nobody has installed.
-    $absent(name) {
+    $absent(name: string) {
       throw Object.assign(new Error(`Cannot find module '${name}'`), { code: "MODULE_NOT_FOUND" });
     },
     // And of this in the place of `import.meta`, `__dirname` and `__filename`.
-    $$meta: (filename, main) => ({
+    $$meta: (filename: string, main: boolean) => ({
       url: host.url.pathToFileURL(filename).href,
       filename,
       dirname: host.path.dirname(filename),
@@ -85,49 +75,30 @@
     // And of this in the place of a native addon.
     $unsupported: gaps.unsupported,
     // It makes a call of this out of each import() that is left in the bundle.
-    async $import(name) {
+    async $import(name: string) {
       if (String(name).startsWith("node:") && !host.isBuiltin(name))
         throw Object.assign(new Error(`No such built-in module: ${name}`), { code: "ERR_UNKNOWN_BUILTIN_MODULE" });
       if (!host.isBuiltin(name)) gaps.unsupported("import() of a computed path");
       return { ...importModule(name), default: importModule(name), __proto__: importModule(name) };
     },
   });
-  const { defineLazyProperties } = binding.bindings.util;
-  const isInNode = (name) => host.membersOf("globalThis").has(name);
+  const { defineLazyProperties } = bindings.util;
+  const isInNode = (name: string) => host.membersOf("globalThis").has(name);
   const events = ["CloseEvent", "ErrorEvent", "EventSource", "MessageEvent"].filter(isInNode);
   const ofUndici = ["Headers", "Request", "Response", "FormData", "WebSocket", ...events];
   defineLazyProperties(globalThis, "internal/deps/undici/undici", ofUndici, false);
-  const ofStreams = [
-    "ReadableStream",
-    "WritableStream",
-    "TransformStream",
-    "ByteLengthQueuingStrategy",
-    "CountQueuingStrategy",
-    "TextDecoderStream",
-    "TextEncoderStream",
-    "CompressionStream",
-    "DecompressionStream",
-    "ReadableByteStreamController",
-    "ReadableStreamBYOBReader",
-    "ReadableStreamBYOBRequest",
-    "ReadableStreamDefaultController",
-    "ReadableStreamDefaultReader",
-    "TransformStreamDefaultController",
-    "WritableStreamDefaultController",
-    "WritableStreamDefaultWriter",
-  ];
-  defineLazyProperties(globalThis, "stream/web", ofStreams, false);
+  defineLazyProperties(globalThis, "stream/web", WEB_STREAMS, false);
   Object.defineProperty(globalThis, "crypto", { configurable: true, value: requireModule("crypto").webcrypto });
   defineLazyProperties(globalThis, "perf_hooks", ["PerformanceObserver"], false);
   defineLazyProperties(console, "internal/console/constructor", ["Console"], false);
-  if (isInNode("navigator"))
-    globalThis.navigator = {
-      hardwareConcurrency: 1,
-      language: "en-US",
-      languages: ["en-US"],
-      platform: "Linux x86_64",
-      userAgent: `Node.js/${Number.parseInt(host.versions.node, 10)}`,
-      locks: gaps.unavailable("navigator.locks"),
-    };
+  const navigator = {
+    hardwareConcurrency: 1,
+    language: "en-US",
+    languages: ["en-US"],
+    platform: "Linux x86_64",
+    userAgent: `Node.js/${Number.parseInt(host.versions.node, 10)}`,
+    locks: gaps.unavailable("navigator.locks"),
+  };
+  if (isInNode("navigator")) Object.assign(globalThis, { navigator });
   gaps.complete("globalThis", globalThis);
-};
+}

@@ -1,7 +1,26 @@
-// Takes the place of Node's binding to TCP. `net` and `http` above it are Node's own.
-//
-// The simulator delivers messages in order, and sends again what is lost. So there are no acknowledgements and no timers here.
-({ id, addresses, services, random, errorCodes: UV, newSerial, later, send }) => {
+import type { Host } from "./host.ts";
+import { FIRST_EPHEMERAL_PORT, isLoopback, type Network, SocketHandle } from "./sockets.ts";
+
+type Side = "client" | "server";
+type Payload =
+  | { readonly kind: "connect"; readonly port: number; readonly from: number }
+  | { readonly kind: "data"; readonly text: string }
+  | { readonly kind: "accept" | "refused" | "reset" | "end" };
+
+/** `side` is that of the receiver. `gone`: the sender has ended, or started again after a power failure. */
+export type Segment = (Payload & { readonly connection: string; readonly side: Side }) | { readonly kind: "gone" };
+
+interface Request {
+  oncomplete(status: number, ...more: unknown[]): void;
+}
+
+/**
+ * Replaces Node's binding to TCP. `net` and `http` above it are Node's own. The simulator delivers messages in order,
+ * and sends lost ones again, so there are no acknowledgements and no timers here.
+ */
+export function createTcp(host: Host, network: Network<Segment>, random: () => number, newSerial: () => string) {
+  const { id, services, uv: UV } = host;
+  const { addresses, names, later, send } = network;
   // The fields of streamBaseState.
   const READ_BYTES_OR_ERROR = 0;
   const ARRAY_BUFFER_OFFSET = 1;
@@ -9,55 +28,47 @@
   const LAST_WRITE_WAS_ASYNC = 3;
   const streamBaseState = new Int32Array(5);
 
-  const FIRST_OWN_PORT = 32_768;
-  const nameOf = new Map(Object.entries(addresses).map(([name, address]) => [address, name]));
   /** Listening sockets, by port. */
-  const listening = new Map();
+  const listening = new Map<number, TCP>();
   /** This process's ends of connections, by connection and side. */
-  const ends = new Map();
-  let ports = FIRST_OWN_PORT;
+  const ends = new Map<string, TCP>();
+  let ports = FIRST_EPHEMERAL_PORT;
 
   /** The process at an address. Behind that of a service, each connection gets one of several. */
-  function processAt(address) {
-    const name = nameOf.get(address);
-    const behind = services[name];
+  function processAt(address: string) {
+    const name = names.get(address);
+    const behind = name === undefined ? undefined : services[name];
     return behind === undefined ? name : behind[Math.floor(random() * behind.length)];
   }
 
-  const other = (side) => (side === "client" ? "server" : "client");
+  const other = (side: Side) => (side === "client" ? "server" : "client");
 
   /** A listening socket, or one end of a connection. */
-  class TCP {
+  class TCP extends SocketHandle {
     reading = false;
     bytesRead = 0;
     bytesWritten = 0;
-    /** What has arrived and is not read yet; null is the end of the stream. */
-    arrived = [];
+    /** Data that has arrived and is not read yet; null is the end of the stream. */
+    arrived: (Buffer | null)[] = [];
     hasEnded = false;
     isClosed = false;
-    /** It has asked for something, and has no answer yet. */
+    /** It has sent something, and has no answer yet. A program that logs a socket prints it. */
     isWaiting = false;
+    isServer: boolean;
+    // Set when it connects or is accepted.
+    declare connection: string;
+    declare side: Side;
+    declare peer: string;
+    declare peerPort: number;
+    declare connecting?: Request | null;
+    declare userBuffer?: Uint8Array;
+    // Set by Node's library.
+    declare onread?: (bytes?: ArrayBufferLike) => Uint8Array | undefined;
+    declare onconnection: (status: number, end: TCP) => void;
 
-    constructor(type) {
+    constructor(type: number) {
+      super();
       this.isServer = type === 1;
-    }
-
-    getAsyncId() {
-      return 1;
-    }
-    ref() {}
-    unref() {}
-    hasRef() {
-      return true;
-    }
-    setNoDelay() {
-      return 0;
-    }
-    setTypeOfService() {
-      return 0;
-    }
-    setKeepAlive() {
-      return 0;
     }
     get key() {
       return `${this.connection}/${this.side}`;
@@ -65,28 +76,25 @@
 
     // ---- Listening and connecting
 
-    bind(address, port) {
+    bind(address: string, port: number) {
       this.address = address;
       this.port = port || ++ports;
       return listening.has(this.port) ? UV.UV_EADDRINUSE : 0;
-    }
-    bind6(address, port) {
-      return this.bind(address, port);
     }
     listen() {
       listening.set(this.port, this);
       return 0;
     }
-    getsockname(to) {
+    getsockname(to: object) {
       Object.assign(to, { address: this.address ?? addresses[id], family: "IPv4", port: this.port });
       return 0;
     }
-    getpeername(to) {
+    getpeername(to: object) {
       Object.assign(to, { address: addresses[this.peer], family: "IPv4", port: this.peerPort });
       return this.peer ? 0 : UV.UV_ENOTCONN;
     }
-    connect(request, address, port) {
-      const peer = address === "127.0.0.1" || address === "::1" ? id : processAt(address);
+    connect(request: Request, address: string, port: number) {
+      const peer = isLoopback(address) ? id : processAt(address);
       if (peer === undefined) {
         later(() => request.oncomplete(UV.UV_EHOSTUNREACH, this, request, false, false));
         return 0;
@@ -97,17 +105,14 @@
       this.push({ kind: "connect", port, from: this.port });
       return 0;
     }
-    connect6(request, address, port) {
-      return this.connect(request, address, port);
-    }
 
     // ---- Writing
 
-    push(message) {
+    push(message: Payload) {
       this.isWaiting = true;
       send(this.peer, { ...message, connection: this.connection, side: other(this.side) });
     }
-    write(_request, bytes) {
+    write(_request: Request, bytes: Buffer) {
       if (this.hasEnded) return UV.UV_EPIPE;
       this.bytesWritten += bytes.length;
       if (bytes.length > 0) this.push({ kind: "data", text: bytes.toString("latin1") });
@@ -115,31 +120,30 @@
       streamBaseState[LAST_WRITE_WAS_ASYNC] = 0;
       return 0;
     }
-    writeBuffer(request, bytes) {
+    writeBuffer(request: Request, bytes: Buffer) {
       return this.write(request, bytes);
     }
-    writeUtf8String(request, text) {
+    writeUtf8String(request: Request, text: string) {
       return this.write(request, Buffer.from(text, "utf8"));
     }
-    writeLatin1String(request, text) {
+    writeLatin1String(request: Request, text: string) {
       return this.write(request, Buffer.from(text, "latin1"));
     }
-    writeAsciiString(request, text) {
+    writeAsciiString(request: Request, text: string) {
       return this.write(request, Buffer.from(text, "latin1"));
     }
-    writeUcs2String(request, text) {
+    writeUcs2String(request: Request, text: string) {
       return this.write(request, Buffer.from(text, "utf16le"));
     }
-    writev(request, chunks, areAllBuffers) {
-      const isText = (chunk) => typeof chunk === "string";
-      const parts = areAllBuffers
-        ? chunks
-        : chunks.flatMap((chunk, i) =>
-            i % 2 === 1 ? [] : [isText(chunk) ? Buffer.from(chunk, chunks[i + 1]) : chunk],
-          );
+    /** Unless all chunks are buffers, each one is followed by its encoding. */
+    writev(request: Request, chunks: readonly (Buffer | string)[], areAllBuffers: boolean) {
+      const parts = chunks.flatMap((chunk, i) => {
+        if (!areAllBuffers && i % 2 === 1) return [];
+        return [typeof chunk === "string" ? Buffer.from(chunk, chunks[i + 1] as BufferEncoding) : chunk];
+      });
       return this.write(request, Buffer.concat(parts));
     }
-    shutdown(request) {
+    shutdown(request: Request) {
       this.end();
       later(() => request.oncomplete(0));
       return 0;
@@ -152,8 +156,8 @@
 
     // ---- Closing
 
-    close(done) {
-      if (this.isServer) listening.delete(this.port);
+    close(done?: () => void) {
+      if (listening.get(this.port) === this) listening.delete(this.port);
       else if (this.connection !== undefined && !this.isClosed) {
         // Data that nobody will read makes the kernel reset the connection.
         if (this.arrived.some((bytes) => bytes !== null)) this.abort();
@@ -164,7 +168,7 @@
       this.reading = false;
       if (done) later(() => done.call(this));
     }
-    reset(done) {
+    reset(done?: () => void) {
       this.abort();
       this.close(done);
       return 0;
@@ -185,27 +189,27 @@
       this.reading = false;
       return 0;
     }
-    take(bytes) {
+    take(bytes: Buffer | null) {
       this.isWaiting = false;
       this.arrived.push(bytes);
       this.deliver();
     }
     deliver() {
-      while (this.reading && this.arrived.length > 0) this.tell(this.arrived.shift(), UV.UV_EOF);
+      while (this.reading && this.arrived.length > 0) this.tell(this.arrived.shift()!, UV.UV_EOF);
     }
-    /** Of a program that wants its data in a place of its own. */
-    useUserBuffer(buffer) {
+    /** For the option `onread` of a socket. */
+    useUserBuffer(buffer: Uint8Array) {
       this.userBuffer = buffer;
     }
-    fill(bytes) {
+    fill(bytes: Buffer) {
       for (let at = 0; at < bytes.length; ) {
-        const count = bytes.copy(this.userBuffer, 0, at);
+        const count = bytes.copy(this.userBuffer!, 0, at);
         at += count;
         streamBaseState[READ_BYTES_OR_ERROR] = count;
-        this.userBuffer = this.onread() ?? this.userBuffer;
+        this.userBuffer = this.onread!() ?? this.userBuffer!;
       }
     }
-    tell(bytes, code) {
+    tell(bytes: Buffer | null, code: number) {
       if (bytes !== null && this.userBuffer !== undefined) return this.fill(bytes);
       streamBaseState[READ_BYTES_OR_ERROR] = bytes === null ? code : bytes.length;
       streamBaseState[ARRAY_BUFFER_OFFSET] = bytes === null ? 0 : bytes.byteOffset;
@@ -218,7 +222,7 @@
       this.isWaiting = false;
       request?.oncomplete(0, this, request, true, true);
     }
-    fail(code) {
+    fail(code: number) {
       ends.delete(this.key);
       this.hasEnded = true;
       const request = this.connecting;
@@ -228,7 +232,7 @@
     }
   }
 
-  function accept(from, { port, from: peerPort, connection }) {
+  function accept(from: string, { port, from: peerPort, connection }: Segment & { kind: "connect" }) {
     const server = listening.get(port);
     if (server === undefined) return send(from, { kind: "refused", connection, side: "client" });
     const end = Object.assign(new TCP(0), { connection, side: "server", peer: from, peerPort, port });
@@ -238,21 +242,20 @@
     server.onconnection(0, end);
   }
 
-  function receive(from, message) {
-    const { kind, connection, side } = message;
-    if (kind === "connect") return accept(from, message);
-    if (kind === "gone") {
-      // The process at the other end has ended, or started again after a power failure.
+  function receive(from: string, message: Segment) {
+    if (message.kind === "connect") return accept(from, message);
+    if (message.kind === "gone") {
       for (const end of [...ends.values()]) if (end.peer === from) end.fail(UV.UV_ECONNRESET);
       return;
     }
+    const { kind, connection, side } = message;
     const end = ends.get(`${connection}/${side}`);
     if (end === undefined) {
       if (kind === "data") send(from, { kind: "reset", connection, side: other(side) });
     } else if (kind === "accept") end.connected();
     else if (kind === "refused") end.fail(UV.UV_ECONNREFUSED);
     else if (kind === "reset") end.fail(UV.UV_ECONNRESET);
-    else end.take(kind === "end" ? null : Buffer.from(message.text, "latin1"));
+    else end.take(message.kind === "data" ? Buffer.from(message.text, "latin1") : null);
   }
 
   return {
@@ -281,4 +284,4 @@
       },
     },
   };
-};
+}

@@ -1,28 +1,35 @@
-// File operations that Node's C++ composes of simpler ones: whole files, whole trees, and open directories. Newer versions of
-// Node have more of them. Here they are composed of the calls of `disk.js`.
-({ binding, operation, fail, constants, unsupported }) => {
-  const { O_RDONLY, S_IFMT, S_IFDIR, S_IFLNK } = constants;
+import { type Disk, type Path, PROMISE } from "./disk.ts";
+import type { Gaps } from "./gaps.ts";
+import type { Callback, Host } from "./host.ts";
+
+type Listing = [names: string[], types: number[]];
+
+/**
+ * File operations that Node's C++ composes of simpler ones: whole files, whole trees, and open directories. Newer
+ * versions of Node have more of them. Here they are composed of the calls of `disk.ts`.
+ */
+export function createFiles(host: Host, { binding, operation, fail }: Disk, { unsupported }: Gaps) {
+  const { O_RDONLY, S_IFMT, S_IFDIR, S_IFLNK } = host.constants.fs;
   const DIRECTORY_ENTRY = 2;
   const [MODE, SIZE] = [1, 8];
-  const PROMISE = binding.kUsePromises;
 
   /** The type bits of a path, or undefined if there is no such file. */
-  function typeOf(path, follows = false) {
+  function typeOf(path: Path, follows = false) {
     const stats = binding[follows ? "stat" : "lstat"](path, false, undefined, false);
-    return stats === undefined ? undefined : stats[MODE] & S_IFMT;
+    return stats === undefined ? undefined : Number(stats[MODE]) & S_IFMT;
   }
 
-  function removeTree(path, isRecursive) {
+  function removeTree(path: Path, isRecursive: boolean): void {
     const type = typeOf(path);
     if (type === undefined) return;
-    if (type !== S_IFDIR) return binding.unlink(path);
+    if (type !== S_IFDIR) return void binding.unlink(path);
     if (isRecursive) for (const name of binding.readdir(path)) removeTree(`${path}/${name}`, true);
     binding.rmdir(path);
   }
 
-  function checkCopy(from, to, follows, isRecursive) {
+  function checkCopy(from: Path, to: Path, follows: boolean, isRecursive: boolean) {
     const [source, target] = [typeOf(from, follows) ?? fail("ENOENT", "lstat", from), typeOf(to, follows)];
-    const refuse = (code, message) => {
+    const refuse = (code: string, message: string) => {
       throw Object.assign(new Error(message), { code });
     };
     const [inside, around] = [to, from].map((path) => `${String(path).replace(/\/+$/, "")}/`);
@@ -36,7 +43,7 @@
     binding.mkdir(inside.replace(/[^/]*\/$/, ""), 0o777, true);
   }
 
-  function copyTree(from, to, overwrites, follows, refusesExisting) {
+  function copyTree(from: Path, to: Path, overwrites: boolean, follows: boolean, refusesExisting: boolean) {
     binding.mkdir(to, 0o777, true);
     for (const name of binding.readdir(from)) {
       const [source, target] = [`${from}/${name}`, `${to}/${name}`];
@@ -48,38 +55,41 @@
     }
   }
 
-  /** Breadth first. With types: the names, their types, the number of names in each directory, and the directories. */
-  function listTree(root, _encoding, withTypes) {
-    const [paths, names, types, counts, directories] = [[], [], [], [], [""]];
+  /** Breadth first. With types: names, their types, the number of names in each directory, and the directories. */
+  function listTree(root: Path, _encoding: unknown, withTypes: boolean) {
+    const [paths, names, directories]: string[][] = [[], [], [""]];
+    const [types, counts]: number[][] = [[], []];
     // The loop also visits the directories that it adds.
     for (const directory of directories) {
-      const [found, kinds] = binding.readdir(directory === "" ? root : `${root}/${directory}`, "utf8", true);
+      const [found, kinds] = binding.readdir(directory === "" ? root : `${root}/${directory}`, "utf8", true) as Listing;
       counts.push(found.length);
       for (const [i, name] of found.entries()) {
         paths.push(directory === "" ? name : `${directory}/${name}`);
         names.push(name);
         types.push(kinds[i]);
-        if (kinds[i] === DIRECTORY_ENTRY) directories.push(paths.at(-1));
+        if (kinds[i] === DIRECTORY_ENTRY) directories.push(paths.at(-1)!);
       }
     }
     return withTypes ? [names, types, counts, directories] : paths;
   }
 
   /** Work for a thread. Its calls take their time one by one, so a crash may come between two of them. */
-  const job = (work) =>
+  const job = <Args extends unknown[]>(work: (...args: Args) => Promise<unknown>) =>
     class {
-      constructor(...args) {
+      readonly args: Args;
+      declare ondone: Callback;
+      constructor(...args: Args) {
         this.args = args;
       }
       run() {
         work(...this.args).then(
-          (results = []) => this.ondone(null, ...results),
-          (error) => this.ondone(error),
+          (results = []) => this.ondone(null, ...(results as unknown[])),
+          (error: unknown) => this.ondone(error),
         );
       }
     };
 
-  async function withFile(path, flags, mode, use) {
+  async function withFile<T>(path: Path, flags: number, mode: number, use: (fd: number) => Promise<T>) {
     const fd = await binding.open(path, flags, mode, PROMISE);
     try {
       return await use(fd);
@@ -89,20 +99,20 @@
   }
 
   /** The whole content, whatever its size; -1 says that no open file is handed back. */
-  const readFile = (path, flags = O_RDONLY) =>
+  const readFile = (path: Path, flags = O_RDONLY) =>
     withFile(path, flags, 0o666, async (fd) => {
-      const buffer = Buffer.alloc((await binding.fstat(fd, false, PROMISE))[SIZE]);
+      const buffer = Buffer.alloc(Number((await binding.fstat(fd, false, PROMISE))[SIZE]));
       return [buffer.subarray(0, await binding.read(fd, buffer, 0, buffer.length, -1, PROMISE)), -1];
     });
 
-  const writeFile = (path, flags, mode, data) =>
+  const writeFile = (path: Path, flags: number, mode: number, data: Uint8Array) =>
     withFile(path, flags, mode, async (fd) => {
       await binding.writeBuffer(fd, data, 0, data.byteLength, null, PROMISE);
     });
 
   /** An open directory. Its first read has all entries, as names and types in turn. */
-  function openDirectory(path, encoding) {
-    const [names, types] = binding.readdir(path, encoding, true);
+  function openDirectory(path: Path, encoding: string) {
+    const [names, types] = binding.readdir(path, encoding, true) as Listing;
     const entries = names.flatMap((name, i) => [name, types[i]]);
     return {
       read: operation(2, () => (entries.length === 0 ? null : entries.splice(0))),
@@ -113,15 +123,17 @@
   const copyLater = operation(5, copyTree);
   return {
     fs: {
-      rmSync: (path, _retries, isRecursive) => removeTree(path, isRecursive),
+      rmSync: (path: Path, _retries: number, isRecursive: boolean) => removeTree(path, isRecursive),
       cpSyncCheckPaths: checkCopy,
-      cpSyncOverrideFile: (from, to) => binding.copyFile(from, to, 0),
+      cpSyncOverrideFile: (from: Path, to: Path) => binding.copyFile(from, to, 0),
       cpSyncCopyDir: copyTree,
       readdirRecursive: operation(3, listTree),
       ReadFileJob: job(readFile),
       WriteFileJob: job(writeFile),
-      CpDirJob: job((...args) => copyLater(...args.slice(0, 5), PROMISE)),
+      CpDirJob: job((...[from, to, overwrites, follows, refusesExisting]: Parameters<typeof copyTree>) =>
+        copyLater(from, to, overwrites, follows, refusesExisting, PROMISE),
+      ),
     },
     directories: { opendir: operation(2, openDirectory), opendirSync: openDirectory },
   };
-};
+}

@@ -1,28 +1,34 @@
-// Messages within one process: copies of values, channels and broadcasts.
-({ host, Event, EventTarget }) => {
+import type { Callback, Host, Library } from "./host.ts";
+
+type Classes = Readonly<Record<string, { readonly prototype: object } | undefined>>;
+type Receiver = EventTarget & { onmessage?: Callback };
+
+/** Messages within one process: copies of values, channels and broadcasts. */
+export function createMessaging(host: Host, { Event, EventTarget }: Library["internal/event_target"]): object {
   /** The classes of this realm, by the names that their objects have in `Object.prototype.toString`. */
-  const CLASSES = { Object, Array, Map, Set, Date, RegExp, Boolean, Number, String, DataView };
-  const ERRORS = { Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
+  const CLASSES: Classes = { Object, Array, Map, Set, Date, RegExp, Boolean, Number, String, DataView };
+  const ERRORS: Classes = { Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
 
   /** The host makes the copy. Its objects then get the classes of this realm, for `instanceof` and for comparisons. */
-  function structuredClone(...args) {
+  function structuredClone(...args: Parameters<typeof globalThis.structuredClone>) {
     const copy = host.globals.structuredClone(...args);
     const reached = new Set([copy]);
     // The loop also visits the values that it adds.
     for (const value of reached) {
       if (typeof value !== "object" || value === null) continue;
       const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
-      const own = tag === "Error" ? (ERRORS[value.name] ?? Error) : CLASSES[tag];
+      const own = tag === "Error" ? (ERRORS[(value as Error).name] ?? Error) : CLASSES[tag];
       if (own === undefined) continue;
       Object.setPrototypeOf(value, own.prototype);
-      const inside = tag === "Map" ? [...value].flat() : tag === "Set" ? value : Object.values(value);
+      const inside: unknown[] =
+        value instanceof Map || value instanceof Set ? [...value.entries()].flat() : Object.values(value);
       for (const item of inside) if (typeof item === "object") reached.add(item);
     }
     return copy;
   }
 
   /** A copy of the message arrives in a later turn, unless the receiver is closed by then. */
-  function deliver(receiver, message, isOpen = () => true) {
+  function deliver(receiver: Receiver, message: unknown, isOpen = () => true) {
     const data = structuredClone(message);
     setImmediate(() => {
       if (!isOpen()) return;
@@ -33,11 +39,12 @@
   }
 
   class MessagePort extends EventTarget {
-    postMessage(message) {
+    declare other?: MessagePort | null;
+    postMessage(message: unknown) {
       if (this.other) deliver(this.other, message);
     }
-    on(name, fn) {
-      this.addEventListener(name, ({ data }) => fn(data));
+    on(name: string, fn: Callback) {
+      this.addEventListener(name, (event) => fn((event as Event & { data?: unknown }).data));
       return this;
     }
     close() {
@@ -57,14 +64,15 @@
     }
   }
 
-  const open = new Set();
+  const open = new Set<BroadcastChannel>();
   class BroadcastChannel extends EventTarget {
-    constructor(name) {
+    readonly name: string;
+    constructor(name: unknown) {
       super();
       this.name = String(name);
       open.add(this);
     }
-    postMessage(message) {
+    postMessage(message: unknown) {
       if (!open.has(this)) throw new DOMException("BroadcastChannel is closed.", "InvalidStateError");
       for (const other of open)
         if (other !== this && other.name === this.name) deliver(other, message, () => open.has(other));
@@ -81,4 +89,4 @@
   }
 
   return { structuredClone, MessagePort, MessageChannel, BroadcastChannel };
-};
+}

@@ -1,16 +1,17 @@
-// Module hooks that instrument ES modules. They run in a thread of their own, and are asked after tsx, which compiles what they return.
+// Module hooks that instrument ES modules, in a thread of their own. tsx calls them, and compiles what they return.
 import { readFileSync } from "node:fs";
+import type { LoadHook } from "node:module";
 import { fileURLToPath } from "node:url";
 import { compileForPackage } from "../../loader/compile.ts";
 import { isOwnSource, transformOwnSources } from "../../loader/hooks/source-hooks.mjs";
 import { sourceOfModule } from "../../loader/project.ts";
 import { instrumentForCoverage } from "./instrument.ts";
 import { FileSelection } from "./selection.ts";
+import type { CoverageSettings } from "./settings.ts";
 
-let selection;
+let selection: FileSelection;
 
-/** @param {import("./settings.ts").CoverageSettings} settings */
-export function initialize(settings) {
+export function initialize(settings: CoverageSettings): void {
   selection = new FileSelection(settings);
   transformOwnSources((path, source) => {
     const file = selection.select(path);
@@ -18,8 +19,8 @@ export function initialize(settings) {
   });
 }
 
-export async function load(url, context, nextLoad) {
-  // An edition has edited sources, which do not count.
+export const load: LoadHook = async (url, context, nextLoad) => {
+  // A patched suite has edited sources, which do not count.
   if (!url.startsWith("file:") || /[?&]edits=/.test(url) || isOwnSource(url)) return nextLoad(url, context);
   const file = selection.select(fileURLToPath(sourceOfModule(url)));
   if (file === null) return nextLoad(url, context);
@@ -30,4 +31,4 @@ export async function load(url, context, nextLoad) {
   const loaded = await nextLoad(url, context);
   // Without a source, Node's loader of CommonJS reads the file: see meter.ts.
   return loaded.source === null || loaded.source === undefined ? loaded : { ...loaded, source: instrumented() };
-}
+};

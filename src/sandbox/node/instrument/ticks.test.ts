@@ -2,10 +2,10 @@ import { SourceMap } from "node:module";
 import vm from "node:vm";
 import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
-import { instrument as instrumentWith } from "./instrument.mjs";
-import { inlineSourceMapOf } from "./stack-frames.ts";
+import { inlineSourceMapOf } from "../stack-frames.ts";
+import { insertTicks } from "./ticks.ts";
 
-const instrument = (script: string): string => instrumentWith(script, (path: string) => ({ path, isMain: true }));
+const instrument = (script: string): string => insertTicks(script, (path) => ({ path, isMain: true }));
 const compile = (source: string) => transformSync(source, { sourcemap: "inline", sourcefile: "a.js" }).code;
 
 function run(script: string): { readonly result: unknown; readonly ticks: number } {

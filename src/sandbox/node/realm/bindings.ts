@@ -1,12 +1,23 @@
-// Takes the place of what Node's library asks of C++ (`internalBinding`), but for TCP and files.
-({ host, clock, timerSlackMs, drain, later, requireModule, isLoading, gaps }) => {
+import { bytesOf, type Callback, type Host, type Later, type Members, nothing } from "./host.ts";
+import type { Runtime } from "./process.ts";
+
+export type Bindings = ReturnType<typeof createBindings>;
+type Binding = Record<string | symbol, unknown>;
+
+/** Replaces the C++ that Node's library calls (`internalBinding`), except for sockets and files. */
+export function createBindings(host: Host, runtime: Runtime, later: Later, isLoading: () => boolean) {
+  const { clock, gaps, requireModule } = runtime;
+  const { timerSlackMs } = host;
   const LENIENT = Symbol("lenient");
 
   /**
-   * A binding that also answers what nobody has written. A constant is 0. A function or class does nothing while a module of the
-   * library is loaded, which only sets things up. Later, a call would pretend to have done something, and so it is a gap.
+   * A binding that also has the members that nobody has written. A constant is 0. A function or class does nothing
+   * while a module of the library loads, which only sets things up. A later call would pretend to have done something,
+   * and so it is a gap.
+   *
+   * @param known gets those members, so it must not be an object of the host, which all realms share
    */
-  function lenient(name, known) {
+  function lenient(name: string, known: Binding) {
     return new Proxy(known, {
       get(all, key) {
         if (key in all || typeof key === "symbol") return all[key];
@@ -20,9 +31,8 @@
       },
     });
   }
-  const nothing = () => {};
   const symbols = () =>
-    new Proxy(
+    new Proxy<Record<string, symbol>>(
       {},
       {
         has: () => true,
@@ -39,19 +49,20 @@
   const immediates = new Uint32Array(3);
   /** When Node's timers are due next, in microseconds; null: there are none. */
   const timers = {
-    dueUs: null,
+    dueUs: null as number | null,
     /**
-     * Node promises that a timer is not early, and it may be late. In runs with slack, longer timers of all processes are
-     * due at the same few moments, so that those meet which otherwise miss each other by milliseconds.
+     * Node promises that a timer is not early, and it may be late. In runs with slack, longer timers of all processes
+     * are due at the same few moments, so that timers coincide which otherwise miss each other by milliseconds.
      */
-    setDue(ms) {
+    setDue(ms: number) {
       const isLong = ms - milliseconds() >= 3 * timerSlackMs;
       timers.dueUs = 1000 * (isLong ? Math.ceil(ms / timerSlackMs) * timerSlackMs : ms);
     },
   };
 
   class WeakReference {
-    constructor(target) {
+    readonly target: object;
+    constructor(target: object) {
       this.target = target;
     }
     get() {
@@ -62,9 +73,14 @@
   }
 
   /** @param from the module that exports all keys; or, for each key, the module that is its value */
-  function defineLazyProperties(target, from, keys, enumerable = true) {
+  function defineLazyProperties(
+    target: object,
+    from: string | Record<string, string>,
+    keys: string[],
+    enumerable = true,
+  ) {
     for (const key of keys) {
-      let value;
+      let value: unknown;
       Object.defineProperty(target, key, {
         enumerable,
         configurable: true,
@@ -73,7 +89,7 @@
           return value;
         },
         // On a prototype, an assignment concerns only the object that gets it.
-        set(given) {
+        set(given: unknown) {
           Object.defineProperty(this, key, { value: given, enumerable, configurable: true, writable: true });
         },
       });
@@ -82,8 +98,8 @@
 
   /** V8's filters for the keys of an object. */
   const KEY_FILTERS = { ALL_PROPERTIES: 0, ONLY_ENUMERABLE: 2, SKIP_SYMBOLS: 16 };
-  const isIndex = (key) => typeof key === "string" && /^(0|[1-9]\d*)$/.test(key) && Number(key) < 2 ** 32 - 1;
-  function getOwnNonIndexProperties(object, filter) {
+  const isIndex = (key: unknown) => typeof key === "string" && /^(0|[1-9]\d*)$/.test(key) && Number(key) < 2 ** 32 - 1;
+  function getOwnNonIndexProperties(object: object, filter: number) {
     return Reflect.ownKeys(object).filter(
       (key) =>
         !isIndex(key) &&
@@ -92,21 +108,21 @@
     );
   }
   /** Web streams ask whether a promise is pending. Only the inspector's text tells. */
-  function getPromiseDetails(promise) {
+  function getPromiseDetails(promise: Promise<unknown>) {
     const text = host.inspecting.inspect(promise, { depth: 0, customInspect: false });
     const [, state] = /^[^{]*\{\s*<(pending|rejected)>/.exec(text) ?? [];
-    return [{ pending: 0, rejected: 2 }[state] ?? 1];
+    return [state === "pending" ? 0 : state === "rejected" ? 2 : 1];
   }
-  const bytesOf = (view) => Buffer.from(view.buffer ?? view, view.byteOffset, view.byteLength);
 
   /** Compresses in this turn of the event loop, and tells in a later one. Node does it in a thread. */
-  function atOnce(Native) {
+  function atOnce(Native: Host["zlibBinding"][string]): unknown {
     return class extends Native {
-      init(...args) {
-        this.done = args.find((arg) => typeof arg === "function");
+      declare done: Callback;
+      override init(...args: unknown[]) {
+        this.done = args.find((arg) => typeof arg === "function") as Callback;
         return super.init(...args);
       }
-      write(...args) {
+      write(...args: unknown[]) {
         this.writeSync(...args);
         later(() => this.done());
       }
@@ -120,24 +136,22 @@
       getLibuvNow: milliseconds,
       toggleTimerRef() {},
       toggleImmediateRef() {},
-      scheduleTimer(ms) {
-        timers.setDue(milliseconds() + Math.max(1, ms));
-      },
+      scheduleTimer: (ms: number) => timers.setDue(milliseconds() + Math.max(1, ms)),
     },
     task_queue: {
       tickInfo: new Uint8Array(2),
-      runMicrotasks: drain,
-      enqueueMicrotask: (fn) => void Promise.resolve().then(fn),
+      runMicrotasks: host.drain,
+      enqueueMicrotask: (fn: Callback) => void Promise.resolve().then(fn),
       promiseRejectEvents: {},
     },
     uv: { ...host.uv, errmap: undefined, getErrorMap: host.errorMap },
-    types: host.types,
-    constants: host.constants,
+    types: { ...host.types },
+    constants: { ...host.constants },
     symbols: isolateSymbols,
     errors: {
       exitCodes: { kNoFailure: 0, kGenericUserError: 1 },
       noSideEffectsToString: String,
-      triggerUncaughtException: (error) =>
+      triggerUncaughtException: (error: unknown) =>
         later(() => {
           throw error;
         }),
@@ -148,22 +162,22 @@
       privateSymbols,
       constants: { ...KEY_FILTERS, kPending: 0, kFulfilled: 1, kRejected: 2 },
       getPromiseDetails,
-      isArrayBufferDetached(buffer) {
+      isArrayBufferDetached(buffer: ArrayBuffer) {
         try {
           return new Uint8Array(buffer).length < 0;
         } catch {
           return true;
         }
       },
-      getSharedArrayBufferGrowable: (buffer) => buffer.growable,
+      getSharedArrayBufferGrowable: (buffer: Members) => buffer.growable,
       getOwnNonIndexProperties,
-      parseEnv: (text) => ({ ...host.inspecting.parseEnv(text) }),
-      markPromiseAsHandled: (promise) => void promise.catch(nothing),
+      parseEnv: (text: string) => ({ ...host.inspecting.parseEnv(text) }),
+      markPromiseAsHandled: (promise: Promise<unknown>) => void promise.catch(nothing),
       getSystemErrorName: host.inspecting.getSystemErrorName,
       getSystemErrorMessage: host.inspecting.getSystemErrorMessage,
       shouldAbortOnUncaughtToggle: [0],
       isInsideNodeModules: () => false,
-      toUSVString: (text) => String(text).toWellFormed?.() ?? String(text),
+      toUSVString: (text: unknown) => String(text).replace(/\p{Surrogate}/gu, "\ufffd"),
       guessHandleType: () => "PIPE",
       getCallSites: () => [],
       WeakReference,
@@ -183,21 +197,21 @@
     },
     buffer: {
       /** For WebSocket frames. `key` has the first of its four bytes in the lowest bits. */
-      mask(source, output, offset, length, key) {
+      mask(source: Uint8Array, output: Uint8Array, offset: number, length: number, key: number) {
         const [from, to] = [bytesOf(source), bytesOf(output)];
         for (let i = 0; i < length; i++) to[offset + i] = from[i] ^ (key >>> (8 * (i % 4)));
         return true;
       },
       kMaxLength: host.buffer.kMaxLength,
       isUtf8: host.buffer.isUtf8,
-      compare: (left, right) => Buffer.compare(bytesOf(left), bytesOf(right)),
-      detachArrayBuffer: (buffer) => structuredClone(buffer, { transfer: [buffer] }),
-      copyArrayBuffer: (to, at, from, start, length) =>
+      compare: (left: Uint8Array, right: Uint8Array) => Buffer.compare(bytesOf(left), bytesOf(right)),
+      detachArrayBuffer: (buffer: ArrayBuffer) => globalThis.structuredClone(buffer, { transfer: [buffer] }),
+      copyArrayBuffer: (to: ArrayBuffer, at: number, from: ArrayBuffer, start: number, length: number) =>
         new Uint8Array(to, at, length).set(new Uint8Array(from, start, length)),
     },
     messaging: {
       DOMException: host.globals.DOMException,
-      structuredClone: (...args) => structuredClone(...args),
+      structuredClone: (...args: Parameters<typeof structuredClone>) => globalThis.structuredClone(...args),
       JSTransferable: class JSTransferable {},
     },
     performance: {
@@ -206,7 +220,7 @@
       observerCounts: new Uint32Array(16),
       milestones: new Float64Array(16),
     },
-    http_parser: host.httpParser,
+    http_parser: { ...host.httpParser },
     zlib: Object.fromEntries(
       Object.entries(host.zlibBinding).map(([name, value]) => [
         name,
@@ -216,11 +230,12 @@
     pipe_wrap: { constants: { SOCKET: 0, SERVER: 1, IPC: 2 } },
   };
 
-  function internalBinding(name) {
-    const known = bindings[name] ?? {};
-    if (!known[LENIENT]) bindings[name] = Object.assign(lenient(name, known), { [LENIENT]: true });
-    return bindings[name];
+  const byName: Record<string, Binding> = bindings;
+  function internalBinding(name: string) {
+    const known = byName[name] ?? {};
+    if (!known[LENIENT]) byName[name] = Object.assign(lenient(name, known), { [LENIENT]: true });
+    return byName[name];
   }
 
   return { bindings, internalBinding, privateSymbols, isolateSymbols, milliseconds, immediates, timers };
-};
+}

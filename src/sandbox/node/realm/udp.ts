@@ -1,77 +1,74 @@
-// Takes the place of Node's binding to UDP. What is sent may be lost, arrive twice, or overtake what was sent before.
-({ id, addresses, errorCodes: UV, later, send }) => {
-  const FIRST_OWN_PORT = 32_768;
+import { bytesOf, type Host } from "./host.ts";
+import { FIRST_EPHEMERAL_PORT, isLoopback, type Network, SocketHandle } from "./sockets.ts";
+
+export interface Datagram {
+  readonly kind: "datagram";
+  readonly port: number;
+  readonly from: number;
+  readonly text: string;
+  readonly group?: string;
+}
+
+/** Replaces Node's binding to UDP. A datagram may be lost, arrive twice, or overtake an earlier one. */
+export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send }: Network<Datagram>) {
   /** The largest payload of a datagram. */
   const BYTES_MAX = 65_507;
-  const nameOf = new Map(Object.entries(addresses).map(([name, address]) => [address, name]));
   /** Sockets by port. */
-  const bound = new Map();
-  let ports = FIRST_OWN_PORT;
+  const bound = new Map<number, UDP>();
+  let ports = FIRST_EPHEMERAL_PORT;
 
-  const isMulticast = (address) => /^(22[4-9]|23\d)\./.test(address);
-  const isBroadcast = (address) => /(^|\.)255$/.test(address);
+  const isMulticast = (address: string) => /^(22[4-9]|23\d)\./.test(address);
+  const isBroadcast = (address: string) => /(^|\.)255$/.test(address);
 
   /** The hosts that get what is sent to an address. */
-  function receivers(address) {
-    if (address === "127.0.0.1" || address === "::1") return [id];
+  function receivers(address: string) {
+    if (isLoopback(address)) return [id];
     if (isMulticast(address) || isBroadcast(address)) return Object.keys(addresses);
-    const name = nameOf.get(address);
+    const name = names.get(address);
     return name === undefined ? [] : [name];
   }
 
-  class UDP {
-    groups = new Set();
+  class UDP extends SocketHandle {
+    groups = new Set<string>();
     isReceiving = false;
+    declare peer?: { readonly address: string; readonly port: number } | undefined;
+    declare onmessage: (length: number, handle: UDP, bytes: Buffer, sender: object) => void;
 
-    getAsyncId() {
-      return 1;
-    }
-    ref() {}
-    unref() {}
-    hasRef() {
-      return true;
-    }
-    bind(address, port) {
+    bind(address: string, port: number) {
       this.address = address;
       this.port = port || ++ports;
       if (bound.has(this.port)) return UV.UV_EADDRINUSE;
       bound.set(this.port, this);
       return 0;
     }
-    bind6(address, port) {
-      return this.bind(address, port);
-    }
-    connect(address, port) {
+    connect(address: string, port: number) {
       this.peer = { address, port };
       return 0;
-    }
-    connect6(address, port) {
-      return this.connect(address, port);
     }
     disconnect() {
       this.peer = undefined;
       return 0;
     }
-    getsockname(to) {
+    getsockname(to: object) {
       Object.assign(to, { address: this.address, family: "IPv4", port: this.port });
       return 0;
     }
-    getpeername(to) {
+    getpeername(to: object) {
       Object.assign(to, { address: this.peer?.address, family: "IPv4", port: this.peer?.port });
       return this.peer ? 0 : UV.UV_ENOTCONN;
     }
-    /** A connected socket names no receiver. Returns one more than the number of bytes: Node then asks for no answer. */
-    send(_request, list, _length, port, address) {
+    /** A connected socket names no receiver. Returns the number of bytes plus one: Node then waits for no answer. */
+    send(_request: object, list: readonly Buffer[], _length: number, port: number, address?: unknown) {
       const bytes = list.length === 1 ? list[0] : Buffer.concat(list);
       if (bytes.byteLength > BYTES_MAX) return UV.UV_EMSGSIZE;
-      const to = typeof address === "string" ? { address, port } : this.peer;
-      const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
+      const to = typeof address === "string" ? { address, port } : this.peer!;
+      const text = bytesOf(bytes).toString("latin1");
       const group = isMulticast(to.address) ? { group: to.address } : {};
       for (const name of receivers(to.address))
         send(name, { kind: "datagram", port: to.port, from: this.port, text, ...group });
       return bytes.byteLength + 1;
     }
-    send6(...args) {
+    send6(...args: Parameters<UDP["send"]>) {
       return this.send(...args);
     }
     recvStart() {
@@ -82,38 +79,17 @@
       this.isReceiving = false;
       return 0;
     }
-    addMembership(group) {
+    addMembership(group: string) {
       this.groups.add(group);
       return 0;
     }
-    dropMembership(group) {
+    dropMembership(group: string) {
       return this.groups.delete(group) ? 0 : UV.UV_EADDRNOTAVAIL;
-    }
-    setBroadcast() {
-      return 0;
-    }
-    setTTL() {
-      return 0;
-    }
-    setMulticastTTL() {
-      return 0;
-    }
-    setMulticastLoopback() {
-      return 0;
-    }
-    setMulticastInterface() {
-      return 0;
     }
     bufferSize() {
       return 212_992;
     }
-    getSendQueueSize() {
-      return 0;
-    }
-    getSendQueueCount() {
-      return 0;
-    }
-    close(done) {
+    close(done?: () => void) {
       if (bound.get(this.port) === this) bound.delete(this.port);
       this.isReceiving = false;
       if (done) later(() => done.call(this));
@@ -122,15 +98,15 @@
 
   return {
     /** Nobody is told of a datagram that no socket takes. */
-    receive(sender, { port, from, text, group }) {
+    receive(sender: string, { port, from, text, group }: Datagram) {
       const socket = bound.get(port);
       if (socket === undefined || !socket.isReceiving || (group !== undefined && !socket.groups.has(group))) return;
       const { peer } = socket;
-      if (peer !== undefined && (peer.port !== from || nameOf.get(peer.address) !== sender)) return;
+      if (peer !== undefined && (peer.port !== from || names.get(peer.address) !== sender)) return;
       const bytes = Buffer.from(text, "latin1");
       const address = sender === id ? "127.0.0.1" : addresses[sender];
       socket.onmessage(bytes.length, socket, bytes, { address, family: "IPv4", port: from });
     },
     binding: { UDP, SendWrap: class SendWrap {}, constants: { UV_UDP_IPV6ONLY: 1, UV_UDP_REUSEADDR: 4 } },
   };
-};
+}

@@ -1,27 +1,28 @@
-// Node's modules. Most are evaluated here from Node's own sources. Those that are pure and synchronous are the host's.
-({ id, host, library, process, binding, clock, random, later, dns, gaps }) => {
+import type { Bindings } from "./bindings.ts";
+import { type Callback, type Host, type Later, type Members, nothing, type RequireModule, underNames } from "./host.ts";
+import type { Process, Runtime } from "./process.ts";
+
+/** See `globals.ts`. */
+declare function $absent(name: string): never;
+
+/** Node's modules. Most are evaluated here from Node's own sources. Pure and synchronous ones are the host's. */
+export function createModules(
+  host: Host,
+  { clock, gaps }: Runtime,
+  { internalBinding, privateSymbols, isolateSymbols }: Bindings,
+  { process, dns, random, later }: { process: Process; dns: { promises: object }; random(): number; later: Later },
+) {
+  const { library } = host;
   const { unavailable, partial } = gaps;
-  const { internalBinding, privateSymbols, isolateSymbols } = binding;
-  const modules = new Map();
-  /** Finds and loads files of the program; the realm sets both. */
-  const loader = { resolve: null, load: null };
-  const nothing = () => {};
+  const modules = new Map<string, { exports: unknown }>();
 
   const asyncHooks = () => ({
     getHookArrays: () => [[], {}],
-    enabledHooksExist: () => false,
-    initHooksExist: () => false,
-    destroyHooksExist: () => false,
-    hasAsyncIdStack: () => false,
-    defaultTriggerAsyncIdScope: (_id, fn, ...args) => Reflect.apply(fn, null, args),
-    getDefaultTriggerAsyncId: () => 1,
-    getOrSetAsyncId: () => 1,
-    newAsyncId: () => 1,
-    executionAsyncId: () => 1,
-    emitInit: nothing,
-    emitBefore: nothing,
-    emitAfter: nothing,
-    emitDestroy: nothing,
+    ...underNames("enabledHooksExist initHooksExist destroyHooksExist hasAsyncIdStack", () => false),
+    defaultTriggerAsyncIdScope: (_id: number, fn: Callback, ...args: unknown[]): unknown =>
+      Reflect.apply(fn, null, args),
+    ...underNames("getDefaultTriggerAsyncId getOrSetAsyncId newAsyncId executionAsyncId", () => 1),
+    ...underNames("emitInit emitBefore emitAfter emitDestroy", nothing),
     symbols: {
       async_id_symbol: Symbol("async_id"),
       trigger_async_id_symbol: Symbol("trigger_async_id"),
@@ -29,7 +30,7 @@
     },
   });
 
-  const OPTIONS = {
+  const OPTIONS: Members = {
     "--max-http-header-size": 16384,
     "--network-family-autoselection": false,
     "--network-family-autoselection-attempt-timeout": 250,
@@ -41,14 +42,12 @@
     _handle = { _parentWrap: new (class JSStreamSocket {})() };
   }
 
-  /**
-   * Simulated hosts have nothing to hide from each other: a connection by TLS is a plain one, on which every certificate is valid.
-   */
-  function connectSecurely(...args) {
-    const done = typeof args.at(-1) === "function" ? args.pop() : undefined;
+  /** A connection by TLS is a plain one, on which every certificate is valid: simulated hosts have nothing to hide. */
+  function connectSecurely(...args: unknown[]) {
+    const done = typeof args.at(-1) === "function" ? (args.pop() as Callback) : undefined;
     const names = ["port", "host"];
-    const options = Object.assign({}, ...args.map((arg) => (typeof arg === "object" ? arg : { [names.shift()]: arg })));
-    const socket = requireModule("net").connect({ ...options, path: undefined });
+    const given = args.map((arg) => (typeof arg === "object" ? arg : { [names.shift()!]: arg }));
+    const socket = requireModule("net").connect(Object.assign({}, ...given, { path: undefined }));
     const ofTls = { encrypted: true, authorized: true, alpnProtocol: false, getPeerCertificate: () => ({}) };
     Object.assign(socket, ofTls);
     if (done) socket.once("secureConnect", done);
@@ -67,37 +66,38 @@
     const made = host.crypto(random, later, clock.readWallMs);
     const { digest } = made.webcrypto.subtle;
     // The promise must be made in this realm. One that is made outside settles too late.
-    made.subtle = partial("crypto.subtle", { digest: async (...args) => digest(...args) });
-    made.webcrypto.subtle = made.subtle;
-    return made;
+    const subtle = partial("crypto.subtle", { digest: async (...args: Parameters<typeof digest>) => digest(...args) });
+    Object.assign(made.webcrypto, { subtle });
+    return Object.assign(made, { subtle });
   }
 
   /** The host's functions would start a relative path at the directory of the real process. */
   function path() {
     const { posix } = host.path;
-    const resolve = (...parts) => posix.resolve(process.cwd(), ...parts);
-    const made = { ...posix, resolve, relative: (from, to) => posix.relative(resolve(from), resolve(to)) };
+    const resolve = (...parts: string[]) => posix.resolve(process.cwd(), ...parts);
+    const relative = (from: string, to: string) => posix.relative(resolve(from), resolve(to));
+    const made = { ...posix, resolve, relative };
     return Object.assign(made, { posix: made });
   }
 
-  function pathToFileURL(file, options) {
+  function pathToFileURL(file: string, options?: object) {
     const isRelative = typeof file === "string" && !file.startsWith("/");
     return host.url.pathToFileURL(isRelative ? `${process.cwd()}/${file}` : file, options);
   }
 
-  /** What it loads is not in the bundle, and comes from the program's installation. */
-  function createRequire(from) {
+  /** Its modules are not in the bundle: they come from the program's installation. */
+  function createRequire(from: string | URL) {
     const path = String(from).startsWith("file:") ? host.url.fileURLToPath(String(from)) : String(from);
-    const requireHere = (name) =>
-      host.isBuiltin(name) ? requireModule(name) : loader.load(loader.resolve(name, path) ?? $absent(name));
-    return Object.assign(requireHere, { resolve: (name) => name });
+    const requireHere = (name: string) =>
+      host.isBuiltin(name) ? requireModule(name) : host.loadFile(host.resolveFile(name, path) ?? $absent(name));
+    return Object.assign(requireHere, { resolve: (name: string) => name });
   }
 
   /** Modules that are not evaluated from Node's sources. */
-  const given = {
+  const given: Record<string, () => unknown> = {
     buffer: () => host.buffer,
     "internal/buffer": () => ({
-      FastBuffer: function FastBuffer(...args) {
+      FastBuffer: function FastBuffer(...args: [] | [ArrayBuffer, number?, number?]) {
         return args.length === 0 ? Buffer.alloc(0) : Buffer.from(...args);
       },
     }),
@@ -113,14 +113,14 @@
     "internal/url": () => ({
       ...host.url,
       pathToFileURL,
-      isURL: (it) => Boolean(it?.href && it.protocol && it.path === undefined),
-      toPathIfFileURL: (it) => (it instanceof URL ? host.url.fileURLToPath(it) : it),
+      isURL: (it?: Members) => Boolean(it?.href && it.protocol && it.path === undefined),
+      toPathIfFileURL: (it: unknown) => (it instanceof URL ? host.url.fileURLToPath(it) : it),
     }),
     // The source of a failed assertion is in the bundle, which is not on the simulated disk.
     "internal/errors/error_source": () => ({ getErrorSourceExpression: () => "…", getErrorSourceLocation: nothing }),
     "internal/encoding": () => ({ TextEncoder, TextDecoder }),
-    "internal/options": () => ({ getOptionValue: (name) => OPTIONS[name] }),
-    os: () => host.os(id),
+    "internal/options": () => ({ getOptionValue: (name: string) => OPTIONS[name] }),
+    os: () => host.os(host.id),
     crypto,
     console: () => globalThis.console,
     dns: () => partial("dns", { ...dns, promises: requireModule("dns/promises") }),
@@ -133,7 +133,7 @@
       BuiltinModule: {
         exists: host.isBuiltin,
         canBeRequiredByUsers: () => true,
-        normalizeRequirableId: (name) => name,
+        normalizeRequirableId: (name: string) => name,
       },
     }),
     perf_hooks: () =>
@@ -157,9 +157,7 @@
         isPrimary: true,
         isMaster: true,
         isWorker: false,
-        on() {},
-        once() {},
-        off() {},
+        ...underNames("on once off", nothing),
         workers: {},
       }),
     worker_threads: () =>
@@ -168,10 +166,10 @@
         threadId: 0,
         parentPort: null,
         workerData: null,
-        MessageChannel,
-        MessagePort,
+        MessageChannel: globalThis.MessageChannel,
+        MessagePort: globalThis.MessagePort,
         markAsUncloneable() {},
-        BroadcastChannel,
+        BroadcastChannel: globalThis.BroadcastChannel,
       }),
     tls: () => unavailable("tls", { TLSSocket, connect: connectSecurely, rootCertificates: [] }),
     vm: () => host.vm,
@@ -192,11 +190,11 @@
   /** How many modules of the library are being loaded, one within the other. */
   let loading = 0;
 
-  function requireModule(wanted) {
+  const requireModule = ((wanted: string) => {
     const name = wanted.replace(/^node:/, "");
-    if (modules.has(name)) return modules.get(name).exports;
+    if (modules.has(name)) return modules.get(name)!.exports;
     if (!given[name] && !library[name]) gaps.unsupported(`Node's module ${name}`);
-    const module = { exports: {}, id: name };
+    const module = { exports: {} as unknown, id: name };
     modules.set(name, module);
     loading++;
     try {
@@ -205,13 +203,13 @@
     } catch (error) {
       modules.delete(name);
       // All of Node's modules load in Node.
-      host.reportGap(`Node's module ${name} (${error?.message})`);
+      host.reportGap(`Node's module ${name} (${(error as Error | null)?.message})`);
       throw error;
     } finally {
       loading--;
     }
     return module.exports;
-  }
+  }) as RequireModule;
 
-  return { requireModule, loader, isLoading: () => loading > 0 };
-};
+  return { requireModule, isLoading: () => loading > 0 };
+}

@@ -1,0 +1,66 @@
+import { type ParserOptions, parse } from "@babel/parser";
+import type { Insertion } from "./insertions.ts";
+
+/** A node of Babel's syntax tree, with the fields that we read. Its `type` says which of them it has. */
+export interface SyntaxNode {
+  readonly type: string;
+  readonly start: number;
+  readonly end: number;
+  readonly loc: { readonly start: { readonly line: number; readonly column: number } };
+  readonly alternate: SyntaxNode | null;
+  readonly body: SyntaxNode;
+  readonly callee: SyntaxNode;
+  readonly cases: readonly SyntaxNode[];
+  readonly consequent: SyntaxNode;
+  readonly declaration?: SyntaxNode | null;
+  readonly declarations: readonly SyntaxNode[];
+  readonly declare?: boolean;
+  readonly directives: readonly SyntaxNode[];
+  readonly discriminant: SyntaxNode;
+  readonly expression: SyntaxNode;
+  readonly id?: SyntaxNode | null;
+  readonly init?: SyntaxNode | null;
+  readonly key?: SyntaxNode;
+  readonly left: SyntaxNode;
+  readonly name?: string;
+  readonly object: SyntaxNode;
+  readonly property?: SyntaxNode;
+  readonly right: SyntaxNode;
+  readonly test: SyntaxNode;
+  readonly value?: unknown;
+}
+
+export const LOOPS = new Set(["For", "ForIn", "ForOf", "While", "DoWhile"].map((kind) => `${kind}Statement`));
+export const FUNCTIONS = new Set(
+  "FunctionDeclaration FunctionExpression ArrowFunctionExpression ObjectMethod ClassMethod ClassPrivateMethod".split(
+    " ",
+  ),
+);
+
+/** Parses leniently: whoever runs the source decides what is allowed in it. Throws SyntaxError. */
+export function parseSyntax(source: string, options: ParserOptions = {}) {
+  const { program, comments, loc } = parse(source, { attachComment: false, errorRecovery: true, ...options });
+  return { program: program as unknown as SyntaxNode, comments: comments ?? [], lastLine: loc!.end.line };
+}
+
+/** Inserts statements at the start of a block. "use strict" has to stay first, and may lack its semicolon. */
+export function atBodyStart(block: SyntaxNode, text: string): Insertion {
+  const directive = block.directives.at(-1);
+  if (directive === undefined) return { offset: block.start + 1, text };
+  return { offset: directive.end, text: (directive.value as SyntaxNode).end === directive.end ? `;${text}` : text };
+}
+
+/** The nodes directly below a node, in the order of the source. */
+export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
+  const children: SyntaxNode[] = [];
+  for (const value of Object.values(node)) {
+    if (Array.isArray(value)) {
+      for (const item of value) if (isNode(item)) children.push(item);
+    } else if (isNode(value)) children.push(value);
+  }
+  return children.sort((a, b) => a.start - b.start);
+}
+
+function isNode(value: unknown): value is SyntaxNode {
+  return typeof (value as SyntaxNode | null)?.type === "string";
+}

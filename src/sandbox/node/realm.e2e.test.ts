@@ -1,0 +1,88 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { types } from "node:util";
+import { afterAll, expect, test } from "vitest";
+import { runStandalone } from "./standalone.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "seatrial-realm-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+writeFileSync(join(directory, "package.json"), "{}");
+mkdirSync(join(directory, "config"));
+writeFileSync(join(directory, "config", "shipped.txt"), "shipped");
+let files = 0;
+
+function write(source: string): string {
+  const program = join(directory, `program-${++files}.cjs`);
+  writeFileSync(program, source);
+  return program;
+}
+
+test.each([
+  ["bytes on standard output", "process.stdout.write(new TextEncoder().encode('bytes\\n'));"],
+  ["an exit code as text", "console.log('ends'); process.exit('3');"],
+  [
+    "the digest of a part of a buffer",
+    `crypto.subtle.digest("SHA-256", Buffer.from("abcd").subarray(1, 3))
+       .then((digest) => console.log(Buffer.from(digest).toString("hex")));`,
+  ],
+  [
+    "random bytes in an ArrayBuffer",
+    "console.log(new Uint8Array(require('crypto').randomFillSync(new ArrayBuffer(64))).some(Boolean));",
+  ],
+  [
+    "a read beyond the end of a file",
+    `const fs = require("fs");
+     console.log(fs.readSync(fs.openSync(__dirname + "/package.json"), Buffer.alloc(4), 0, 4, 100));`,
+  ],
+  [
+    "a second server on a port",
+    `const net = require("net");
+     const first = net.createServer((socket) => socket.end("first")).listen(0, "127.0.0.1", () => {
+       const { port } = first.address();
+       net.createServer().listen(port, "127.0.0.1").on("error", ({ code }) => {
+         console.log(code);
+         net.connect(port, "127.0.0.1").on("data", (data) => console.log(String(data))).on("end", () => first.close());
+       });
+     });`,
+  ],
+  [
+    "the names of globals, which bundling the realm could change",
+    `const globals = [Date, WeakRef, FinalizationRegistry, structuredClone, MessagePort, MessageChannel, BroadcastChannel];
+     console.log(globals.map(({ name }) => name).join());`,
+  ],
+])("a realm does what Node does: %s", (_name, source) => {
+  const program = write(source);
+  const { stdout, status } = spawnSync(process.execPath, [program], { encoding: "utf8" });
+  expect(stdout).not.toBe("");
+  const { printed, exitCode, obstacle } = runStandalone(program);
+  expect([printed, exitCode ?? 0, obstacle]).toEqual([stdout, status, null]);
+});
+
+test.each([
+  ["Object.create(null)", "[Object: null prototype] {}"],
+  ["Symbol('why')", "Symbol(why)"],
+])("throwing %s ends the program, not the simulator", (value, text) => {
+  expect(runStandalone(write(`throw ${value};`))).toMatchObject({ printed: `Uncaught ${text}\n`, exitCode: 1 });
+});
+
+test.each([
+  'appendFileSync("package.json", "more")',
+  'unlinkSync("package.json")',
+  'renameSync("config/shipped.txt", "/data/moved")',
+])("changing a shipped file is reported, even if the program catches the error: %s", (call) => {
+  const { obstacle } = runStandalone(write(`try { require("fs").${call}; } catch {}`));
+  expect(obstacle).toMatchObject({ kind: "gap", name: "changing a file that came with the program" });
+});
+
+test.each(["fs", "types", "constants", "http_parser", "never_heard_of"])(
+  "a call of an unknown member of the binding %s is reported in every run",
+  (binding) => {
+    const program = write(`try { process.binding("${binding}").newCall(); } catch {}`);
+    for (const { obstacle } of [runStandalone(program), runStandalone(program)])
+      expect(obstacle).toMatchObject({ kind: "gap", name: `Node's binding ${binding}.newCall` });
+    expect(types).not.toHaveProperty("newCall");
+  },
+);

@@ -1,0 +1,66 @@
+import type { HOST_SERVICES } from "../platform.ts";
+
+export type Callback = (...args: unknown[]) => unknown;
+export type Members = Record<string, unknown>;
+/** Calls a function in a later turn of the event loop. */
+export type Later = (fn: () => void) => void;
+
+/** Everything that a realm gets from outside. Its files import only types from there: see `compileScript`. */
+export type Host = typeof HOST_SERVICES & {
+  readonly id: string;
+  readonly seed: number;
+  readonly timerSlackMs: number;
+  readonly peers: readonly string[];
+  readonly services: Readonly<Record<string, readonly string[]>>;
+  readonly env: Readonly<Record<string, string>>;
+  /** The modules of Node's library as functions of this realm, by name. */
+  readonly library: Readonly<Record<string, Callback>>;
+  readonly pollTicks: number;
+  /** See `Watchdog.poll`. */
+  poll(tick: number, clockReads: number): number;
+  /** Settles the promises of the realm. */
+  drain(): void;
+  shippedFile(path: string): Buffer | undefined;
+  /** The file that `require(name)` finds in the program's installation; null: none. */
+  resolveFile(name: string, from: string): string | null;
+  loadFile(file: string): unknown;
+  /** See `locateStackLine`. */
+  locateFrame(file: string, line: number, column: number): string | null;
+  reportGap(name: string, sites?: readonly NodeJS.CallSite[]): void;
+};
+
+/** The parts of Node's library that the realm itself uses. */
+export interface Library {
+  crypto: { readonly webcrypto: object };
+  events: new () => NodeJS.EventEmitter;
+  fs: typeof import("node:fs");
+  http: typeof import("node:http");
+  net: typeof import("node:net");
+  timers: Record<string, Callback>;
+  "internal/deps/undici/undici": { readonly fetch: Callback };
+  "internal/errors": {
+    /** Errors whose stacks the library formats by itself. */
+    readonly overrideStackTrace: WeakMap<Error, Callback>;
+    readonly UVException: new (context: object) => Error;
+  };
+  "internal/event_target": Pick<typeof globalThis, "Event" | "EventTarget"> & Members;
+  "internal/process/task_queues": { setupTaskQueue(): Record<"nextTick" | "runNextTicks", Callback> };
+  "internal/timers": {
+    getTimerCallbacks(runNextTicks: Callback): { processImmediate(): void; processTimers(nowMs: number): number };
+  };
+  "internal/util/debuglog": { initializeDebugEnv(sections: string): void };
+}
+
+export type RequireModule = <Name extends string>(name: Name) => Name extends keyof Library ? Library[Name] : Members;
+
+export const nothing = () => {};
+
+/** An object that has the same value under each of some names, which spaces separate. */
+export function underNames<T>(names: string, value: T): Record<string, T> {
+  return Object.fromEntries(names.split(" ").map((name) => [name, value]));
+}
+
+/** The bytes of a view or a buffer, not a copy. */
+export function bytesOf(data: ArrayBufferView | ArrayBufferLike): Buffer {
+  return ArrayBuffer.isView(data) ? Buffer.from(data.buffer, data.byteOffset, data.byteLength) : Buffer.from(data);
+}

@@ -1,0 +1,49 @@
+import type { Host, Later } from "./host.ts";
+
+/** The network as one process sees it. */
+export interface Network<Message> {
+  /** The addresses of processes and services, by name. */
+  readonly addresses: Readonly<Record<string, string>>;
+  readonly names: ReadonlyMap<string, string>;
+  readonly later: Later;
+  send(to: string, message: Message): void;
+}
+
+export const FIRST_EPHEMERAL_PORT = 32_768;
+
+export const isLoopback = (address: string) => address === "127.0.0.1" || address === "::1";
+
+export function assignAddresses({ peers, services }: Host): Pick<Network<never>, "addresses" | "names"> {
+  const inSubnet = (names: readonly string[], subnet: string) => names.map((name, i) => [name, `${subnet}.${i + 1}`]);
+  const all = [...inSubnet(peers, "10.0.0"), ...inSubnet(Object.keys(services), "10.96.0")] as [string, string][];
+  return { addresses: Object.fromEntries(all), names: new Map(all.map(([name, address]) => [address, name])) };
+}
+
+/** The methods that Node's handles for TCP and UDP have in common. Options are accepted, and change nothing. */
+export abstract class SocketHandle {
+  declare address?: string;
+  declare port: number;
+
+  static {
+    const options = "setNoDelay setTypeOfService setKeepAlive setBroadcast setTTL setMulticastTTL setMulticastLoopback";
+    for (const name of `${options} setMulticastInterface getSendQueueSize getSendQueueCount`.split(" "))
+      Object.defineProperty(SocketHandle.prototype, name, { value: () => 0, writable: true, configurable: true });
+  }
+
+  abstract bind(address: string, port: number): number;
+  abstract connect(...args: unknown[]): number;
+  bind6(address: string, port: number) {
+    return this.bind(address, port);
+  }
+  connect6(...args: unknown[]) {
+    return this.connect(...args);
+  }
+  getAsyncId() {
+    return 1;
+  }
+  ref() {}
+  unref() {}
+  hasRef() {
+    return true;
+  }
+}
