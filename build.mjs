@@ -28,8 +28,6 @@ const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}ts
   stdio: "inherit",
 });
 process.exitCode = status ?? 1;
-// Its files are read as text.
-cpSync(`${top}src/sandbox/node/realm`, `${top}dist/src/sandbox/node/realm`, { recursive: true });
 
 // `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
 cpSync(`${top}compat.json`, `${top}dist/compat.json`);
