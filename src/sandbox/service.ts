@@ -7,9 +7,9 @@ export interface Service {
   /** Its main file: a path or a URL. */
   readonly program: string | URL;
   readonly env?: Readonly<Record<string, string>>;
-  /** Faults strike its process and its host [true]. The network between it and others fails in any case. */
+  /** Whether faults affect its process and host [true]. The network between it and others fails in any case. */
   readonly mayFail?: boolean;
-  /** What a message to or from it says, for `replay`. Left out: it talks http. */
+  /** Formats a message to or from it, for `replay`. Left out: it talks http. */
   readonly wording?: MessageFormatter;
   /** A part that takes long to start and stays in a worker. The program finds its exports as `$resident`. */
   readonly resident?: () => ResidentProgram;

@@ -110,8 +110,8 @@ function classElement(file: FileCoverage): readonly string[] {
 }
 
 /**
- * Both formats attach branches to executable lines, and a decision may be on a later line of its statement. This is the nearest
- * executable line above it, or the first of the file.
+ * Both formats attach branches to executable lines, and a decision may be on a later line of its statement. This is the
+ * nearest executable line above it, or the first of the file.
  */
 function statementLineOf({ lines }: FileCoverage, line: number): number {
   return (lines.findLast(([start]) => start <= line) ?? lines[0])?.[0] ?? line;

@@ -26,8 +26,8 @@ export interface BailingBatch {
 }
 
 /**
- * Adds up the hits of tasks. With `--bail`, the runs after the first violation are no part of the result, so a batch is only
- * added when all earlier ones have ended without one.
+ * Adds up the hits of tasks. With `--bail`, the runs after the first violation are no part of the result, so a batch is
+ * only added when all earlier ones have ended without one.
  */
 export class HitLedger {
   #sum = new HitSum();

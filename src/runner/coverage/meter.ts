@@ -13,7 +13,7 @@ import type { CoverageSettings } from "./settings.ts";
 
 /** Measures the tasks of a worker thread. It has to be created before the thread loads a model or a user's module. */
 export class ThreadCoverage {
-  /** What the user's modules did when they were loaded. */
+  /** The hits of loading the user's modules. */
   readonly #loading = new HitSum();
   #sum = new HitSum();
   #runs = 0;
@@ -42,7 +42,7 @@ export class ThreadCoverage {
   watch(suite: AnySuite): AnySuite {
     return {
       ...suite,
-      // A simulation makes a run without faults here, once in each worker.
+      // A simulation runs once without faults here, in each worker.
       arbitrary: (...given) => {
         this.#sum.add(takeHits());
         const arbitrary = suite.arbitrary(...given);
@@ -69,8 +69,8 @@ export class ThreadCoverage {
   }
 
   /**
-   * The hits of the task. Each worker loads the user's modules once. That counts once for each run instead, so that hits do not
-   * depend on the number of workers.
+   * The hits of the task. Each worker loads the user's modules once. That counts once for each run instead, so that
+   * hits do not depend on the number of workers.
    */
   end(): readonly FileHits[] {
     this.#sum.add(takeHits());
@@ -85,7 +85,7 @@ function instrumentCommonJs(instrumentFile: (path: string) => string | null): vo
   const prototype = Module.prototype as unknown as { _compile: Compile };
   const compile = prototype._compile;
   prototype._compile = function (source, path, ...rest) {
-    // What differs from the file has passed through the hooks.
+    // A source that differs from the file has passed through the hooks.
     const isAsWritten = () => readFileSync(path, "utf8").endsWith(source);
     const instrumented = instrumentFile(path);
     return compile.call(this, instrumented !== null && isAsWritten() ? instrumented : source, path, ...rest);

@@ -24,8 +24,8 @@ export interface ProbeOptions {
 /**
  * Decides where a program increments counters.
  *
- * A line has the hits of the first statement that starts on it. Istanbul takes the maximum of all of them, but maxima of
- * shards do not add up.
+ * A line has the hits of the first statement that starts on it. Istanbul takes the maximum of all of them, but maxima
+ * of shards do not add up.
  */
 export function placeProbes(program: SyntaxNode, options: ProbeOptions): Probes {
   return new ProbePlacer(options).place(program);

@@ -15,7 +15,7 @@ const TestExclude: new (options: object) => Matcher = createRequire(import.meta.
 
 const CODE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/;
 const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
-/** These fill tables that last as long as a thread. Their hits would depend on the number of workers, and not on the runs. */
+/** These fill tables that last as long as a thread. Their hits would depend on the workers, not on the runs. */
 const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/machinery/types/index.ts"];
 /** seatrial's own code. */
 const OWN = /^(?:dist|models|properties|src)\//;

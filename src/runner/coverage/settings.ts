@@ -5,7 +5,7 @@ import process from "node:process";
 import { UsageError } from "../../loader/usage-error.ts";
 import { printable } from "../../narration/text.ts";
 
-/** Which files of a project are measured. All fields but `root` and `copies` are settings of c8; one that is left out has its default. */
+/** The measured files of a project. All fields but `root` and `copies` are c8's settings, with its defaults. */
 export interface CoverageSettings {
   /** The directory of the command. Patterns and reported paths start there. */
   readonly root: string;
@@ -22,7 +22,7 @@ export interface CoverageSettings {
   readonly copies?: readonly { readonly here: string; readonly there: string }[];
 }
 
-/** What c8's parser of arguments makes of its settings. A single pattern may be a string. */
+/** The settings as c8's argument parser returns them. A single pattern may be a string. */
 type C8Settings = Pick<CoverageSettings, "allowExternal" | "all"> &
   Partial<Record<"include" | "exclude" | "extension" | "src", string | readonly string[]>>;
 

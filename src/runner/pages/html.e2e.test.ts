@@ -26,7 +26,7 @@ import type { IncidentResult } from "../../tools/outages/index.ts";
 import { recordForPage } from "../tasks/recorded.ts";
 import { type RunPageInput, renderCheckPage, renderHistoriesPage, renderRunPage } from "./html.ts";
 
-/** What the page shows until it has made the run. */
+/** The story that the page shows until it has replayed the run. */
 const LED: readonly StoryLine[] = [
   { event: 1, atUs: 20_000, number: 0, who: "", what: `FAULT b is killed ${HOSTILE}`, weight: 3, about: ["b"] },
 ];
@@ -82,7 +82,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  test("makes the run again, and shows what led to the violation", async () => {
+  test("replays the run, and shows what led to the violation", async () => {
     expect(await page.textContent("h1")).toBe(`b started 2 times ${HOSTILE}`);
     const rows = await page.locator(".row .text").allTextContents();
     expect(rows.map((text) => text.trim())).toEqual([
@@ -189,7 +189,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     await phases.fill("chaosMs: soon\nsettleMs: 1000\nstayDown: []");
     await page.getByText("Run again").click();
     await page.getByText("phases.chaosMs: ").waitFor();
-    // The fault strikes, and the run ends before the process is back.
+    // The fault is injected, and the run ends before the process is back.
     await phases.fill("chaosMs: 500\nsettleMs: 1000\nstayDown: [b]");
     await page.getByText("Run again").click();
     await page.getByText("phases.chaosMs: ").waitFor({ state: "detached" });
@@ -340,8 +340,8 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
       timeline: [{ atSeconds: 0, what: "node-1 node-lost" }],
       film: { untilSeconds: 70, tracks: [{ kind: "service", name: "default/web", changes }], unchanged: 2 },
     };
-    const calm = { ...lost, incident: "rollout", services: [{ ...service, outageSeconds: 0, failedShare: 0 }] };
-    const result = { verdict: "holds" as const, loaded: [], findings: [], incidents: [lost, calm] };
+    const harmless = { ...lost, incident: "rollout", services: [{ ...service, outageSeconds: 0, failedShare: 0 }] };
+    const result = { verdict: "holds" as const, loaded: [], findings: [], incidents: [lost, harmless] };
     const path = join(directory, "check.html");
     const data = { paths: [HOSTILE], result, problems: [], summaries: { "node-lost": "A node loses power." } };
     writeFileSync(path, await renderCheckPage(data));

@@ -29,20 +29,20 @@ export interface RunPageInput extends Pick<PageData, "violation" | "isShrunk"> {
   readonly bug: PatchedBug | null;
 }
 
-/** What a page needs of its run, and how to get it. */
+/** The parts of a run that a page may need. */
 export interface RunSource {
-  /** Makes the whole run, for a page that cannot. */
+  /** Records the whole run, for a page that cannot replay it. */
   readonly record: () => Promise<PackedRecording>;
-  /** What led to the violation. The page shows it until it has made the run. */
+  /** The events that led to the violation. The page shows them until it has replayed the run. */
   readonly story: () => Promise<readonly StoryLine[]>;
 }
 
 const APP = `${PROJECT_ROOT}/src/web/app`;
 
 /**
- * One file that holds a scenario and the whole simulator. It runs the scenario when it is opened, without a network. Programs,
- * and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a suite whose source may
- * hold a Secret.
+ * One file that holds a scenario and the whole simulator. It runs the scenario when it is opened, without a network.
+ * Programs, and suites that import modules of Node, cannot do that: their page holds the run. So does the page of a
+ * suite whose source may hold a Secret.
  */
 export async function renderRunPage(
   { title, suite, scenario, modules, bug, ...known }: RunPageInput,
@@ -93,7 +93,7 @@ async function simulatorWith(modules: readonly string[], bug: PatchedBug | null)
   }
 }
 
-/** Whether these modules import what no browser has, apart from seatrial itself. That is known long before a bundle is built. */
+/** Whether these modules need Node, apart from seatrial itself. This is much faster than building a bundle. */
 async function importNode(modules: readonly string[]): Promise<boolean> {
   const { build } = await import("esbuild");
   const entryPoints = modules.map((module) => resolve(module));
@@ -116,8 +116,8 @@ export async function renderCheckPage(data: CheckData): Promise<string> {
 }
 
 /**
- * A page with a cluster that people use and break. Its script runs twice: on the page, and in a worker that has the cluster. It also
- * shows a run of what people did, in another tab.
+ * A page with a cluster that people use and break. Its script runs twice: on the page, and in a worker that has the
+ * cluster. It also shows a run of what people did, in another tab.
  *
  * @param opening the cluster
  */

@@ -6,7 +6,7 @@ import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-cod
 import { BUNDLE_DIRECTORY } from "./bundle.ts";
 import { inlineSourceMapOf } from "./stack-frames.ts";
 
-/** What Node writes about a process or a worker thread when `NODE_V8_COVERAGE` is set. */
+/** Node's report about a process or a worker thread when `NODE_V8_COVERAGE` is set. */
 interface Report {
   readonly result: readonly Profiler.ScriptCoverage[];
   readonly "source-map-cache"?: Readonly<Record<string, CachedMap>>;
@@ -27,8 +27,8 @@ interface Part extends CachedMap {
 }
 
 /**
- * Rewrites the coverage that worker threads have left: what it says about a bundle, it then says about the user's own files. c8
- * and all others that read such reports take them for files that were compiled when they were loaded.
+ * Rewrites the coverage that worker threads have left: what it says about a bundle, it then says about the user's own
+ * files. c8 and all others that read such reports take them for files that were compiled when they were loaded.
  *
  * @param directory that of `NODE_V8_COVERAGE`
  * @param pid the process whose threads are meant
@@ -86,7 +86,7 @@ function partsIn(bundle: string): readonly Part[] {
     if (first < 0) return [];
     const file = pathToFileURL(resolve(dirname(bundle), source)).href;
     const kept = own.slice(first, end).map((segments) => segments.map(ofOnlySource));
-    // What comes before the first statement belongs to the file, too.
+    // The text before the first statement belongs to the file, too.
     if (kept[0]![0]![0] > 0) kept[0]!.unshift([0, 0, 0, 0]);
     return [
       {

@@ -38,7 +38,7 @@ function takePrivate<T>(name: string, take: () => Record<string, T>): Readonly<R
   }
 }
 
-/** A binding of Node's C++ that touches nothing outside the process. `process.binding` is deprecated, but the only way. */
+/** A binding of Node that touches nothing outside the process. `process.binding` is deprecated, but the only way. */
 function takeBinding<T>(name: "natives" | "uv" | "zlib") {
   const node = process as unknown as { binding(name: string): Record<string, T> };
   return takePrivate(`the binding ${name}`, () => node.binding(name));

@@ -9,7 +9,7 @@ export interface ResidentProgram {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** What such a program exports, among others. */
+/** The exports of such a program that matter here. */
 interface Exports {
   /** Whether it has to start again before the next process can use it. */
   isSpent?(): boolean;
@@ -18,8 +18,8 @@ interface Exports {
 const residents = new Map<string, Exports>();
 
 /**
- * The exports of a program that stays in a worker from one run to the next. Each of them has to behave as if it had just
- * started: one worker and two must see the same runs.
+ * The exports of a program that stays in a worker from one run to the next. Each of them has to behave as if it had
+ * just started: one worker and two must see the same runs.
  *
  * @param user the process that uses it. Each one has its own
  */

@@ -6,8 +6,8 @@ import { splitAtSourceMap } from "./instrument/insertions.ts";
 const maps = new Map<string, SourceMap | null>();
 
 /**
- * Where a line of a stack trace is in the user's files, or null if it is not the program's own. The same program then has
- * the same traces in every directory, and on every machine.
+ * Where a line of a stack trace is in the user's files, or null if it is not the program's own. The same program then
+ * has the same traces in every directory, and on every machine.
  *
  * @param program the script that was made of the program
  * @param root the directory of its installation, which it sees as `/app`
@@ -25,7 +25,7 @@ export function locateStackLine(
     return path.startsWith("..") || !file.startsWith("/") ? null : `/app/${path}:${line}:${column}`;
   }
   const entry = mapOf(program)?.findEntry(line - 1, column - 1);
-  // What the bundler added is in no file of the user.
+  // Code that the bundler added is in no file of the user.
   if (entry === undefined || !("originalSource" in entry) || /^absent:|<stdin>$/.test(entry.originalSource))
     return null;
   const path = relative(root, resolve(dirname(program), entry.originalSource));

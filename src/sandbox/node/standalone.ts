@@ -6,7 +6,7 @@ import { type Blocker, firstBlockerOf, nodeProgram, type ProgramConfig, type Pro
 const WALL_US = 1_700_000_000_000_000;
 const STEPS_MAX = 100_000;
 
-/** What a program did that ran alone. */
+/** The result of a program that ran alone. */
 export interface StandaloneResult {
   /** Everything that it printed. */
   readonly printed: string;

@@ -22,8 +22,8 @@ export function withoutWarnings<T>(act: () => T): T {
 }
 
 /**
- * Node's globals beyond JavaScript's own. They are listed, because a test runner adds others to `globalThis`, and a program must
- * see the same ones wherever it runs.
+ * Node's globals beyond JavaScript's own. They are listed, because a test runner adds others to `globalThis`, and a
+ * program must see the same ones wherever it runs.
  */
 const GLOBALS = [
   ..."CloseEvent Crypto CryptoKey ErrorEvent EventSource MessageEvent Navigator Performance PerformanceEntry".split(

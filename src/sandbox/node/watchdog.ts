@@ -7,7 +7,7 @@ import { captureCallSites } from "./stack-frames.ts";
 export const STEP_LIMIT_MS = 5000;
 /** The first step loads all modules. */
 const BOOT_FACTOR = 3;
-/** The heap that a step may fill within the default limit. An endless loop that allocates would otherwise end the worker. */
+/** The heap that a step may fill within the default limit. An endless loop could otherwise end the worker. */
 const GROWTH_MAX_BYTES = Math.min(2 ** 30, v8.getHeapStatistics().heap_size_limit / 3);
 
 /** Calls of `$$tick` between two polls. */
@@ -17,7 +17,7 @@ const READING_MS = 5;
 /** A long call of native code that returns is no endless loop: the time between two readings counts up to this much. */
 const READING_MAX_MS = 250;
 
-/** A loop that has run to the limit once gets this limit from then on, or SLOWEST_FACTOR times the slowest step that returned. */
+/** The limit of a loop that has stalled before: this, or SLOWEST_FACTOR times the slowest step that returned. */
 const KNOWN_LOOP_LIMIT_MS = 30;
 const SLOWEST_FACTOR = 10;
 /** How long the watchdog looks at every tick to find the loop: after the whole limit, and otherwise. */
@@ -32,7 +32,7 @@ export interface Stall {
   readonly readsClock: boolean;
 }
 
-/** What this thread has learned about a program. */
+/** This thread's measurements of a program. */
 interface History {
   /** The ticks of loops that have run to the limit. */
   readonly endless: Set<number>;
@@ -53,8 +53,8 @@ interface Search {
 }
 
 /**
- * Decides that a step of a program does not return. It counts the CPU time of this thread, so a busy machine makes no difference.
- * The program calls it from its functions and loops: see `instrument/ticks.ts`.
+ * Decides that a step of a program does not return. It counts the CPU time of this thread, so a busy machine makes no
+ * difference. The program calls it from its functions and loops: see `instrument/ticks.ts`.
  */
 export class Watchdog {
   stall: Stall | null = null;
@@ -149,7 +149,7 @@ export class Watchdog {
 
 type TickStack = readonly [tick: number, stack: readonly NodeJS.CallSite[]];
 
-/** Which of two ticks is further out. The outermost one does not depend on the moment at which the limit was reached. */
+/** Whether the first tick is further out. The outermost one does not depend on when the limit was reached. */
 function isOuter([tick, stack]: TickStack, [otherTick, otherStack]: TickStack): boolean {
   return stack.length === otherStack.length ? tick < otherTick : stack.length < otherStack.length;
 }

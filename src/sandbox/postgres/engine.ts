@@ -1,5 +1,5 @@
-// Postgres itself, as WebAssembly. It stays in a worker, because to load it takes half a second. Each start of a simulated
-// process puts its memory and its files back to where they were: that takes a few milliseconds.
+// Postgres itself, as WebAssembly. It stays in a worker, because to load it takes half a second. Each start of a
+// simulated process puts its memory and its files back to where they were: that takes a few milliseconds.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import process from "node:process";
@@ -9,7 +9,7 @@ import { DataFiles, type FileSystem, type WalSink } from "./files.ts";
 // biome-ignore lint/suspicious/noExplicitAny: the types of Node have no WebAssembly that could be called
 type Foreign = any;
 
-/** What a simulated process gives to its Postgres. */
+/** The services of a simulated process for its Postgres. */
 export interface EngineHost {
   /** Milliseconds of the calendar, and since some moment. */
   readonly clock: { date(): number; monotonic(): number };
@@ -32,7 +32,7 @@ interface Module {
 }
 
 const { PGDATA } = PGlite.paths;
-/** What `main` returns when it has started and keeps its state. */
+/** The result of `main` when it has started and keeps its state. */
 const ALIVE = 99;
 const SETTINGS = {
   search_path: "public",
@@ -53,7 +53,7 @@ const SETTINGS = {
   wal_init_zero: "off",
 };
 
-/** What functions and full text search need. It cannot be loaded later: the memory in which it lies is put back. */
+/** Libraries for functions and full text search. They cannot be loaded later: their memory is restored. */
 const LIBRARIES = ["plpgsql", "dict_snowball"];
 const RTLD_NOW = 2;
 const RTLD_GLOBAL = 256;
@@ -80,7 +80,7 @@ function draw(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Time and chance are those of the process that uses the engine. */
+/** Time and randomness are those of the process that uses the engine. */
 function borrowClock(): void {
   const RealDate = Date;
   const date = () => owner?.clock.date() ?? 0;
@@ -101,7 +101,7 @@ class Engine {
   /** Before the start of Postgres, and when it was ready for queries. */
   readonly #unstarted: Moment;
   readonly #started: Moment;
-  /** What Postgres says to every client that connects. */
+  /** The messages of Postgres to every client that connects. */
   readonly greeting: Uint8Array;
 
   constructor(database: PGlite, template: Uint8Array) {

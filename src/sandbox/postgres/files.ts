@@ -1,6 +1,6 @@
-// The data directory of Postgres in memory: it can be put back to an earlier moment, and tells what is written to its log.
+// The data directory of Postgres in memory: it can be restored to a snapshot, and reports writes to its log.
 
-/** What is used of Emscripten's file system in memory. */
+/** The part of Emscripten's in-memory file system that we use. */
 export interface FileSystem {
   readonly streams: (Stream | undefined)[];
   nextInode: number;
@@ -75,7 +75,7 @@ export class DataFiles {
     fs.chmod(root, 0o700);
   }
 
-  /** Whoever reads `/dev/urandom` gets these bytes. The device that is there keeps some for later, also from one run to the next. */
+  /** Replaces `/dev/urandom`. Emscripten's device keeps some bytes for later, even from one run to the next. */
   drawFrom(random: (bytes: Uint8Array) => void): void {
     const { stream_ops: operations } = this.#fs.getDevice(this.#fs.lookupPath("/dev/urandom").node.rdev);
     operations.read = (_stream, to, offset, length) => {

@@ -121,7 +121,7 @@ describe("a program beside Postgres", () => {
   });
 });
 
-test("the same seed gives the same chance, whatever the engine did before", () => {
+test("the same seed gives the same random numbers, whatever the engine did before", () => {
   const draw = () => {
     const { world, printed } = startBeside(
       postgres(),

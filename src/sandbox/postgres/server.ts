@@ -1,5 +1,5 @@
-// A Postgres that talks with any client. Many connections share the one session that Postgres has here: while one of them is in
-// a transaction, the others wait.
+// A Postgres that talks with any client. Many connections share the one session that Postgres has here: while one of
+// them is in a transaction, the others wait.
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import process from "node:process";
@@ -34,7 +34,7 @@ if (!hadLog) {
 engine.open(owner);
 
 const LOOK = process.env["LOOK"];
-/** What the query of the option `look` finds. Properties see it. */
+/** The rows that the probe query finds. Properties see them. */
 export let rows: readonly Readonly<Record<string, unknown>>[] = [];
 function look(): void {
   if (LOOK === undefined || !hasChanged) return;
@@ -117,7 +117,7 @@ function answersTo(batch: readonly Message[], name: string): readonly Message[] 
   return parseMessages(Buffer.from(engine.query(owner, new Uint8Array(bytes))), false).messages;
 }
 
-/** What needs a session of one's own, or waits for more from the client in the middle of a query. */
+/** Statements that need a session of their own, or wait for more from the client in the middle of a query. */
 const CANNOT = /\bpg_(try_)?advisory_(un)?lock(_shared|_all)?\b|\bcopy\b[^;]*\bfrom\s+stdin\b/i;
 
 /** An error ends the transaction, too. */

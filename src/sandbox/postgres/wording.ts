@@ -1,6 +1,6 @@
 import { type Message, parseMessages } from "./protocol.ts";
 
-/** What is in messages of Postgres's protocol, for people: statements with their values, rows, and errors. */
+/** Formats messages of Postgres's protocol for people: statements with their values, rows, and errors. */
 export function formatPostgresMessage(text: string, isAnswer: boolean): string {
   const bytes = Buffer.from(text, "latin1");
   // Only the messages that open a connection begin with their length.

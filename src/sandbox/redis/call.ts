@@ -1,4 +1,4 @@
-// What commands get, and how they read their arguments.
+// The input of commands, and parsers for their arguments.
 import { ErrorReply, type Reply } from "./reply.ts";
 import type { Keyspace } from "./store.ts";
 

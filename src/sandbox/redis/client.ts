@@ -9,7 +9,7 @@ export class Client {
   queue: (readonly string[])[] | null = null;
   /** One of them was refused. */
   isSpoiled = false;
-  /** What EXEC has just carried out. */
+  /** The commands that EXEC has just run. */
   executed: readonly (readonly string[])[] | null = null;
   /** Databases and keys since WATCH. */
   readonly watched = new Set<string>();

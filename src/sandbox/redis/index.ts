@@ -5,8 +5,8 @@ import { formatRedisMessage } from "./wording.ts";
 
 export interface RedisOptions extends Pick<Service, "mayFail"> {
   /**
-   * When what was written reaches the disk, as the setting of this name does with `appendonly yes`. Left out: never, and a Redis
-   * that was killed comes back empty.
+   * When what was written reaches the disk, as the setting of this name does with `appendonly yes`. Left out: never,
+   * and a Redis that was killed comes back empty.
    */
   readonly appendfsync?: "always" | "everysec";
 }

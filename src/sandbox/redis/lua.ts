@@ -10,7 +10,7 @@ type State = object;
 const bytesOf = (text: string) => new Uint8Array(Buffer.from(text, "latin1"));
 const stringAt = (state: State, at: number) => Buffer.from(lua.lua_tostring(state, at)).toString("latin1");
 
-/** What scripts for Lua 5.1 expect, and what Redis adds. */
+/** The globals that scripts for Lua 5.1 expect, and those that Redis adds. */
 const PRELUDE = `
   unpack, loadstring, math.pow = table.unpack, load, function(a, b) return a ^ b end
   math.randomseed(0)
@@ -78,7 +78,7 @@ function fieldOf(state: State, at: number, name: string): string | null {
   return text;
 }
 
-/** What a script returns, as Redis sends it. */
+/** The result of a script, as Redis sends it. */
 function replyAt(state: State, at: number): Reply {
   switch (lua.lua_type(state, at)) {
     case lua.LUA_TSTRING:

@@ -1,5 +1,5 @@
-// What a Redis does with the commands of its clients: transactions, waiting, subscriptions and scripts. It knows no sockets and
-// no disk.
+// What a Redis does with the commands of its clients: transactions, waiting, subscriptions and scripts. It knows no
+// sockets and no disk.
 import { BlockedCommand, type Command, type CommandCall } from "./call.ts";
 import { Client } from "./client.ts";
 import { GROUP_COMMANDS } from "./commands/groups.ts";
@@ -31,11 +31,11 @@ const DATA: ReadonlyMap<string, Command> = new Map(
 const CONNECTION: ReadonlyMap<string, ServerCommand> = new Map(
   [SERVER_COMMANDS, PUBSUB_COMMANDS, SCRIPT_COMMANDS].flatMap((commands) => Object.entries(commands)),
 );
-/** What version 2 allows to a client that has subscribed to something. */
+/** The commands that version 2 allows to a subscribed client. */
 const WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;
 const DATABASES = 16;
 
-/** What a Redis gets from its process. */
+/** The services of a process for its Redis. */
 export interface RedisHost {
   now(): number;
   random(): number;
@@ -68,7 +68,7 @@ export class Redis {
   readonly stores: readonly Keyspace[];
   /** The time at which the command began. */
   now = 0;
-  /** Of the chance in this command. */
+  /** Of the random numbers in this command. */
   #seed = 0;
   #changes = 0;
   /** Databases and keys that this command has changed. */

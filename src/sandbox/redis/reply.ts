@@ -1,4 +1,4 @@
-// What Redis answers, in versions 2 and 3 of its protocol. All texts are bytes, one per character.
+// The replies of Redis, in versions 2 and 3 of its protocol. All texts are bytes, one per character.
 
 export type Reply =
   | string

@@ -37,7 +37,7 @@ export class Keyspace {
     return undefined;
   }
 
-  /** What a key has; undefined: there is none. */
+  /** The value of a key; undefined: there is none. */
   read<T extends ValueType>(key: string, type: T): Types[T] | undefined {
     const entry = this.find(key);
     if (entry === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What is in messages of Redis's protocol, for people: commands, and answers without their lengths. */
+/** Formats messages of Redis's protocol for people: commands, and answers without their lengths. */
 export function formatRedisMessage(text: string): string {
   const words: string[] = [];
   const lines = text.split("\r\n");

@@ -33,7 +33,7 @@ type Lookup = { node: Inode | undefined; parent: Inode | null; name: string; pat
 export const PROMISE = Symbol("kUsePromises");
 
 /** A call of the binding. The argument after its own says how it answers; `false` after that: without throwing. */
-interface Operation<Args extends unknown[], Result> {
+export interface Operation<Args extends unknown[], Result> {
   (...args: Args): Result;
   (...args: [...Args, typeof PROMISE]): Promise<Result>;
   (...args: [...Args, undefined, false]): Result | undefined;

@@ -23,7 +23,7 @@ function add(call: CommandCall, sum: (before: string) => string): string {
   return text;
 }
 
-/** Some items by chance: each at most once, or, for a negative count, any number of times. */
+/** Random items: each at most once, or, for a negative count, any number of times. */
 export function randomSample<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
   if (count < 0)
     return items.length === 0 ? [] : Array.from({ length: -count }, () => items[Math.floor(random() * items.length)]!);

@@ -1,4 +1,4 @@
-// npx tsx record.ts PORT: writes beside this file what a real Redis answers to `commands.txt`, in both versions of its protocol.
+// npx tsx record.ts PORT: writes a real Redis's replies to `commands.txt` beside it, in both protocol versions.
 import { readFileSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import process from "node:process";
