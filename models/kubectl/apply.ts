@@ -4,6 +4,7 @@ import type { Json, KubeObject } from "../machinery/kinds/index.ts";
 import { annotationOf, withMeta } from "../machinery/meta.ts";
 import { KNOWN_RESOURCES, resourceOfKind } from "../machinery/resources.ts";
 import { failureOf, isAlreadyExists, isConflict, isNotFound, objectOf } from "../machinery/status.ts";
+import { LAST_APPLIED_ANNOTATION as LAST_APPLIED } from "../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import { ask, type CommandRules, DONE, finished, isTransient, type Outcome } from "./outcome.ts";
 import { threeWayPatch } from "./strategic.ts";
@@ -14,8 +15,7 @@ type Apply = Extract<Command, { readonly kind: "apply" }>;
 type Create = Extract<Command, { readonly kind: "create" }>;
 type ObjectStage = Extract<Stage, { readonly kind: "object" }>;
 
-/** The annotation in which `apply` stores the manifest (kubectl pkg/util/apply.go). */
-export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+export { LAST_APPLIED };
 
 /**
  * `kubectl apply` reads each object, and creates it or sends a three-way patch.

@@ -3,6 +3,7 @@ import { evictRequest, listRequest, patchRequest } from "../machinery/client/req
 import type { DeleteOptions, Pod } from "../machinery/kinds/index.ts";
 import { annotationOf, controllerOf } from "../machinery/meta.ts";
 import { failureOf, isConflict, isNamespaceTerminating, isNotFound, isTooManyRequests } from "../machinery/status.ts";
+import { MIRROR_POD_ANNOTATION as MIRROR } from "../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import { ask, type CommandRules, DONE, finished, type Outcome } from "./outcome.ts";
 import type { KubectlTurn } from "./turn.ts";
@@ -59,8 +60,6 @@ function podsToEvict(pods: readonly Pod[]): readonly DrainedPod[] {
     .filter((pod) => controllerOf(pod)?.kind !== "DaemonSet" && annotationOf(pod, MIRROR) === null)
     .map(({ metadata: { name, namespace = "", uid = "" } }) => ({ namespace, name, uid, phase: "toEvict" }));
 }
-
-const MIRROR = "kubernetes.io/config.mirror";
 
 /**
  * Takes the answer to an eviction. A pod whose budget does not allow it for now is tried again after 5 s

@@ -7,6 +7,7 @@ import { withMeta } from "../machinery/meta.ts";
 import { resourceOfKind } from "../machinery/resources.ts";
 import { failureOf, isConflict, isNotFound, objectOf } from "../machinery/status.ts";
 import { timeOf } from "../machinery/time.ts";
+import { RESTARTED_AT_ANNOTATION } from "../machinery/well-known.ts";
 import { inNamespace } from "./apply.ts";
 import { cordonRequest } from "./drain.ts";
 import { note } from "./notes.ts";
@@ -34,7 +35,7 @@ function singleRequest(command: Single, { wall }: KubectlTurn): ApiRequest {
     }
     case "rolloutRestart":
       return strategic(command, {
-        spec: { template: { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": timeOf(wall) } } } },
+        spec: { template: { metadata: { annotations: { [RESTARTED_AT_ANNOTATION]: timeOf(wall) } } } },
       });
     case "rolloutPause":
       return strategic(command, { spec: { paused: command.paused ? true : null } });

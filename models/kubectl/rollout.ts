@@ -13,16 +13,13 @@ import { annotationOf, isControlledBy } from "../machinery/meta.ts";
 import { mergePatchBetween, strategicMergePatch } from "../machinery/patch.ts";
 import { formatLabelSelector } from "../machinery/selectors.ts";
 import { badRequest, isConflict, objectOf } from "../machinery/status.ts";
+import { POD_TEMPLATE_HASH_LABEL as HASH_LABEL, REVISION_ANNOTATION as REVISION } from "../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import { ask, type CommandRules, DONE, finished, type Outcome } from "./outcome.ts";
 import type { KubectlTurn } from "./turn.ts";
 import type { Command } from "./types.ts";
 
 type Undo = Extract<Command, { readonly kind: "rolloutUndo" }>;
-
-/** The annotation with the revision number of a ReplicaSet (kubectl pkg/util/deployment). */
-const REVISION = "deployment.kubernetes.io/revision";
-const HASH_LABEL = "pod-template-hash";
 
 /**
  * `kubectl rollout undo` restores the pod template of an earlier revision (kubectl pkg/polymorphichelpers/rollback.go).

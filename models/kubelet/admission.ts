@@ -3,6 +3,7 @@ import type { Pod, ResourceList, Taint, Toleration } from "../machinery/kinds/in
 import { fitsNode } from "../machinery/node-affinity.ts";
 import { type PodRequests, podRequests, qosClass } from "../machinery/pods.ts";
 import { milliValue, value } from "../machinery/quantity.ts";
+import { MEMORY_PRESSURE_TAINT } from "../machinery/well-known.ts";
 import { isCritical } from "./priority.ts";
 import { couldRun } from "./status.ts";
 import type { KubeletTurn } from "./turn.ts";
@@ -29,7 +30,7 @@ function pressureRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
   if (!turn.state.node.memoryPressure || isCritical(pod)) return null;
   if (qosClass(pod) !== "BestEffort") return null;
   const tolerates = (pod.spec.tolerations ?? []).some((toleration) =>
-    isTolerated({ key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" }, toleration),
+    isTolerated({ key: MEMORY_PRESSURE_TAINT, effect: "NoSchedule" }, toleration),
   );
   if (tolerates) return null;
   return { reason: "Evicted", message: "The node had condition: [MemoryPressure]. " };

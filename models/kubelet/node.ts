@@ -7,6 +7,7 @@ import type { Condition, Json, Node, NodeStatus } from "../machinery/kinds/index
 import { mergePatchBetween } from "../machinery/patch.ts";
 import { isAlreadyExists, isNotFound, isSuccess } from "../machinery/status.ts";
 import { timeOf } from "../machinery/time.ts";
+import { HOSTNAME_LABEL, OS_LABEL } from "../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import type { KubeletTurn } from "./turn.ts";
 import { volumesInUse } from "./volumes.ts";
@@ -79,7 +80,7 @@ function register(turn: KubeletTurn): void {
 }
 
 function nodeLabels(turn: KubeletTurn): Readonly<Record<string, string>> {
-  return { "kubernetes.io/hostname": turn.config.node, "kubernetes.io/os": "linux", ...turn.config.labels };
+  return { [HOSTNAME_LABEL]: turn.config.node, [OS_LABEL]: "linux", ...turn.config.labels };
 }
 
 /** Writes the node's status when it has changed, and otherwise every five minutes (tryUpdateNodeStatus). */

@@ -1,8 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "./kinds/index.ts";
 import { annotationOf } from "./meta.ts";
-
-/** Deprecated, but it comes before the field (core/v1 BetaStorageClassAnnotation). */
-const ANNOTATION = "volume.beta.kubernetes.io/storage-class";
+import { BETA_STORAGE_CLASS_ANNOTATION as ANNOTATION } from "./well-known.ts";
 
 /** The name of a claim's storage class; empty: none (component-helpers storage/volume, GetPersistentVolumeClaimClass). */
 export function classOfClaim(claim: PersistentVolumeClaim): string {

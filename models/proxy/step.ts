@@ -2,6 +2,7 @@ import { type BootReading, emptyOrderedMap, type Input, type Step } from "../ker
 import { Api } from "../machinery/client/api.ts";
 import { informer } from "../machinery/client/informer-spec.ts";
 import type { InformerSpec } from "../machinery/client/types.ts";
+import { HEADLESS_LABEL, SERVICE_PROXY_NAME_LABEL } from "../machinery/well-known.ts";
 import type { NetworkMessage } from "../network/types.ts";
 import { note } from "./notes.ts";
 import { takeDelivered, takePacket } from "./packets.ts";
@@ -28,8 +29,8 @@ export const PROXY_DEFAULTS = Object.freeze({
  */
 export function proxyInformers(): readonly InformerSpec[] {
   return [
-    { ...informer("services"), labelSelector: "!service.kubernetes.io/service-proxy-name" },
-    { ...informer("endpointslices", ["byService"]), labelSelector: "!service.kubernetes.io/headless" },
+    { ...informer("services"), labelSelector: `!${SERVICE_PROXY_NAME_LABEL}` },
+    { ...informer("endpointslices", ["byService"]), labelSelector: `!${HEADLESS_LABEL}` },
     informer("nodes"),
   ];
 }

@@ -7,6 +7,7 @@ import type { InformerEvent } from "../machinery/client/types.ts";
 import { deepEqual } from "../machinery/equality.ts";
 import type { EndpointSlice, Node, Service } from "../machinery/kinds/index.ts";
 import { NO_ROUTES, withoutRoute, withRoute } from "../machinery/net/index.ts";
+import { SERVICE_NAME_LABEL as SERVICE_NAME, ZONE_LABEL as ZONE } from "../machinery/well-known.ts";
 import { staleFlows } from "./conntrack.ts";
 import type { NodeTopology } from "./endpoints.ts";
 import { note } from "./notes.ts";
@@ -15,8 +16,6 @@ import type { ProxyTurn } from "./turn.ts";
 import type { PortRule } from "./types.ts";
 
 export const SYNC_TIMER = "sync";
-const ZONE = "topology.kubernetes.io/zone";
-const SERVICE_NAME = "kubernetes.io/service-name";
 
 /** Takes an event of an informer. It only marks services as changed; the next sync computes their rules. */
 export function observe(turn: ProxyTurn, event: InformerEvent): void {

@@ -16,9 +16,8 @@ import { compareQuantities, milliValue } from "../../machinery/quantity.ts";
 import { limitsAsRequests, quantityOf } from "../../machinery/quota.ts";
 import { allContainers } from "../../machinery/restarts.ts";
 import { forbidden } from "../../machinery/status.ts";
+import { LIMIT_RANGER_ANNOTATION as ANNOTATION } from "../../machinery/well-known.ts";
 import type { AdmissionContext, AdmissionPlugin } from "../strategy.ts";
-
-const ANNOTATION = "kubernetes.io/limit-ranger";
 
 export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",

@@ -4,10 +4,9 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
 import { forbidden } from "../../machinery/status.ts";
+import { MIRROR_POD_ANNOTATION, NOT_READY_TAINT as NOT_READY } from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
 import { nodeOf } from "./authorize.ts";
-
-const NOT_READY = "node.kubernetes.io/not-ready";
 
 /** A new node gets no pods until it is ready (kubernetes plugin/pkg/admission/nodetaint/admission.go). */
 export const taintNodesByCondition: AdmissionPlugin = {
@@ -59,8 +58,8 @@ function podRefusal(node: string, request: ApiRequest, object: Pod | null, old: 
   if (request.verb === "create" && request.subresource === "eviction")
     return isOn(old, node) ? null : `node "${node}" can only evict pods with spec.nodeName set to itself`;
   if (request.verb === "create") {
-    if (object === null || annotationOf(object, "kubernetes.io/config.mirror") === null)
-      return `pod does not have "kubernetes.io/config.mirror" annotation, node "${node}" can only create mirror pods`;
+    if (object === null || annotationOf(object, MIRROR_POD_ANNOTATION) === null)
+      return `pod does not have "${MIRROR_POD_ANNOTATION}" annotation, node "${node}" can only create mirror pods`;
     return isOn(object, node) ? null : `node "${node}" can only create pods with spec.nodeName set to itself`;
   }
   if (request.verb === "delete")

@@ -1,9 +1,8 @@
 /** Completes pods with tolerations and a service account. */
 import type { Pod, Toleration } from "../../machinery/kinds/index.ts";
+import { NOT_READY_TAINT as NOT_READY, UNREACHABLE_TAINT as UNREACHABLE } from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
 
-const NOT_READY = "node.kubernetes.io/not-ready";
-const UNREACHABLE = "node.kubernetes.io/unreachable";
 const TOLERATION_SECONDS = 300;
 
 /**

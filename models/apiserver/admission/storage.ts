@@ -2,9 +2,12 @@
 import type { KubeObject, PersistentVolumeClaim, StorageClass } from "../../machinery/kinds/index.ts";
 import { annotationOf, hasFinalizer, withMeta } from "../../machinery/meta.ts";
 import { hasClass } from "../../machinery/storage-class.ts";
+import {
+  CLAIM_PROTECTION_FINALIZER,
+  DEFAULT_STORAGE_CLASS_ANNOTATION as IS_DEFAULT,
+  VOLUME_PROTECTION_FINALIZER,
+} from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
-
-const IS_DEFAULT = "storageclass.kubernetes.io/is-default-class";
 
 /**
  * A claim without a storage class gets the default one (kubernetes
@@ -39,8 +42,8 @@ function isBefore(one: StorageClass, other: StorageClass): boolean {
 }
 
 const PROTECTION: Readonly<Record<string, string>> = {
-  persistentvolumeclaims: "kubernetes.io/pvc-protection",
-  persistentvolumes: "kubernetes.io/pv-protection",
+  persistentvolumeclaims: CLAIM_PROTECTION_FINALIZER,
+  persistentvolumes: VOLUME_PROTECTION_FINALIZER,
 };
 
 /**

@@ -3,6 +3,7 @@ import type { ApiWatchRequest, Status, WatchEvent, WatchId } from "../../machine
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
 import { badRequest, tooManyRequests, tooOldResourceVersion } from "../../machinery/status.ts";
+import { INITIAL_EVENTS_END_ANNOTATION } from "../../machinery/well-known.ts";
 import { note } from "../notes.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { ApiWatcher, Cache } from "../types.ts";
@@ -76,7 +77,7 @@ export function openWatch(turn: ServerTurn, client: ProcessId, watchId: WatchId,
 
 /** The bookmark after the objects that existed at the beginning of a watch (metav1.InitialEventsAnnotationKey). */
 function endOfInitial({ apiVersion, kind }: ResourceInfo, revision: number): WatchEvent {
-  const annotations = { "k8s.io/initial-events-end": "true" };
+  const annotations = { [INITIAL_EVENTS_END_ANNOTATION]: "true" };
   const metadata = { name: "", resourceVersion: String(revision), annotations };
   return { type: "BOOKMARK", object: { apiVersion, kind, metadata } };
 }

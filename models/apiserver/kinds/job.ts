@@ -1,4 +1,10 @@
 import type { Job, JobSpec, StringMap } from "../../machinery/kinds/index.ts";
+import {
+  LEGACY_JOB_NAME_LABEL,
+  LEGACY_JOB_UID_LABEL,
+  JOB_NAME_LABEL as NAME_LABEL,
+  JOB_UID_LABEL as UID_LABEL,
+} from "../../machinery/well-known.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { selects, validateLabelSelector, validateNotNegative, validateOneOf } from "./common.ts";
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
@@ -51,16 +57,18 @@ function jobSpecDefaults(spec: JobSpec): JobSpec {
   return mapped(result, "template", podTemplateDefaults);
 }
 
-const UID_LABEL = "batch.kubernetes.io/controller-uid";
-const NAME_LABEL = "batch.kubernetes.io/job-name";
-
 /**
  * The selector matches the UID of the Job, so that no other Job selects its pods (batch/job strategy generateSelector).
  */
 function generateSelector(job: Job): Job {
   if (job.spec?.manualSelector === true) return job;
   const { name, uid } = job.metadata;
-  const generated = { "job-name": name, [NAME_LABEL]: name, "controller-uid": uid ?? "", [UID_LABEL]: uid ?? "" };
+  const generated = {
+    [LEGACY_JOB_NAME_LABEL]: name,
+    [NAME_LABEL]: name,
+    [LEGACY_JOB_UID_LABEL]: uid ?? "",
+    [UID_LABEL]: uid ?? "",
+  };
   const template = job.spec?.template ?? { spec: { containers: [] } };
   const labels = filled<StringMap>(template.metadata?.labels ?? {}, generated);
   const matchLabels = filled<StringMap>(job.spec?.selector?.matchLabels ?? {}, { [UID_LABEL]: uid ?? "" });
@@ -119,7 +127,14 @@ function validateGeneratedSelector(job: Job, errors: Errors): void {
           ? required(`spec.template.metadata.labels[${label}]`, `must be '${expected}'`)
           : invalid("spec.template.metadata.labels", labels, `must be '${expected}'`),
       );
-  if (!selects(job.spec.selector, { [UID_LABEL]: uid, [NAME_LABEL]: name, "controller-uid": uid, "job-name": name }))
+  if (
+    !selects(job.spec.selector, {
+      [UID_LABEL]: uid,
+      [NAME_LABEL]: name,
+      [LEGACY_JOB_UID_LABEL]: uid,
+      [LEGACY_JOB_NAME_LABEL]: name,
+    })
+  )
     errors.push(invalid("spec.selector", job.spec.selector, "`selector` not auto-generated"));
 }
 

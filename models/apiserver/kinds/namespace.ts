@@ -1,10 +1,9 @@
 import type { Namespace } from "../../machinery/kinds/index.ts";
+import { NAMESPACE_NAME_LABEL as NAME_LABEL } from "../../machinery/well-known.ts";
 import type { KindRules } from "./base.ts";
 import { mapped } from "./fill.ts";
 import { validateFinalizerName } from "./meta.ts";
 import { dnsLabel } from "./names.ts";
-
-const NAME_LABEL = "kubernetes.io/metadata.name";
 
 export const NAMESPACE: KindRules<Namespace> = {
   name: dnsLabel,

@@ -11,6 +11,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../m
 import { keyFor } from "../../machinery/meta.ts";
 import { isPodTerminal } from "../../machinery/pods.ts";
 import { isAlreadyExists, isNotFound, isSuccess } from "../../machinery/status.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../machinery/well-known.ts";
 import { type Controller, type ControllerTurn, DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { note } from "./notes.ts";
@@ -213,7 +214,7 @@ function isInUse({ status }: Node, volume: PersistentVolume | null): boolean {
 }
 
 function isOutOfService({ spec }: Node): boolean {
-  return spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service") === true;
+  return spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE_TAINT) === true;
 }
 
 function isReady({ status }: Node): boolean {

@@ -9,6 +9,7 @@ import type { CronJob, Job } from "../../machinery/kinds/index.ts";
 import { controllerOf, controllerReference, isControlledBy, isDeleting, keyFor, keyOf } from "../../machinery/meta.ts";
 import { isAlreadyExists, isNamespaceTerminating, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { timeOf, wallOf } from "../../machinery/time.ts";
+import { SCHEDULED_AT_ANNOTATION as SCHEDULED_AT } from "../../machinery/well-known.ts";
 import { type Controller, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { mostRecent } from "./due.ts";
@@ -22,7 +23,6 @@ type Task<K extends CronJobTask["step"]> = Extract<CronJobTask, { readonly step:
 
 /** How long after the scheduled time the controller wakes up (nextScheduleDelta). */
 const DELTA_US = 100_000;
-const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
 export const cronJob: Controller<null, CronJobTask, typeof NO_SETTINGS> = {
   name: "cronjob",

@@ -9,6 +9,15 @@ import type {
   Toleration,
 } from "../../machinery/kinds/index.ts";
 import { fitsNode } from "../../machinery/node-affinity.ts";
+import {
+  DISK_PRESSURE_TAINT,
+  MEMORY_PRESSURE_TAINT,
+  NETWORK_UNAVAILABLE_TAINT,
+  NOT_READY_TAINT,
+  PID_PRESSURE_TAINT,
+  UNREACHABLE_TAINT,
+  UNSCHEDULABLE_TAINT,
+} from "../../machinery/well-known.ts";
 import { tolerates } from "../taint-eviction/tolerations.ts";
 
 /** Whether a node fits a DaemonSet. */
@@ -28,15 +37,15 @@ const NEITHER: Fitness = { shouldRun: false, shouldContinue: false };
  * AddOrUpdateDaemonPodTolerations).
  */
 const DAEMON_TOLERATIONS: readonly Toleration[] = [
-  { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute" },
-  { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" },
-  { key: "node.kubernetes.io/disk-pressure", operator: "Exists", effect: "NoSchedule" },
-  { key: "node.kubernetes.io/memory-pressure", operator: "Exists", effect: "NoSchedule" },
-  { key: "node.kubernetes.io/pid-pressure", operator: "Exists", effect: "NoSchedule" },
-  { key: "node.kubernetes.io/unschedulable", operator: "Exists", effect: "NoSchedule" },
+  { key: NOT_READY_TAINT, operator: "Exists", effect: "NoExecute" },
+  { key: UNREACHABLE_TAINT, operator: "Exists", effect: "NoExecute" },
+  { key: DISK_PRESSURE_TAINT, operator: "Exists", effect: "NoSchedule" },
+  { key: MEMORY_PRESSURE_TAINT, operator: "Exists", effect: "NoSchedule" },
+  { key: PID_PRESSURE_TAINT, operator: "Exists", effect: "NoSchedule" },
+  { key: UNSCHEDULABLE_TAINT, operator: "Exists", effect: "NoSchedule" },
 ];
 const HOST_NETWORK_TOLERATION: Toleration = {
-  key: "node.kubernetes.io/network-unavailable",
+  key: NETWORK_UNAVAILABLE_TAINT,
   operator: "Exists",
   effect: "NoSchedule",
 };

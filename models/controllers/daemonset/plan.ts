@@ -3,11 +3,10 @@ import { scaledValue } from "../../machinery/int-or-string.ts";
 import type { DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
 import { isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodAvailable, isPodReady } from "../../machinery/pods.ts";
+import { REVISION_HASH_LABEL as HASH_LABEL } from "../../machinery/well-known.ts";
 import { fitnessOf, targetNodeOf } from "./nodes.ts";
 import { note } from "./notes.ts";
 import type { DaemonSetTurn, NodePlan, Sight } from "./types.ts";
-
-const HASH_LABEL = "controller-revision-hash";
 
 /** The pods of a DaemonSet by the node to which they are bound or limited. */
 export type PodsOnNodes = ReadonlyMap<string, readonly Pod[]>;

@@ -4,12 +4,13 @@ import { templateHash } from "../../machinery/hash.ts";
 import type { ControllerRevision, DaemonSet, Pod } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { isAlreadyExists, objectOf } from "../../machinery/status.ts";
+import { REVISION_HASH_LABEL as HASH_LABEL } from "../../machinery/well-known.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
 import { createRevision, deleteRevision, isEqualRevision, newRevision, renumberRevision } from "../shared/history.ts";
 import { note } from "./notes.ts";
 import type { DaemonSetOutcome, DaemonSetTask, DaemonSetTurn, Sight } from "./types.ts";
 
-export const HASH_LABEL = "controller-revision-hash";
+export { HASH_LABEL };
 
 type RevisionTask = Extract<DaemonSetTask, { readonly kind: "revision" }>;
 

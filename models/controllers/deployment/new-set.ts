@@ -2,23 +2,29 @@ import { deepEqual } from "../../machinery/equality.ts";
 import { templateHash } from "../../machinery/hash.ts";
 import type { Deployment, PodTemplateSpec, ReplicaSet, StringMap } from "../../machinery/kinds/index.ts";
 import { controllerReference } from "../../machinery/meta.ts";
+import {
+  DESIRED_REPLICAS_ANNOTATION,
+  LAST_APPLIED_ANNOTATION,
+  MAX_REPLICAS_ANNOTATION,
+  REVISION_ANNOTATION as REVISION,
+  REVISION_HISTORY_ANNOTATION as REVISION_HISTORY,
+  POD_TEMPLATE_HASH_LABEL as TEMPLATE_HASH,
+} from "../../machinery/well-known.ts";
 import { namespaceOf } from "../shared/pod-control.ts";
 import { compareByCreation, newReplicas, replicasAnnotations } from "./replicas.ts";
 
-export const TEMPLATE_HASH = "pod-template-hash";
-export const REVISION = "deployment.kubernetes.io/revision";
-const REVISION_HISTORY = "deployment.kubernetes.io/revision-history";
+export { REVISION, TEMPLATE_HASH };
 
 /**
  * Annotations that belong to the ReplicaSet, and are not copied from the Deployment (deployment_util.go,
  * annotationsToSkip).
  */
 const OWN_ANNOTATIONS: readonly string[] = [
-  "kubectl.kubernetes.io/last-applied-configuration",
+  LAST_APPLIED_ANNOTATION,
   REVISION,
   REVISION_HISTORY,
-  "deployment.kubernetes.io/desired-replicas",
-  "deployment.kubernetes.io/max-replicas",
+  DESIRED_REPLICAS_ANNOTATION,
+  MAX_REPLICAS_ANNOTATION,
   "deprecated.deployment.rollback.to",
 ];
 

@@ -1,8 +1,9 @@
 import { scaledValue } from "../../machinery/int-or-string.ts";
 import type { Deployment, IntOrString, ReplicaSet } from "../../machinery/kinds/index.ts";
-
-const DESIRED_REPLICAS = "deployment.kubernetes.io/desired-replicas";
-const MAX_REPLICAS = "deployment.kubernetes.io/max-replicas";
+import {
+  DESIRED_REPLICAS_ANNOTATION as DESIRED_REPLICAS,
+  MAX_REPLICAS_ANNOTATION as MAX_REPLICAS,
+} from "../../machinery/well-known.ts";
 
 export interface Scale {
   readonly name: string;

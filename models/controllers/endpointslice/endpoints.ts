@@ -11,6 +11,7 @@ import type {
 } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { isPodReady, isPodTerminal } from "../../machinery/pods.ts";
+import { ZONE_LABEL } from "../../machinery/well-known.ts";
 
 export type EndpointPorts = NonNullable<EndpointSlice["ports"]>;
 
@@ -33,7 +34,7 @@ export function endpointOf(pod: Pod, node: Node | null, service: Service): Endpo
   const terminating = isDeleting(pod);
   const ready = service.spec.publishNotReadyAddresses === true || (serving && !terminating);
   const { name, namespace = "", uid = "" } = pod.metadata;
-  const zone = node?.metadata.labels?.["topology.kubernetes.io/zone"];
+  const zone = node?.metadata.labels?.[ZONE_LABEL];
   const { nodeName, hostname } = pod.spec;
   return {
     addresses: [addressOf(pod)],

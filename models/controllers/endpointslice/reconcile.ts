@@ -2,14 +2,17 @@
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Endpoint, EndpointSlice, Node, Pod, Service, StringMap } from "../../machinery/kinds/index.ts";
 import { controllerReference, isControlledBy, withMeta } from "../../machinery/meta.ts";
+import {
+  HEADLESS_LABEL as HEADLESS,
+  SLICE_MANAGED_BY_LABEL as MANAGED_BY,
+  SERVICE_NAME_LABEL as SERVICE_NAME,
+} from "../../machinery/well-known.ts";
 import { type EndpointPorts, endpointKey, endpointOf, hasEndpoint, portsKey, portsOf } from "./endpoints.ts";
 import { note } from "./notes.ts";
 import type { SliceTurn } from "./types.ts";
 
-export const SERVICE_NAME = "kubernetes.io/service-name";
-export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
+export { MANAGED_BY, SERVICE_NAME };
 export const CONTROLLER = "endpointslice-controller.k8s.io";
-const HEADLESS = "service.kubernetes.io/headless";
 
 export interface Plan {
   readonly create: readonly EndpointSlice[];

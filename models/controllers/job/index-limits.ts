@@ -6,15 +6,15 @@ import type { Micros } from "../../kernel/index.ts";
 import type { Condition, Job, Pod, StringMap } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
 import { isPodActive } from "../../machinery/pods.ts";
+import {
+  INDEX_FAILURES_ANNOTATION as FAILURES,
+  INDEX_IGNORED_FAILURES_ANNOTATION as IGNORED_FAILURES,
+} from "../../machinery/well-known.ts";
 import { finishedAt, remainingBackoff } from "./backoff.ts";
 import { actionFor, countsFailure } from "./failure-policy.ts";
 import { countIndexes, hasIndex, type Interval, indexOf, isIndexed, parseIndexes, withIndexes } from "./indexes.ts";
 import { isPodFailed, isTracked } from "./pods.ts";
 import { ending } from "./status.ts";
-
-/** How often pods of this index had failed before this one was created. */
-const FAILURES = "batch.kubernetes.io/job-index-failure-count";
-const IGNORED_FAILURES = "batch.kubernetes.io/job-index-ignored-failure-count";
 
 export function limitsEachIndex(job: Job): boolean {
   return isIndexed(job) && job.spec.backoffLimitPerIndex !== undefined;

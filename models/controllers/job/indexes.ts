@@ -1,8 +1,9 @@
 /** Completion indexes (kubernetes pkg/controller/job/indexed_job_utils.go). */
 import type { Job, Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
+import { JOB_INDEX_ANNOTATION as INDEX_ANNOTATION } from "../../machinery/well-known.ts";
 
-export const INDEX_ANNOTATION = "batch.kubernetes.io/job-completion-index";
+export { INDEX_ANNOTATION };
 
 /** Indexes from `first` to `last`, both included. */
 export interface Interval {

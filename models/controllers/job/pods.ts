@@ -3,11 +3,12 @@ import type { ApiRequest } from "../../machinery/api.ts";
 import { patchRequest } from "../../machinery/client/requests.ts";
 import type { Job, Json, Pod, PodTemplateSpec, StringMap, Uid } from "../../machinery/kinds/index.ts";
 import { hasFinalizer, isDeleting } from "../../machinery/meta.ts";
+import { JOB_TRACKING_FINALIZER as TRACKING } from "../../machinery/well-known.ts";
 import { byActivity } from "../replicaset/deletion-order.ts";
 import { podFromTemplate } from "../shared/pod-control.ts";
 import { INDEX_ANNOTATION, indexOf, isIndexed } from "./indexes.ts";
 
-export const TRACKING = "batch.kubernetes.io/job-tracking";
+export { TRACKING };
 
 /** "MaxGeneratedNameLength" (apiserver/pkg/storage/names/generate.go). */
 const GENERATED_NAME_MAX = 58;

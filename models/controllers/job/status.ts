@@ -4,6 +4,7 @@
 import { findCondition, isConditionTrue } from "../../machinery/conditions.ts";
 import type { Condition, Job, JobStatus, Pod, Time, Uid } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
+import { JOB_CONTROLLER_NAME } from "../../machinery/well-known.ts";
 import { countsFailure } from "./failure-policy.ts";
 import { countIndexes, formatIndexes, hasIndex, indexOf, isIndexed, withIndexes } from "./indexes.ts";
 import { isPodFailed, isPodSucceeded, isTracked, uidOf } from "./pods.ts";
@@ -16,7 +17,7 @@ export function isFinished(job: Job): boolean {
 
 /** Another controller runs the Job (managedByExternalController). */
 export function isManagedElsewhere({ spec: { managedBy } }: Job): boolean {
-  return managedBy !== undefined && managedBy !== "kubernetes.io/job-controller";
+  return managedBy !== undefined && managedBy !== JOB_CONTROLLER_NAME;
 }
 
 export function isSuspended(job: Job): boolean {

@@ -9,6 +9,7 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { ConfigMap, KubeObject, Namespace } from "../../machinery/kinds/index.ts";
 import { isDeleting, withMeta } from "../../machinery/meta.ts";
 import { isAlreadyExists, isNotFound, isSuccess } from "../../machinery/status.ts";
+import { DESCRIPTION_ANNOTATION } from "../../machinery/well-known.ts";
 import { type Controller, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { note } from "./notes.ts";
@@ -78,7 +79,7 @@ export const rootCaPublisher = keeper<RootCaConfig>(
     ({
       apiVersion: "v1",
       kind: "ConfigMap",
-      metadata: { name: "kube-root-ca.crt", annotations: { "kubernetes.io/description": DESCRIPTION } },
+      metadata: { name: "kube-root-ca.crt", annotations: { [DESCRIPTION_ANNOTATION]: DESCRIPTION } },
       data: { "ca.crt": authority },
     }) as ConfigMap,
 );

@@ -1,6 +1,7 @@
 /** Checks all nodes (kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, monitorNodeHealth). */
 import { mapGet } from "../../kernel/index.ts";
 import type { Node } from "../../machinery/kinds/index.ts";
+import { EXCLUDE_DISRUPTION_LABEL as EXCLUDED } from "../../machinery/well-known.ts";
 import { DONE, type Outcome } from "../controller.ts";
 import { forgetGone, lookAt, readyOf, remember } from "./health.ts";
 import { note } from "./notes.ts";
@@ -18,8 +19,6 @@ import {
   zoneNamed,
   zoneOf,
 } from "./zones.ts";
-
-const EXCLUDED = "node.kubernetes.io/exclude-disruption";
 
 export function monitor(turn: NodeTurn): Outcome<NodeLifecycleTask> {
   const nodes = turn.view<Node>("nodes");

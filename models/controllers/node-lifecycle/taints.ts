@@ -4,14 +4,19 @@ import { getRequest, patchRequest } from "../../machinery/client/requests.ts";
 import type { Json, Node, Taint } from "../../machinery/kinds/index.ts";
 import { isConflict, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
+import {
+  DISK_PRESSURE_TAINT,
+  MEMORY_PRESSURE_TAINT,
+  NETWORK_UNAVAILABLE_TAINT,
+  NOT_READY_TAINT as NOT_READY,
+  PID_PRESSURE_TAINT,
+  UNREACHABLE_TAINT as UNREACHABLE,
+  UNSCHEDULABLE_TAINT as UNSCHEDULABLE,
+} from "../../machinery/well-known.ts";
 import { DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { note } from "./notes.ts";
 import type { NodeLifecycleTask, NodeTurn, Ready, TaintChange } from "./types.ts";
-
-const NOT_READY = "node.kubernetes.io/not-ready";
-const UNREACHABLE = "node.kubernetes.io/unreachable";
-const UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
 
 const NOT_READY_TAINT: Taint = Object.freeze({ key: NOT_READY, effect: "NoExecute" });
 const UNREACHABLE_TAINT: Taint = Object.freeze({ key: UNREACHABLE, effect: "NoExecute" });
@@ -36,10 +41,10 @@ export function wellChange(node: Node): TaintChange | null {
 const CONDITION_TAINTS: readonly (readonly [type: string, status: string, key: string])[] = [
   ["Ready", "False", NOT_READY],
   ["Ready", "Unknown", UNREACHABLE],
-  ["MemoryPressure", "True", "node.kubernetes.io/memory-pressure"],
-  ["DiskPressure", "True", "node.kubernetes.io/disk-pressure"],
-  ["NetworkUnavailable", "True", "node.kubernetes.io/network-unavailable"],
-  ["PIDPressure", "True", "node.kubernetes.io/pid-pressure"],
+  ["MemoryPressure", "True", MEMORY_PRESSURE_TAINT],
+  ["DiskPressure", "True", DISK_PRESSURE_TAINT],
+  ["NetworkUnavailable", "True", NETWORK_UNAVAILABLE_TAINT],
+  ["PIDPressure", "True", PID_PRESSURE_TAINT],
 ];
 
 const CONDITION_KEYS: readonly string[] = [...CONDITION_TAINTS.map(([, , key]) => key), UNSCHEDULABLE];

@@ -14,13 +14,14 @@ import {
 } from "../../kernel/index.ts";
 import type { Node } from "../../machinery/kinds/index.ts";
 import { labelOf } from "../../machinery/meta.ts";
+import { REGION_LABEL, ZONE_LABEL } from "../../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import type { NodeTurn, Ready, Zone, ZoneState } from "./types.ts";
 
 /** Region and zone of a node (component-helpers node/topology, GetZoneKey). */
 export function zoneOf(node: Node): string {
-  const region = labelOf(node, "topology.kubernetes.io/region") ?? "";
-  const zone = labelOf(node, "topology.kubernetes.io/zone") ?? "";
+  const region = labelOf(node, REGION_LABEL) ?? "";
+  const zone = labelOf(node, ZONE_LABEL) ?? "";
   return region === "" && zone === "" ? "" : `${region}:${zone}`;
 }
 

@@ -17,6 +17,7 @@ import { isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodReady, isPodTerminal } from "../../machinery/pods.ts";
 import { isNotFound, isSuccess } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
+import { OUT_OF_SERVICE_TAINT as OUT_OF_SERVICE } from "../../machinery/well-known.ts";
 import { type Controller, type ControllerTurn, DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { note } from "./notes.ts";
@@ -61,7 +62,6 @@ type Result = Outcome<PodGcTask>;
 
 /** The only key. It checks all pods. */
 const LOOK = "look";
-const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 export const podGc: Controller<PodGcState, PodGcTask, PodGcConfig> = {
   name: "pod-garbage-collector",

@@ -4,8 +4,7 @@ import type { Pod, PodPhase } from "../../machinery/kinds/index.ts";
 import { keyOf } from "../../machinery/meta.ts";
 import { isPodActive, isPodReady } from "../../machinery/pods.ts";
 import { wallOf } from "../../machinery/time.ts";
-
-const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+import { DELETION_COST_ANNOTATION as DELETION_COST } from "../../machinery/well-known.ts";
 
 /** A pod with the values by which it is compared. */
 interface Ranked {

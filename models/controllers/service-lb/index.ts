@@ -9,14 +9,12 @@ import type { InformerEvent } from "../../machinery/client/types.ts";
 import type { Json, Service } from "../../machinery/kinds/index.ts";
 import { hasFinalizer, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isNotFound, isSuccess } from "../../machinery/status.ts";
+import { LOAD_BALANCER_FINALIZER as FINALIZER } from "../../machinery/well-known.ts";
 import { type Controller, type ControllerTurn, DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { note } from "./notes.ts";
 
 export { NOTE_NAMES as SERVICE_LB_NOTES } from "./notes.ts";
-
-/** Keeps a service until its load balancer is deleted (service/helpers/helper.go, LoadBalancerCleanupFinalizer). */
-const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 
 export interface ServiceLbConfig {
   /** The first two numbers of external addresses. The last two are those of the ClusterIP, which is unique. */

@@ -6,11 +6,10 @@ import type {
   StringMap,
   Volume,
 } from "../../machinery/kinds/index.ts";
+import { POD_INDEX_LABEL, POD_NAME_LABEL, REVISION_HASH_LABEL as REVISION_LABEL } from "../../machinery/well-known.ts";
 import { namespaceOf, podFromTemplate } from "../shared/pod-control.ts";
 
-export const REVISION_LABEL = "controller-revision-hash";
-const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
-const POD_INDEX_LABEL = "apps.kubernetes.io/pod-index";
+export { REVISION_LABEL };
 
 export function replicasOf({ spec }: StatefulSet): number {
   return spec.replicas ?? 1;

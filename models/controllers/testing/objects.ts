@@ -11,6 +11,7 @@ import type {
   StatefulSet,
   Time,
 } from "../../machinery/kinds/index.ts";
+import { HOSTNAME_LABEL } from "../../machinery/well-known.ts";
 
 /** Objects for tests of controllers, as short as the API allows. All are in the namespace `default`, with `app` as label. */
 const NAMESPACE = "default";
@@ -79,7 +80,7 @@ export function daemonSet(name: string, spec: Partial<DaemonSet["spec"]> = {}): 
 }
 
 export function node(name: string, parts: Partial<Pick<Node, "spec" | "status">> = {}): Node {
-  return { apiVersion: "v1", kind: "Node", metadata: { name, labels: { "kubernetes.io/hostname": name } }, ...parts };
+  return { apiVersion: "v1", kind: "Node", metadata: { name, labels: { [HOSTNAME_LABEL]: name } }, ...parts };
 }
 
 /** The pod in a phase; running ones are ready unless told otherwise. */

@@ -6,6 +6,7 @@ import { annotationOf, isDeleting, keyOf, withMeta } from "../../machinery/meta.
 import { isPodTerminal } from "../../machinery/pods.ts";
 import { isAlreadyExists, isConflict, objectOf } from "../../machinery/status.ts";
 import { classOfClaim } from "../../machinery/storage-class.ts";
+import { NO_PROVISIONER } from "../../machinery/well-known.ts";
 import { DONE } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { findMatch, pointsTo, satisfies } from "./match.ts";
@@ -50,7 +51,7 @@ function syncUnbound(turn: VolumeTurn, claim: Claim): VolumeOutcome {
     return pending(claim);
   }
   const storageClass = classOf(turn, claim);
-  if (storageClass === null || storageClass.provisioner === "kubernetes.io/no-provisioner") {
+  if (storageClass === null || storageClass.provisioner === NO_PROVISIONER) {
     turn.note(note.noVolume);
     return pending(claim);
   }

@@ -1,4 +1,12 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../machinery/kinds/index.ts";
+import {
+  BIND_COMPLETED_ANNOTATION as BIND_COMPLETED,
+  BOUND_BY_CONTROLLER_ANNOTATION as BOUND_BY_CONTROLLER,
+  CLAIM_PROTECTION_FINALIZER as CLAIM_PROTECTION,
+  PROVISIONED_BY_ANNOTATION as PROVISIONED_BY,
+  SELECTED_NODE_ANNOTATION as SELECTED_NODE,
+  VOLUME_PROTECTION_FINALIZER as VOLUME_PROTECTION,
+} from "../../machinery/well-known.ts";
 import type { ControllerTurn, NO_SETTINGS, Outcome } from "../controller.ts";
 
 export type Claim = PersistentVolumeClaim;
@@ -21,9 +29,4 @@ export type VolumeTask =
 export type VolumeTurn = ControllerTurn<null, typeof NO_SETTINGS>;
 export type VolumeOutcome = Outcome<VolumeTask>;
 
-export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
-export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
-export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
-export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
-export const CLAIM_PROTECTION = "kubernetes.io/pvc-protection";
-export const VOLUME_PROTECTION = "kubernetes.io/pv-protection";
+export { BIND_COMPLETED, BOUND_BY_CONTROLLER, CLAIM_PROTECTION, PROVISIONED_BY, SELECTED_NODE, VOLUME_PROTECTION };

@@ -4,6 +4,7 @@
 import { deepEqual } from "../equality.ts";
 import type { Json, KubeObject, Time } from "../kinds/index.ts";
 import type { FieldType } from "../types/index.ts";
+import { LAST_APPLIED_ANNOTATION as LAST_APPLIED } from "../well-known.ts";
 import { type Comparison, compare, fieldsOf, withListed } from "./compare.ts";
 import { capped, isSameManager, type Manager, managersOf, withManagers } from "./managers.ts";
 import { merged, withoutFields } from "./merge.ts";
@@ -142,7 +143,6 @@ export function applied(operation: Operation, live: KubeObject | null, config: K
 // ---- The annotation with which kubectl applies without the server's help
 
 const KUBECTL = "kubectl";
-const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** The fields that kubectl has applied by itself, and that are as it has left them: it may take them over (internal/lastappliedmanager.go). */
 function appliedByClient(type: FieldType, live: KubeObject): FieldSet | undefined {

@@ -1,5 +1,6 @@
 import type { EndpointSlice, KubeObject, Pod } from "../kinds/index.ts";
 import { controllerOf } from "../meta.ts";
+import { SERVICE_NAME_LABEL } from "../well-known.ts";
 import type { IndexName } from "./types.ts";
 
 /** `byController` has objects without a controller under this prefix and their namespace. */
@@ -60,6 +61,6 @@ function byClaim(pod: Pod): readonly string[] {
 
 /** The service of an endpoint slice, as `namespace/service`. */
 function byService({ metadata }: EndpointSlice): readonly string[] {
-  const service = metadata.labels?.["kubernetes.io/service-name"];
+  const service = metadata.labels?.[SERVICE_NAME_LABEL];
   return service === undefined ? NONE : [`${metadata.namespace}/${service}`];
 }

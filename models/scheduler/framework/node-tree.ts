@@ -1,9 +1,10 @@
 import type { Node } from "../../machinery/kinds/index.ts";
-
-const REGION = "topology.kubernetes.io/region";
-const ZONE = "topology.kubernetes.io/zone";
-const OLD_REGION = "failure-domain.beta.kubernetes.io/region";
-const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";
+import {
+  BETA_REGION_LABEL as OLD_REGION,
+  BETA_ZONE_LABEL as OLD_ZONE,
+  REGION_LABEL as REGION,
+  ZONE_LABEL as ZONE,
+} from "../../machinery/well-known.ts";
 
 /** The region and zone of a node; empty if it has neither (component-helpers node/topology/helpers.go, GetZoneKey). */
 export function zoneOf({ metadata: { labels } }: Node): string {

@@ -2,12 +2,13 @@
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Node, Pod, Taint } from "../../machinery/kinds/index.ts";
 import { type PodRequests, podRequests, requestOf, requestsOfList } from "../../machinery/pods.ts";
+import { UNSCHEDULABLE_TAINT } from "../../machinery/well-known.ts";
 import { labelIn, matchesRequiredNodeAffinity, requiredNodeAffinityOf } from "../framework/node-affinity.ts";
 import { hasUntoleratedTaint, isTolerated } from "../framework/taints.ts";
 import { hardConstraints } from "./constraints.ts";
 import type { Hint, Interest } from "./index.ts";
 
-const CORDONED: Taint = Object.freeze({ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" });
+const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
 
 /** The node is new or was cordoned, and takes pods (node_unschedulable.go, isSchedulableAfterNodeChange). */
 const uncordoned: Hint = (_, old, object) => {

@@ -3,6 +3,7 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
 import { value } from "../../machinery/quantity.ts";
+import { MIGRATED_PLUGINS_ANNOTATION } from "../../machinery/well-known.ts";
 import type { CSIDriver, CSINode, CSIStorageCapacity, VolumeAttachment } from "../framework/listers.ts";
 import { claimNameOf } from "../framework/pod-info.ts";
 import { driverOfInline, isInlineMigratable } from "../plugins/csi-migration.ts";
@@ -50,7 +51,7 @@ const migrated: Hint = (_, old, object) =>
   old === null || migratedPlugins(old) !== migratedPlugins(object as KubeObject);
 
 function migratedPlugins(object: KubeObject): string | null {
-  return annotationOf(object, "storage.alpha.kubernetes.io/migrated-plugins");
+  return annotationOf(object, MIGRATED_PLUGINS_ANNOTATION);
 }
 
 /** The driver has stopped publishing its free capacity (volume_binding.go, isSchedulableAfterCSIDriverChange). */

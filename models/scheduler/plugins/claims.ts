@@ -2,14 +2,15 @@
 import type { PersistentVolumeClaim, Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf, controllerOf } from "../../machinery/meta.ts";
 import { classOfClaim } from "../../machinery/storage-class.ts";
+import {
+  BIND_COMPLETED_ANNOTATION as BIND_COMPLETED,
+  SELECTED_NODE_ANNOTATION as SELECTED_NODE,
+} from "../../machinery/well-known.ts";
 import type { Listers } from "../framework/listers.ts";
 import { claimNameOf } from "../framework/pod-info.ts";
 import { type Status, unresolvable } from "../framework/status.ts";
 
-/** Names the node on which a claim is to be provisioned (component-helpers storage/volume, AnnSelectedNode). */
-export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
-/** Marks a claim that is bound completely (component-helpers storage/volume, AnnBindCompleted). */
-export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
+export { BIND_COMPLETED, SELECTED_NODE };
 
 /** The claims of a pod, by how they are bound (binder.go, PodVolumeClaims). */
 export interface PodClaims {

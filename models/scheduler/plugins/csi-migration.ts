@@ -1,6 +1,11 @@
 /** In-tree volumes that CSI drivers serve (staging/src/k8s.io/csi-translation-lib/plugins). */
 import type { Json, PersistentVolume, Volume } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
+import {
+  BETA_ZONE_LABEL,
+  MIGRATED_PLUGINS_ANNOTATION as MIGRATED_PLUGINS,
+  ZONE_LABEL,
+} from "../../machinery/well-known.ts";
 import type { CSINode } from "../framework/listers.ts";
 
 type Fields = { readonly [field: string]: Json };
@@ -62,8 +67,6 @@ const MIGRATIONS: readonly Migration[] = [
   },
 ];
 
-const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
-
 /** Whether the kubelet of the node uses CSI for an in-tree plugin (nodevolumelimits/utils.go, isCSIMigrationOn). */
 function isMigrated(csiNode: CSINode | null, plugin: string): boolean {
   const plugins = csiNode === null ? null : annotationOf(csiNode, MIGRATED_PLUGINS);
@@ -101,8 +104,7 @@ export function csiVolumeOf({ spec, metadata }: PersistentVolume, csiNode: CSINo
   const csi = spec.csi as Fields | undefined;
   if (csi !== undefined) return { driver: textOf(csi["driver"]), handle: textOf(csi["volumeHandle"]) };
   const { labels } = metadata;
-  const zone =
-    labels?.["topology.kubernetes.io/zone"] ?? labels?.["failure-domain.beta.kubernetes.io/zone"] ?? "UNSPECIFIED";
+  const zone = labels?.[ZONE_LABEL] ?? labels?.[BETA_ZONE_LABEL] ?? "UNSPECIFIED";
   return translated(spec as unknown as Fields, csiNode, zone);
 }
 

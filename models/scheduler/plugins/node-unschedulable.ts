@@ -1,9 +1,10 @@
 import type { Taint } from "../../machinery/kinds/index.ts";
+import { UNSCHEDULABLE_TAINT } from "../../machinery/well-known.ts";
 import type { Plugin } from "../framework/plugin.ts";
 import { unresolvable } from "../framework/status.ts";
 import { isTolerated } from "../framework/taints.ts";
 
-const CORDONED: Taint = Object.freeze({ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" });
+const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
 const UNSCHEDULABLE = unresolvable("node(s) were unschedulable");
 
 /** Only pods that tolerate it go to a cordoned node (plugins/nodeunschedulable/node_unschedulable.go). */

@@ -2,6 +2,7 @@
 import type { Node, Pod, StringMap, TopologySpreadConstraint } from "../../machinery/kinds/index.ts";
 import { controllerOf } from "../../machinery/meta.ts";
 import { EVERYTHING, NOTHING, type Selector, selectorOf, selectorOfLabels } from "../../machinery/selectors.ts";
+import { HOSTNAME_LABEL as HOSTNAME, ZONE_LABEL } from "../../machinery/well-known.ts";
 import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
 import { bothSelectors, isEmptySelector, selectorFlaw } from "../framework/selectors.ts";
@@ -17,12 +18,12 @@ export interface PodTopologySpreadArgs {
 
 export type Action = TopologySpreadConstraint["whenUnsatisfiable"];
 
-export const HOSTNAME = "kubernetes.io/hostname";
+export { HOSTNAME };
 
 /** The constraints of pods that have none of their own (podtopologyspread/plugin.go, systemDefaultConstraints). */
 const SYSTEM_DEFAULTS: readonly DefaultConstraint[] = Object.freeze([
   { topologyKey: HOSTNAME, whenUnsatisfiable: "ScheduleAnyway", maxSkew: 3 },
-  { topologyKey: "topology.kubernetes.io/zone", whenUnsatisfiable: "ScheduleAnyway", maxSkew: 5 },
+  { topologyKey: ZONE_LABEL, whenUnsatisfiable: "ScheduleAnyway", maxSkew: 5 },
 ] as const);
 
 export interface Constraint {

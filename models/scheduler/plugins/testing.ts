@@ -1,5 +1,6 @@
 /** Short constructors for tests of plugins. */
 import type { KubeObject, Node, Pod, PodSpec } from "../../machinery/kinds/index.ts";
+import { HOSTNAME_LABEL } from "../../machinery/well-known.ts";
 import { type CycleOptions, type CycleResult, schedulePod, USUAL } from "../framework/cycle.ts";
 import { listersOf } from "../framework/listers.ts";
 import { podInfoOf } from "../framework/pod-info.ts";
@@ -15,7 +16,7 @@ export function aNode(
   return {
     apiVersion: "v1",
     kind: "Node",
-    metadata: { name, labels: { "kubernetes.io/hostname": name, ...labels } },
+    metadata: { name, labels: { [HOSTNAME_LABEL]: name, ...labels } },
     status: { allocatable: { cpu: "4", memory: "8Gi", pods: "10", ...allocatable } },
   };
 }

@@ -7,6 +7,7 @@ import { annotationOf, withMeta } from "../../machinery/meta.ts";
 import { value } from "../../machinery/quantity.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { classOfClaim, classOfVolume } from "../../machinery/storage-class.ts";
+import { NO_PROVISIONER } from "../../machinery/well-known.ts";
 import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
 import { found, type Plugin, type PreFilterAnswer, type Reservation, refusal } from "../framework/plugin.ts";
@@ -25,10 +26,6 @@ const NODE_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const BIND_CONFLICT = "node(s) didn't find available persistent volumes to bind";
 const TOO_LITTLE = "node(s) did not have enough free storage";
 const NO_VOLUME = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
-/**
- * The provisioner of classes without dynamic provisioning (component-helpers storage/volume, NotSupportedProvisioner).
- */
-const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
 const NO_RESERVATION: Reservation = { writes: [], changes: [] };
 

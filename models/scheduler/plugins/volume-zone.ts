@@ -1,5 +1,12 @@
 import type { PersistentVolume, Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
+import {
+  BETA_STORAGE_CLASS_ANNOTATION,
+  BETA_REGION_LABEL as OLD_REGION,
+  BETA_ZONE_LABEL as OLD_ZONE,
+  REGION_LABEL as REGION,
+  ZONE_LABEL as ZONE,
+} from "../../machinery/well-known.ts";
 import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
 import { found, type Plugin, refusal } from "../framework/plugin.ts";
@@ -12,10 +19,6 @@ interface VolumePlace {
   readonly values: readonly string[];
 }
 
-const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";
-const OLD_REGION = "failure-domain.beta.kubernetes.io/region";
-const ZONE = "topology.kubernetes.io/zone";
-const REGION = "topology.kubernetes.io/region";
 const LABELS = [OLD_ZONE, OLD_REGION, ZONE, REGION];
 const CONFLICT = unresolvable("node(s) had no available volume zone");
 
@@ -56,7 +59,7 @@ function placesOf(pod: Pod, { claims, volumes, classes }: Listers): readonly Vol
     if (claim === null) return unresolvable(notFound("persistentvolumeclaims", name));
     const { volumeName = "" } = claim.spec;
     if (volumeName === "") {
-      const className = annotationOf(claim, "volume.beta.kubernetes.io/storage-class") ?? claim.spec.storageClassName;
+      const className = annotationOf(claim, BETA_STORAGE_CLASS_ANNOTATION) ?? claim.spec.storageClassName;
       if (className === undefined || className === "")
         return unresolvable("PersistentVolumeClaim had no pv name and storageClass name");
       const storageClass = classes.get("", className);

@@ -8,6 +8,7 @@ import type {
   StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
 import { isControlledBy } from "../../../models/machinery/meta.ts";
+import { CHANGE_CAUSE_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { KubectlCommand } from "../system/requests.ts";
 import { alignColumns } from "./align.ts";
 import { revisionOf } from "./describe/workloads.ts";
@@ -24,7 +25,6 @@ import {
 export const ROLLOUT_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.toRevision, KUBECTL_FLAGS.watch];
 
 const KINDS = ["Deployment", "StatefulSet", "DaemonSet"];
-const CAUSE = "kubernetes.io/change-cause";
 
 /** kubectl rollout status, history, restart, undo, pause and resume. */
 export function kubectlRollout(given: ParsedCommand): CommandResult {
@@ -141,7 +141,7 @@ function historyOf({ view }: ParsedCommand, object: KubeObject): string {
           .map(({ revision, metadata }) => ({ number: revision, metadata }));
   const rows = revisions
     .toSorted((a, b) => a.number - b.number)
-    .map(({ number, metadata }) => `${number}\t${metadata.annotations?.[CAUSE] ?? "<none>"}`);
+    .map(({ number, metadata }) => `${number}\t${metadata.annotations?.[CHANGE_CAUSE_ANNOTATION] ?? "<none>"}`);
   const title = `${kindName({ kind: object.kind, group: "apps" })}/${object.metadata.name} `;
   return `${title}\n${alignColumns(["REVISION\tCHANGE-CAUSE", ...rows], { cellMin: 0, padding: 2 })}`;
 }

@@ -5,6 +5,7 @@ import type {
   PersistentVolume,
   StringMap,
 } from "../../../models/machinery/kinds/index.ts";
+import { JOB_UID_LABEL, LEGACY_JOB_UID_LABEL } from "../../../models/machinery/well-known.ts";
 
 /** Metadata that the API server sets. `kubectl get -o yaml` prints it, but it means nothing in another cluster. */
 const SERVER_META = [
@@ -19,7 +20,7 @@ const SERVER_META = [
   "ownerReferences",
 ];
 
-const UID_LABELS = ["controller-uid", "batch.kubernetes.io/controller-uid"];
+const UID_LABELS = [LEGACY_JOB_UID_LABEL, JOB_UID_LABEL];
 
 /** The object without fields that only make sense in the cluster that it comes from. */
 export function withoutServerFields(object: KubeObject): KubeObject {

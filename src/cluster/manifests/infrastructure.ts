@@ -7,9 +7,9 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { annotationOf } from "../../../models/machinery/meta.ts";
 import { classOfClaim, hasClass } from "../../../models/machinery/storage-class.ts";
+import { DEFAULT_STORAGE_CLASS_ANNOTATION, HOSTNAME_LABEL } from "../../../models/machinery/well-known.ts";
 import { desiredPodCount, podSpecOf } from "./pod-specs.ts";
 
-const IS_DEFAULT = "storageclass.kubernetes.io/is-default-class";
 /** Every cluster has these. */
 const NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
@@ -39,7 +39,7 @@ function claimsIn(object: KubeObject): readonly PersistentVolumeClaim[] {
 }
 
 function isDefaultClass(object: KubeObject): boolean {
-  return object.kind === "StorageClass" && annotationOf(object, IS_DEFAULT) === "true";
+  return object.kind === "StorageClass" && annotationOf(object, DEFAULT_STORAGE_CLASS_ANNOTATION) === "true";
 }
 
 /** A class as managed clusters have it: volumes are made where their pod runs. */
@@ -47,14 +47,12 @@ export function storageClass(name: string, isDefault: boolean): KubeObject {
   const made = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
-    metadata: { name, ...(isDefault ? { annotations: { [IS_DEFAULT]: "true" } } : {}) },
+    metadata: { name, ...(isDefault ? { annotations: { [DEFAULT_STORAGE_CLASS_ANNOTATION]: "true" } } : {}) },
     provisioner: "disks.example.com",
     volumeBindingMode: "WaitForFirstConsumer",
   };
   return made as unknown as StorageClass;
 }
-
-const HOSTNAME = "kubernetes.io/hostname";
 
 /** How many nodes and zones a cluster needs for pods that must not share one. */
 export function topologyNeeded(objects: readonly KubeObject[]): { readonly nodes: number; readonly zones: number } {
@@ -63,7 +61,7 @@ export function topologyNeeded(objects: readonly KubeObject[]): { readonly nodes
     const spec = podSpecOf(object);
     const wanted = desiredPodCount(object);
     for (const key of spec === null ? [] : keysKeptApart(spec))
-      if (key === HOSTNAME) nodes = Math.max(nodes, wanted);
+      if (key === HOSTNAME_LABEL) nodes = Math.max(nodes, wanted);
       else if (key.endsWith("/zone")) zones = Math.max(zones, wanted);
   }
   return { nodes: Math.max(nodes, zones), zones };

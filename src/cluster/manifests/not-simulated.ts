@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { POD_SECURITY_ENFORCE_LABEL } from "../../../models/machinery/well-known.ts";
 import { POD_SPEC_PATHS } from "./pod-specs.ts";
 
 /**
@@ -128,11 +129,10 @@ function firstPlace(value: unknown, [name, ...rest]: Path, at: string): string |
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const ENFORCED = "pod-security.kubernetes.io/enforce";
-
 /** In a real cluster, PodSecurity admission refuses some pods in a namespace with this label. */
 function podSecurityOf({ metadata }: KubeObject): readonly IgnoredField[] {
-  const level = metadata.labels?.[ENFORCED];
+  const level = metadata.labels?.[POD_SECURITY_ENFORCE_LABEL];
   if (level === undefined || level === "privileged") return [];
-  return [{ what: ENFORCED, why: "it refuses no pod", field: `metadata.labels[${ENFORCED}]` }];
+  const what = POD_SECURITY_ENFORCE_LABEL;
+  return [{ what, why: "it refuses no pod", field: `metadata.labels[${what}]` }];
 }

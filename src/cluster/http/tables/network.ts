@@ -1,5 +1,6 @@
 import type { EndpointSlice, KubeObject, LabelSelector, Service } from "../../../../models/machinery/kinds/index.ts";
 import { annotationOf } from "../../../../models/machinery/meta.ts";
+import { DEFAULT_INGRESS_CLASS_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import type { Age, Cell } from "./table.ts";
 import { labelsText, selectorText, truncatedList } from "./text.ts";
 
@@ -108,7 +109,7 @@ interface IngressClass extends KubeObject {
 export function ingressClassCells(ingressClass: IngressClass, age: Age): readonly Cell[] {
   const { metadata, spec = {} } = ingressClass;
   const { parameters } = spec;
-  const isDefault = annotationOf(ingressClass, "ingressclass.kubernetes.io/is-default-class") === "true";
+  const isDefault = annotationOf(ingressClass, DEFAULT_INGRESS_CLASS_ANNOTATION) === "true";
   const group = parameters?.apiGroup === undefined ? "" : `.${parameters.apiGroup}`;
   return [
     `${metadata.name}${isDefault ? " (default)" : ""}`,

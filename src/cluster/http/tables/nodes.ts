@@ -9,6 +9,13 @@ import type {
   StorageClass,
 } from "../../../../models/machinery/kinds/index.ts";
 import { annotationOf, isDeleting } from "../../../../models/machinery/meta.ts";
+import {
+  BETA_DEFAULT_STORAGE_CLASS_ANNOTATION,
+  BETA_STORAGE_CLASS_ANNOTATION,
+  DEFAULT_STORAGE_CLASS_ANNOTATION,
+  LEGACY_ROLE_LABEL,
+  NODE_ROLE_PREFIX,
+} from "../../../../models/machinery/well-known.ts";
 import type { Age, Cell } from "./table.ts";
 import { quantityText } from "./text.ts";
 
@@ -33,12 +40,10 @@ export function nodeCells(node: Node, age: Age): readonly Cell[] {
   ];
 }
 
-const ROLE = "node-role.kubernetes.io/";
-
 export function rolesOf({ metadata: { labels = {} } }: Node): readonly string[] {
   const roles = Object.entries(labels).flatMap(([key, value]) => {
-    if (key.startsWith(ROLE)) return [key.slice(ROLE.length)];
-    return key === "kubernetes.io/role" ? [value] : [];
+    if (key.startsWith(NODE_ROLE_PREFIX)) return [key.slice(NODE_ROLE_PREFIX.length)];
+    return key === LEGACY_ROLE_LABEL ? [value] : [];
   });
   return [...new Set(roles)].filter(Boolean).toSorted();
 }
@@ -53,15 +58,13 @@ export function volumeCells(volume: PersistentVolume, age: Age): readonly Cell[]
     spec.persistentVolumeReclaimPolicy ?? "",
     isDeleting(volume) ? "Terminating" : (status?.phase ?? ""),
     spec.claimRef === undefined ? "" : `${spec.claimRef.namespace ?? ""}/${spec.claimRef.name ?? ""}`,
-    annotationOf(volume, BETA_CLASS) ?? spec.storageClassName ?? "",
+    annotationOf(volume, BETA_STORAGE_CLASS_ANNOTATION) ?? spec.storageClassName ?? "",
     volumeAttributesClassName ?? "<unset>",
     status?.reason ?? "",
     age(metadata.creationTimestamp),
     spec.volumeMode ?? "<unset>",
   ];
 }
-
-const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
 
 export function claimCells(claim: PersistentVolumeClaim, age: Age): readonly Cell[] {
   const { metadata, spec, status } = claim;
@@ -73,7 +76,7 @@ export function claimCells(claim: PersistentVolumeClaim, age: Age): readonly Cel
     spec.volumeName ?? "",
     isBound ? quantityText(status?.capacity?.storage) : "",
     isBound ? modesText(status?.accessModes) : "",
-    annotationOf(claim, BETA_CLASS) ?? spec.storageClassName ?? "",
+    annotationOf(claim, BETA_STORAGE_CLASS_ANNOTATION) ?? spec.storageClassName ?? "",
     volumeAttributesClassName ?? "<unset>",
     age(metadata.creationTimestamp),
     spec.volumeMode ?? "<unset>",
@@ -101,7 +104,7 @@ export function storageClassCells(storageClass: StorageClass, age: Age): readonl
   ];
 }
 
-const IS_DEFAULT = ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
+const IS_DEFAULT = [DEFAULT_STORAGE_CLASS_ANNOTATION, BETA_DEFAULT_STORAGE_CLASS_ANNOTATION];
 
 export function quotaCells({ metadata, status }: ResourceQuota, age: Age): readonly Cell[] {
   const { hard = {}, used = {} } = status ?? {};

@@ -1,4 +1,5 @@
 import type { EndpointSlice, Event, KubeObject, Node, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
+import { SERVICE_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { agesAt, labelsText } from "../../http/tables/index.ts";
 import { KUBECTL_FLAGS } from "../flags.ts";
 import { parseResourceArgs, selectObjects } from "../resources.ts";
@@ -85,7 +86,7 @@ function describeService({ metadata, spec }: Service, view: KubectlContext): Des
     .objects<EndpointSlice>("endpointslices")
     .filter(
       (slice) =>
-        slice.metadata.labels?.["kubernetes.io/service-name"] === metadata.name &&
+        slice.metadata.labels?.[SERVICE_NAME_LABEL] === metadata.name &&
         slice.metadata.namespace === metadata.namespace,
     );
   for (const { name, port, protocol = "TCP", targetPort, nodePort } of spec.ports ?? []) {

@@ -1,5 +1,6 @@
 import type { Condition, StringMap, Time } from "../../../../models/machinery/kinds/index.ts";
 import { calendarOf, wallOf } from "../../../../models/machinery/time.ts";
+import { LAST_APPLIED_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import { alignColumns } from "../align.ts";
 
 /** The lines of `kubectl describe`, whose values stand below each other (kubectl pkg/describe/describe.go, PrefixWriter). */
@@ -32,7 +33,7 @@ export class DescribeWriter {
   }
 
   annotations(annotations: StringMap | undefined): void {
-    const shown = Object.entries(annotations ?? {}).filter(([key]) => key !== LAST_APPLIED);
+    const shown = Object.entries(annotations ?? {}).filter(([key]) => key !== LAST_APPLIED_ANNOTATION);
     this.list("Annotations", shown.map(([key, value]) => `${key}: ${value.trim()}`).toSorted());
   }
 
@@ -48,8 +49,6 @@ export class DescribeWriter {
     return alignColumns(this.#lines, { cellMin: 0, padding: 2 });
   }
 }
-
-const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];

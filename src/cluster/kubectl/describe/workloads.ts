@@ -8,6 +8,7 @@ import type {
   StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isControlledBy } from "../../../../models/machinery/meta.ts";
+import { REVISION_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import { selectorText } from "../../http/tables/index.ts";
 import type { KubectlContext } from "../types.ts";
 import { describeTemplate } from "./pod.ts";
@@ -66,7 +67,7 @@ export function describeDeployment(deployment: Deployment, view: KubectlContext)
 }
 
 export function revisionOf({ metadata }: KubeObject): number {
-  return Number(metadata.annotations?.["deployment.kubernetes.io/revision"] ?? 0);
+  return Number(metadata.annotations?.[REVISION_ANNOTATION] ?? 0);
 }
 
 export function describeReplicaSet(set: ReplicaSet, view: KubectlContext): DescribeWriter {

@@ -1,0 +1,105 @@
+/**
+ * The well-known keys of Kubernetes, each named once (kubernetes.io, "Well-Known Labels, Annotations and Taints";
+ * k8s.io/api core/v1 well_known_labels.go, well_known_taints.go, annotation_key_constants.go).
+ */
+
+// ---- Labels of nodes
+
+export const HOSTNAME_LABEL = "kubernetes.io/hostname";
+export const ZONE_LABEL = "topology.kubernetes.io/zone";
+export const REGION_LABEL = "topology.kubernetes.io/region";
+export const OS_LABEL = "kubernetes.io/os";
+export const ARCH_LABEL = "kubernetes.io/arch";
+export const INSTANCE_TYPE_LABEL = "node.kubernetes.io/instance-type";
+export const BETA_ZONE_LABEL = "failure-domain.beta.kubernetes.io/zone";
+export const BETA_REGION_LABEL = "failure-domain.beta.kubernetes.io/region";
+export const BETA_OS_LABEL = "beta.kubernetes.io/os";
+export const BETA_ARCH_LABEL = "beta.kubernetes.io/arch";
+export const BETA_INSTANCE_TYPE_LABEL = "beta.kubernetes.io/instance-type";
+export const EXCLUDE_DISRUPTION_LABEL = "node.kubernetes.io/exclude-disruption";
+export const NODE_ROLE_PREFIX = "node-role.kubernetes.io/";
+export const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
+export const MASTER_LABEL = "node-role.kubernetes.io/master";
+export const LEGACY_ROLE_LABEL = "kubernetes.io/role";
+
+// ---- Taints
+
+export const NODE_TAINT_PREFIX = "node.kubernetes.io/";
+export const NOT_READY_TAINT = "node.kubernetes.io/not-ready";
+export const UNREACHABLE_TAINT = "node.kubernetes.io/unreachable";
+export const UNSCHEDULABLE_TAINT = "node.kubernetes.io/unschedulable";
+export const MEMORY_PRESSURE_TAINT = "node.kubernetes.io/memory-pressure";
+export const DISK_PRESSURE_TAINT = "node.kubernetes.io/disk-pressure";
+export const PID_PRESSURE_TAINT = "node.kubernetes.io/pid-pressure";
+export const NETWORK_UNAVAILABLE_TAINT = "node.kubernetes.io/network-unavailable";
+export const OUT_OF_SERVICE_TAINT = "node.kubernetes.io/out-of-service";
+
+// ---- Workloads
+
+export const POD_TEMPLATE_HASH_LABEL = "pod-template-hash";
+export const REVISION_HASH_LABEL = "controller-revision-hash";
+export const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
+export const POD_INDEX_LABEL = "apps.kubernetes.io/pod-index";
+export const DEPLOYMENT_ANNOTATION_PREFIX = "deployment.kubernetes.io/";
+/** The revision number of a ReplicaSet (kubectl pkg/util/deployment). */
+export const REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
+export const REVISION_HISTORY_ANNOTATION = "deployment.kubernetes.io/revision-history";
+export const DESIRED_REPLICAS_ANNOTATION = "deployment.kubernetes.io/desired-replicas";
+export const MAX_REPLICAS_ANNOTATION = "deployment.kubernetes.io/max-replicas";
+export const DELETION_COST_ANNOTATION = "controller.kubernetes.io/pod-deletion-cost";
+export const MIRROR_POD_ANNOTATION = "kubernetes.io/config.mirror";
+export const LIMIT_RANGER_ANNOTATION = "kubernetes.io/limit-ranger";
+
+// ---- Jobs
+
+export const JOB_NAME_LABEL = "batch.kubernetes.io/job-name";
+export const JOB_UID_LABEL = "batch.kubernetes.io/controller-uid";
+export const LEGACY_JOB_NAME_LABEL = "job-name";
+export const LEGACY_JOB_UID_LABEL = "controller-uid";
+export const JOB_INDEX_ANNOTATION = "batch.kubernetes.io/job-completion-index";
+/** How often pods of this index had failed before this one was created. */
+export const INDEX_FAILURES_ANNOTATION = "batch.kubernetes.io/job-index-failure-count";
+export const INDEX_IGNORED_FAILURES_ANNOTATION = "batch.kubernetes.io/job-index-ignored-failure-count";
+export const SCHEDULED_AT_ANNOTATION = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+export const JOB_TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
+/** The value of `spec.managedBy` for the built-in controller. */
+export const JOB_CONTROLLER_NAME = "kubernetes.io/job-controller";
+
+// ---- Services
+
+export const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
+export const SLICE_MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
+export const HEADLESS_LABEL = "service.kubernetes.io/headless";
+export const SERVICE_PROXY_NAME_LABEL = "service.kubernetes.io/service-proxy-name";
+export const DEFAULT_INGRESS_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
+/** Keeps a service until its load balancer is deleted (service/helpers/helper.go, LoadBalancerCleanupFinalizer). */
+export const LOAD_BALANCER_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
+
+// ---- Storage
+
+export const DEFAULT_STORAGE_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
+export const BETA_DEFAULT_STORAGE_CLASS_ANNOTATION = "storageclass.beta.kubernetes.io/is-default-class";
+/** Deprecated, but it comes before the field (core/v1 BetaStorageClassAnnotation). */
+export const BETA_STORAGE_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
+/** Names the node on which a claim is to be provisioned (component-helpers storage/volume, AnnSelectedNode). */
+export const SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node";
+/** Marks a claim that is bound completely (component-helpers storage/volume, AnnBindCompleted). */
+export const BIND_COMPLETED_ANNOTATION = "pv.kubernetes.io/bind-completed";
+export const BOUND_BY_CONTROLLER_ANNOTATION = "pv.kubernetes.io/bound-by-controller";
+export const PROVISIONED_BY_ANNOTATION = "pv.kubernetes.io/provisioned-by";
+export const MIGRATED_PLUGINS_ANNOTATION = "storage.alpha.kubernetes.io/migrated-plugins";
+export const CLAIM_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
+export const VOLUME_PROTECTION_FINALIZER = "kubernetes.io/pv-protection";
+/** For classes without dynamic provisioning (component-helpers storage/volume, NotSupportedProvisioner). */
+export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
+
+// ---- Other objects
+
+export const NAMESPACE_NAME_LABEL = "kubernetes.io/metadata.name";
+export const POD_SECURITY_ENFORCE_LABEL = "pod-security.kubernetes.io/enforce";
+/** Holds the manifest that `kubectl apply` was given last (kubectl pkg/util/apply.go). */
+export const LAST_APPLIED_ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
+export const RESTARTED_AT_ANNOTATION = "kubectl.kubernetes.io/restartedAt";
+export const CHANGE_CAUSE_ANNOTATION = "kubernetes.io/change-cause";
+export const DESCRIPTION_ANNOTATION = "kubernetes.io/description";
+export const INITIAL_EVENTS_END_ANNOTATION = "k8s.io/initial-events-end";
