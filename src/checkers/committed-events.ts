@@ -14,9 +14,7 @@ export interface CommittedEvent {
 /** A store that was never written to has this revision. */
 const FIRST: Revision = 1;
 
-/**
- * The changes of each revision of a store, as the first member that applied it has them. Revisions are added in order.
- */
+/** The changes of each revision of a store, from the first member that applied it. Revisions are added in order. */
 export class CommittedEvents {
   #base: Revision = FIRST + 1;
   #revisions: (readonly CommittedEvent[] | null)[] = [];

@@ -10,7 +10,7 @@ export interface CallFormat<T extends MachineTypes, Op> {
   invocation(message: T["message"]): { readonly id: RequestId; readonly op: Op } | null;
   /** Visits the calls whose answer a process waited for before a step, but not after it. */
   ended(before: T["state"], after: T["state"], visit: (id: RequestId) => void): void;
-  /** What an input tells a process about a call: its answer, that it never happens, or nothing. */
+  /** The outcome of a call, as far as an input shows it. */
   outcome(id: RequestId, op: Op, input: Input<T>): CallOutcome<Op>;
 }
 
@@ -20,7 +20,6 @@ export type CallOutcome<Op> =
   | { readonly kind: "never" }
   | { readonly kind: "unknown" };
 
-/** A call that was recorded. */
 export interface RecordedCall<Op> extends Call<Op> {
   readonly id: RequestId;
   readonly client: ProcessId;
@@ -29,7 +28,7 @@ export interface RecordedCall<Op> extends Call<Op> {
   readonly status: "open" | CallOutcome<Op>["kind"];
 }
 
-/** Hears of calls when they are recorded. */
+/** Receives calls as they are recorded. */
 export interface CallListener<Op> {
   invoked?(call: RecordedCall<Op>): void;
   returned?(call: RecordedCall<Op>): void;
@@ -105,21 +104,14 @@ export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> 
   #end(call: Mutable<RecordedCall<Op>>, outcome: CallOutcome<Op>): void {
     this.#open.delete(call.id);
     call.status = outcome.kind;
-    const idle = this.#idle.get(call.client);
-    switch (outcome.kind) {
-      case "returned":
-        call.op = outcome.op;
-        call.returnedAt = this.#position++;
-        if (idle === undefined) this.#idle.set(call.client, [call.process]);
-        else idle.push(call.process);
-        this.#listener.returned?.(call);
-        return;
-      case "never":
-        this.#listener.never?.(call);
-        return;
-      case "unknown":
-        this.#listener.unknown?.(call);
+    if (outcome.kind === "returned") {
+      call.op = outcome.op;
+      call.returnedAt = this.#position++;
+      const idle = this.#idle.get(call.client);
+      if (idle === undefined) this.#idle.set(call.client, [call.process]);
+      else idle.push(call.process);
     }
+    this.#listener[outcome.kind]?.(call);
   }
 
   #newName(client: ProcessId): string {

@@ -35,7 +35,7 @@ export interface SequentialModel<State, Op> {
    * be checked alone (Herlihy and Wing 1990, locality). Left out: there is only one object.
    */
   partition?(op: Op): string | null;
-  /** What an operation does in every state. This lets the search skip a lot. Left out: `other` for all operations. */
+  /** The effect of an operation in every state, which prunes the search. Left out: `other` for all operations. */
   effect?(op: Op): OperationEffect;
   /**
    * The only state of its partition in which an operation is possible; undefined: there are several. Together with
@@ -56,7 +56,7 @@ export interface SequentialModel<State, Op> {
 }
 
 /**
- * What an operation does in every state of its partition.
+ * The effect of an operation in every state of its partition.
  *
  * - `reads`: it never changes the state.
  * - `overwrites`: it is possible in every state, and always leads to the same one.
@@ -75,7 +75,7 @@ export interface SearchBounds {
   readonly expired?: () => boolean;
 }
 
-/** Shows that a history is not linearizable, for the first partition that is not. */
+/** The counterexample for the first partition that is not linearizable. */
 export interface LinearizabilityEvidence<Op> {
   /** The key of the partition, or null. */
   readonly partition: string | null;

@@ -5,9 +5,8 @@ import { expectAgreement, expectEvidence, testAgreement } from "../../test/linea
 import { readHistory, type SearchModelName } from "./formats/read.ts";
 import type { Call, SequentialModel } from "./history.ts";
 import { checkLinearizability, DEFAULT_BOUNDS } from "./linearizability.ts";
-import { type CasRegisterOp, casRegisterModel } from "./models/cas-register.ts";
 import { type KvOp, kvModel } from "./models/kv.ts";
-import { type RegisterOp, registerModel } from "./models/register.ts";
+import { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./models/register.ts";
 
 describe("linearizability agrees with its definition", () => testAgreement(400));
 

@@ -1,7 +1,7 @@
 import type { Call, LinearizabilityVerdict, SearchBounds, SequentialModel } from "./history.ts";
 import { buildEvidence } from "./linearizability/evidence.ts";
+import { indexPartition } from "./linearizability/indexed-partition.ts";
 import { MemoryBudget } from "./linearizability/memory.ts";
-import { indexPartition } from "./linearizability/problem.ts";
 import { LinearizabilitySearch, SEARCH_OPTIONS } from "./linearizability/search.ts";
 import { type PartitionEvents, partitionEvents } from "./linearizability/timeline.ts";
 
@@ -14,7 +14,7 @@ const STEPS_FIRST = 1 << 12;
 const STEPS_EVIDENCE = 1 << 20;
 const MEMORY_EVIDENCE = 64 * 2 ** 20;
 /** Steps between two calls of `expired`. */
-const STEPS_UNASKED = 1 << 16;
+const STEPS_PER_TIME_CHECK = 1 << 16;
 
 /**
  * Whether some order of the calls respects time and lets the model give every answer (Herlihy and Wing 1990).
@@ -48,13 +48,13 @@ export function checkLinearizability<State, Op>(
               memory,
             );
       const stepsBefore = search.stepsTaken;
-      let progress = search.run(Math.min(turn, STEPS_UNASKED, stepsLeft));
+      let progress = search.run(Math.min(turn, STEPS_PER_TIME_CHECK, stepsLeft));
       for (;;) {
         const steps = search.stepsTaken - stepsBefore;
         if (progress !== "running" || steps >= turn) break;
         if (steps >= stepsLeft) return { kind: "unknown", reason: `not decided within ${bounds.stepsMax} steps` };
         if (bounds.expired?.()) return { kind: "unknown", reason: "not decided within the time" };
-        progress = search.run(Math.min(turn - steps, STEPS_UNASKED, stepsLeft - steps));
+        progress = search.run(Math.min(turn - steps, STEPS_PER_TIME_CHECK, stepsLeft - steps));
       }
       stepsLeft -= search.stepsTaken - stepsBefore;
       if (progress === "notLinearizable")

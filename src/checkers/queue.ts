@@ -31,7 +31,7 @@ export class QueueChecker {
     this.#of(value).possible--;
   }
 
-  /** A value came out. Returns what is wrong with that, or null. */
+  /** A value came out. Returns the violation, or null. */
   takeOut(value: string): string | null {
     const counts = this.#of(value);
     counts.out++;
@@ -47,7 +47,7 @@ export class QueueChecker {
     else this.#of(value).maybeOut++;
   }
 
-  /** These are still in the queue at the end. Returns what is wrong with that, or null. */
+  /** These are still in the queue at the end. Returns the violation, or null. */
   end(remaining: readonly string[]): string | null {
     const inside = new Map<string, number>();
     for (const value of remaining) inside.set(value, (inside.get(value) ?? 0) + 1);

@@ -1,7 +1,4 @@
-/**
- * Checks a growing set by what its clients see. Every later read has all elements whose addition was acknowledged, and
- * none that nobody added.
- */
+/** Checks a grow-only set: a read has every element acknowledged before it began, and none that nobody added. */
 export class SetChecker {
   /** How many additions of an element may have happened, or still may. */
   readonly #possible = new Map<string, number>();
@@ -30,14 +27,14 @@ export class SetChecker {
     this.#reads.set(id, this.#acknowledged.length);
   }
 
-  /** A read has found these elements. Returns what is wrong with that, or null. */
+  /** A read has found these elements. Returns the violation, or null. */
   endRead(id: string, elements: readonly string[]): string | null {
     const count = this.#reads.get(id);
     this.#reads.delete(id);
     return count === undefined ? null : this.#wrong(elements, count);
   }
 
-  /** These elements are in the set at the end. Returns what is wrong with that, or null. */
+  /** These elements are in the set at the end. Returns the violation, or null. */
   end(elements: readonly string[]): string | null {
     return this.#wrong(elements, this.#acknowledged.length);
   }

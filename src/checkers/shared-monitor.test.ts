@@ -86,7 +86,7 @@ describe("what concerns the first property's monitor", () => {
   });
 });
 
-test("what monitors share is made once for a run, and anew for the next", () => {
+test("what monitors share is made once for a run, and again for the next", () => {
   const stateOf = sharedByRun<ToyTypes, object>(() => ({}));
   const context = () => ({ processes: [] as readonly unknown[] }) as MonitorContext<ToyTypes>;
   const run = context();

@@ -2,7 +2,7 @@ import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { Concerns } from "../simulator/system.ts";
 import type { Monitor, MonitorContext } from "./property.ts";
 
-/** What `make` gives for a run, made when a monitor of that run first asks for it. A new run gets a new one. */
+/** Shares one value among the monitors of a run. It is made on first use, and again for each run. */
 export function sharedByRun<T extends MachineTypes, S>(
   make: (context: MonitorContext<T>) => S,
 ): (context: MonitorContext<T>) => S {

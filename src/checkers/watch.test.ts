@@ -40,7 +40,7 @@ const creates: fc.Arbitrary<WatchCreate> = fc.record({
   fragment: fc.constant(true),
 });
 
-/** What a careful server sends: all that is asked for, in batches of some revisions, split into fragments. */
+/** The responses of a correct server: all that is asked for, in batches of some revisions, split into fragments. */
 function served(history: readonly (readonly KeyValue[])[], create: WatchCreate, batch: number): WatchResponse[] {
   const latest = history.length + 1;
   const current = new Map<string, KeyValue>();

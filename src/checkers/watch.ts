@@ -11,7 +11,7 @@ import type {
 import { type CommittedEvent, type CommittedEvents, isTombstone, sameVersion } from "./committed-events.ts";
 
 /**
- * What a watch promises. Quotations are from etcd, API guarantees, "Watch APIs", and from rpc.proto.
+ * A watch's guarantees. Quotations are from etcd, API guarantees, "Watch APIs", and from rpc.proto.
  *
  * - ordered: "events are ordered by revision; an event will never appear on a watch if it precedes an event in time
  *   that has already been posted".
@@ -33,7 +33,7 @@ export type WatchGuarantee =
   | "reliable"
   | "previousValue";
 
-/** Is called when a guarantee is broken. */
+/** Called when a guarantee is broken. */
 export type ViolationCallback = (
   guarantee: WatchGuarantee,
   explanation: string,
@@ -56,9 +56,7 @@ export class WatchChecker {
   readonly #noDelete: boolean;
   /** The revision from which the watch starts; 0: not known yet. */
   #start: Revision;
-  /**
-   * No earlier event may come. A watch that starts at the present revision may report that one after it was reopened.
-   */
+  /** No earlier event may come. A watch from the current revision may report that one after it was reopened. */
   #earliest: Revision;
   /** All committed events up to here were reported, or need not be. */
   #told: Revision;
@@ -71,9 +69,7 @@ export class WatchChecker {
   #lookFrom: Revision = 0;
   #partial: readonly StoreEvent[] = NO_EVENTS;
 
-  /**
-   * @param spansStreams whether responses are what a client passes on over all streams of a watch, and not one stream
-   */
+  /** @param spansStreams whether responses are those that a client passes on from all streams of a watch */
   constructor(create: WatchCreate, committed: CommittedEvents, spansStreams = false) {
     this.#spansStreams = spansStreams;
     this.create = create;
@@ -175,7 +171,7 @@ export class WatchChecker {
         `is told of revision ${modRevision} in two responses that are not fragments of one`,
         evidenceOf(event),
       );
-    if (this.#wasTold(event.kv)) {
+    if (this.#wasReported(event.kv)) {
       report("unique", `is told of "${key}" at revision ${modRevision} again`, evidenceOf(event));
       return;
     }
@@ -184,7 +180,7 @@ export class WatchChecker {
         report("unique", `is told of "${key}" at revision ${modRevision} twice at once`, evidenceOf(event));
   }
 
-  #wasTold({ key, modRevision }: KeyValue): boolean {
+  #wasReported({ key, modRevision }: KeyValue): boolean {
     if (modRevision > this.#seen) return false;
     if (modRevision === this.#seen) return this.#seenKeys.includes(key);
     if (modRevision < this.#start || modRevision > this.#told) return false;
@@ -242,7 +238,7 @@ export class WatchChecker {
       if (changes === null) continue;
       for (let i = 0; i < changes.length; i++) {
         const { kv } = changes[i]!;
-        if (!this.#wants(kv) || isTold(events, next, kv)) continue;
+        if (!this.#wants(kv) || isReported(events, next, kv)) continue;
         this.#reportMissing(kv, last, compacted, next < events.length && events[next]!.kv.modRevision, report);
         return;
       }
@@ -325,7 +321,7 @@ function eventOf(changes: readonly CommittedEvent[] | null, key: Key): Committed
 }
 
 /** Whether there is an event for this version of a key. `from` is the first event of its revision. */
-function isTold(events: readonly StoreEvent[], from: number, { key, modRevision }: KeyValue): boolean {
+function isReported(events: readonly StoreEvent[], from: number, { key, modRevision }: KeyValue): boolean {
   for (let i = from; i < events.length && events[i]!.kv.modRevision === modRevision; i++)
     if (events[i]!.kv.key === key) return true;
   return false;

@@ -33,7 +33,7 @@ export class Witness<State, Op> {
   readonly #places = new Map<string, number>();
   readonly #open = new Map<string, OpenCall>();
   /** The furthest position that an answer has shown to a client. */
-  #told = 0;
+  #observed = 0;
 
   constructor(model: SequentialModel<State, Op>) {
     this.#model = model;
@@ -61,7 +61,7 @@ export class Witness<State, Op> {
   /** A call is invoked. */
   invoke(id: string): void {
     if (this.#open.size === 0) this.#forget();
-    this.#open.set(id, { floor: this.#told });
+    this.#open.set(id, { floor: this.#observed });
   }
 
   /** The client has stopped waiting for the answer. */
@@ -81,7 +81,7 @@ export class Witness<State, Op> {
       const state = this.#stateAt(position);
       const after = this.#model.step(state, op);
       if (after === undefined || (after !== state && !this.#same(after, state))) continue;
-      this.#told = Math.max(this.#told, position);
+      this.#observed = Math.max(this.#observed, position);
       return EXPLAINED;
     }
     const what = `it did not take effect, and the state gave no such answer from ${this.#describe(open.floor)} to ${this.#describe(this.length)}`;
@@ -94,7 +94,7 @@ export class Witness<State, Op> {
     const after = this.#model.step(this.#stateAt(place), op);
     if (after === undefined || !this.#same(after, this.#stateAt(place + 1)))
       return { kind: "unexplained", reason: `it took effect in ${this.#describe(place)}, which gives another answer` };
-    this.#told = Math.max(this.#told, place + 1);
+    this.#observed = Math.max(this.#observed, place + 1);
     return EXPLAINED;
   }
 
@@ -113,7 +113,7 @@ export class Witness<State, Op> {
 
   /** Forgets the states before the furthest one that a client knows of. */
   #forget(): void {
-    const count = Math.min(this.#told - this.#base, this.#states.length - 1);
+    const count = Math.min(this.#observed - this.#base, this.#states.length - 1);
     if (count < 64) return;
     this.#states = this.#states.slice(count);
     this.#base += count;

@@ -1,3 +1,4 @@
+import { isObject } from "../plain-data.ts";
 import type { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import {
@@ -51,10 +52,6 @@ export function recordFields(fields: Readonly<Record<string, unknown>>): Readonl
   return found;
 }
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /**
  * The two events of a call that has one record: who called, what, when, and with which answer. Without an end, or with
  * an error, its outcome is unknown.
@@ -71,20 +68,13 @@ export function eventsOfRecord(
   const f = read("f");
   const start = clock.at(fields.get("start"));
   const end = isThere("end") ? clock.at(fields.get("end")) : Number.POSITIVE_INFINITY;
-  if (process === null)
-    return [
-      historyError(
-        line,
-        "process",
-        `expected the name or number of a client, not ${formatValue(read("process"), "json")}`,
-      ),
-    ];
-  if (f?.kind !== "string")
-    return [historyError(line, "f", `expected an operation such as "read", not ${formatValue(f, "json")}`)];
-  if (start === null || end === null) {
-    const wrong = start === null ? "start" : "end";
-    return [historyError(line, "time", `expected the time of the ${wrong}, not ${formatValue(read(wrong), "json")}`)];
-  }
+  const reject = (field: HistoryError["field"], expected: string, found: Field) => [
+    historyError(line, field, `expected ${expected}, not ${formatValue(read(found), "json")}`),
+  ];
+  if (process === null) return reject("process", "the name or number of a client", "process");
+  if (f?.kind !== "string") return reject("f", 'an operation such as "read"', "f");
+  if (start === null) return reject("time", "the time of the start", "start");
+  if (end === null) return reject("time", "the time of the end", "end");
   if (end < start) return [historyError(line, "time", "expected an end after the start, not before it")];
   const type = String(fields.get("type") ?? "").toLowerCase();
   const failed = fields.get("ok") === false || fields.get("ok") === "false";

@@ -10,10 +10,7 @@ import {
 
 /** A recorded call: its two events, and their positions in the history. */
 export interface RecordedCall {
-  /**
-   * The process, with a mark for each call of it that is still open: a client may go on after a call that was never
-   * answered.
-   */
+  /** The process, with a mark for each of its open calls: a client may continue after an unanswered call. */
   readonly process: string;
   /** How many calls were invoked before. */
   readonly number: number;
@@ -25,7 +22,7 @@ export interface RecordedCall {
   readonly returnedAt: number;
 }
 
-/** What a history has beside its calls. */
+/** The counts, lines and errors of a history. */
 export interface CallCounts {
   /** By position of an event: its line. */
   readonly lines: readonly number[];
@@ -35,27 +32,24 @@ export interface CallCounts {
   readonly unanswered: number;
   /** The lines of invocations to which the file has no answer at all. */
   readonly open: readonly number[];
-  /** Flaws of lines; if there are none, those of calls. */
+  /** Errors of lines; if there are none, those of calls. */
   readonly flaws: readonly HistoryError[];
 }
 
 type OpenCall = Omit<RecordedCall, "completion" | "returnedAt">;
 
-/**
- * Joins each invocation with its answer, and visits the calls in the order of their answers. Calls that are open at the
- * end come last, with an unknown outcome.
- */
+/** Pairs invocations with answers, and visits the calls by answer. Open calls come last, with an unknown outcome. */
 export function joinCalls(events: EventStream, notation: Notation, visit: (call: RecordedCall) => void): CallCounts {
   const name = (text: string) => formatName(text, notation);
   const lines: number[] = [];
-  const flaws: HistoryError[] = [];
-  const flawsOfLines: HistoryError[] = [];
+  const callErrors: HistoryError[] = [];
+  const lineErrors: HistoryError[] = [];
   const open = new Map<string | number, OpenCall>();
   const names = new FreeNames();
   let [operations, failed, unanswered] = [0, 0, 0];
   for (const event of events) {
     if (isHistoryError(event)) {
-      flawsOfLines.push(event);
+      lineErrors.push(event);
       continue;
     }
     const { line, process, type } = event;
@@ -67,20 +61,22 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
       if (call !== undefined) {
         const { f, line: since } = call.invocation;
         const message = `expected a process without an open call, not ${process}, whose ${f} of line ${since} is not answered yet`;
-        flaws.push(historyError(line, "process", message));
+        callErrors.push(historyError(line, "process", message));
       }
       open.set(id, { process: names.take(process), number: operations++, invocation: event, invokedAt: position });
       continue;
     }
     if (call === undefined) {
       const message = `expected ${name("invoke")} first, not ${name(type)}: process ${process} has no open call`;
-      flaws.push(historyError(line, "type", message));
+      callErrors.push(historyError(line, "type", message));
       continue;
     }
     open.delete(id);
     const { f, line: since } = call.invocation;
     if (event.f !== f)
-      flaws.push(historyError(line, "f", `expected ${name(f)}, as in its call on line ${since}, not ${name(event.f)}`));
+      callErrors.push(
+        historyError(line, "f", `expected ${name(f)}, as in its call on line ${since}, not ${name(event.f)}`),
+      );
     if (type === "info") unanswered++;
     else names.give(process, call.process);
     if (type === "fail") failed++;
@@ -105,7 +101,7 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
     failed,
     unanswered,
     open: left.map(({ invocation }) => invocation.line),
-    flaws: flawsOfLines.length > 0 ? flawsOfLines : flaws,
+    flaws: lineErrors.length > 0 ? lineErrors : callErrors,
   };
 }
 

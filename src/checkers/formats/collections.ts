@@ -2,9 +2,9 @@ import { QueueChecker } from "../queue.ts";
 import { SetChecker } from "../set.ts";
 import type { RecordedCall } from "./calls.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { formatName, formatValue, type HistoryError, historyError } from "./events.ts";
+import { formatValue, type HistoryError, historyError, unknownOperation } from "./events.ts";
 
-/** What is wrong with a set or a queue, and the line that shows it; null: nothing is. */
+/** A violation of a set or a queue, and the line that shows it. */
 export interface CollectionViolation {
   readonly line: number | null;
   readonly message: string;
@@ -12,7 +12,7 @@ export interface CollectionViolation {
 
 interface Step {
   readonly at: number;
-  /** Returns what is wrong, if it is text. */
+  /** Returns a string if the step shows a violation. */
   readonly take: () => unknown;
   readonly line: number;
 }
@@ -39,19 +39,13 @@ export class CollectionCalls {
   visit(call: RecordedCall): void {
     const { invocation, completion, number } = call;
     const { f, line } = invocation;
-    const begin = (take: () => unknown) => this.#step(call.invokedAt, line, take);
-    const end = (take: () => unknown) => this.#step(call.returnedAt, completion.line, take);
+    const begin = (take: () => unknown) => this.#steps.push({ at: call.invokedAt, line, take });
+    const end = (take: () => unknown) => this.#steps.push({ at: call.returnedAt, line: completion.line, take });
     const id = String(number);
     const isOk = completion.type === "ok";
-    if (!(COLLECTIONS[this.#kind] as readonly string[]).includes(f)) {
-      const known = COLLECTIONS[this.#kind].map((name) => formatName(name, this.#notation)).join(", ");
-      this.flaws.push(
-        historyError(
-          line,
-          "f",
-          `expected one of the model's operations ${known}, not ${formatName(f, this.#notation)}`,
-        ),
-      );
+    const known: readonly string[] = COLLECTIONS[this.#kind];
+    if (!known.includes(f)) {
+      this.flaws.push(historyError(line, "f", unknownOperation(f, known, this.#notation)));
     } else if (f === "add" || f === "enqueue") {
       const checker = f === "add" ? this.#set : this.#queue;
       const value = invocation.value === null ? null : printEdn(invocation.value, this.#notation);
@@ -79,7 +73,7 @@ export class CollectionCalls {
     } else if (completion.type === "info") this.isComplete = false;
   }
 
-  /** The first fault; null: there is none. */
+  /** The first violation, or null. */
   fault(): CollectionViolation | null {
     for (const { take, line } of this.#steps.sort((a, b) => a.at - b.at)) {
       const message = take();
@@ -87,10 +81,6 @@ export class CollectionCalls {
     }
     const lost = this.#kind === "queue" && this.isComplete ? this.#queue.end([]) : null;
     return lost === null ? null : { line: null, message: lost };
-  }
-
-  #step(at: number, line: number, take: () => unknown): void {
-    this.#steps.push({ at, line, take });
   }
 
   #elements(value: Edn | null, line: number): readonly string[] {

@@ -1,23 +1,18 @@
 import { type Edn, EdnReader, EdnSyntaxError, printEdn } from "./edn.ts";
 import {
+  decodeEvent,
+  type EventFields,
   type EventStream,
-  eventTypeHint,
-  formatValue,
   type HistoryError,
-  type HistoryEvent,
   historyError,
   IndexOrderCheck,
-  isEventType,
-  isTransaction,
-  processNameOf,
+  isHistoryError,
   TRUNCATED_LINE,
   truncateTo,
   type WarningSink,
 } from "./events.ts";
 import { mixedFormatError } from "./lines.ts";
 import { unterminatedLine } from "./text.ts";
-
-type EdnMap = Edn & { readonly kind: "map" };
 
 const EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}";
 
@@ -59,56 +54,22 @@ export function* readEdnHistory(text: string, warn: WarningSink): EventStream {
       const other = mixedFormatError(lineText(form.line), "edn");
       const message = other ?? `expected a map such as ${EXAMPLE}, not ${truncateTo(printEdn(form), 40)}`;
       yield { line: form.line, field: null, message };
-      // Report one flaw for a line that is no map, not one for each form on it.
+      // Report one error for a line that is no map, not one for each form on it.
       if (form.kind !== "map" && form.kind !== "tagged") reader.skipToNextMap();
     }
   }
 }
 
-function readMap(map: EdnMap, indexes: IndexOrderCheck): readonly (HistoryEvent | HistoryError)[] {
-  const { line } = map;
-  const flaws: HistoryError[] = [];
-  const process = fieldOf(map, "process", flaws);
-  if (process?.kind === "keyword" && process.name === "nemesis") return [];
-  const disorder = indexes.breach(fieldOf(map, "index", flaws), line);
-  if (disorder !== null) flaws.push(historyError(line, "index", disorder));
-  const type = fieldOf(map, "type", flaws);
-  const typeName = type?.kind === "keyword" ? type.name : "";
-  if (!isEventType(typeName))
-    flaws.push(historyError(line, "type", `${eventTypeHint("edn")}, not ${formatValue(type, "edn")}`));
-  const caller = processNameOf(process);
-  if (caller === null)
-    flaws.push(
-      historyError(
-        line,
-        "process",
-        `expected a whole number, a string or :nemesis, not ${formatValue(process, "edn")}`,
-      ),
-    );
-  const value = fieldOf(map, "value", flaws);
-  const f = fieldOf(map, "f", flaws);
-  const name = f?.kind === "keyword" ? f.name : f === null && isTransaction(value) ? "txn" : null;
-  if (name === null)
-    flaws.push(historyError(line, "f", `expected an operation such as :read, not ${formatValue(f, "edn")}`));
-  const key = fieldOf(map, "key", flaws);
-  const error = fieldOf(map, "error", flaws);
-  if (flaws.length > 0 || caller === null || name === null || !isEventType(typeName)) return flaws;
-  const hasError = error !== null && error.kind !== "nil";
-  const hasReason = hasError || ((typeName === "fail" || typeName === "info") && value?.kind === "keyword");
-  return [{ line, process: caller, type: typeName, f: name, key, value, hasReason, time: null, call: null }];
-}
-
-/** A field of a map; null: it is left out. */
-function fieldOf(
-  { line, entries }: EdnMap,
-  name: NonNullable<HistoryError["field"]>,
-  flaws: HistoryError[],
-): Edn | null {
-  let found: Edn | null = null;
+function readMap({ line, entries }: Edn & { readonly kind: "map" }, indexes: IndexOrderCheck): EventStream {
+  const fields: EventFields = { index: null, process: null, type: null, f: null, key: null, value: null, error: null };
+  const repeats: HistoryError[] = [];
   for (const [key, value] of entries) {
-    if (key.kind !== "keyword" || key.name !== name) continue;
-    if (found !== null) flaws.push(historyError(line, name, "expected it once in this map, not again"));
-    found = value;
+    if (key.kind !== "keyword" || !Object.hasOwn(fields, key.name)) continue;
+    const name = key.name as keyof EventFields;
+    if (fields[name] !== null) repeats.push(historyError(line, name, "expected it once in this map, not again"));
+    fields[name] = value;
   }
-  return found;
+  if (fields.process?.kind === "keyword" && fields.process.name === "nemesis") return [];
+  const decoded = decodeEvent(fields, { line, time: null }, "edn", indexes);
+  return repeats.length === 0 ? decoded : [...repeats, ...decoded.filter(isHistoryError)];
 }

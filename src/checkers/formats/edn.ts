@@ -98,14 +98,13 @@ export class EdnReader {
         continue;
       }
       if (char === undefined || char === ")" || char === "]" || char === "}") {
-        if (char !== undefined && this.#depth === 0)
-          throw new EdnSyntaxError(this.#line, `expected a form, not ${char}, which closes nothing`);
+        if (char !== undefined && this.#depth === 0) throw this.#expected(`a form, not ${char}, which closes nothing`);
         return null;
       }
       if (!this.#text.startsWith("#_", this.#at)) return this.#formFrom(char);
       this.#at += 2;
       const line = this.#line;
-      if (this.#inner() === null) throw new EdnSyntaxError(line, "expected a form after #_");
+      if (this.#inner() === null) throw this.#expected("a form after #_", line);
     }
   }
 
@@ -138,25 +137,18 @@ export class EdnReader {
     this.#depth--;
     const char = this.#text[this.#at];
     if (char === undefined)
-      throw new EdnSyntaxError(
+      throw this.#expected(
+        `a ${close} that closes this ${NAMES[open]}, not the end of the file: was it cut short?`,
         line,
-        `expected a ${close} that closes this ${NAMES[open]}, not the end of the file: was it cut short?`,
       );
-    if (char !== close)
-      throw new EdnSyntaxError(
-        this.#line,
-        `expected a ${close} that closes the ${NAMES[open]} of line ${line}, not ${char}`,
-      );
+    if (char !== close) throw this.#expected(`a ${close} that closes the ${NAMES[open]} of line ${line}, not ${char}`);
     this.#at++;
     return items;
   }
 
   #pairs(line: number, items: readonly Edn[]): [Edn, Edn][] {
     if (items.length % 2 === 1)
-      throw new EdnSyntaxError(
-        line,
-        `expected a value for each key of this map, not ${items.length} forms: is one missing?`,
-      );
+      throw this.#expected(`a value for each key of this map, not ${items.length} forms: is one missing?`, line);
     const pairs: [Edn, Edn][] = [];
     for (let i = 0; i < items.length; i += 2) pairs.push([items[i]!, items[i + 1]!]);
     return pairs;
@@ -176,7 +168,7 @@ export class EdnReader {
       const char = this.#text[this.#at++];
       if (char === '"') return parts.join("");
       if (char === undefined)
-        throw new EdnSyntaxError(line, `expected a " that closes this string, not the end: was the file cut short?`);
+        throw this.#expected(`a " that closes this string, not the end: was the file cut short?`, line);
       parts.push(this.#escape());
     }
   }
@@ -187,17 +179,14 @@ export class EdnReader {
     if (plain !== undefined) return plain;
     const hex = this.#text.slice(this.#at, this.#at + 4);
     if (char !== "u" || !/^[0-9a-fA-F]{4}$/.test(hex))
-      throw new EdnSyntaxError(
-        this.#line,
-        `expected an escape of EDN (\\t \\r \\n \\b \\f \\\\ \\" \\uXXXX), not \\${char}`,
-      );
+      throw this.#expected(`an escape of EDN (\\t \\r \\n \\b \\f \\\\ \\" \\uXXXX), not \\${char}`);
     this.#at += 4;
     return String.fromCharCode(Number.parseInt(hex, 16));
   }
 
   #character(): string {
     const first = this.#text[this.#at + 1] ?? "";
-    if (first === "" || SPACE.test(first)) throw new EdnSyntaxError(this.#line, "expected a character after \\");
+    if (first === "" || SPACE.test(first)) throw this.#expected("a character after \\");
     this.#at += 2;
     return first + this.#token();
   }
@@ -213,16 +202,15 @@ export class EdnReader {
     if (char === '"') {
       // A regular expression of Clojure, whose escapes are its own.
       const [pattern] = /^"(?:[^"\\]|\\[\s\S])*"/.exec(this.#text.slice(this.#at + 1)) ?? [""];
-      if (pattern === "") throw new EdnSyntaxError(line, 'expected a " that closes this pattern');
+      if (pattern === "") throw this.#expected('a " that closes this pattern', line);
       this.#moveTo(this.#at + 1 + pattern.length);
       return { line, kind: "tagged", tag: "pattern", value: { line, kind: "string", value: pattern.slice(1, -1) } };
     }
-    if (!/^[A-Za-z]/.test(char))
-      throw new EdnSyntaxError(line, `expected a tag, a set or #_ after #, not ${JSON.stringify(char)}`);
+    if (!/^[A-Za-z]/.test(char)) throw this.#expected(`a tag, a set or #_ after #, not ${JSON.stringify(char)}`, line);
     this.#at++;
     const tag = this.#token();
     const value = this.#inner();
-    if (value === null) throw new EdnSyntaxError(line, `expected a value after the tag #${tag}`);
+    if (value === null) throw this.#expected(`a value after the tag #${tag}`, line);
     return { line, kind: "tagged", tag, value };
   }
 
@@ -230,7 +218,7 @@ export class EdnReader {
     const first = token.charCodeAt(0);
     if (first === COLON) {
       if (token.length === 1 || token.charCodeAt(1) === COLON)
-        throw new EdnSyntaxError(line, `expected a keyword such as :read, not ${JSON.stringify(token)}`);
+        throw this.#expected(`a keyword such as :read, not ${JSON.stringify(token)}`, line);
       return { line, kind: "keyword", name: token.slice(1) };
     }
     if (isPlainNumber(token)) return { line, kind: "whole", text: token };
@@ -238,21 +226,21 @@ export class EdnReader {
     if (token === "true" || token === "false") return { line, kind: "boolean", value: token === "true" };
     if (/^[+-]?\d/.test(token)) return this.#number(line, token);
     if (/^[A-Za-z.*+!\-_?$%&=<>/][\w.*+!\-?$%&=<>:#/'@|]*$/.test(token)) return { line, kind: "symbol", name: token };
-    throw new EdnSyntaxError(line, `expected a form of EDN, not ${JSON.stringify(token)}`);
+    throw this.#expected(`a form of EDN, not ${JSON.stringify(token)}`, line);
   }
 
   #number(line: number, token: string): Edn {
-    const whole = /^([+-]?)(0|[1-9]\d*)N?$/.exec(token);
-    if (whole !== null)
-      return { line, kind: "whole", text: `${whole[1] === "-" && whole[2] !== "0" ? "-" : ""}${whole[2]}` };
+    const integer = /^([+-]?)(0|[1-9]\d*)N?$/.exec(token);
+    if (integer !== null)
+      return { line, kind: "whole", text: `${integer[1] === "-" && integer[2] !== "0" ? "-" : ""}${integer[2]}` };
     if (/^[+-]?(0|[1-9]\d*)(\.\d*)?([eE][+-]?\d+)?$/.test(token))
       return { line, kind: "fraction", text: fractionText(Number(token)) };
     if (/^[+-]?(0|[1-9]\d*)(\.\d*)?([eE][+-]?\d+)?M$|^[+-]?\d+\/\d+$/.test(token))
       return { line, kind: "fraction", text: token };
     const [, sign, radix, digits] = /^([+-]?)(0[xX]|0|\d\d?[rR])([0-9a-zA-Z]+?)N?$/.exec(token) ?? [];
-    const value = digits === undefined ? null : wholeOf(digits, radixOf(radix!));
+    const value = digits === undefined ? null : parseInteger(digits, radixOf(radix!));
     if (value !== null) return { line, kind: "whole", text: String(sign === "-" ? -value : value) };
-    throw new EdnSyntaxError(line, `expected a number, not ${JSON.stringify(token)}`);
+    throw this.#expected(`a number, not ${JSON.stringify(token)}`, line);
   }
 
   /** The text up to the next delimiter. */
@@ -262,9 +250,12 @@ export class EdnReader {
     return this.#text.slice(from, this.#at);
   }
 
+  #expected(what: string, line = this.#line): EdnSyntaxError {
+    return new EdnSyntaxError(line, `expected ${what}`);
+  }
+
   #enter(): void {
-    if (++this.#depth > DEPTH_MAX)
-      throw new EdnSyntaxError(this.#line, `expected at most ${DEPTH_MAX} forms inside each other`);
+    if (++this.#depth > DEPTH_MAX) throw this.#expected(`at most ${DEPTH_MAX} forms inside each other`);
   }
 
   /** The form that a tag or `#_` applies to. */
@@ -323,7 +314,7 @@ function isSpace(code: number): boolean {
   return code < 128 ? code === 32 || code === 44 || (code >= 9 && code <= 13) : SPACE.test(String.fromCharCode(code));
 }
 
-/** The same text for the same number: 12.5 and 12.50 are equal, and 1.0 is not the whole number 1. */
+/** The same text for the same number: 12.5 and 12.50 are equal, and 1.0 is not the integer 1. */
 function fractionText(value: number): string {
   return Number.isInteger(value) && Math.abs(value) < 1e21 ? `${value}.0` : String(value);
 }
@@ -335,7 +326,7 @@ function radixOf(prefix: string): number {
 }
 
 /** The number with these digits; null: the base does not have them. */
-function wholeOf(digits: string, radix: number): bigint | null {
+function parseInteger(digits: string, radix: number): bigint | null {
   let value = 0n;
   for (const digit of digits) {
     const worth = Number.parseInt(digit, 36);

@@ -47,7 +47,7 @@ export function narrowOpenCalls(calls: readonly Call<EtcdOp>[], seen: SeenValues
     if (call.returnedAt !== Number.POSITIVE_INFINITY) return call;
     const createdRevision = created[i] ?? null;
     if (createdRevision === null) return { ...call, op: { ...call.op, takenRevisions } };
-    // Positions of events are whole numbers, so each call gets one of its own just before the deadline.
+    // Positions of events are integers, so each call gets one of its own just before the deadline.
     const deadline = Math.max(deadlines.get(createdRevision)!, call.invokedAt + 1);
     const returnedAt = deadline - 1 / 2 + i / (2 * calls.length);
     return { ...call, op: { ...call.op, createdRevision }, returnedAt };

@@ -13,10 +13,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Leases have no end here: the report has an event for each that was revoked. */
 const TTL_US = 1_000_000;
 
-/**
- * Reads the requests and answers in the reports of etcd's robustness tests (`client-N/operations.json`). Long values are
- * hashes there, in requests as in answers.
- */
+/** Reads the reports of etcd's robustness tests (`client-N/operations.json`), in which long values are hashes. */
 export class EtcdReader {
   readonly flaws: HistoryError[] = [];
   readonly #seen = new SeenValues();

@@ -1,6 +1,6 @@
 import { type Edn, type Notation, printEdn } from "./edn.ts";
 
-/** What an event says: a call begins (`invoke`), or has this outcome. */
+/** The start of a call (`invoke`), or its outcome. */
 export type EventType = "invoke" | "ok" | "fail" | "info";
 
 const EVENT_TYPES: readonly string[] = ["invoke", "ok", "fail", "info"] satisfies readonly EventType[];
@@ -29,17 +29,17 @@ export interface HistoryError {
   /** From 1; null for the file as a whole. */
   readonly line: number | null;
   readonly field: "process" | "type" | "f" | "key" | "value" | "error" | "index" | "time" | null;
-  /** What was expected there. */
+  /** Says what was expected. */
   readonly message: string;
 }
 
-/** The events and the flaws of a text, in the order of the lines. */
+/** The events and the errors of a text, in the order of the lines. */
 export type EventStream = Iterable<HistoryEvent | HistoryError>;
 
-/** Takes a remark on a file that can be checked all the same. */
+/** Receives a warning about a file that can still be checked. */
 export type WarningSink = (line: number, message: string) => void;
 
-/** The remark on a last line that was not written to its end. */
+/** The warning about a last line that was not written to its end. */
 export const TRUNCATED_LINE = "the last line is cut short, and is left out";
 
 export function isHistoryError(item: HistoryEvent | HistoryError): item is HistoryError {
@@ -50,7 +50,7 @@ export function historyError(line: number, field: HistoryError["field"], message
   return { line, field, message };
 }
 
-/** The name of a process, which is a whole number or a string; null: the value is neither. */
+/** The name of a process, which is an integer or a string; null: the value is neither. */
 export function processNameOf(value: Edn | null): string | null {
   if (value?.kind === "whole") return value.text;
   return value?.kind === "string" ? value.value : null;
@@ -63,7 +63,7 @@ export function processNameOf(value: Edn | null): string | null {
 export class IndexOrderCheck {
   #last: { readonly index: bigint; readonly line: number } | null = null;
 
-  /** What is wrong if the index is not greater than the one before; else null. */
+  /** An error message if the index is not greater than the one before; else null. */
   breach(value: Edn | null, line: number): string | null {
     if (value?.kind !== "whole") return null;
     const index = BigInt(value.text);
@@ -74,6 +74,45 @@ export class IndexOrderCheck {
       ? null
       : `expected more than ${last.index}, as on line ${last.line}, not ${index}: lines have to be in the order in which things happened`;
   }
+}
+
+/** The fields of an event in EDN or JSON. Null: the field is left out. */
+export type EventFields = Record<"index" | "process" | "type" | "f" | "key" | "value" | "error", Edn | null>;
+
+/** The event with these fields, or their errors. Types and operations are keywords in EDN, and strings in JSON. */
+export function decodeEvent(
+  { index, process, type, f, key, value, error }: EventFields,
+  { line, time }: Pick<HistoryEvent, "line" | "time">,
+  notation: Notation,
+  indexes: IndexOrderCheck,
+): readonly (HistoryEvent | HistoryError)[] {
+  const errors: HistoryError[] = [];
+  const reject = (field: keyof EventFields, expected: string, found: Edn | null) =>
+    errors.push(historyError(line, field, `${expected}, not ${formatValue(found, notation)}`));
+  const disorder = indexes.breach(index, line);
+  if (disorder !== null) errors.push(historyError(line, "index", disorder));
+  const caller = processNameOf(process);
+  if (caller === null) reject("process", "expected an integer or a string", process);
+  const typeName = nameIn(type, notation);
+  if (!isEventType(typeName)) reject("type", eventTypeHint(notation), type);
+  const name = isNil(f) && isTransaction(value) ? "txn" : nameIn(f, notation);
+  if (name === null) reject("f", `expected an operation such as ${formatName("read", notation)}`, f);
+  const hasFailed = typeName === "fail" || typeName === "info";
+  if (notation === "json" && !isNil(error) && isEventType(typeName) && !hasFailed)
+    errors.push(historyError(line, "error", "expected only where type is fail or info"));
+  if (errors.length > 0 || caller === null || name === null || !isEventType(typeName)) return errors;
+  const hasReason = !isNil(error) || (hasFailed && value?.kind === "keyword");
+  return [{ line, process: caller, type: typeName, f: name, key, value, hasReason, time, call: null }];
+}
+
+function nameIn(value: Edn | null, notation: Notation): string | null {
+  if (value?.kind === "keyword") return value.name;
+  return notation === "json" && value?.kind === "string" ? value.value : null;
+}
+
+/** Whether a field is nil or left out. */
+export function isNil(value: Edn | null): boolean {
+  return value === null || value.kind === "nil";
 }
 
 /** A value in a message: shortened, or `nothing` if it is left out. */
@@ -100,7 +139,12 @@ export function isTransaction(value: Edn | null): boolean {
   return value?.kind === "vector" && value.items.length > 0 && value.items.every(({ kind }) => kind === "vector");
 }
 
-/** Says which types there are. */
 export function eventTypeHint(notation: Notation): string {
   return `expected one of ${EVENT_TYPES.map((name) => formatName(name, notation)).join(", ")}`;
+}
+
+/** The message for an operation that the model does not have. */
+export function unknownOperation(f: string, known: readonly string[], notation: Notation): string {
+  const names = known.map((name) => formatName(name, notation)).join(", ");
+  return `expected one of the model's operations ${names}, not ${formatName(f, notation)}`;
 }

@@ -1,9 +1,6 @@
 import { type EventStream, type HistoryError, type HistoryEvent, isHistoryError } from "./events.ts";
 
-/**
- * Whether the values of a history are `[key value]`, as `jepsen.independent` writes them. A read shows it: it is invoked
- * with `[7 nil]` instead of `nil`.
- */
+/** Whether values are `[key value]`, as in `jepsen.independent`. Reads show it: `[7 nil]` instead of `nil`. */
 export function hasIndependentKeys(events: EventStream): boolean {
   let isCasOfPairs = false;
   for (const event of events) {

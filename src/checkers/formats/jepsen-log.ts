@@ -48,12 +48,12 @@ export function* readJepsenLog(text: string, warn: WarningSink): EventStream {
     if (event === null) continue;
     if (line !== cutLine) yield event;
     else if (isHistoryError(event) || event.type === "invoke") warn(line, TRUNCATED_LINE);
-    else yield completed(event, text, warn);
+    else yield completeLastEvent(event, text, warn);
   }
 }
 
 /** The event on a last line without a line feed. Its value may be the beginning of that which its call has. */
-function completed(event: HistoryEvent, text: string, warn: WarningSink): HistoryEvent {
+function completeLastEvent(event: HistoryEvent, text: string, warn: WarningSink): HistoryEvent {
   const { line, process, type, value } = event;
   if (type !== "ok" || value?.kind !== "whole") return event;
   const earlier = text.slice(0, text.lastIndexOf("\n")).split("\n").reverse();
@@ -82,7 +82,7 @@ function readLine(content: string, line: number): HistoryEvent | HistoryError | 
   const typeName = type.slice(1);
   if (!isEventType(typeName)) return historyError(line, "type", `${eventTypeHint("edn")}, not ${truncateTo(type)}`);
   if (!/^\d+$/.test(process))
-    return historyError(line, "process", `expected a whole number, or :nemesis, not ${truncateTo(process)}`);
+    return historyError(line, "process", `expected an integer or :nemesis, not ${truncateTo(process)}`);
   if (!/^:[^:]/.test(f))
     return historyError(line, "f", `expected an operation such as :read, not ${f === "" ? "nothing" : truncateTo(f)}`);
   const reader = new EdnReader(rest, { line });

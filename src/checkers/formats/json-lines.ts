@@ -2,16 +2,11 @@ import { eventsOfRecord, recordFields } from "./call-records.ts";
 import { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import {
+  decodeEvent,
   type EventStream,
-  eventTypeHint,
-  formatValue,
-  type HistoryError,
-  type HistoryEvent,
   historyError,
   IndexOrderCheck,
   isEventType,
-  isTransaction,
-  processNameOf,
   TRUNCATED_LINE,
   truncateTo,
   type WarningSink,
@@ -21,12 +16,13 @@ import { mixedFormatError } from "./lines.ts";
 import { unterminatedLine } from "./text.ts";
 
 const EXAMPLE = '{"process":"c1","type":"invoke","f":"read"}';
+const FIELDS = ["index", "process", "type", "f", "key", "value", "error"];
 const TIMES = ["time", "timestamp", "ts"];
 
 /**
  * Reads a history in JSON: objects, usually one per line, or an array of them.
  *
- * - `process`: the caller, a string or a whole number. A process makes one call after the other. The objects of the
+ * - `process`: the caller, a string or an integer. A process makes one call after the other. The objects of the
  *   process `nemesis` are ignored.
  * - `type`: `invoke` for a call. For its answer, `ok`, `fail` if the call certainly had no effect, or `info` if its
  *   outcome is unknown.
@@ -77,42 +73,11 @@ function readObject(
   line: number,
   indexes: IndexOrderCheck,
   clock: TimestampReader,
-): readonly (HistoryEvent | HistoryError)[] {
-  const flaws: HistoryError[] = [];
-  const index = fieldOf(object, "index", line);
-  const disorder = indexes.breach(index, line);
-  if (disorder !== null) flaws.push(historyError(line, "index", disorder));
-  const process = fieldOf(object, "process", line);
-  const name = processNameOf(process);
-  if (name === null)
-    flaws.push(
-      historyError(line, "process", `expected a string or a whole number, not ${formatValue(process, "json")}`),
-    );
-  const { type } = object;
-  const value = fieldOf(object, "value", line);
-  const f = object["f"] ?? (isTransaction(value) ? "txn" : null);
-  if (!isEventType(type))
-    flaws.push(
-      historyError(line, "type", `${eventTypeHint("json")}, not ${formatValue(fieldOf(object, "type", line), "json")}`),
-    );
-  if (typeof f !== "string") {
-    const found = formatValue(fieldOf(object, "f", line), "json");
-    flaws.push(historyError(line, "f", `expected the name of an operation, such as "read", not ${found}`));
-  }
-  const { error } = object;
-  const hasReason = error !== undefined && error !== null;
-  if (hasReason && (type === "invoke" || type === "ok"))
-    flaws.push(historyError(line, "error", "expected only where type is fail or info"));
-  if (flaws.length > 0 || name === null || typeof f !== "string" || !isEventType(type)) return flaws;
-  const key = fieldOf(object, "key", line);
+): EventStream {
+  const read = (name: string) => (object[name] === undefined ? null : ednOf(object[name], line));
+  const [index, process, type, f, key, value, error] = FIELDS.map(read);
   const time = index === null ? clock.at(object[TIMES.find((known) => known in object) ?? "time"]) : null;
-  return [{ line, process: name, type, f, key, value, hasReason, time, call: null }];
-}
-
-/** A field of an object; null: it is left out. */
-function fieldOf(object: Readonly<Record<string, unknown>>, name: string, line: number): Edn | null {
-  const value = object[name];
-  return value === undefined ? null : ednOf(value, line);
+  return decodeEvent({ index, process, type, f, key, value, error }, { line, time }, "json", indexes);
 }
 
 /** A value of JSON as a value of EDN. */
@@ -126,12 +91,10 @@ export function ednOf(value: unknown, line: number): Edn {
   if (typeof value === "number")
     return { line, kind: Number.isSafeInteger(value) ? "whole" : "fraction", text: String(value === 0 ? 0 : value) };
   if (Array.isArray(value)) return { line, kind: "vector", items: value.map((item) => ednOf(item, line)) };
+  const entries = Object.entries(value as object);
   return {
     line,
     kind: "map",
-    entries: Object.entries(value as object).map(([key, item]) => [
-      { line, kind: "string", value: key },
-      ednOf(item, line),
-    ]),
+    entries: entries.map(([key, item]) => [{ line, kind: "string", value: key }, ednOf(item, line)]),
   };
 }

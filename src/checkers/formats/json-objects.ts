@@ -11,10 +11,7 @@ export interface JsonObject {
   readonly repeated: string | null;
 }
 
-/**
- * Marks a whole number with too many digits for a JavaScript number. It is read as a string with this in front, which no
- * text can contain unescaped.
- */
+/** Prefixes an integer that is too long for a number, and is read as a string. No text contains this unescaped. */
 export const LONG_NUMBER = "\0";
 const DIGITS_EXACT = 15;
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;

@@ -11,8 +11,8 @@ const NAMES: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /**
- * The logger of Jepsen's operations, up to its message: `jepsen.util`, and `jepsen.print` in newer versions. Settings and
- * stack traces have these names too, as parts of longer ones.
+ * The logger of Jepsen's operations, up to its message: `jepsen.util`, or `jepsen.print` in newer versions. Settings
+ * and stack traces have these names too, as parts of longer ones.
  */
 export const JEPSEN_LOGGER = /\bjepsen\.(?:util|print)(?:[ \t]+-|:)?[ \t]+/;
 
@@ -25,7 +25,7 @@ export function detectFormat(text: string): HistoryFormat | null {
   return isCsvHeader(line) ? "csv" : null;
 }
 
-/** What is wrong with a line that seems to have another format than its file; else null. */
+/** An error message for a line that seems to have another format than its file; else null. */
 export function mixedFormatError(line: string, format: HistoryFormat): string | null {
   const looks = detectFormat(line);
   return looks === null || looks === format

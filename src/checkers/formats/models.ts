@@ -1,5 +1,5 @@
-import { REGISTER_MODELS } from "./cell-operations.ts";
 import { COLLECTIONS } from "./collections.ts";
+import { REGISTER_MODELS } from "./register-operations.ts";
 
 /** The operations of each model, by the names that users give. */
 const OPERATIONS = {

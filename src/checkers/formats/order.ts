@@ -7,7 +7,7 @@ import { type EventStream, type HistoryError, type HistoryEvent, historyError, i
 export type TieBreak = "sequential" | "overlapping";
 
 /** How many events are read between two calls of `onProgress`. */
-const EVENTS_UNASKED = 1 << 13;
+const EVENTS_PER_PROGRESS = 1 << 13;
 
 /** Passes events on until the time goes back: then the lines are not in the order in which things happened. */
 export function* untilTimeGoesBack(
@@ -18,7 +18,7 @@ export function* untilTimeGoesBack(
   let last = Number.NEGATIVE_INFINITY;
   let count = 0;
   for (const event of events) {
-    if (++count % EVENTS_UNASKED === 0) onProgress();
+    if (++count % EVENTS_PER_PROGRESS === 0) onProgress();
     if (!isHistoryError(event) && event.time !== null) {
       if (event.time < last) {
         found.timeGoesBack = true;
@@ -37,13 +37,13 @@ export function sortByTime(
   onProgress: () => void,
 ): { readonly events: readonly (HistoryEvent | HistoryError)[]; readonly tied: boolean } {
   const events: HistoryEvent[] = [];
-  const flaws: HistoryError[] = [];
+  const errors: HistoryError[] = [];
   for (const event of stream) {
-    if ((events.length + 1) % EVENTS_UNASKED === 0) onProgress();
-    if (isHistoryError(event)) flaws.push(event);
+    if ((events.length + 1) % EVENTS_PER_PROGRESS === 0) onProgress();
+    if (isHistoryError(event)) errors.push(event);
     else if (event.time !== null) events.push(event);
     else
-      flaws.push(
+      errors.push(
         historyError(event.line, "time", "expected a time, as on other lines: they are not in the order of time"),
       );
   }
@@ -53,17 +53,17 @@ export function sortByTime(
   for (let from = 0, to = 0; from < events.length; from = to) {
     while (to < events.length && events[to]!.time === events[from]!.time) to++;
     if (to - from === 1) ordered.push(events[from]!);
-    else if (untie(events.slice(from, to), ordered) > 1) tied = true;
+    else if (breakTies(events.slice(from, to), ordered) > 1) tied = true;
   }
-  if (flaws.length > 0) return { events: flaws, tied: false };
+  if (errors.length > 0) return { events: errors, tied: false };
   return { events: ties === "sequential" || !tied ? ordered : overlapped(ordered), tied };
 }
 
 /**
- * Orders events of the same time, so that as many calls as possible overlap while those of a process do not. Returns how
- * many rounds that took. After one round, nothing depends on the order.
+ * Orders events of the same time, so that as many calls as possible overlap while those of a process do not. Returns
+ * the number of rounds. With only one round, nothing depends on the order.
  */
-function untie(events: readonly HistoryEvent[], ordered: HistoryEvent[]): number {
+function breakTies(events: readonly HistoryEvent[], ordered: HistoryEvent[]): number {
   let rounds = 0;
   for (let left = events; left.length > 0; rounds++) {
     for (const type of ["invocations", "answers"]) {

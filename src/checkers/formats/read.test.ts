@@ -17,8 +17,8 @@ function callsOf(text: string, model: SearchModelName = "cas-register", options:
   );
 }
 
-/** Flaws as the command line shows them, without the file. */
-function flawsOf(text: string | Uint8Array, model: SearchModelName = "cas-register"): string[] {
+/** Errors as the command line shows them, without the file. */
+function errorsOf(text: string | Uint8Array, model: SearchModelName = "cas-register"): string[] {
   const history = read(text, model);
   return history.kind === "read"
     ? []
@@ -74,11 +74,11 @@ describe("histories are read, whatever their format", () => {
     ["JSON lines", (i: number, type: string) => `{"process":0,"type":"${type}","f":"read","value":null,"index":${i}}`],
   ])("indexes of %s have to increase", (_what, line) => {
     const once = `${line(0, "invoke")}\n${line(1, "ok")}\n`;
-    expect(flawsOf(once)).toEqual([]);
-    expect(flawsOf(once + once)).toEqual([
+    expect(errorsOf(once)).toEqual([]);
+    expect(errorsOf(once + once)).toEqual([
       "3: index: expected more than 1, as on line 2, not 0: lines have to be in the order in which things happened",
     ]);
-    expect(flawsOf(`${line(-1, "invoke")}\n${line(-1, "ok")}\n`)).toEqual([]);
+    expect(errorsOf(`${line(-1, "invoke")}\n${line(-1, "ok")}\n`)).toEqual([]);
   });
 
   test("JSON lines without optional fields", () => {
@@ -156,7 +156,7 @@ java.io.IOException: closed
 2026-05-02 10:11:13,207{GMT}\tINFO\t[jepsen worker 0] jepsen.util: 0\t:ok\t:write\t6
 `;
     expect(callsOf(text)).toEqual(["0 write(6) 3-5"]);
-    expect(flawsOf(text.replace(":ok\t:write", ":okay\t:write"))[0]).toMatch(/^5: type: expected one of :invoke/);
+    expect(errorsOf(text.replace(":ok\t:write", ":okay\t:write"))[0]).toMatch(/^5: type: expected one of :invoke/);
   });
 
   test.each(["jepsen.util", "jepsen.print"])("a whole log of %s, which other lines name too", (logger) => {
@@ -170,7 +170,7 @@ java.io.IOException: closed
 INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
 `;
     expect(callsOf(text)).toEqual(["0 write(6) 6-8"]);
-    expect(flawsOf(text.replace(":ok\t", "ok\t"))[0]).toMatch(/^8: expected an operation/);
+    expect(errorsOf(text.replace(":ok\t", "ok\t"))[0]).toMatch(/^8: expected an operation/);
   });
 
   test("an error of several lines ends at the next operation", () => {
@@ -183,9 +183,9 @@ INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
 1\t:ok\t:read\t1
 `;
     expect(callsOf(text)).toEqual(["0 write(1) 1-?", "1 read() = 1 6-7"]);
-    expect(flawsOf(text.replace("1\t:invoke", "1\t:invok"))[0]).toMatch(/^6: type: /);
-    expect(flawsOf(text.replace("1\t:invoke", "x\t:invoke"))[0]).toMatch(/^6: /);
-    expect(flawsOf(`${text}more text\n`)[0]).toMatch(/^8: expected an operation/);
+    expect(errorsOf(text.replace("1\t:invoke", "1\t:invok"))[0]).toMatch(/^6: type: /);
+    expect(errorsOf(text.replace("1\t:invoke", "x\t:invoke"))[0]).toMatch(/^6: /);
+    expect(errorsOf(`${text}more text\n`)[0]).toMatch(/^8: expected an operation/);
   });
 
   test("bytes that are not UTF-8, with a warning", () => {
@@ -211,7 +211,7 @@ INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
     expect(callsOf(JSON.stringify(events, null, 1))).toEqual(["0 write(3) 2-17"]);
     const lines = events.map((event) => JSON.stringify(event)).join("\r\n");
     expect(read(Buffer.from(`\uFEFF${lines}`, "utf16le"))).toMatchObject({ kind: "read", operations: 1 });
-    expect(flawsOf(Buffer.from("\uFEFF\uD800", "utf16le"))[0]).toContain("expected text in UTF-8 or UTF-16");
+    expect(errorsOf(Buffer.from("\uFEFF\uD800", "utf16le"))[0]).toContain("expected text in UTF-8 or UTF-16");
   });
 
   test("one record for each call, in JSON or as a table", () => {
@@ -225,10 +225,10 @@ INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
     expect(callsOf(table, "kv")).toEqual(["2 get(a) = nil 3-3", "2 delete(a) 4-4", '1 put(a, "x, \\"y\\"") 2-2']);
     const other = table.replaceAll(/,(?! )/g, ";").replaceAll("\n", "\r");
     expect(callsOf(`${other};;;;;\r`, "kv")).toEqual(callsOf(table, "kv"));
-    expect(flawsOf('{"client":1,"op":"read","start":5,"end":4}')).toEqual([
+    expect(errorsOf('{"client":1,"op":"read","start":5,"end":4}')).toEqual([
       "1: time: expected an end after the start, not before it",
     ]);
-    expect(flawsOf("client,op,value,start,end\n1,read,5\n")).toEqual([
+    expect(errorsOf("client,op,value,start,end\n1,read,5\n")).toEqual([
       "2: expected 5 fields, as in the first line, not 3",
     ]);
   });
@@ -243,7 +243,7 @@ INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
     const date = (process: string, second: string) =>
       `${at(process, "invoke", `2026-05-02T10:11:${second}.000000001Z`, 1)}\n${at(process, "ok", `2026-05-02T10:11:${second}.000000002Z`, 1)}`;
     expect(callsOf(`${date("a", "12")}\n${date("b", "11")}`)).toEqual(["b write(1) 3-4", "a write(1) 1-2"]);
-    expect(flawsOf(`${client("a", 100)}\n${client("b", 50)}\n{"process":"c","type":"invoke","f":"read"}`)).toEqual([
+    expect(errorsOf(`${client("a", 100)}\n${client("b", 50)}\n{"process":"c","type":"invoke","f":"read"}`)).toEqual([
       "5: time: expected a time, as on other lines: they are not in the order of time",
     ]);
   });
@@ -313,7 +313,7 @@ INFO [2026-05-02 10:11:13,207] jepsen worker 0 - ${logger} 0\t:ok\t:write\t6
 });
 
 describe("a file with any invalid part is refused", () => {
-  test.each<[what: string, text: string | Uint8Array, flaws: string[], model?: SearchModelName]>([
+  test.each<[what: string, text: string | Uint8Array, errors: string[], model?: SearchModelName]>([
     ["empty", " \n\n", [": expected the operations of a history, not an empty file"]],
     [
       "only the nemesis",
@@ -399,7 +399,7 @@ describe("a file with any invalid part is refused", () => {
       [
         '2: expected an operation such as "0 :invoke :write 3", not "INFO jepsen.core - Run complete"',
         "3: type: expected one of :invoke, :ok, :fail, :info, not :done",
-        "4: process: expected a whole number, or :nemesis, not a",
+        "4: process: expected an integer or :nemesis, not a",
         '5: value: expected a value, such as in "0 :invoke :write 3", not the end of the line',
         "6: value: expected one value and then the end of the line, not 2",
         "7: f: expected an operation such as :read, not read",
@@ -410,9 +410,9 @@ describe("a file with any invalid part is refused", () => {
       "fields of EDN that are missing, wrong or twice",
       '{:type :invoke :f :read}\n{:process :x :type "ok" :f read}\n{:process 1 :process 1 :type :ok :f :read}\n42\n',
       [
-        "1: process: expected a whole number, a string or :nemesis, not nothing",
+        "1: process: expected an integer or a string, not nothing",
+        "2: process: expected an integer or a string, not :x",
         '2: type: expected one of :invoke, :ok, :fail, :info, not "ok"',
-        "2: process: expected a whole number, a string or :nemesis, not :x",
         "2: f: expected an operation such as :read, not read",
         "3: process: expected it once in this map, not again",
         "4: expected a map such as {:process 0",
@@ -422,16 +422,16 @@ describe("a file with any invalid part is refused", () => {
       "fields of JSON that are missing, wrong or twice",
       '{"type":"invoke","f":"read"}\n{"process":1.5,"type":"done","f":3}\n{"process":1,"type":"ok","f":"read","vaule":1}\n{"process":1,"type":"ok","f":"read","value":1,"value":2}\n{"process":1,"type":"ok","f":"read","value":{"f":1},"error":"x"}',
       [
-        "1: process: expected a string or a whole number, not nothing",
-        "2: process: expected a string or a whole number, not 1.5",
+        "1: process: expected an integer or a string, not nothing",
+        "2: process: expected an integer or a string, not 1.5",
         '2: type: expected one of "invoke", "ok", "fail", "info", not "done"',
-        '2: f: expected the name of an operation, such as "read", not 3',
+        '2: f: expected an operation such as "read", not 3',
         '4: expected each field once, not "value" again',
         "5: error: expected only where type is fail or info",
       ],
     ],
   ])("%s", (_what, text, expected, model) => {
-    const found = flawsOf(text, model);
+    const found = errorsOf(text, model);
     expect(found.map((line, i) => line.slice(0, expected[i]?.length))).toEqual(expected);
   });
 });

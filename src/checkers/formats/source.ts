@@ -13,29 +13,28 @@ import { decodeLeniently, decodeText } from "./text.ts";
 /** How much of a file shows its format. */
 const BEGINNING = 2_000;
 
-/** A remark on a file that was checked all the same. */
+/** A warning about a file that was still checked. */
 export interface HistoryWarning {
   readonly line: number;
   readonly message: string;
 }
 
-/** How to read the events of a file. */
 export interface ReadingOptions {
   readonly ties: TieBreak;
-  /** Called now and then. What it throws ends the reading. */
+  /** Called now and then. An exception from it ends the reading. */
   readonly onProgress: () => void;
 }
 
 export const READING_OPTIONS: ReadingOptions = { ties: "sequential", onProgress: () => undefined };
 
-/** What is made of the calls of a history. */
+/** A consumer of the calls of a history. */
 export interface CallVisitor {
   readonly flaws: readonly HistoryError[];
   /** Takes the calls in the order of their answers; those without one come last. */
   visit(call: RecordedCall): void;
 }
 
-/** A history without flaws. */
+/** A valid history. */
 export interface ParsedCalls<Visitor> extends Omit<CallCounts, "flaws" | "open"> {
   readonly kind: "read";
   readonly format: HistoryFormat;
@@ -47,7 +46,7 @@ export interface ParsedCalls<Visitor> extends Omit<CallCounts, "flaws" | "open">
   readonly warnings: readonly HistoryWarning[];
 }
 
-/** The flaws of a history, in the order of its lines. Such a history gets no verdict. */
+/** The errors of a history, in the order of its lines. Such a history gets no verdict. */
 export interface InvalidHistory {
   readonly kind: "flawed";
   readonly flaws: readonly HistoryError[];
@@ -70,7 +69,7 @@ export function readCalls<Visitor extends CallVisitor>(
   begin: (notation: Notation) => Visitor,
 ): ParsedCalls<Visitor> | InvalidHistory {
   const source = sourceOf(bytes);
-  if ("message" in source) return flawed([source]);
+  if ("message" in source) return invalidHistory([source]);
   const { format, notation, events } = source;
   let warnings: HistoryWarning[] = [];
   const warn: WarningSink = (line, message) => warnings.push({ line, message });
@@ -85,9 +84,11 @@ export function readCalls<Visitor extends CallVisitor>(
     tied = ordered.tied;
     counts = joinCalls(ordered.events, notation, (call) => visitor.visit(call));
   }
-  if (counts.flaws.length + visitor.flaws.length > 0) return flawed([...counts.flaws, ...visitor.flaws]);
+  if (counts.flaws.length + visitor.flaws.length > 0) return invalidHistory([...counts.flaws, ...visitor.flaws]);
   if (counts.operations === 0)
-    return flawed([{ line: null, field: null, message: "expected the operations of a history, not one without any" }]);
+    return invalidHistory([
+      { line: null, field: null, message: "expected the operations of a history, not one without any" },
+    ]);
   const [first = 0, ...more] = counts.open;
   if (counts.open.length > 0) {
     const which =
@@ -147,6 +148,6 @@ export function operationNames(bytes: Uint8Array): readonly string[] {
   return [...names];
 }
 
-function flawed(flaws: readonly HistoryError[]): InvalidHistory {
+function invalidHistory(flaws: readonly HistoryError[]): InvalidHistory {
   return { kind: "flawed", flaws: [...flaws].sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
 }

@@ -1,6 +1,6 @@
 import type { HistoryError } from "./events.ts";
 
-/** The text of a file, or why it is none. It is UTF-8, or UTF-16 with a byte-order mark, as Windows PowerShell writes. */
+/** The text of a file, or an error. Reads UTF-8, and UTF-16 with a byte-order mark as Windows PowerShell writes it. */
 export function decodeText(bytes: Uint8Array): string | HistoryError {
   const [first, second] = bytes;
   const isUtf16 = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);

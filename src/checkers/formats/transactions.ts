@@ -16,7 +16,7 @@ const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
 
 /**
  * Takes calls whose values are transactions: lists of `[:r key value]`, and `[:w key value]` or `[:append key value]`.
- * What was read stands in the answer.
+ * The answer has the values that were read.
  */
 export class TransactionCalls {
   readonly flaws: HistoryError[] = [];
@@ -100,11 +100,11 @@ interface RecordedOperation {
 function operationsOf(
   { invocation, completion }: RecordedCall,
   notation: Notation,
-  flaws: HistoryError[],
+  errors: HistoryError[],
 ): readonly RecordedOperation[] {
   const { value, line } = completion.type === "ok" && completion.value !== null ? completion : invocation;
   const wrong = (expected: string, found: Edn | null) => {
-    flaws.push(historyError(line, "value", `expected ${expected}, not ${formatValue(found, notation)}`));
+    errors.push(historyError(line, "value", `expected ${expected}, not ${formatValue(found, notation)}`));
     return [];
   };
   if (value?.kind !== "vector" && value?.kind !== "list")

@@ -4,8 +4,8 @@ export const INLINE_BITS = 32;
 /**
  * Represents each set of small numbers by one number. The empty set is 0, and equal sets have equal numbers.
  *
- * If all elements are below {@link INLINE_BITS}, the number has the elements as bits. Otherwise it is the index of a row of
- * bits that is stored here, once for each distinct set.
+ * If all elements are below {@link INLINE_BITS}, the number has the elements as bits. Otherwise it is the index of a
+ * row of bits that is stored here, once for each distinct set.
  */
 export class BitSets {
   readonly narrow: boolean;

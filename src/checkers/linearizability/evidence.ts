@@ -1,6 +1,5 @@
 import type { Call, LinearizabilityEvidence, SequentialModel } from "../history.ts";
-import { OVERWRITES, READS, TOTAL } from "./effects.ts";
-import type { IndexedPartition } from "./problem.ts";
+import { type IndexedPartition, OVERWRITES, READS, TOTAL } from "./indexed-partition.ts";
 import { SEEN, UNSEEN } from "./search.ts";
 
 /**

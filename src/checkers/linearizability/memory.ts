@@ -7,7 +7,7 @@ export class MemoryBudget {
     this.bytesMax = bytesMax;
   }
 
-  /** Takes so many bytes. False: not as many were left, and none are taken. */
+  /** Reserves some bytes. False if too few are left; then none are reserved. */
   take(bytes: number): boolean {
     if (this.bytes + bytes > this.bytesMax) return false;
     this.bytes += bytes;

@@ -1,9 +1,8 @@
 import type { SequentialModel } from "../history.ts";
 import { BitSets, INLINE_BITS } from "./bit-sets.ts";
-import { OVERWRITES, READS, TOTAL } from "./effects.ts";
+import { type IndexedPartition, OVERWRITES, READS, TOTAL } from "./indexed-partition.ts";
+import { Lookahead } from "./lookahead.ts";
 import type { MemoryBudget } from "./memory.ts";
-import { Lookahead } from "./outlook.ts";
-import type { IndexedPartition } from "./problem.ts";
 import { ILLEGAL, TransitionCache } from "./transitions.ts";
 import { DOMINATED, FULL, VisitedSet } from "./visited.ts";
 
@@ -30,7 +29,7 @@ const TURN = 6;
  * another call had it that is possible in every state, this is {@link CALL}; otherwise {@link READ}.
  */
 const UNREAD = 7;
-/** What took effect last, apart from reads: a rank, `~stray`, {@link UNSEEN} or {@link SEEN}. */
+/** The last choice, apart from reads: a rank, `~stray`, {@link UNSEEN} or {@link SEEN}. */
 const CHOICE = 8;
 
 const READ = -1;
@@ -46,7 +45,7 @@ const NO_MEMORY = 3;
 export interface SearchOptions {
   /** Sets of up to this size are stored as bits. At most {@link INLINE_BITS}; tests use less. */
   readonly narrow: number;
-  /** After so many dead ends, the search looks ahead. Before that, it would not be worth the cost. */
+  /** After this many dead ends, the search looks ahead. Before that, it would not be worth the cost. */
   readonly deadEndsEasy: number;
 }
 
@@ -99,7 +98,7 @@ export class LinearizabilitySearch {
   private readonly windows: BitSets;
   private readonly strays: BitSets;
   /** Set after many dead ends, if the model supports looking ahead. */
-  private outlook: Lookahead | null = null;
+  private lookahead: Lookahead | null = null;
   /** A call that fits into no linearization, and the state that it needs; null: none was found. */
   refuted: { readonly rank: number; readonly state: unknown } | null = null;
   private readonly deadEndsEasy: number;
@@ -145,7 +144,7 @@ export class LinearizabilitySearch {
 
   /** Whether the search has skipped hopeless configurations. Then {@link way} may not be the longest way. */
   get lookedAhead(): boolean {
-    return this.outlook !== null;
+    return this.lookahead !== null;
   }
 
   /** The choices that lead to the furthest configuration (see {@link CHOICE}), and its frontier. */
@@ -186,7 +185,7 @@ export class LinearizabilitySearch {
       if (tried === COMPLETE) return "linearizable";
       if (tried === NO_MEMORY) return "outOfMemory";
       this.keepFurthest();
-      if (++this.deadEnds > this.deadEndsEasy && this.outlook === null && this.lookAhead()) return "notLinearizable";
+      if (++this.deadEnds > this.deadEndsEasy && this.lookahead === null && this.lookAhead()) return "notLinearizable";
       this.depth--;
       if (this.shared > this.depth) this.shared = Math.max(this.depth, 0);
     }
@@ -304,15 +303,15 @@ export class LinearizabilitySearch {
   private lookAhead(): boolean {
     const { model, problem, transitions, windows, strays } = this;
     if (model.needs === undefined || model.mayMake === undefined) return false;
-    this.outlook = new Lookahead(model, problem, transitions, windows, strays);
-    this.refuted = this.outlook.refuted();
+    this.lookahead = new Lookahead(model, problem, transitions, windows, strays);
+    this.refuted = this.lookahead.refuted();
     return this.refuted !== null;
   }
 
   /** Whether the settled configuration leads nowhere. One that got further than all before is kept as evidence. */
   private isHopeless(state: number, strays: number): boolean {
     return (
-      this.outlook?.isHopeless(this.frontier, this.settled, this.used, state, strays) === true && !this.isFurther()
+      this.lookahead?.isHopeless(this.frontier, this.settled, this.used, state, strays) === true && !this.isFurther()
     );
   }
 

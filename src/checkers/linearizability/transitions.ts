@@ -1,5 +1,5 @@
 import type { SequentialModel } from "../history.ts";
-import { OVERWRITES, READS, TOTAL } from "./effects.ts";
+import { OVERWRITES, READS, TOTAL } from "./indexed-partition.ts";
 import type { MemoryBudget } from "./memory.ts";
 
 /** The operation is not possible in this state. */
@@ -58,7 +58,6 @@ export class TransitionCache {
     return next;
   }
 
-  /** The state with this number. */
   stateOf(number: number): unknown {
     return this.states[number];
   }
@@ -89,7 +88,6 @@ export class TransitionCache {
     throw new Error(`model ${this.model.name} says that ${this.model.describe(this.ops[op])} ${why}`);
   }
 
-  /** The number of a state. */
   numberOf(state: unknown): number {
     const identity = this.model.identity(state);
     let number = this.numbers.get(identity);

@@ -28,9 +28,7 @@ export class VisitedSet {
   private readonly memory: MemoryBudget;
   private readonly windows: BitSets;
   private readonly strays: BitSets;
-  /**
-   * Open addressing, {@link WORDS} each: frontier + 1, settled, state, used, strays, and the place of further pairs.
-   */
+  /** Open addressing, {@link WORDS} each: frontier + 1, settled, state, used, strays, and where further pairs are. */
   private table: Int32Array;
   private mask: number;
   private count = 0;

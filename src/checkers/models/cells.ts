@@ -1,13 +1,12 @@
 import type { SequentialModel } from "../history.ts";
-import { type CasRegisterOp, casRegisterModel } from "./cas-register.ts";
-import { describeValue, identityOfAnswer } from "./register.ts";
+import { type CasRegisterOp, casRegisterModel, describeValue, identityOfAnswer } from "./register.ts";
 
 /**
  * An operation on one of many registers. Values are notations of any data, such as `3` or `"x"`; null is nothing, which
  * deletes when it is written.
  */
 export type MultiRegisterOp = (CasRegisterOp | { readonly kind: "append"; readonly value: string }) & {
-  /** What the history calls the operation, such as `put`. */
+  /** The operation's name in the history, such as `put`. */
   readonly name: string;
   /** Null: the history has no keys. */
   readonly key: string | null;
@@ -16,20 +15,14 @@ export type MultiRegisterOp = (CasRegisterOp | { readonly kind: "append"; readon
 /** The value of a lock that somebody holds. */
 export const LOCK_HELD = "held";
 
-/**
- * Registers that do not affect each other, one for each key. Each is checked alone, so a state is the value of one
- * register.
- */
+/** Independent registers, one for each key. Each is checked alone, so a state is the value of one register. */
 export const multiRegisterModel: SequentialModel<string | null, MultiRegisterOp> = {
   name: "cells",
   initial: null,
   step: (state, op) => (op.kind === "append" ? appended(state, op.value) : casRegisterModel.step(state, op)),
   identity: casRegisterModel.identity,
   partition: ({ key }) => key,
-  effect(op) {
-    if (op.kind !== "append") return casRegisterModel.effect!(op);
-    return "total";
-  },
+  effect: (op) => (op.kind === "append" ? "total" : casRegisterModel.effect!(op)),
   needs: (op) => (op.kind === "append" ? undefined : casRegisterModel.needs!(op)),
   mayMake(op, state) {
     if (op.kind !== "append") return casRegisterModel.mayMake!(op, state);
@@ -53,7 +46,7 @@ export const multiRegisterModel: SequentialModel<string | null, MultiRegisterOp>
   describeState: describeValue,
 };
 
-/** The notation of a text with more text at its end. What is no text counts as its notation. */
+/** The notation of a text with more text at its end. Any other value counts as its notation. */
 function appended(state: string | null, more: string): string {
   if (state === null) return more;
   const held = state.startsWith('"') ? state : JSON.stringify(state);

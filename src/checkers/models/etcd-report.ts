@@ -2,7 +2,7 @@ import type { StoreResponse, TxnOpResponse } from "../../../models/store/types.t
 import type { SequentialModel } from "../history.ts";
 import { applyRequest, isReadRequest, type StoreModelRequest, type StoreModelState, storeModel } from "./store.ts";
 
-/** What etcd's robustness tests note of the answer to one operation. */
+/** The answer to one operation, as etcd's robustness tests record it. */
 export interface EtcdResult {
   readonly kvs: readonly { readonly key: string; readonly value: string; readonly modRevision: number }[];
   readonly count: number;
@@ -64,15 +64,15 @@ function isAnswered(
   if (response.kind !== "txn") return true;
   const { responses } = response;
   if (response.succeeded !== succeeded || responses.length !== results.length) return false;
-  return responses.every((made, i) => isResult(made, results[i]!));
+  return responses.every((expected, i) => isResult(expected, results[i]!));
 }
 
-function isResult(made: TxnOpResponse, { kvs, count, deleted }: EtcdResult): boolean {
-  if (made.kind === "deleteRange") return made.deleted === deleted;
-  if (made.kind !== "range") return true;
-  if (made.count !== count || made.kvs.length !== kvs.length) return false;
-  return made.kvs.every(({ key, value, modRevision }, i) => {
-    const told = kvs[i]!;
-    return told.key === key && told.value === value && told.modRevision === modRevision;
+function isResult(expected: TxnOpResponse, { kvs, count, deleted }: EtcdResult): boolean {
+  if (expected.kind === "deleteRange") return expected.deleted === deleted;
+  if (expected.kind !== "range") return true;
+  if (expected.count !== count || expected.kvs.length !== kvs.length) return false;
+  return expected.kvs.every(({ key, value, modRevision }, i) => {
+    const recorded = kvs[i]!;
+    return recorded.key === key && recorded.value === value && recorded.modRevision === modRevision;
   });
 }

@@ -1,9 +1,8 @@
 import { fc, test as property } from "@fast-check/vitest";
 import { describe, expect, test } from "vitest";
 import type { SequentialModel } from "../history.ts";
-import { type CasRegisterOp, casRegisterModel } from "./cas-register.ts";
 import { type KvOp, kvModel } from "./kv.ts";
-import { type RegisterOp, registerModel } from "./register.ts";
+import { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./register.ts";
 
 const value = fc.constantFrom("", "a", "b", "0", "=a");
 const held = fc.option(value);
@@ -28,7 +27,7 @@ function stateAfter<State, Op>(model: SequentialModel<State, Op>, ops: readonly 
   return ops.reduce((state, op) => model.step(state, op) ?? state, model.initial);
 }
 
-/** What a model says of its operations and states is so. */
+/** A model's claims of its operations and states is so. */
 function contract<State, Op>(name: string, model: SequentialModel<State, Op>, op: fc.Arbitrary<Op>): void {
   const states = fc.array(op, { maxLength: 4 }).map((ops) => stateAfter(model, ops));
   const runs = { numRuns: 3_000, seed: 1 };

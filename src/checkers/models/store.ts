@@ -48,9 +48,7 @@ export interface StoreModelState {
   readonly history: Vector<OrderedMap<KeyValue>>;
   /** By the lease's id, as text. */
   readonly leases: OrderedMap<true>;
-  /**
-   * Two checksums of all changes up to this revision, and one of the leases. They stand for the content of the state.
-   */
+  /** Two checksums of all changes up to this revision, and one of the leases. They identify the state. */
   readonly changesSum: number;
   readonly changesSumOther: number;
   readonly leasesSum: number;
@@ -150,13 +148,13 @@ export function applyRequest(
     }
     case "put":
     case "deleteRange": {
-      const done = carryOutAll(state, [request]);
+      const done = applyAll(state, [request]);
       if (done.kind === "refused") return refuse(state, done.code);
       return { state: done.state, response: done.responses[0]! };
     }
     case "txn": {
       const succeeded = request.compare.every((compare) => holds(mapGet(state.kvs, compare.key), compare));
-      const done = carryOutAll(state, succeeded ? request.success : request.failure);
+      const done = applyAll(state, succeeded ? request.success : request.failure);
       if (done.kind === "refused") return refuse(state, done.code);
       const { revision } = done.state;
       return { state: done.state, response: { kind: "txn", revision, succeeded, responses: done.responses } };
@@ -188,26 +186,24 @@ function refuse(state: StoreModelState, code: ErrorCode): { state: StoreModelSta
 }
 
 /** Whether a client was told what the model expects. A granted lease may be longer than requested. */
-export function matchesResponse(expected: StoreResponse, told: StoreResponse): boolean {
-  if (expected.kind === "error") return told.kind === "error" && told.code === expected.code;
+export function matchesResponse(expected: StoreResponse, actual: StoreResponse): boolean {
+  if (expected.kind === "error") return actual.kind === "error" && actual.code === expected.code;
   if (expected.kind === "leaseGrant")
     return (
-      told.kind === "leaseGrant" &&
-      told.id === expected.id &&
-      told.revision === expected.revision &&
-      told.ttlUs >= expected.ttlUs
+      actual.kind === "leaseGrant" &&
+      actual.id === expected.id &&
+      actual.revision === expected.revision &&
+      actual.ttlUs >= expected.ttlUs
     );
-  return samePlainData(expected, told);
+  return samePlainData(expected, actual);
 }
 
 type Done =
   | { readonly kind: "done"; readonly state: StoreModelState; readonly responses: readonly TxnOpResponse[] }
   | { readonly kind: "refused"; readonly code: ErrorCode };
 
-/**
- * Carries out all operations at one revision, each with the effect of those before it. If one is refused, none happens.
- */
-function carryOutAll(state: StoreModelState, ops: readonly TxnOp[]): Done {
+/** Applies all operations at one revision, in order. If one is refused, none is applied. */
+function applyAll(state: StoreModelState, ops: readonly TxnOp[]): Done {
   for (const op of ops) {
     if (op.kind === "range") {
       const refusal = rangeRefusal(state, op);
@@ -347,10 +343,18 @@ function kvsIn(kvs: OrderedMap<KeyValue>, { key, rangeEnd }: KeyRange): readonly
   return found;
 }
 
+const COMPARED_FIELDS = {
+  version: "version",
+  create: "createRevision",
+  mod: "modRevision",
+  value: "value",
+  lease: "lease",
+} as const;
+
 /** Whether a comparison holds. For a missing key all numbers are 0, and comparisons of its value fail. */
 function holds(kv: KeyValue | undefined, { target, result, operand }: Compare): boolean {
   if (target === "value" && kv === undefined) return false;
-  const found = kv === undefined ? 0 : fieldOf(kv, target);
+  const found = kv === undefined ? 0 : kv[COMPARED_FIELDS[target]];
   switch (result) {
     case "equal":
       return found === operand;
@@ -362,22 +366,5 @@ function holds(kv: KeyValue | undefined, { target, result, operand }: Compare): 
       return found < operand;
     default:
       return unreachable(result);
-  }
-}
-
-function fieldOf(kv: KeyValue, target: Compare["target"]): string | number {
-  switch (target) {
-    case "version":
-      return kv.version;
-    case "create":
-      return kv.createRevision;
-    case "mod":
-      return kv.modRevision;
-    case "value":
-      return kv.value;
-    case "lease":
-      return kv.lease;
-    default:
-      return unreachable(target);
   }
 }

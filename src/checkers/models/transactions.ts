@@ -4,7 +4,7 @@ import type { SequentialModel } from "../history.ts";
 export type TransactionOp = readonly {
   readonly kind: "read" | "write" | "append";
   readonly key: string;
-  /** What was written or read; undefined: the answer is unknown. */
+  /** The value written or read; undefined: the answer is unknown. */
   readonly value: string | null | undefined;
 }[];
 

@@ -39,7 +39,7 @@ export interface Anomaly {
   readonly proof?: readonly ProofLine[];
 }
 
-/** What a history says about isolation. */
+/** The isolation level of a history, and its anomalies. */
 export interface IsolationVerdict {
   /** The strongest level that the history was shown to satisfy; null: there is none. */
   readonly level: IsolationLevel | null;
@@ -60,7 +60,7 @@ const RULES = [
   { kinds: ALL_EDGES, isAdjacentAllowed: true },
 ] as const;
 
-/** The levels that depend on the order of writes, the strongest first. Weaker ones allow any order that follows the reads. */
+/** The levels that depend on the order of writes, strongest first. Weaker ones allow any order that fits the reads. */
 const SEARCHED = [
   ["strict-serializable", "no-realtime-order"],
   ["serializable", "no-serial-order"],
@@ -117,23 +117,15 @@ function findAnomalies(log: TransactionLog, graph: Graph): readonly Anomaly[] {
   const repeating = new Set(log.versions.filter(({ writer }) => writer === SEVERAL_WRITERS).map(({ key }) => key));
   for (const { kind, transaction, key } of log.faults)
     if (kind !== "repeatedElement" || !repeating.has(key))
-      add({ kind: FAULTS[kind], transactions: [transaction], key, version: null, cycle: [] });
-  for (const anomaly of wrongReads(log)) add(anomaly);
-  for (const anomaly of futureReads(log)) add(anomaly);
-  for (const anomaly of reorderedAppends(log)) add(anomaly);
-  for (const anomaly of lostUpdates(log)) add(anomaly);
+      add({ kind: LOCAL_KINDS[kind], transactions: [transaction], key, version: null, cycle: [] });
+  for (const find of [wrongReads, futureReads, reorderedAppends, lostUpdates])
+    for (const anomaly of find(log)) add(anomaly);
   for (const cycle of cyclesOf(graph))
-    add({
-      kind: kindOf(cycle, log),
-      transactions: cycle.map(({ from }) => from),
-      key: null,
-      version: null,
-      cycle,
-    });
+    add({ kind: kindOf(cycle, log), transactions: cycle.map(({ from }) => from), key: null, version: null, cycle });
   return [...found.values()];
 }
 
-const FAULTS = {
+const LOCAL_KINDS = {
   internal: "internal",
   incompatibleOrder: "incompatible-order",
   repeatedElement: "repeated-element",

@@ -22,14 +22,14 @@ interface Write {
 const OVERLAPS_MAX = 16;
 
 /**
- * Finds out which transactions must come before which others (Adya, Liskov, O'Neil 2000; Kingsbury and Alvaro 2020).
+ * Builds the dependency graph of the transactions (Adya, Liskov, O'Neil 2000; Kingsbury and Alvaro 2020).
  *
- * Reads of lists show the order of the versions. For registers it follows from what transactions read before they wrote:
- * if the order were another, reads and writes would already contradict each other.
+ * Reads of lists show the order of the versions. For registers it follows from what transactions read before they
+ * wrote: with any other order, reads and writes would already contradict each other.
  */
 export function dependenciesOf(log: TransactionLog): Graph {
   const graph = new GraphBuilder(log.transactions.length);
-  const writes = finalVersions(log).map((list) => list.map((version) => writeOf(log, version)));
+  const writes = finalVersions(log).map((list) => writesOf(log, list));
   if (log.hasLists) listOrder(log, graph, writes);
   else registerOrder(log, graph, writes);
   for (const { transaction, key, found } of log.inconsistentReads) {
@@ -42,10 +42,7 @@ export function dependenciesOf(log: TransactionLog): Graph {
   return graph.build();
 }
 
-/**
- * By key: the versions whose order no read shows. These are all versions of a register, and of a list the last append of
- * each transaction if nobody read it.
- */
+/** By key, the versions whose order no read shows: all of a register, and each transaction's last unread append. */
 export function unorderedVersions(log: TransactionLog): readonly number[][] {
   const { keys, versions, hasLists } = log;
   if (!hasLists) return finalVersions(log);
@@ -58,14 +55,14 @@ export function unorderedVersions(log: TransactionLog): readonly number[][] {
   });
 }
 
-function writeOf({ versions }: TransactionLog, version: number): Write {
-  return { writer: versions[version]!.writer, version };
+function writesOf({ versions }: TransactionLog, list: readonly number[]): Write[] {
+  return list.map((version) => ({ writer: versions[version]!.writer, version }));
 }
 
 /** By key: the last write of each transaction that certainly happened. */
 function finalVersions(log: TransactionLog): readonly number[][] {
   const { keys, versions, transactions, reads, hasLists } = log;
-  // Whoever has written what was read has also written everything else.
+  // A transaction with one write that was read has made all its writes.
   const hasHappened = transactions.map(({ outcome }) => outcome === "committed");
   const happens = (version: number) => {
     const { writer } = versions[version]!;
@@ -83,13 +80,10 @@ function finalVersions(log: TransactionLog): readonly number[][] {
 
 function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Write[][]): void {
   const { keys, reads, versions } = log;
-  // Whatever was appended and never read comes after everything that was.
+  // Unread appends come after all appends that were read.
   const unread = unorderedVersions(log).map((appends, key) => {
     const { longest } = keys[key]!;
-    const writers = new KeyWriters(
-      graph,
-      appends.map((version) => writeOf(log, version)),
-    );
+    const writers = new KeyWriters(graph, writesOf(log, appends));
     const end = longest.length === 0 ? NO_WRITER : versions[longest.at(-1)!]!.writer;
     if (end >= 0) writers.follow(end, WW);
     return writers;
@@ -148,8 +142,8 @@ function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonl
 }
 
 /**
- * If times count, a write that began after another had ended makes the later version. So who read the earlier version
- * comes before it. And if a version was read after another write had ended, that write came first.
+ * With real-time order, a write that began after another had ended makes the later version, so readers of the earlier
+ * version come before it. And if a version was read after another write had ended, that write came first.
  */
 function timesOfWrites(
   { transactions, versions }: TransactionLog,

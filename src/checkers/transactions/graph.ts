@@ -48,7 +48,6 @@ export interface Graph {
   readonly version: Int32Array;
 }
 
-/** Collects edges. */
 export class GraphBuilder {
   readonly #transactions: number;
   #nodes: number;

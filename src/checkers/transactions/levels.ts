@@ -10,7 +10,7 @@ export const ISOLATION_LEVELS = [
 export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 
 /**
- * What can go wrong, with the weakest level that forbids it.
+ * The anomalies, each with the weakest level that forbids it.
  *
  * Sources: Adya, Liskov, O'Neil, "Generalized Isolation Level Definitions" (2000); Kingsbury and Alvaro, "Elle" (2020);
  * for snapshot isolation, Cerone and Gotsman, "Analysing Snapshot Isolation" (2016).

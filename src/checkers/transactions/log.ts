@@ -1,4 +1,4 @@
-/** What became of a transaction. `unknown`: it may have taken effect, or not, or later. */
+/** The outcome of a transaction. `unknown`: it may take effect at any time, or never. */
 export type TransactionOutcome = "committed" | "aborted" | "unknown";
 
 /** A transaction: who called it, and when. */
@@ -11,7 +11,7 @@ export interface Transaction {
   readonly returnedAt: number;
 }
 
-/** Something that is wrong with one or two transactions, whatever the others do. */
+/** An anomaly of one or two transactions, whatever the others do. */
 export interface LocalAnomaly {
   readonly kind: "internal" | "incompatibleOrder" | "repeatedElement";
   readonly transaction: number;
@@ -49,7 +49,7 @@ export const NO_WRITER = -1;
 /** Then nobody can tell whose write a read has found. */
 export const SEVERAL_WRITERS = -2;
 
-/** What the transaction that is being added knows of a key. */
+/** The current transaction's view of a key. */
 interface Touched {
   /** Lists: what was there before the transaction's own appends; null: it has not read the list. */
   base: readonly number[] | null;
@@ -68,7 +68,7 @@ export class TransactionLog {
   readonly transactions: Transaction[] = [];
   readonly versions: Version[] = [];
   readonly reads: ExternalRead[] = [];
-  /** Reads that contradict earlier reads or writes of their own transaction. They only show that the writer came first. */
+  /** Reads that contradict their own transaction. They only show that the writer came first. */
   readonly inconsistentReads: ExternalRead[] = [];
   /** Versions that a transaction read first and wrote afterwards. */
   readonly futureReads: { readonly transaction: number; readonly version: number }[] = [];
@@ -99,7 +99,7 @@ export class TransactionLog {
     touched.value = version;
   }
 
-  /** Writes the initial value of a register. A read of that value then does not tell whether it came before or after. */
+  /** Writes the initial value of a register. A read of that value may then have come before or after. */
   reset(keyName: string): void {
     const key = this.#keyOf(keyName);
     const touched = this.#touch(key);
@@ -130,7 +130,7 @@ export class TransactionLog {
     const key = this.#keyOf(keyName);
     const touched = this.#touch(key);
     const { base, own, value } = touched;
-    if (own.length > 0 || (value ?? NOTHING) !== NOTHING || (base?.length ?? 0) > 0) this.#fault("internal", key);
+    if (own.length > 0 || (value ?? NOTHING) !== NOTHING || (base?.length ?? 0) > 0) this.#addAnomaly("internal", key);
     else if (value === null) this.reads.push({ transaction: this.transactions.length - 1, key, found: NOTHING });
     touched.value = NOTHING;
     touched.base ??= [];
@@ -144,7 +144,7 @@ export class TransactionLog {
     const read = { transaction: this.transactions.length - 1, key, found };
     if (touched.value === null) this.reads.push(read);
     else if (touched.value !== found) {
-      this.#fault("internal", key);
+      this.#addAnomaly("internal", key);
       this.inconsistentReads.push(read);
     }
     touched.value = found;
@@ -166,12 +166,12 @@ export class TransactionLog {
     if (!endsWithOwn) length = found.findLastIndex((version) => !own.includes(version)) + 1;
     const base = found.slice(0, length);
     const isOwnRepeated = own.some((version) => found.indexOf(version) !== found.lastIndexOf(version));
-    if (isOwnRepeated) this.#fault("repeatedElement", key);
+    if (isOwnRepeated) this.#addAnomaly("repeatedElement", key);
     else if (endsWithOwn && touched.base === null) {
       touched.base = base;
       this.#addListRead(key, base, this.reads);
     } else if (!endsWithOwn || touched.base!.length !== length || !isPrefix(base, touched.base!)) {
-      this.#fault("internal", key);
+      this.#addAnomaly("internal", key);
       this.#addListRead(key, base, this.inconsistentReads);
     }
   }
@@ -180,8 +180,8 @@ export class TransactionLog {
   #addListRead(key: number, base: readonly number[], reads: ExternalRead[]): void {
     const known = this.keys[key]!;
     const [short, long] = base.length > known.longest.length ? [known.longest, base] : [base, known.longest];
-    if (long === base && new Set(base).size < base.length) this.#fault("repeatedElement", key);
-    else if (!isPrefix(short, long)) this.#fault("incompatibleOrder", key);
+    if (long === base && new Set(base).size < base.length) this.#addAnomaly("repeatedElement", key);
+    else if (!isPrefix(short, long)) this.#addAnomaly("incompatibleOrder", key);
     else {
       known.longest = long;
       reads.push({ transaction: this.transactions.length - 1, key, found: base.length === 0 ? NOTHING : base.length });
@@ -205,7 +205,7 @@ export class TransactionLog {
     return { version: number, touched: this.#touch(key) };
   }
 
-  #fault(kind: LocalAnomaly["kind"], key: number): void {
+  #addAnomaly(kind: LocalAnomaly["kind"], key: number): void {
     this.faults.push({ kind, transaction: this.transactions.length - 1, key });
   }
 

@@ -22,7 +22,7 @@ export type ProofLine = { readonly depth: number } & (
   | { readonly kind: "omitted" }
 );
 
-/** After so many lines, a proof only states what further cases lead to. */
+/** After this many lines, a proof only states what further cases lead to. */
 const LINES_MAX = 60;
 
 /** Writes out a conflict that rests on no guess, and lists the transactions that the lines name. */

@@ -62,7 +62,7 @@ export class CommitSchedule {
     return this.#steps + this.#order.steps;
   }
 
-  /** The violated pairs of neighbouring versions, of all keys that have changed since the last call. */
+  /** The violated pairs of adjacent versions, of all keys that have changed since the last call. */
   takeViolations(): VersionPair[] {
     const { position } = this.#order;
     const committedAt = (version: number) => position[this.#commit(this.#writer(version))]!;

@@ -45,7 +45,7 @@ export class TopologicalOrder<Cause> {
     this.#sort(preferred);
   }
 
-  /** The cycle that one of these edges would close, from its target on; null: there is none. All have the same target. */
+  /** The cycle that one of these edges would close, from their common target on; or null. */
   cycleWith(edges: readonly Edge<Cause>[]): readonly Edge<Cause>[] | null {
     const { nodes, via, towards } = this.#ancestors(edges);
     if (nodes.length === 0 || nodes.at(-1) !== edges[0]!.to) return null;
@@ -84,8 +84,8 @@ export class TopologicalOrder<Cause> {
   }
 
   /**
-   * The sources of the edges and their ancestors, as far as they are not before the target, nearest first. If the target
-   * is among them, it is the last. For each there is the edge that leaves it, and the index of the node at its end.
+   * The sources of the edges and their ancestors, nearest first, without those before the target. If the target is
+   * among them, it is the last. Each comes with the edge that leaves it, and the index of the node at its end.
    */
   #ancestors(edges: readonly Edge<Cause>[]): { nodes: number[]; via: (Edge<Cause> | number)[]; towards: number[] } {
     const found = { nodes: [] as number[], via: [] as (Edge<Cause> | number)[], towards: [] as number[] };

@@ -5,6 +5,8 @@ import { ANOMALIES } from "./levels.ts";
 import type { TransactionLog } from "./log.ts";
 import type { ProofLine } from "./proof.ts";
 
+type NameOf = (transaction: number) => string;
+
 /**
  * An anomaly in sentences. Transactions are named T1, T2 and so on, in the order of `anomaly.transactions`.
  *
@@ -15,8 +17,8 @@ import type { ProofLine } from "./proof.ts";
 export function explainAnomaly(log: TransactionLog, anomaly: Anomaly): string {
   const { kind, transactions, key, version, cycle } = anomaly;
   const name = (transaction: number) => `T${transactions.indexOf(transaction) + 1}`;
-  if (anomaly.proof !== undefined) return anomaly.proof.map((line) => lineInWords(log, line, name)).join("\n");
-  if (cycle.length > 0) return cycleInWords(log, cycle, name);
+  if (anomaly.proof !== undefined) return anomaly.proof.map((line) => explainProofLine(log, line, name)).join("\n");
+  if (cycle.length > 0) return explainCycle(log, cycle, name);
   const where = key === null ? "" : keyName(log, key);
   const value = version === null ? "" : String(log.versions[version]!.value);
   switch (kind) {
@@ -45,9 +47,9 @@ export function explainAnomaly(log: TransactionLog, anomaly: Anomaly): string {
   }
 }
 
-function lineInWords(log: TransactionLog, line: ProofLine, name: (transaction: number) => string): string {
+function explainProofLine(log: TransactionLog, line: ProofLine, name: NameOf): string {
   const indent = "  ".repeat(line.depth);
-  if (line.kind === "cycle") return `${indent}${cycleInWords(log, line.cycle, name)}`;
+  if (line.kind === "cycle") return `${indent}${explainCycle(log, line.cycle, name)}`;
   if (line.kind === "omitted") return `${indent}(The steps that rule this out are too many to list.)`;
   const [earlier, later] = [log.versions[line.earlier]!, log.versions[line.later]!];
   const wrote = log.hasLists ? "appended" : "wrote";
@@ -55,20 +57,16 @@ function lineInWords(log: TransactionLog, line: ProofLine, name: (transaction: n
   return line.kind === "suppose" ? `${indent}Suppose that ${order}.` : `${indent}That is impossible, so ${order}.`;
 }
 
-function cycleInWords(log: TransactionLog, cycle: readonly CycleEdge[], name: (transaction: number) => string): string {
+function explainCycle(log: TransactionLog, cycle: readonly CycleEdge[], name: NameOf): string {
   return cycle
     .map((step, i) => {
       const isLast = i === cycle.length - 1;
-      return `${isLast ? "But " : ""}${name(step.from)} comes before ${name(step.to)}, because ${reason(log, step, name)}.`;
+      return `${isLast ? "But " : ""}${name(step.from)} comes before ${name(step.to)}, because ${explainEdge(log, step, name)}.`;
     })
     .join(" ");
 }
 
-function reason(
-  log: TransactionLog,
-  { from, to, kind, version }: CycleEdge,
-  name: (transaction: number) => string,
-): string {
+function explainEdge(log: TransactionLog, { from, to, kind, version }: CycleEdge, name: NameOf): string {
   const { versions, hasLists } = log;
   const [one, other] = [name(from), name(to)];
   if (kind === TIME) return `it ended before ${other} began`;

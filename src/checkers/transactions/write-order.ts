@@ -15,7 +15,7 @@ type Bounds = Pick<SearchBounds, "stepsMax" | "expired">;
 /** How many conflicts a search may meet, plus one for each write. This limits the memory that their proofs take. */
 const CONFLICTS_MAX = 500_000;
 /** Steps between two calls of `expired`. */
-const STEPS_UNASKED = 1 << 16;
+const STEPS_PER_TIME_CHECK = 1 << 16;
 
 /**
  * Searches for an order of the writes to each key under which a history satisfies a level.
@@ -71,7 +71,7 @@ class Search {
   #assignments = 0;
   #conflicts = 0;
   #steps = 0;
-  #stepsAsked = 0;
+  #nextTimeCheck = 0;
 
   constructor(schedule: CommitSchedule, bounds: Bounds, conflictsMax: number) {
     this.#schedule = schedule;
@@ -129,7 +129,7 @@ class Search {
     return null;
   }
 
-  /** The guess that the times support less, or else the later one. Two guesses never change places, so the search ends. */
+  /** The guess that the times support less, or else the later one. This order is fixed, so the search ends. */
   #weaker(one: Assignment, other: Assignment): Assignment {
     const difference = this.#schedule.gapOf(other) - this.#schedule.gapOf(one) || one.number - other.number;
     return difference > 0 ? one : other;
@@ -150,8 +150,8 @@ class Search {
     });
     if (steps > stepsMax) return within(`${stepsMax} steps`);
     if (this.#conflicts > this.#conflictsMax) return within(`${this.#conflictsMax} conflicts`);
-    if (steps < this.#stepsAsked) return null;
-    this.#stepsAsked = steps + STEPS_UNASKED;
+    if (steps < this.#nextTimeCheck) return null;
+    this.#nextTimeCheck = steps + STEPS_PER_TIME_CHECK;
     return expired?.() === true ? within("the time") : null;
   }
 }

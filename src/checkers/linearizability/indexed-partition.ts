@@ -1,7 +1,19 @@
-import type { Call, SequentialModel } from "../history.ts";
+import type { Call, OperationEffect, SequentialModel } from "../history.ts";
 import { INLINE_BITS } from "./bit-sets.ts";
-import { EFFECTS, OVERWRITES, READS, TOTAL } from "./effects.ts";
 import type { PartitionEvents } from "./timeline.ts";
+
+/** Effects as numbers. From {@link TOTAL} on an operation is possible in every state. */
+export const OTHER = 0;
+export const READS = 1;
+export const TOTAL = 2;
+export const OVERWRITES = 3;
+
+export const EFFECTS: Readonly<Record<OperationEffect, number>> = {
+  other: OTHER,
+  reads: READS,
+  total: TOTAL,
+  overwrites: OVERWRITES,
+};
 
 /**
  * The calls of one partition, as numbers.
@@ -41,13 +53,13 @@ export interface IndexedPartition {
   readonly strayTwins: Int32Array;
   /** By rank: how many strays were invoked before its answer. */
   readonly straysAt: Int32Array;
-  /** By rank: the slots of open calls that are possible in every state, as bits. Only for slots below NARROW. */
+  /** By rank: the slots of open calls that are possible in every state, as bits. Only for slots below INLINE_BITS. */
   readonly totals: Int32Array;
   /** By rank: how many open calls and strays neither read nor overwrite. */
   readonly modifiersAt: Int32Array;
   /** By number: the operations. */
   readonly ops: readonly unknown[];
-  /** By number: its effect, see `effects.ts`. */
+  /** By number: its effect, see {@link EFFECTS}. */
   readonly opEffects: Uint8Array;
 }
 

@@ -2,14 +2,14 @@ import type { SequentialModel } from "../history.ts";
 import { LOCK_HELD, type MultiRegisterOp, multiRegisterModel } from "../models/cells.ts";
 import type { RecordedCall } from "./calls.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { formatName, formatValue, type HistoryError, type HistoryEvent } from "./events.ts";
+import { formatName, formatValue, type HistoryError, isNil, unknownOperation } from "./events.ts";
 
-/** What an operation of a history does with a register. A lock is a register that is held, or has nothing. */
-type Deed = "read" | "write" | "delete" | "append" | "cas" | "acquire" | "release";
+/** The action of an operation on a register. A lock is a register that is held or empty. */
+type RegisterAction = "read" | "write" | "delete" | "append" | "cas" | "acquire" | "release";
 
 /** The operations that a model has in histories. */
 interface ModelOperations {
-  readonly deeds: Readonly<Record<string, Deed>>;
+  readonly deeds: Readonly<Record<string, RegisterAction>>;
   /** Whether there must be keys. A store may answer "" for one that it does not have. */
   readonly isStore: boolean;
 }
@@ -62,44 +62,45 @@ export class RegisterReader {
     const { invocation, completion } = call;
     const { f: name, line, value } = invocation;
     const { deeds, isStore } = this.#of;
-    const deed = Object.hasOwn(deeds, name) ? deeds[name] : undefined;
-    if (deed === undefined) return this.#unknown(invocation);
+    const action = Object.hasOwn(deeds, name) ? deeds[name] : undefined;
+    if (action === undefined)
+      return this.#reject(line, "f", unknownOperation(name, Object.keys(deeds), this.#notation));
     if (!this.#repeats(call, "key")) return null;
-    if (isStore && isNothing(invocation.key))
-      return this.#flaw(line, "key", `expected the key, not ${this.#shown(invocation.key)}`);
-    const key = isNothing(invocation.key) ? null : printEdn(invocation.key!, this.#notation);
-    if (deed === "read") {
+    if (isStore && isNil(invocation.key))
+      return this.#reject(line, "key", `expected the key, not ${this.#format(invocation.key)}`);
+    const key = isNil(invocation.key) ? null : printEdn(invocation.key!, this.#notation);
+    if (action === "read") {
       if (completion.type !== "ok") return null;
       // A record of a whole call has the answer here, and so has what Knossos writes.
-      if (invocation.call === null && !isNothing(value) && printEdn(value!) !== printEdn(completion.value ?? value!)) {
+      if (invocation.call === null && !isNil(value) && printEdn(value!) !== printEdn(completion.value ?? value!)) {
         const where = `what ${name} is answered stands in its ${formatName("ok", this.#notation)}`;
-        return this.#flaw(line, "value", `expected ${this.#nil()}, not ${this.#shown(value)}: ${where}`);
+        return this.#reject(line, "value", `expected ${this.#nil()}, not ${this.#format(value)}: ${where}`);
       }
       if (completion.value === null)
-        return this.#flaw(completion.line, "value", `expected what was read, or ${this.#nil()}, not nothing`);
+        return this.#reject(completion.line, "value", `expected what was read, or ${this.#nil()}, not nothing`);
       const found = this.#text(completion.value);
       this.#sawNothing ||= found === null;
       return { kind: "read", name, key, value: found };
     }
-    if (deed === "delete") {
+    if (action === "delete") {
       if (completion.type === "fail") return null;
       const deletion = { kind: "write" as const, name, key, value: null };
       this.#deletions.push(deletion);
       return deletion;
     }
-    if (deed === "acquire" || deed === "release") {
-      const [from, to] = deed === "acquire" ? [null, LOCK_HELD] : [LOCK_HELD, null];
+    if (action === "acquire" || action === "release") {
+      const [from, to] = action === "acquire" ? [null, LOCK_HELD] : [LOCK_HELD, null];
       return completion.type === "fail"
         ? null
         : { kind: "cas", name, key, from, to, ok: completion.type === "ok" || undefined };
     }
     if (!this.#repeats(call, "value")) return null;
-    if (deed === "cas") return this.#cas(call, key);
-    if (value === null) return this.#flaw(line, "value", "expected a value, not nothing");
-    if (deed === "append" && value.kind !== "string")
-      return this.#flaw(line, "value", `expected a string, not ${this.#shown(value)}`);
+    if (action === "cas") return this.#cas(call, key);
+    if (value === null) return this.#reject(line, "value", "expected a value, not nothing");
+    if (action === "append" && value.kind !== "string")
+      return this.#reject(line, "value", `expected a string, not ${this.#format(value)}`);
     if (completion.type === "fail") return null;
-    if (deed === "append") return { kind: "append", name, key, value: printEdn(value) };
+    if (action === "append") return { kind: "append", name, key, value: printEdn(value) };
     return { kind: "write", name, key, value: this.#text(value) };
   }
 
@@ -108,7 +109,7 @@ export class RegisterReader {
     if (from === undefined || to === undefined || more !== undefined) {
       const example = this.#notation === "edn" ? "[1 3]" : "[1,3]";
       const expected = `expected the old and the new value, such as ${example}`;
-      return this.#flaw(line, "value", `${expected}, not ${this.#shown(value)}`);
+      return this.#reject(line, "value", `${expected}, not ${this.#format(value)}`);
     }
     if (completion.type === "fail" && (completion.hasReason || !this.#strictCas)) return null;
     const ok = completion.type === "info" ? undefined : completion.type === "ok";
@@ -126,24 +127,15 @@ export class RegisterReader {
    */
   #repeats({ invocation, completion }: RecordedCall, field: "key" | "value"): boolean {
     const [asked, answered] = [invocation[field], completion[field]];
-    if (isNothing(answered) || answered === asked || answered!.kind === "boolean") return true;
+    if (isNil(answered) || answered === asked || answered!.kind === "boolean") return true;
     if (field === "value" && completion.type !== "ok" && answered!.kind !== asked?.kind) return true;
     if (asked !== null && printEdn(answered!) === printEdn(asked)) return true;
-    const expected = `expected ${this.#shown(asked)}, as in its call on line ${invocation.line}`;
-    this.#flaw(completion.line, field, `${expected}, not ${this.#shown(answered)}`);
+    const expected = `expected ${this.#format(asked)}, as in its call on line ${invocation.line}`;
+    this.#reject(completion.line, field, `${expected}, not ${this.#format(answered)}`);
     return false;
   }
 
-  #unknown({ f, line }: HistoryEvent): null {
-    const known = Object.keys(this.#of.deeds).map((name) => formatName(name, this.#notation));
-    return this.#flaw(
-      line,
-      "f",
-      `expected one of the model's operations ${known.join(", ")}, not ${formatName(f, this.#notation)}`,
-    );
-  }
-
-  #flaw(line: number, field: HistoryError["field"], message: string): null {
+  #reject(line: number, field: HistoryError["field"], message: string): null {
     this.flaws.push({ line, field, message });
     return null;
   }
@@ -152,11 +144,7 @@ export class RegisterReader {
     return this.#notation === "edn" ? "nil" : "null";
   }
 
-  #shown(value: Edn | null): string {
+  #format(value: Edn | null): string {
     return formatValue(value, this.#notation);
   }
-}
-
-function isNothing(value: Edn | null): boolean {
-  return value === null || value.kind === "nil";
 }

@@ -1,7 +1,6 @@
 import type { SequentialModel } from "../history.ts";
 import type { BitSets } from "./bit-sets.ts";
-import { OVERWRITES, READS } from "./effects.ts";
-import type { IndexedPartition } from "./problem.ts";
+import { type IndexedPartition, OVERWRITES, READS } from "./indexed-partition.ts";
 import type { TransitionCache } from "./transitions.ts";
 
 /** How many of the next calls that need a certain state are checked. */
@@ -25,9 +24,7 @@ export class Lookahead {
   /** Ranks of calls that need a certain state, and by rank how many of them come before. */
   private readonly needy: Int32Array;
   private readonly needyBefore: Int32Array;
-  /**
-   * Ranks of calls that are no reads, in the order of invocation; and by rank how many were invoked before its answer.
-   */
+  /** Ranks of calls other than reads, by invocation; and by rank how many were invoked before its answer. */
   private readonly updates: Int32Array;
   private readonly updatesBefore: Int32Array;
   /** By place in `needy`: the call that was last found to make the state, as its rank or `~stray`. */
@@ -89,10 +86,7 @@ export class Lookahead {
     return null;
   }
 
-  /**
-   * By rank, two each: among the earlier answered overwrites, the one invoked last, and the last that makes another
-   * state.
-   */
+  /** Two per rank: of the overwrites answered earlier, the one invoked last, and the last that makes another state. */
   private latestOverwrites(): Int32Array {
     const { ranks, opOf, opEffects, invokedBefore } = this.problem;
     const latest = new Int32Array(2 * (ranks + 1)).fill(-1);
