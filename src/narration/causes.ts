@@ -1,14 +1,14 @@
 import type { TraceEntry } from "../simulator/trace.ts";
 
 /** The number of events whose cause is kept. */
-const REMEMBERED = 500_000;
+const EVENTS_MAX = 500_000;
 
 /** The length of a chain of causes. */
 const DEPTH_MAX = 8;
 
 /**
- * Finds the event that caused another one: the one that sent a message or set a timer. It recognizes a message by object
- * identity, because the world delivers the same object that was sent.
+ * Finds the event that caused another one by sending a message or setting a timer. It recognizes a message by object
+ * identity, because the world delivers the object that was sent.
  */
 export class CausalityTracker {
   readonly #sentIn = new WeakMap<object, number>();
@@ -34,7 +34,7 @@ export class CausalityTracker {
           : undefined;
     if (cause === undefined) return;
     this.#causeOf.set(event, cause);
-    this.#causeOf.delete(event - REMEMBERED);
+    this.#causeOf.delete(event - EVENTS_MAX);
   }
 
   /** The chain of causes of an event, with the distance of each event in it. The event itself has distance 0. */

@@ -4,7 +4,7 @@ import { mentionsName } from "./relevance.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 
 /** The number of requests, and of facts, whose lines are kept. */
-const REMEMBERED = 100_000;
+const KEYS_MAX = 100_000;
 
 /** The number of lines that are kept for one fact or request. */
 const LINES_MAX = 16;
@@ -12,7 +12,7 @@ const LINES_MAX = 16;
 /** A value is a whole word in a line, even as a part of a path. */
 const WORD = /[\p{L}\p{N}_]/u;
 
-/** Finds the events that an explanation cites: requests with their answers, facts such as `index 5`, names and values. */
+/** Finds the events that an explanation cites: requests and answers, facts such as `index 5`, names and values. */
 export class CitationFinder {
   readonly #ofRequest = new Map<string, StoryLine[]>();
   readonly #ofFact = new Map<string, StoryLine[]>();
@@ -36,7 +36,7 @@ export class CitationFinder {
    * @param lines all that are known, in the order of the run
    */
   of(incident: StorySubject, lines: readonly StoryLine[]): readonly StoryLine[] {
-    const text = spelledOut(incident.explanation);
+    const text = expandRanges(incident.explanation);
     const withEvidence = `${text} ${JSON.stringify(incident.evidence)}`;
     const requests = [...this.#ofRequest].flatMap(([id, own]) => (mentionsName(id, withEvidence) ? own : []));
     const facts = [...this.#ofFact].flatMap(([fact, own]) =>
@@ -45,7 +45,7 @@ export class CitationFinder {
     const names = namesIn(lines);
     const values = valuesIn(text).filter((value) => !names.has(value) && !this.#processes.has(value));
     const origins = values.flatMap(
-      (value) => lines.find((line) => isTold(line) && mentionsName(value, line.what, WORD)) ?? [],
+      (value) => lines.find((line) => isSignificant(line) && mentionsName(value, line.what, WORD)) ?? [],
     );
     return [...requests, ...facts, ...this.#withAnswers(origins)].filter(({ event }) => event <= incident.event);
   }
@@ -96,7 +96,7 @@ function remember(map: Map<string, StoryLine[]>, key: string, line: StoryLine): 
   const known = map.get(key);
   if (known === undefined) map.set(key, [line]);
   else if (known.length < LINES_MAX) known.push(line);
-  if (map.size > REMEMBERED) map.delete(map.keys().next().value!);
+  if (map.size > KEYS_MAX) map.delete(map.keys().next().value!);
 }
 
 /** The verb of a line: `commits`, `answers`. */
@@ -117,12 +117,12 @@ function firstOfEach(fact: string, lines: readonly StoryLine[], text: string): r
 }
 
 /** Adds `version 40` to `from version 57 to 40`. */
-function spelledOut(text: string): string {
+function expandRanges(text: string): string {
   const second = [...text.matchAll(/(\p{L}+) \d+ (?:to|and) (\d+)/gu)].map(([, word, number]) => `${word} ${number}`);
   return [text, ...second].join("; ");
 }
 
-/** What is in quotation marks, and words with letters and digits such as `v12`. */
+/** Quoted texts, and words with letters and digits such as `v12`. */
 function valuesIn(text: string): readonly string[] {
   const quoted = [...text.matchAll(/"([^"]{2,})"/g)].map(([, value]) => value!);
   const words = text.match(/[\p{L}\p{N}_](?:[\p{L}\p{N}_./@-]*[\p{L}\p{N}_])?/gu) ?? [];
@@ -133,6 +133,6 @@ function namesIn(lines: readonly StoryLine[]): ReadonlySet<string> {
   return new Set(lines.flatMap(({ about }) => about));
 }
 
-function isTold({ weight }: StoryLine): boolean {
+function isSignificant({ weight }: StoryLine): boolean {
   return weight > WEIGHT.plumbing;
 }

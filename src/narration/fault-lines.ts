@@ -8,7 +8,7 @@ import { formatMicros, joinNames } from "./text.ts";
 /** A run with more faults than this has not been shrunk far. Its story has only those that seem to matter. */
 const FAULTS_MAX = 50;
 
-/** Keeps a line for each fault of a run, whether it strikes or not. */
+/** Keeps a line for each fault of a run, whether it is injected or not. */
 export class FaultLines {
   readonly #planned: readonly Fault[];
   readonly #seen = new Set<Fault>();
@@ -24,16 +24,16 @@ export class FaultLines {
     if (line === undefined || this.#seen.size > FAULTS_MAX) return;
     if (what.kind === "fault") this.#seen.add(what.fault);
     else if (what.kind !== "words") return;
-    else if (!/^stays (down|cut off) for good$/.test(line.what)) {
-      const kind = /^FAULT (\w+) finds nothing to strike$/.exec(line.what)?.[1];
+    else if (!/^stays (down|cut off) permanently$/.test(line.what)) {
+      const kind = /^FAULT (\w+) finds no target$/.exec(line.what)?.[1];
       if (kind === undefined) return;
       // A fault whose target is down has had a line in the same event.
-      const isTold = this.#lines.at(-1)?.event === line.event && [...this.#seen].at(-1)?.kind === kind;
+      const hasLine = this.#lines.at(-1)?.event === line.event && [...this.#seen].at(-1)?.kind === kind;
       const due = this.#planned.filter((one) => one.kind === kind && !this.#seen.has(one) && startOf(one) <= atUs);
       const fault = due.find(({ on }) => on === undefined) ?? due[0];
-      if (!isTold && fault !== undefined) {
+      if (!hasLine && fault !== undefined) {
         this.#seen.add(fault);
-        this.#lines.push({ ...line, note: `meant for ${aimOf(fault)}` });
+        this.#lines.push({ ...line, note: `meant for ${describeTarget(fault)}` });
         return;
       }
     }
@@ -43,11 +43,11 @@ export class FaultLines {
   /** A line for each fault; none if there are too many. */
   of(incident: StorySubject): readonly StoryLine[] {
     if (Math.max(this.#seen.size, this.#planned.length) > FAULTS_MAX) return [];
-    const unstruck = this.#planned.filter((fault) => !this.#seen.has(fault));
+    const missed = this.#planned.filter((fault) => !this.#seen.has(fault));
     return [
       ...this.#lines.filter(({ event }) => event <= incident.event),
-      ...unstruck.map((fault, i): StoryLine => {
-        const what = `${FAULT_LABEL} ${fault.kind} of ${aimOf(fault)} does not strike: ${whyNot(fault, incident)}`;
+      ...missed.map((fault, i): StoryLine => {
+        const what = `${FAULT_LABEL} ${fault.kind} of ${describeTarget(fault)} is not injected: ${whyNotInjected(fault, incident)}`;
         const place = { event: incident.event, atUs: Math.min(startOf(fault), incident.atUs), number: -1 - i };
         return { who: SCENARIO_ACTOR, what, weight: WEIGHT.turn, about: [], ...place };
       }),
@@ -60,17 +60,17 @@ function startOf({ atMs }: Fault): number {
 }
 
 /** The target of a fault, as the scenario names it. */
-function aimOf(fault: Fault): string {
+function describeTarget(fault: Fault): string {
   if ("target" in fault) return fault.target === "self" ? "whichever process gets there" : fault.target;
   if ("from" in fault) return `the link from ${fault.from} to ${fault.to}`;
   if ("side" in fault) return joinNames(fault.side);
   return "groups" in fault ? joinNames(fault.groups.flat()) : "the whole network";
 }
 
-function whyNot(fault: Fault, { atUs }: StorySubject): string {
+function whyNotInjected(fault: Fault, { atUs }: StorySubject): string {
   const { on } = fault;
   if (startOf(fault) > atUs) return `it is due ${formatMicros(startOf(fault) - atUs)} later`;
-  if (on === undefined) return "the run or its chaos has ended first";
+  if (on === undefined) return "the run or its chaos phase ended first";
   const effect = `${on.effect}${on.detail === undefined ? "" : ` ${on.detail}`}`;
   return `it waits for ${on.nth > 1 ? `number ${on.nth} of ` : ""}"${effect}" by ${on.process ?? "any process"}, which does not come`;
 }

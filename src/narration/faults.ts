@@ -1,7 +1,7 @@
-import type { MachineTypes, Micros } from "../../models/kernel/index.ts";
-import type { Fault } from "../simulator/faults.ts";
+import type { MachineTypes } from "../../models/kernel/index.ts";
+import { durationMsOf, type Fault } from "../simulator/faults.ts";
 import type { TraceEntry, TraceEvent } from "../simulator/trace.ts";
-import { type NarratedLine, WEIGHT } from "./narrator.ts";
+import { type NarratedLine, WEIGHT, type Weight } from "./narrator.ts";
 import { formatMicros, joinNames } from "./text.ts";
 
 /** The actor of lines about faults and the phases of a run, which no process causes. */
@@ -13,23 +13,28 @@ export const FAULT_LABEL = "FAULT";
 /** The first word of the line about a violation. */
 export const VIOLATED_LABEL = "VIOLATED";
 
-type FaultTold = Extract<TraceEvent<MachineTypes>, { readonly kind: "fault" | "faultEnds" }>;
+type FaultEvent = Extract<TraceEvent<MachineTypes>, { readonly kind: "fault" | "faultEnds" }>;
 
 /** Describes what the simulator does: faults, starts and deaths of processes, and the phases of a run. */
 export function narrateWorldEvent({ what, process, text, atUs }: TraceEntry): NarratedLine | null {
   switch (what.kind) {
-    case "fault":
-      return { ...ofFault(what, strikes(what)), ...togetherWith(what, atUs) };
+    case "fault": {
+      const line = faultLine(what, `${FAULT_LABEL} ${describeFault(what)[0]}`, WEIGHT.turn);
+      const { kind } = what.fault;
+      // A network fault is often many at once, one for each link.
+      const isOfLink = kind === "link" || kind === "clog" || kind === "refuse";
+      return isOfLink ? { ...line, alike: `${FAULT_LABEL} ${kind} ${atUs}` } : line;
+    }
     case "faultEnds": {
-      const words = ends(what);
-      return words === null ? null : ofFault(what, words);
+      const [, end] = describeFault(what);
+      return end === undefined ? null : faultLine(what, end, WEIGHT.change);
     }
     case "words": {
       const words = text().trim();
       const verdict = /^violated (.*)$/s.exec(words)?.[1];
       if (verdict !== undefined)
         return { who: SCENARIO_ACTOR, what: `${VIOLATED_LABEL} ${verdict}`, weight: WEIGHT.turn, about: [] };
-      const missed = /^fault (\w+ finds nothing to strike)$/.exec(words)?.[1];
+      const missed = /^fault (\w+ finds no target)$/.exec(words)?.[1];
       if (missed !== undefined)
         return { who: SCENARIO_ACTOR, what: `${FAULT_LABEL} ${missed}`, weight: WEIGHT.detail, about: [] };
       const isBoot = words === "boot";
@@ -55,12 +60,7 @@ export function isProcessStart({ what, text }: TraceEntry): boolean {
   return what.kind === "words" && text().trim() === "boot";
 }
 
-/** A fault of the network is often many at once, one for each link. */
-function togetherWith({ fault: { kind } }: FaultTold, atUs: Micros): Pick<NarratedLine, "alike"> {
-  return kind === "link" || kind === "clog" || kind === "refuse" ? { alike: `${FAULT_LABEL} ${kind} ${atUs}` } : {};
-}
-
-function weightOf(words: string): NarratedLine["weight"] {
+function weightOf(words: string): Weight {
   // Every message to a process that is down gives such a line.
   if (/ finds it (down|dead)$/.test(words)) return WEIGHT.plumbing;
   if (words === "heal") return WEIGHT.change;
@@ -69,89 +69,60 @@ function weightOf(words: string): NarratedLine["weight"] {
   return /^operation /.test(words) ? WEIGHT.detail : WEIGHT.turn;
 }
 
-function ofFault({ targets, others }: FaultTold, what: string): NarratedLine {
-  const weight = what.startsWith(FAULT_LABEL) ? WEIGHT.turn : WEIGHT.change;
+function faultLine({ targets, others }: FaultEvent, what: string, weight: Weight): NarratedLine {
   return { who: SCENARIO_ACTOR, what, weight, about: others.length > 3 ? targets : [...targets, ...others] };
 }
 
-function strikes({ fault, targets, others }: FaultTold): string {
-  const whom = joinNames(targets, 4);
+/** The texts for the start and the end of a fault. No end: the processes have their own line, such as `starts`. */
+function describeFault({ fault, targets, others }: FaultEvent): readonly [start: string, end?: string] {
+  const [target, other] = [joinNames(targets, 4), joinNames(others, 4)];
+  const ms = durationMsOf(fault) ?? 0;
+  const time = ms === 0 ? "a moment" : formatMicros(ms * 1000);
+  const link = `network from ${target} to ${other}`;
+  const [linkHealed, healed] = [`the ${link} is normal again`, `${target} works normally again`];
   switch (fault.kind) {
     case "crash":
-      return `${FAULT_LABEL} power failure on ${whom}'s host for ${lasting(fault.downMs)}${fault.torn ? ", in the middle of a write" : ""}`;
+      return [`power failure on ${target}'s host for ${time}${fault.torn ? ", in the middle of a write" : ""}`];
+    case "crashByFile":
+      return [`power failure on ${target}'s host for ${time}; each file loses some of its unsynced writes`];
     case "kill":
-      return `${FAULT_LABEL} ${whom} is killed, and stays down for ${lasting(fault.downMs)}`;
+      return [`${target} is killed, and stays down for ${time}`];
     case "pause":
-      return `${FAULT_LABEL} ${whom} is paused for ${lasting(fault.durationMs)}`;
+      return [`${target} is paused for ${time}`];
     case "slow":
-      return `${FAULT_LABEL} ${whom} is slow for ${lasting(fault.durationMs)}: each step takes ${formatMicros(fault.stepUs)}`;
+      return [`${target} is slow for ${time}: each step takes ${formatMicros(fault.stepUs)}`, healed];
     case "partition": {
       const how = { both: "cut off from", in: "cannot hear", out: "cannot be heard by" }[fault.direction];
-      return `${FAULT_LABEL} network: ${whom} ${how} ${joinNames(others, 4)} for ${lasting(fault.durationMs)}`;
+      return [`network: ${target} ${how} ${other} for ${time}`, `${target} and ${other} are connected again`];
     }
     case "partial": {
       const groups = fault.groups.map((group) => group.join(" and ")).join("; ");
-      return `${FAULT_LABEL} network: messages pass only within groups for ${lasting(fault.durationMs)}: ${groups}`;
+      const start = `network: messages pass only within groups for ${time}: ${groups}`;
+      return [start, `messages pass between all of ${target} again`];
     }
     case "refuse":
-      return `${FAULT_LABEL} network: connections from ${whom} to ${joinNames(others, 4)} are refused for ${lasting(fault.durationMs)}`;
+      return [`network: connections from ${target} to ${other} are refused for ${time}`, linkHealed];
     case "link":
-      return `${FAULT_LABEL} network from ${whom} to ${joinNames(others, 4)}: ${noiseOf(fault)} for ${lasting(fault.durationMs)}`;
+      return [`${link}: ${noiseOf(fault)} for ${time}`, linkHealed];
     case "clog": {
       const held = fault.messages === undefined ? "all messages are" : `${fault.messages.join(", ")} is`;
-      return `${FAULT_LABEL} network from ${whom} to ${joinNames(others, 4)}: ${held} held up for ${lasting(fault.durationMs)}`;
+      return [`${link}: ${held} held up for ${time}`, linkHealed];
     }
     case "storm":
-      return `${FAULT_LABEL} the whole network: ${noiseOf(fault)} for ${lasting(fault.durationMs)}`;
+      return [`the whole network: ${noiseOf(fault)} for ${time}`, "the network is normal again"];
     case "slowDisk":
-      return `${FAULT_LABEL} ${whom}'s disk is slow for ${lasting(fault.durationMs)}: each fsync takes ${fault.syncMs} ms longer`;
+      return [`${target}'s disk is slow for ${time}: each fsync takes ${fault.syncMs} ms longer`, healed];
     case "hungDisk":
-      return `${FAULT_LABEL} no fsync of ${whom} returns for ${lasting(fault.durationMs)}`;
-    case "crashByFile":
-      return `${FAULT_LABEL} power failure on ${whom}'s host for ${lasting(fault.downMs)}; each file loses some of its unsynced writes`;
+      return [`no fsync of ${target} returns for ${time}`, healed];
     case "fullDisk":
-      return `${FAULT_LABEL} ${whom}'s disk is full for ${lasting(fault.durationMs)}`;
+      return [`${target}'s disk is full for ${time}`, healed];
     case "corrupt":
-      return `${FAULT_LABEL} a record on ${whom}'s disk is corrupted`;
+      return [`a record on ${target}'s disk is corrupted`];
     case "clockRate":
-      return `${FAULT_LABEL} ${whom}'s clock runs at ${fault.rate} times its normal speed for ${lasting(fault.durationMs)}`;
+      return [`${target}'s clock runs at ${fault.rate} times its normal speed for ${time}`, healed];
     case "clockJump":
-      return `${FAULT_LABEL} ${whom}'s clock jumps by ${fault.byMs} ms`;
+      return [`${target}'s clock jumps by ${fault.byMs} ms`];
   }
-}
-
-/** Describes the end of a fault. Null if the processes have a line of their own for it, such as `starts`. */
-function ends({ fault, targets, others }: FaultTold): string | null {
-  switch (fault.kind) {
-    case "crash":
-    case "crashByFile":
-    case "kill":
-    case "pause":
-    case "corrupt":
-    case "clockJump":
-      return null;
-    case "partition":
-      return `${joinNames(targets, 4)} and ${joinNames(others, 4)} are connected again`;
-    case "link":
-    case "clog":
-    case "refuse":
-      return `the network from ${joinNames(targets, 4)} to ${joinNames(others, 4)} is normal again`;
-    case "partial":
-      return `messages pass between all of ${joinNames(targets, 4)} again`;
-    case "storm":
-      return "the network is normal again";
-    case "slow":
-    case "slowDisk":
-    case "hungDisk":
-    case "fullDisk":
-    case "clockRate":
-      return `${joinNames(targets, 4)} works normally again`;
-  }
-}
-
-function lasting(ms: number): string {
-  if (ms === 0) return "a moment";
-  return formatMicros(ms * 1000);
 }
 
 function noiseOf(noise: Omit<Extract<Fault, { kind: "storm" }>, "kind">): string {

@@ -2,8 +2,8 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 
 /**
- * How much a line matters. `plumbing` stands for heartbeats, acknowledgements and renewals that change nothing: a trace shows
- * them only with `--all`. `turn` stands for events that everything after them depends on, such as a new leader.
+ * The importance of a line. `plumbing`: heartbeats, acknowledgements and renewals that change nothing, shown only with
+ * `--all`. `turn`: events on which all later ones depend, such as a new leader.
  */
 export const WEIGHT = { plumbing: 0, detail: 1, change: 2, turn: 3 } as const;
 
@@ -22,7 +22,7 @@ export interface NarratedLine {
   readonly alike?: string;
   /** Lines with the same value repeat each other, and a story folds them into one. Left out: only equal lines do. */
   readonly same?: string;
-  /** What becomes true here: `index 5`, `version 12`. If an explanation has these words, it cites the first such line. */
+  /** The facts that become true here: `index 5`. An explanation with these words cites the first such line. */
   readonly facts?: readonly string[];
   /** The line that a program has printed, if it is about one. No trace cuts it. */
   readonly output?: string;
@@ -31,8 +31,8 @@ export interface NarratedLine {
 /** Describes the entries of one run in words. It gets them in order, and may remember earlier ones. */
 export interface Narrator<T extends MachineTypes> {
   /**
-   * The lines about an entry; none if the entry needs no line of its own. An entry in `words` is the end of the process: its
-   * state is the last one, and `durable` is what its disk has left.
+   * The lines about an entry, if it needs any. An entry of the kind `words` is the exit of the process: its state is
+   * the last one, and `durable` is what is left on its disk.
    */
   tell(entry: TraceEntry<T>): readonly NarratedLine[];
   /** The lines about what a process has done as it started. The entry has its first state. */

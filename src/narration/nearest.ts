@@ -19,7 +19,7 @@ export function didYouMean(given: string, known: readonly string[]): string {
   return name === null ? "" : ` (did you mean ${name}?)`;
 }
 
-/** How many letters must be inserted, deleted, replaced or swapped with their neighbour to turn one text into the other. */
+/** The number of insertions, deletions, substitutions and adjacent swaps that turn one text into the other. */
 function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

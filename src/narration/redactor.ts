@@ -1,12 +1,12 @@
 import type { NarratedLine } from "./narrator.ts";
 
-/** What stands in place of a secret value. */
+/** The placeholder for a secret value. */
 export const HIDDEN = "***";
 
 /** A shorter value may as well be an ordinary word or number. It is only hidden between quotation marks. */
 const LENGTH_MIN = 6;
 
-/** Hides known secret values in any text: as they are, escaped for JSON or a URL, in base64, in hex, and line by line. */
+/** Hides known secrets in any text: verbatim, escaped for JSON or a URL, in base64, in hex, and line by line. */
 export class Redactor {
   /** The spellings of the values, by their first characters. */
   readonly #spellings = new Map<string, Set<string>>();
@@ -125,7 +125,7 @@ function escaped(text: string): string {
   return JSON.stringify(text).slice(1, -1);
 }
 
-/** The digits that depend only on these bytes if they are part of a longer text in base64, for each of the three offsets. */
+/** For each of the three offsets in a longer base64 text, the digits that depend only on these bytes. */
 function withinBase64(bytes: string): string[] {
   return [0, 1, 2].map((offset) =>
     btoa("\0".repeat(offset) + bytes).slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),

@@ -3,8 +3,8 @@ import { WEIGHT } from "./narrator.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 
 /**
- * Scores how much a line has to do with an incident. The score is higher if the line shares rare names with the explanation, if
- * it is the first about such a name, if it is close to the incident's event in the chain of causes, and if it changed much.
+ * Scores a line's relevance to an incident. The score is higher if the line shares rare names with the explanation, is
+ * the first about such a name, is close to the incident in the chain of causes, or changed much.
  */
 export class RelevanceScorer {
   readonly #incident: StorySubject;
@@ -14,9 +14,9 @@ export class RelevanceScorer {
   readonly #names = new Map<string, number>();
   /** Other names of the same things. */
   readonly #aliases: ReadonlyMap<string, string>;
-  /** The processes that a fault has struck. */
-  readonly #struck = new Set<string>();
-  /** The lines in which what the explanation names first appears: what made it, or asked for it. */
+  /** The processes that a fault has targeted. */
+  readonly #faultTargets = new Set<string>();
+  /** The first line about each name of the explanation: its creation, or the request for it. */
   readonly #origins = new Set<StoryLine>();
 
   constructor(lines: readonly StoryLine[], incident: StorySubject, chain: ReadonlyMap<number, number>) {
@@ -25,7 +25,8 @@ export class RelevanceScorer {
     const counts = new Map<string, number>();
     for (const line of lines) {
       for (const name of namesOf(line)) counts.set(name, (counts.get(name) ?? 0) + 1);
-      if (isFault(line) && line.about.length <= FEW) for (const name of line.about) this.#struck.add(name);
+      if (isFault(line) && line.about.length <= TARGETS_MAX)
+        for (const name of line.about) this.#faultTargets.add(name);
     }
     const worth = (name: string) => Math.max(0.2, 4 / (1 + Math.log2(counts.get(name)!) / 2));
     const text = `${incident.explanation} ${JSON.stringify(incident.evidence)}`;
@@ -63,32 +64,32 @@ export class RelevanceScorer {
     // Old lines matter a little less.
     const age = (this.#incident.atUs - line.atUs) / 1e6;
     const recent = 0.8 + 0.2 / (1 + age / 10);
-    // Plumbing only matters if it belongs to the event of the incident itself: then it may be the other half of a mistake.
+    // Plumbing only matters in the incident's own event, where it may be the other half of the bug.
     const isOwn = distance === 0 && line.about.length > 0 && line.atUs === this.#incident.atUs;
     const weight = line.weight === WEIGHT.plumbing ? (isOwn ? 2 : -2) : line.weight;
     return (weight + Math.min(named, 8) + caused) * recent + this.#extra(line, named);
   }
 
-  /** Faults start a story, and the processes that they struck are its subject. */
+  /** Faults start a story, and the processes that they target are its subject. */
   #extra(line: StoryLine, named: number): number {
     if (isFault(line)) return line.about.some((name) => this.#names.has(name)) ? 3 : 1;
     // The end of a fault explains little.
     if (line.who === SCENARIO_ACTOR) return -2;
     const isTurn = line.weight === WEIGHT.turn;
-    const isStruck = this.#struck.has(line.who) || (line.whom !== undefined && this.#struck.has(line.whom));
-    const ofStruck = isStruck && line.weight >= WEIGHT.change && (named >= 1 || isTurn) ? 1.2 : 0;
-    return ofStruck + (isTurn && named > 0 ? 1 : 0) + (this.#origins.has(line) ? 2 : 0);
+    const isTarget = this.#faultTargets.has(line.who) || (line.whom !== undefined && this.#faultTargets.has(line.whom));
+    const ofTarget = isTarget && line.weight >= WEIGHT.change && (named >= 1 || isTurn) ? 1.2 : 0;
+    return ofTarget + (isTurn && named > 0 ? 1 : 0) + (this.#origins.has(line) ? 2 : 0);
   }
 }
 
 /** A fault with more targets than this says nothing about any one of them. */
-const FEW = 3;
+const TARGETS_MAX = 3;
 
 function isFault({ who, what }: StoryLine): boolean {
   return who === SCENARIO_ACTOR && what.startsWith(FAULT_LABEL);
 }
 
-/** Whether a line is about a fault between processes. A long run has many, and most have nothing to do with the incident. */
+/** Whether a line is about a network fault. A long run has many, and most are unrelated to the incident. */
 export function isNetworkFault(line: StoryLine): boolean {
   return isFault(line) && line.what.startsWith(`${FAULT_LABEL} network`);
 }
@@ -97,7 +98,7 @@ function namesOf({ who, whom, about }: StoryLine): Set<string> {
   return new Set(whom === undefined ? [who, ...about] : [who, whom, ...about]);
 }
 
-/** So many lines show that two names always come together. */
+/** Two names are aliases if they come together in at least this many lines. */
 const LINES_MIN = 3;
 
 /** The other names of what is named: an explanation may have the UID of an object, and a command its name. */
@@ -112,7 +113,7 @@ function aliasesOf(named: ReadonlySet<string>, lines: readonly StoryLine[]): Rea
         : known.others.filter((other) => about.includes(other));
       together.set(name, { lines: known.lines + 1, others });
     }
-  // A pod is never told without its owner, but the owner is more than this pod.
+  // A pod never appears without its owner, but the owner is more than this pod.
   const aliases = [...together].sort(([, a], [, b]) => a.lines - b.lines);
   return new Map(
     aliases.flatMap(([name, { lines: count, others }]) =>

@@ -34,13 +34,13 @@ export class ColumnFormatter {
   }
 
   /** @param mayWrap whether a long text continues on further lines, or is cut */
-  line(time: string, told: NarratedLine, times = 1, mayWrap = false): string {
-    const actors = printable(actorsOf(told));
+  line(time: string, line: NarratedLine, times = 1, mayWrap = false): string {
+    const actors = printable(actorsOf(line));
     // As wide as the longest actors so far, except for very long ones.
     this.#actors = Math.max(this.#actors, Math.min(actors.length, 30));
     const again = times === 1 ? "" : `  (${times} times)`;
     const start = `${time}  ${actors.padEnd(this.#actors)}  `;
-    const what = printable(told.what);
+    const what = printable(line.what);
     if (this.#width === 0) return start + what + again;
     const room = Math.max(20, this.#width - start.length - again.length);
     return start + (mayWrap ? rowsOf(what, room).join(`\n${" ".repeat(start.length)}`) : truncate(what, room)) + again;

@@ -1,3 +1,4 @@
+import { groupBy } from "../simulator/collections.ts";
 import { WEIGHT } from "./narrator.ts";
 import type { StoryLine } from "./story.ts";
 import { formatMicros } from "./text.ts";
@@ -10,17 +11,12 @@ export function repeatKeyOf({ who, whom = "", what, same }: StoryLine): string {
 /** Counts the repeats of lines. */
 export class RepeatCounter {
   readonly #lines: readonly StoryLine[];
-  readonly #byKey = new Map<string, StoryLine[]>();
+  readonly #byKey: ReadonlyMap<string, readonly StoryLine[]>;
 
   /** @param lines in the order of the run */
   constructor(lines: readonly StoryLine[]) {
     this.#lines = lines;
-    for (const line of lines) {
-      const key = repeatKeyOf(line);
-      const known = this.#byKey.get(key);
-      if (known === undefined) this.#byKey.set(key, [line]);
-      else known.push(line);
-    }
+    this.#byKey = groupBy(lines, repeatKeyOf);
   }
 
   /** The first line in which the same request had another outcome than in this repeated one; null if there is none. */

@@ -61,7 +61,7 @@ describe("a story", () => {
     expect(run.of("it is wrong", 3)).toEqual(["hears of it"]);
   });
 
-  test("begins with the fault, even if it struck long ago and many events followed", () => {
+  test("begins with the fault, even if it was injected long ago and many events followed", () => {
     const run = new Run().happens(0, "m1", EVENT_WORDS, {
       who: SCENARIO_ACTOR,
       what: "FAULT m1 is killed",

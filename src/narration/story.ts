@@ -15,7 +15,7 @@ export interface StoryLine extends NarratedLine {
   readonly atUs: Micros;
   /** The number of lines before it. */
   readonly number: number;
-  /** What a story adds to the line: how often it is repeated, or why it is cited. */
+  /** A remark in the story: how often the line is repeated, or why it is cited. */
   readonly note?: string;
 }
 
@@ -28,8 +28,8 @@ export interface StorySubject {
   readonly atUs: Micros;
 }
 
-/** How many lines to keep of those that change something, and as many of the others, so that a long run does not fill the memory. */
-const REMEMBERED = 20_000;
+/** Bounds the memory of a long run: it keeps this many lines that change something, and as many others. */
+const KEPT_LINES_MAX = 20_000;
 
 /** The length of a story, unless its faults and the events that the explanation cites need more room. */
 const LINES_MAX = 14;
@@ -44,47 +44,47 @@ const NETWORK_FAULTS_MAX = 2;
 const SCORE_MIN = 2.6;
 
 /**
- * Remembers the lines of a run, and picks those that led to an incident: every fault, every event that its explanation cites, the
- * messages and timers that caused its event, and changes of the objects that it names.
+ * Remembers the lines of a run, and picks those that led to an incident: every fault, every event that its explanation
+ * cites, the messages and timers that caused its event, and changes of the objects that it names.
  */
 export class Story {
   readonly #causes = new CausalityTracker();
   readonly #citations = new CitationFinder();
   readonly #faults: FaultLines;
-  #told = 0;
+  #lineCount = 0;
   /** The time of the last event of a process. */
   #last: Micros = -1;
   #changes: StoryLine[] = [];
   #others: StoryLine[] = [];
 
-  /** @param faults those of the scenario, so that the story can name the ones that do not strike */
+  /** @param faults those of the scenario, so that the story can name the ones that are not injected */
   constructor(faults: readonly Fault[] = []) {
     this.#faults = new FaultLines(faults);
   }
 
   /** Adds the lines about an entry. */
-  take(entry: TraceEntry, told: readonly NarratedLine[]): void {
+  take(entry: TraceEntry, narrated: readonly NarratedLine[]): void {
     this.#causes.take(entry);
     if (entry.process !== null) this.#last = entry.atUs;
     const lines: StoryLine[] = [];
-    for (const one of told) {
+    for (const one of narrated) {
       // The line about the violation does not explain it.
       if (one.who === SCENARIO_ACTOR && one.what.startsWith(VIOLATED_LABEL)) continue;
-      const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#told++ };
+      const line = { ...one, event: entry.event, atUs: entry.atUs, number: this.#lineCount++ };
       lines.push(line);
       if (one.weight >= WEIGHT.change) this.#changes.push(line);
       else this.#others.push(line);
     }
     this.#faults.take(entry, lines);
     this.#citations.take(entry, lines);
-    if (this.#changes.length > 2 * REMEMBERED) this.#changes = thinned(this.#changes);
-    if (this.#others.length > 2 * REMEMBERED) this.#others = this.#others.slice(-REMEMBERED);
+    if (this.#changes.length > 2 * KEPT_LINES_MAX) this.#changes = dropOldLines(this.#changes);
+    if (this.#others.length > 2 * KEPT_LINES_MAX) this.#others = this.#others.slice(-KEPT_LINES_MAX);
   }
 
   /** The few lines that led to an incident, in the order of the run. */
   of(incident: StorySubject): readonly StoryLine[] {
     const lines = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
-    const inOrder = lines.toSorted(byPlace);
+    const inOrder = lines.toSorted(byPosition);
     const required = distinct([...this.#faults.of(incident), ...this.#citations.of(incident, inOrder)]);
     const shown = new Set(required.map(({ number }) => number));
     const others = this.#ranked(lines, incident).filter(({ number }) => !shown.has(number));
@@ -95,7 +95,7 @@ export class Story {
       .flatMap((line) => repeats.firstDifferent(line) ?? [])
       .filter((line) => !keys.has(repeatKeyOf(line)));
     const missing = this.#citations.missingFrom(chosen, incident, inOrder);
-    return repeats.counted(distinct([...chosen, ...different, ...missing]).sort(byPlace));
+    return repeats.counted(distinct([...chosen, ...different, ...missing]).sort(byPosition));
   }
 
   /** The lines that have to do with an incident, without repeats, the most relevant first. */
@@ -106,9 +106,9 @@ export class Story {
     // If a line has a request with its answer, the line with the request alone is not needed.
     const whole = scored.filter(({ line }) => !completed.has(textOf(line).replace(" asks to ", " ")));
     const needed = whole.filter(({ score }) => score >= SCORE_MIN);
-    // An explanation without names, and a run without faults, point to nothing: then everything that changed something counts.
-    const told = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
-    const best = lastOfEach(told, repeatKeyOf);
+    // Without names in the explanation or faults in the run, every line that changed something counts.
+    const narrated = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
+    const best = lastOfEach(narrated, repeatKeyOf);
     const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? repeatKeyOf(line)) : best;
     let faults = 0;
     return few
@@ -128,7 +128,7 @@ export function withNote({ note, ...line }: StoryLine): StoryLine {
   return note === undefined ? line : { ...line, what: `${line.what} (${note})` };
 }
 
-function byPlace(a: StoryLine, b: StoryLine): number {
+function byPosition(a: StoryLine, b: StoryLine): number {
   return a.atUs - b.atUs || a.number - b.number;
 }
 
@@ -165,8 +165,8 @@ function openingsOf(line: StoryLine): string[] {
 }
 
 /** Drops old lines, except turns such as faults and new leaders. */
-function thinned(lines: readonly StoryLine[]): StoryLine[] {
-  const from = lines.length - REMEMBERED;
+function dropOldLines(lines: readonly StoryLine[]): StoryLine[] {
+  const from = lines.length - KEPT_LINES_MAX;
   const old = lines.slice(0, from).filter(({ weight }) => weight === WEIGHT.turn);
-  return [...old.slice(-REMEMBERED / 2), ...lines.slice(from)];
+  return [...old.slice(-KEPT_LINES_MAX / 2), ...lines.slice(from)];
 }

@@ -1,4 +1,4 @@
-/** Characters that a terminal would obey: control characters, those that change the direction of text, and a space without width. */
+/** Characters that a terminal would obey: control characters, changes of direction, and zero-width spaces. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it looks for
 const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\u200b\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
@@ -33,7 +33,7 @@ export function truncateMiddle(text: string, length: number): string {
 
 /** A value as JSON, cut to a maximum length. */
 export function quoteValue(value: unknown, length = 40): string {
-  return truncate(typeof value === "string" ? JSON.stringify(value) : (JSON.stringify(value) ?? "nothing"), length);
+  return truncate(JSON.stringify(value) ?? "nothing", length);
 }
 
 /** `a, b and c`, or `a, b and 5 more` if there are too many names. */

@@ -37,26 +37,25 @@ export function narrationOf(
     if (ofWorld !== null) return isProcessExit(entry) ? [ofWorld, ...narrator.tell(entry)] : [ofWorld];
     const { what, atUs } = entry;
     if (what.kind === "effect" && what.effect.kind === "send") sentAt.set(what.effect.message as object, atUs);
-    const told = narrator.tell(entry);
-    if (what.kind !== "step" || what.input.kind !== "receive" || told[0]?.who !== what.input.from) return told;
+    const lines = narrator.tell(entry);
+    if (what.kind !== "step" || what.input.kind !== "receive" || lines[0]?.who !== what.input.from) return lines;
     // A late message is often what went wrong.
     const took = atUs - (sentAt.get(what.input.message as object) ?? atUs);
     return took < LATE_US
-      ? told
-      : [{ ...told[0], what: `${told[0].what} (sent ${formatMicros(took)} earlier)` }, ...told.slice(1)];
+      ? lines
+      : [{ ...lines[0], what: `${lines[0].what} (sent ${formatMicros(took)} earlier)` }, ...lines.slice(1)];
   };
 }
 
 /** A message that takes longer than this is late. */
 const LATE_US = 200_000;
 
-/** Writes the lines of a trace. */
 export interface LineWriter {
   /** The number of lines so far. */
   readonly count: number;
   /** The number of lines that were not written because they are plumbing. */
   readonly leftOut: number;
-  take(entry: TraceEntry, told: readonly NarratedLine[]): void;
+  take(entry: TraceEntry, lines: readonly NarratedLine[]): void;
   /** Writes the last line. */
   end(): void;
 }
@@ -88,12 +87,12 @@ class JsonLines implements LineWriter {
     this.#write = write;
   }
 
-  take({ event, atUs, process, hash, what, text }: TraceEntry, told: readonly NarratedLine[]): void {
+  take({ event, atUs, process, hash, what, text }: TraceEntry, lines: readonly NarratedLine[]): void {
     const fields =
       what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...what, text: text().trim() };
     const place = { event, atUs, process: process?.id ?? null, hash: hash.toString(16).padStart(8, "0") };
     this.count++;
-    const printed = told.flatMap(({ output }) => output ?? []);
+    const printed = lines.flatMap(({ output }) => output ?? []);
     const line = JSON.stringify({ ...place, ...fields, ...(printed.length === 0 ? {} : { printed }) }, this.#concealed);
     // JSON.stringify leaves some of the characters that a terminal obeys.
     this.#write(printable(line));
@@ -109,7 +108,7 @@ class TextLines implements LineWriter {
   readonly #format: LineFormat;
   readonly #write: Write;
   readonly #columns: ColumnFormatter;
-  #last: { readonly told: NarratedLine; readonly atUs: number; times: number } | null = null;
+  #last: { readonly line: NarratedLine; readonly atUs: number; times: number } | null = null;
 
   constructor(format: LineFormat, write: Write) {
     this.#format = format;
@@ -117,26 +116,26 @@ class TextLines implements LineWriter {
     this.#columns = new ColumnFormatter(format.width);
   }
 
-  take({ atUs }: TraceEntry, told: readonly NarratedLine[]): void {
-    for (const one of told) {
+  take({ atUs }: TraceEntry, lines: readonly NarratedLine[]): void {
+    for (const one of lines) {
       if (one.weight === WEIGHT.plumbing && !this.#format.all) {
         this.leftOut++;
         continue;
       }
       const last = this.#last;
-      if (last !== null && last.told.what === one.what && actorsOf(last.told) === actorsOf(one)) last.times++;
+      if (last !== null && last.line.what === one.what && actorsOf(last.line) === actorsOf(one)) last.times++;
       else {
         this.end();
-        this.#last = { told: one, atUs, times: 1 };
+        this.#last = { line: one, atUs, times: 1 };
       }
     }
   }
 
   end(): void {
     if (this.#last === null) return;
-    const { told, atUs, times } = this.#last;
+    const { line, atUs, times } = this.#last;
     this.#last = null;
     this.count++;
-    this.#write(this.#columns.line(timeText(atUs), told, times, told.output !== undefined));
+    this.#write(this.#columns.line(timeText(atUs), line, times, line.output !== undefined));
   }
 }

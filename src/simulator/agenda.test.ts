@@ -7,7 +7,7 @@ interface Item {
   readonly number: number;
 }
 
-/** What an agenda must do, written the naive way: a list that is sorted at each take. */
+/** A naive agenda: a list that is sorted at each take. */
 class NaiveAgenda {
   #items: { due: number; order: number; item: Item }[] = [];
   #pushed = 0;

@@ -2,14 +2,11 @@ import type { Micros } from "../../models/kernel/index.ts";
 
 /** Something that is due at a time. */
 export interface ScheduledItem {
-  /**
-   * A directed link, the timers of a process, or the scenario. Within a lane, what is due first happens first, whatever a
-   * chooser decides.
-   */
+  /** A link, the timers of a process, or the scenario. Within a lane, the earliest item is always taken first. */
   readonly lane: number;
 }
 
-/** Everything that is due, and the choice of what happens next. */
+/** The event queue: all scheduled items, and the choice of the next one. */
 export interface Agenda<P extends ScheduledItem> {
   readonly size: number;
   /** Virtual time: when the last item taken happened. It never goes back. */
@@ -22,16 +19,13 @@ export interface Agenda<P extends ScheduledItem> {
   take(horizonUs: Micros): P | null;
   /** Moves `now` to a later time, without taking anything. */
   advance(toUs: Micros): void;
-  /** Removes an item. An agenda that cannot do so cheaply has no such method; its user ignores the item when it is taken. */
+  /** Removes an item. Left out if that is not cheap: the caller then ignores the item when it is taken. */
   remove?(item: P): void;
 }
 
 const ARITY = 4;
 
-/**
- * The agenda of a timed run: what is due first happens first. Of two items that are due at the same time, the one that was
- * pushed first does. A heap with four children a node, in three parallel arrays.
- */
+/** The agenda of a timed run: earliest first, and ties in the order of the pushes. A 4-ary heap in parallel arrays. */
 export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
   size = 0;
   now: Micros = 0;
@@ -84,7 +78,7 @@ export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
     return this.size === 0 ? Number.POSITIVE_INFINITY : this.#due[0]!;
   }
 
-  /** Has what another agenda has, in the same order. */
+  /** Copies the items of another agenda, in the same order. */
   takeOver(other: TimedAgenda<P>, copyOf: (item: P) => P): void {
     this.size = other.size;
     this.now = other.now;
@@ -95,7 +89,7 @@ export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
     this.#items = other.#items.map((item) => (item === null ? null : copyOf(item)));
   }
 
-  #sink(dueUs: Micros, order_: number, item: P, size: number): void {
+  #sink(dueUs: Micros, pushOrder: number, item: P, size: number): void {
     const due = this.#due;
     const order = this.#order;
     const items = this.#items;
@@ -113,14 +107,14 @@ export class TimedAgenda<P extends ScheduledItem> implements Agenda<P> {
           bestDue = childDue;
         }
       }
-      if (bestDue > dueUs || (bestDue === dueUs && order[best]! > order_)) break;
+      if (bestDue > dueUs || (bestDue === dueUs && order[best]! > pushOrder)) break;
       due[at] = bestDue;
       order[at] = order[best]!;
       items[at] = items[best]!;
       at = best;
     }
     due[at] = dueUs;
-    order[at] = order_;
+    order[at] = pushOrder;
     items[at] = item;
   }
 

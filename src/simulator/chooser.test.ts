@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ChoiceError, ChosenAgenda, ExhaustiveChooser, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
+import { ChoiceError, ChosenAgenda, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
 
 interface Item {
   readonly lane: number;
@@ -99,27 +99,6 @@ describe("ChosenAgenda", () => {
     agenda.push(1, item);
     agenda.remove(item);
     expect([agenda.size, agenda.take(Infinity)]).toEqual([0, null]);
-  });
-});
-
-describe("ExhaustiveChooser", () => {
-  test("tries every order once: 6!/(2! 2! 2!) of them", () => {
-    const chooser = new ExhaustiveChooser(100);
-    const orders: string[] = [];
-    do orders.push(drain(filled(chooser)));
-    while (chooser.next());
-    expect(orders.length).toBe(90);
-    expect(new Set(orders).size).toBe(90);
-    expect(chooser.truncated).toBe(0);
-  });
-
-  test("counts the runs that exceed its limit", () => {
-    const chooser = new ExhaustiveChooser(2);
-    const orders: string[] = [];
-    do orders.push(drain(filled(chooser)));
-    while (chooser.next());
-    expect(orders.length).toBe(9);
-    expect(chooser.truncated).toBe(9);
   });
 });
 

@@ -1,8 +1,8 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Agenda, ScheduledItem } from "./agenda.ts";
-import { randomBits, type StreamKey, streamKey } from "./random.ts";
+import { randomBits, streamKey } from "./random.ts";
 
-/** Decides what happens next: gets the lanes in which something may happen, in ascending order, and returns an index. */
+/** Picks the next event: takes the enabled lanes in ascending order, and returns an index. */
 export interface Chooser {
   choose(lanes: readonly number[]): number;
 }
@@ -19,9 +19,9 @@ interface Entry<P> {
 }
 
 /**
- * The agenda of a run in which a chooser decides. The chooser may take the first item of any lane, if it is due no later
- * than `windowUs` after the earliest item of all. An item that has to wait is late by no more than that, as in a slow
- * network, so a real system with bounded delays could show every such order. An infinite window allows all orders.
+ * The agenda of a run in which a chooser decides. The chooser may take the first item of any lane that is due within
+ * `windowUs` of the earliest item. No item is later than that, as in a slow network, so a real system with bounded
+ * delays could show every such order. An infinite window allows all orders.
  */
 export class ChosenAgenda<P extends ScheduledItem> implements Agenda<P> {
   size = 0;
@@ -59,7 +59,7 @@ export class ChosenAgenda<P extends ScheduledItem> implements Agenda<P> {
     this.#addHead(entry);
   }
 
-  /** From now on, what is due first happens first, and no choice is made or recorded. */
+  /** From now on, items are taken in the order of time, and no choice is made or recorded. */
   chooseByTime(): void {
     this.#byTime = true;
   }
@@ -140,14 +140,14 @@ export function randomChooser(seed: string | number): Chooser {
 }
 
 /**
- * Probabilistic concurrency testing (Burckhardt et al., ASPLOS 2010): each lane has a random priority, and the lane with
- * the highest priority goes first. At `depth - 1` random steps, that lane gets a priority below all others. Finds a bug of
- * depth d in a run of k steps over n lanes with probability at least 1 / (n k^(d-1)).
+ * Probabilistic concurrency testing (Burckhardt et al., ASPLOS 2010): each lane has a random priority, and the highest
+ * goes first. At `depth - 1` random steps, that lane gets a priority below all others. Finds a bug of depth d in a run
+ * of k steps over n lanes with probability at least 1 / (n k^(d-1)).
  *
  * @param stepsExpected the length of a run; the random steps are drawn from it
  */
 export function pctChooser(seed: string | number, depth: number, stepsExpected: number): Chooser {
-  const key: StreamKey = streamKey(seed, "chooser/pct");
+  const key = streamKey(seed, "chooser/pct");
   const changes = new Map<number, number>();
   for (let d = 1; d < depth; d++) changes.set((randomBits(key, d, 1) >>> 0) % Math.max(1, stepsExpected), d);
   const priorities = new Map<number, number>();
@@ -173,7 +173,7 @@ export function pctChooser(seed: string | number, depth: number, stepsExpected: 
   };
 }
 
-/** Replays a recorded list of lanes, then takes the first open lane each time. Throws {@link ChoiceError} if a lane is not open. */
+/** Replays recorded lanes, then always takes the first open one. Throws {@link ChoiceError} if a lane is not open. */
 export function replayChooser(recorded: readonly number[]): Chooser {
   let step = 0;
   return {
@@ -186,54 +186,4 @@ export function replayChooser(recorded: readonly number[]): Chooser {
       return index;
     },
   };
-}
-
-/**
- * Tries every order of choices, depth first, one run after the other. Call `next` between two runs; it returns false after
- * the last one. After `depthMax` choices of a run, it takes the first lane each time.
- */
-export class ExhaustiveChooser implements Chooser {
-  readonly #depthMax: number;
-  #path: { index: number; count: number }[] = [];
-  #step = 0;
-  /** How many runs had more choices than `depthMax`. The search was complete only if this is 0. */
-  truncated = 0;
-  #cut = false;
-
-  constructor(depthMax: number) {
-    this.#depthMax = depthMax;
-  }
-
-  choose(lanes: readonly number[]): number {
-    const at = this.#step++;
-    if (at >= this.#depthMax) {
-      if (lanes.length > 1) this.#cut = true;
-      return 0;
-    }
-    const known = this.#path[at];
-    if (known === undefined) {
-      this.#path.push({ index: 0, count: lanes.length });
-      return 0;
-    }
-    if (known.count !== lanes.length)
-      throw new ChoiceError(`choice ${at}: ${known.count} lanes were open before, now ${lanes.length}`);
-    return known.index;
-  }
-
-  /** Prepares the next run. False if every order was tried. */
-  next(): boolean {
-    if (this.#cut) this.truncated++;
-    this.#cut = false;
-    this.#path.length = Math.min(this.#path.length, this.#step);
-    this.#step = 0;
-    while (this.#path.length > 0) {
-      const last = this.#path[this.#path.length - 1]!;
-      if (last.index + 1 < last.count) {
-        last.index++;
-        return true;
-      }
-      this.#path.pop();
-    }
-    return false;
-  }
 }

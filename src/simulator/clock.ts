@@ -2,10 +2,7 @@ import type { ClockReading, Micros } from "../../models/kernel/index.ts";
 import { randomUniform, type StreamKey } from "./random.ts";
 import type { ClockProfile } from "./system.ts";
 
-/**
- * The clocks of one host: a monotonic clock, which runs at a rate of its own against true (virtual) time, and a calendar
- * clock, which is ahead of the monotonic one by an offset.
- */
+/** The clocks of a host: a monotonic one that drifts against true (virtual) time, and a wall clock at an offset. */
 export class HostClock {
   /** Local microseconds for each true microsecond. */
   rate: number;
@@ -52,7 +49,7 @@ export class HostClock {
     this.#setRate(this.#overrides.at(-1) ?? this.#nominalRate, trueUs);
   }
 
-  /** Goes on as another clock does. */
+  /** Copies the state of another clock. */
   takeOver(other: HostClock): void {
     this.rate = other.rate;
     this.offsetUs = other.offsetUs;
@@ -68,7 +65,6 @@ export class HostClock {
   }
 }
 
-/** Draws the clocks of a host from a profile. */
 export function drawClock(profile: ClockProfile, key: StreamKey, index: number): HostClock {
   const drift = (randomUniform(key, index, 0) * 2 - 1) * profile.driftMax;
   const skew = Math.round((randomUniform(key, index, 1) * 2 - 1) * profile.skewMaxUs);

@@ -8,8 +8,8 @@ interface Row {
 }
 
 /**
- * Counts which rules were taken during which faults. There is a row for each kind of message delivered and each rule that a
- * machine noted, and a column for each kind of fault, after a first column `none`.
+ * Counts which rules were taken during which faults. Rows are the kinds of message delivered and the rules that
+ * machines noted. Columns are `none`, then the kinds of fault.
  */
 export class RuleCoverage {
   readonly columns: readonly string[];
@@ -31,7 +31,7 @@ export class RuleCoverage {
   change(kind: string, by: 1 | -1): void {
     const column = this.#columnOf.get(kind);
     if (column === undefined) return;
-    this.#bookRecent();
+    this.#flushRecent();
     this.#active[column]! += by;
     const mask: number[] = [];
     for (let i = 1; i < this.#active.length; i++) if (this.#active[i]! > 0) mask.push(i);
@@ -46,14 +46,13 @@ export class RuleCoverage {
     this.#mask = other.#mask;
   }
 
-  /** A rule was taken. */
   hit(row: string): void {
     this.#byName.get(row).recent++;
   }
 
   /** The counts of each row, in the order of the columns. */
   table(): Record<string, number[]> {
-    this.#bookRecent();
+    this.#flushRecent();
     const table: Record<string, number[]> = {};
     for (const { name, counts } of this.#rows.sort((a, b) => (a.name < b.name ? -1 : 1))) table[name] = counts.slice();
     return table;
@@ -65,7 +64,7 @@ export class RuleCoverage {
     return row;
   }
 
-  #bookRecent(): void {
+  #flushRecent(): void {
     for (const row of this.#rows) {
       if (row.recent === 0) continue;
       for (const column of this.#mask) row.counts[column]! += row.recent;

@@ -4,9 +4,9 @@ import type { DiskProfile } from "./system.ts";
 
 const SALT = { sync: 0, survivors: 1, torn: 2, files: 3 } as const;
 
-/** The disk of one process: what is durable, and the records written since the last fsync. */
+/** The disk of one process: its durable state, and the records written since the last fsync. */
 export class Disk<T extends MachineTypes> {
-  /** What certainly survives a power failure. */
+  /** The state that certainly survives a power failure. */
   durable: T["durable"];
   /** How many faults keep it full. */
   full = 0;
@@ -60,8 +60,8 @@ export class Disk<T extends MachineTypes> {
   }
 
   /**
-   * The power fails: a random number of the first unsynced records survives. With `torn`, some pieces of the next record do,
-   * too. With `byFile`, the number is drawn for each file.
+   * Simulates a power failure: a random prefix of the unsynced records survives. With `torn`, some pieces of the next
+   * record survive too. With `byFile`, each file has its own prefix.
    */
   losePower(torn: boolean, byFile = false): void {
     if (byFile && this.#losePowerByFile()) return;
@@ -78,7 +78,7 @@ export class Disk<T extends MachineTypes> {
     unsynced.length = 0;
   }
 
-  /** Has what another disk has. */
+  /** Copies the state of another disk. */
   takeOver(other: Disk<T>): void {
     const { durable, full, stoppedProcess, slowUs, hung, hangsIn } = other;
     Object.assign(this, { durable, full, stoppedProcess, slowUs, hung, hangsIn });
@@ -88,7 +88,7 @@ export class Disk<T extends MachineTypes> {
     this.#crashes = other.#crashes;
   }
 
-  /** Ends a fault that makes fsyncs hang. True if this incarnation of the process waited for one that goes on now. */
+  /** Ends a fault that makes fsyncs hang. True if an fsync of this incarnation can now continue. */
   letGo(incarnation: number): boolean {
     if (--this.hung > 0 || this.hangsIn !== incarnation) return false;
     this.hangsIn = null;

@@ -5,10 +5,7 @@ import type { Observer, ProcessView, System } from "./system.ts";
 /** Beside the 31 bits of {@link System.fields}: the observer hears of a step even if no field has changed. */
 const ALWAYS = 1 << 31;
 
-/**
- * A hook of an observer. Observers have dozens of shapes, and V8 is slow to find a method in so many, so each hook is looked up
- * once.
- */
+/** A hook of an observer, looked up once: observers have dozens of shapes, which makes method lookups slow in V8. */
 interface Hook<T extends MachineTypes, Name extends "onStep" | "onSend" | "onNote"> {
   readonly observer: Observer<T>;
   readonly method: NonNullable<Observer<T>[Name]>;

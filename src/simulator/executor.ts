@@ -10,7 +10,6 @@ import {
 } from "../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
 import { RuleCoverage } from "./coverage.ts";
-import { describeEvent, toTraceJson } from "./describe.ts";
 import { ObserverDispatch } from "./dispatch.ts";
 import { FaultPoints } from "./fault-points.ts";
 import { RollingHash } from "./hash.ts";
@@ -25,7 +24,7 @@ import type { WorldOptions } from "./world-options.ts";
 /**
  * Hands events to processes, steps their machines, and carries out the effects one by one.
  *
- * Methods that run at every event have no closures over their variables. V8 would allocate those at each call, even without a trace.
+ * Methods that run at every event have no closures: V8 would allocate those at each call, even without a trace.
  */
 export class Executor<T extends MachineTypes> {
   /** Events so far: deliveries, timers, ends of an fsync or a pause, requests, and what the scenario does. */
@@ -93,7 +92,7 @@ export class Executor<T extends MachineTypes> {
       return;
     }
     if (process.status !== "up") {
-      if (this.#trace !== null) this.#tellMissed(process, event);
+      if (this.#trace !== null) this.#traceMissed(process, event);
       return;
     }
     this.#step(process, event);
@@ -107,7 +106,7 @@ export class Executor<T extends MachineTypes> {
     process.state = step.state;
     this.events++;
     this.mark(event.kind, process.index, this.#system.digestState(step.state));
-    if (this.#trace !== null) this.#tellStep(process, event, input, before);
+    if (this.#trace !== null) this.#traceStep(process, event, input, before);
     this.dispatch.step(process, before, input, received);
     if (process.stalls !== 0) {
       this.#carryOutPastDisk(process, step.effects, 0);
@@ -168,11 +167,11 @@ export class Executor<T extends MachineTypes> {
         process.pendingAt = i;
         return;
       }
-      const goesOn = this.#effect(process, effect);
+      const mayContinue = this.#effect(process, effect);
       if (process.incarnation !== incarnation) return;
       this.points.reach(process.id, effect, "after");
       if (process.incarnation !== incarnation) return;
-      if (goesOn && process.stalls === 0) continue;
+      if (mayContinue && process.stalls === 0) continue;
       this.#wait(process, effects, i + 1);
       return;
     }
@@ -222,9 +221,9 @@ export class Executor<T extends MachineTypes> {
     return this.#system.passesDisk?.(payload) ?? false;
   }
 
-  /** Carries out one effect. False if the process cannot go on with the next one yet. */
+  /** Carries out one effect. False if the process cannot continue with the next one yet. */
   #effect(process: Process<T>, effect: Effect<T>): boolean {
-    if (this.#trace !== null) this.#tellEffect(process, effect);
+    if (this.#trace !== null) this.#traceEffect(process, effect);
     switch (effect.kind) {
       case "send":
         this.#send(process, effect);
@@ -251,8 +250,8 @@ export class Executor<T extends MachineTypes> {
     const to = this.#processes.get(effect.to);
     if (to === undefined) return;
     this.dispatch.send(process, effect.to, effect.message, this.#system.messageKind(effect.message));
-    const fate = this.network.send(process, to, effect.message);
-    if (fate !== "onItsWay" && this.#trace !== null) this.#tellFate(process, to.id, fate);
+    const outcome = this.network.send(process, to, effect.message);
+    if (outcome !== "onItsWay" && this.#trace !== null) this.#traceOutcome(process, to.id, outcome);
   }
 
   #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
@@ -282,7 +281,6 @@ export class Executor<T extends MachineTypes> {
 
   // ---- Stalls
 
-  /** Stalls a process for a while. */
   stall(process: Process<T>, stall: number, durationUs: Micros): void {
     process.stalls |= stall;
     const lane = this.lanes.stalls(process.index);
@@ -340,19 +338,36 @@ export class Executor<T extends MachineTypes> {
     this.#trace?.tell({ event: this.events, atUs: this.#agenda.now, process, hash: this.hash.low, what, text });
   }
 
-  #tellStep(process: Process<T>, event: WorldEvent<T>, input: Input<T>, before: T["state"]): void {
+  #traceStep(process: Process<T>, event: WorldEvent<T>, input: Input<T>, before: T["state"]): void {
     this.tell(process, () => describeEvent(this.#system, event), { kind: "step", input, before });
   }
 
-  #tellMissed(process: Process<T>, event: WorldEvent<T>): void {
+  #traceMissed(process: Process<T>, event: WorldEvent<T>): void {
     this.tell(process, () => `${describeEvent(this.#system, event)} finds it ${process.status}`);
   }
 
-  #tellEffect(process: Process<T>, effect: Effect<T>): void {
+  #traceEffect(process: Process<T>, effect: Effect<T>): void {
     this.tell(process, () => `  ${toTraceJson(this.#system, effect)}`, { kind: "effect", effect });
   }
 
-  #tellFate(process: Process<T>, to: ProcessId, fate: Exclude<SendOutcome, "onItsWay">): void {
-    this.tell(process, () => describeSendOutcome(fate, to), { kind: "lost", to });
+  #traceOutcome(process: Process<T>, to: ProcessId, outcome: Exclude<SendOutcome, "onItsWay">): void {
+    this.tell(process, () => describeSendOutcome(outcome, to), { kind: "lost", to });
+  }
+}
+
+/** A message, a record or an effect as JSON. {@link System.concealed} hides what traces must not show. */
+export function toTraceJson<T extends MachineTypes>(system: System<T>, value: unknown): string {
+  return JSON.stringify(value, system.concealed);
+}
+
+/** Describes an input of a process for the trace. */
+export function describeEvent<T extends MachineTypes>(system: System<T>, event: WorldEvent<T>): string {
+  switch (event.kind) {
+    case EVENT.deliver:
+      return `receive from ${event.from} ${toTraceJson(system, event.payload)}`;
+    case EVENT.timer:
+      return `timer ${(event.payload as Timer<T>).name}`;
+    default:
+      return `request ${event.from} ${toTraceJson(system, event.payload)}`;
   }
 }

@@ -1,21 +1,17 @@
 /** The fields that kinds of fault share. */
 import * as Schema from "effect/Schema";
-import { described, integer, Milliseconds, Probability, withDefault } from "./schema.ts";
+import { described, integer, Milliseconds, optional, Probability, withDefault } from "./schema.ts";
 
 export const PointSchema = described(
   Schema.Struct({
-    process: Schema.optionalKey(
-      described(Schema.String, "The id or role of a process. Left out: whichever process gets there first."),
-    ),
+    process: optional(Schema.String, "The id or role of a process. Left out: whichever process gets there first."),
     effect: described(
       Schema.Literals(["send", "persist", "setTimer", "cancelTimer", "reply", "note"]),
       "The kind of effect that the process carries out.",
     ),
-    detail: Schema.optionalKey(
-      described(
-        Schema.String,
-        "The kind of the message, record or response, what the suite calls the message, or the name of the timer or note. Left out: any.",
-      ),
+    detail: optional(
+      Schema.String,
+      "The kind of the message, record or response, the suite's name for the message, or the name of the timer or note. Left out: any.",
     ),
     nth: withDefault(integer(1, 1_000_000), 1, "Which of these effects it is, counted from `atMs` on."),
     edge: withDefault(
@@ -27,7 +23,7 @@ export const PointSchema = described(
   "Waits for a point in the work of a process, instead of a time.",
 );
 
-/** A point in the work of a process, at which a fault strikes or an operation comes. */
+/** A point in the work of a process, at which a fault is injected or an operation starts. */
 export type FaultPointSpec = typeof PointSchema.Type;
 
 /** Ids or roles of processes, or hosts; at least one. */
@@ -37,7 +33,7 @@ export const startFields = {
   atMs: withDefault(
     Milliseconds,
     0,
-    "When it strikes, in milliseconds from the start of the run. With `on`: from when it waits for its point.",
+    "When it is injected, in milliseconds from the start of the run. With `on`: from when it waits for its point.",
   ),
   on: Schema.optionalKey(PointSchema),
 };
@@ -52,17 +48,16 @@ export const targetField = {
     "The id of a process; a role such as `leader`; `self`, the process that reached the point in `on`; or a host, which stands for all its processes.",
   ),
 };
+export const lastingTargetFields = { ...targetField, ...durationFields };
 export const linkFields = {
   ...startFields,
   ...durationFields,
-  from: described(Schema.String, "Who sends: a process, role or host, as in `target` of other faults."),
-  to: described(Schema.String, "Who receives: a process, role or host, as in `target` of other faults."),
+  from: described(Schema.String, "The sender: a process, role or host, as in `target` of other faults."),
+  to: described(Schema.String, "The receiver: a process, role or host, as in `target` of other faults."),
 };
 export const noiseFields = {
-  loss: Schema.optionalKey(described(Probability, "The share of messages that are lost.")),
-  duplicate: Schema.optionalKey(described(Probability, "The share of messages that arrive twice.")),
-  reorder: Schema.optionalKey(
-    described(Probability, "The share of messages that may overtake those sent before them."),
-  ),
-  delayMs: Schema.optionalKey(described(Milliseconds, "How much longer each message takes, in milliseconds.")),
+  loss: optional(Probability, "The share of messages that are lost."),
+  duplicate: optional(Probability, "The share of messages that arrive twice."),
+  reorder: optional(Probability, "The share of messages that may overtake those sent before them."),
+  delayMs: optional(Milliseconds, "How much longer each message takes, in milliseconds."),
 };

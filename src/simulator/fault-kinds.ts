@@ -1,13 +1,14 @@
 /**
- * Each kind of fault, once as data and once as what it does. A new kind needs an entry in {@link FaultSchema}, a case in
- * {@link injectLinkFault} or {@link injectProcessFault}, a generator in `suites/shared/fault-arbitrary.ts`, and words in
- * `narration/faults.ts`.
+ * Each kind of fault, as data and as behaviour. To add one, append it to {@link FaultSchema}. The compiler then asks
+ * for its injection here, its text in `narration/faults.ts` and its generator in `suites/shared/fault-arbitrary.ts`. A
+ * fault of a whole host also belongs in {@link HOST_FAULTS}.
  */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import {
   downtimeFields,
   durationFields,
+  lastingTargetFields,
   linkFields,
   noiseFields,
   startFields,
@@ -15,29 +16,24 @@ import {
   targetField,
 } from "./fault-fields.ts";
 import type { Clog, Link, LinkDegradation } from "./link.ts";
-import { described, integer, Milliseconds, numberIn, withDefault } from "./schema.ts";
+import { described, integer, Milliseconds, numberIn, optional, withDefault } from "./schema.ts";
 import type { World } from "./world.ts";
 
 function kind<const K extends string, F extends Schema.Struct.Fields>(name: K, description: string, fields: F) {
   return described(Schema.Struct({ kind: Schema.Literal(name), ...fields }), description);
 }
 
-/** Trouble for a run, as data. Reports list the kinds in this order, and generated runs depend on it: new kinds come last. */
+/** A fault, as data. Reports and generated runs depend on the order of the kinds, so new kinds come last. */
 export const FaultSchema = Schema.Union([
   kind("crash", "The power of the target's host fails. Writes that were not synced may be lost.", {
     ...targetField,
     ...downtimeFields,
-    torn: withDefault(
-      Schema.Boolean,
-      false,
-      "Whether the first write that is lost leaves a part of itself on the disk.",
-    ),
+    torn: withDefault(Schema.Boolean, false, "Whether the first lost write is torn: a part of it stays on the disk."),
   }),
   kind("kill", "The target dies and its host stays up. No write is lost.", { ...targetField, ...downtimeFields }),
-  kind("pause", "The target takes no step. Its clock runs on.", { ...targetField, ...durationFields }),
+  kind("pause", "The target takes no step. Its clock runs on.", lastingTargetFields),
   kind("slow", "Each step of the target takes longer.", {
-    ...targetField,
-    ...durationFields,
+    ...lastingTargetFields,
     stepUs: described(integer(1, 10_000_000), "How much longer, in microseconds."),
   }),
   kind("partition", "The processes of `side` and all others do not hear each other.", {
@@ -53,11 +49,9 @@ export const FaultSchema = Schema.Union([
   kind("link", "One directed link loses, duplicates, reorders or delays messages.", { ...linkFields, ...noiseFields }),
   kind("clog", "One directed link holds messages back and releases them when the fault ends.", {
     ...linkFields,
-    messages: Schema.optionalKey(
-      described(
-        TargetNames,
-        "Only messages of these names are held back, for instance those of one stream; also between processes of one host, because something other than the network may hold them. Left out: all messages that use the network.",
-      ),
+    messages: optional(
+      TargetNames,
+      "Only messages of these names are held back, for instance those of one stream; also between processes of one host, because something other than the network may hold them. Left out: all messages that use the network.",
     ),
   }),
   kind("storm", "All links lose, duplicate, reorder or delay messages.", {
@@ -66,23 +60,21 @@ export const FaultSchema = Schema.Union([
     ...noiseFields,
   }),
   kind("slowDisk", "Each fsync of the target takes longer.", {
-    ...targetField,
-    ...durationFields,
+    ...lastingTargetFields,
     syncMs: described(Milliseconds, "How much longer, in milliseconds."),
   }),
   kind(
     "fullDisk",
     "The target's disk is full. The target stops at its next write, and starts again when there is room.",
-    { ...targetField, ...durationFields },
+    lastingTargetFields,
   ),
   kind(
     "corrupt",
-    "A record on the target's disk rots. The target crashes, a checksum reveals the damage, and the target never starts again. Strikes only where the system must survive that.",
+    "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss.",
     targetField,
   ),
   kind("clockRate", "The clocks of the target's host run at another rate.", {
-    ...targetField,
-    ...durationFields,
+    ...lastingTargetFields,
     rate: described(numberIn(0.5, 2), "1.01 is 1 % fast."),
   }),
   kind("clockJump", "The calendar clock of the target's host jumps.", {
@@ -99,13 +91,14 @@ export const FaultSchema = Schema.Union([
   }),
   kind(
     "refuse",
-    "New messages from one process to another are refused, and the sender is told at once. Strikes connections only.",
+    "New messages from one process to another are refused, and the sender is told at once. Affects connections only.",
     linkFields,
   ),
-  kind("hungDisk", "No fsync of the target returns before the fault ends. The target is up and accepts connections.", {
-    ...targetField,
-    ...durationFields,
-  }),
+  kind(
+    "hungDisk",
+    "No fsync of the target returns before the fault ends. The target is up and accepts connections.",
+    lastingTargetFields,
+  ),
   kind(
     "crashByFile",
     "Like `crash`, but each file on the disk loses its last unsynced writes independently of the others.",
@@ -118,27 +111,26 @@ export type Fault = typeof FaultSchema.Type;
 /** The kinds of fault, in the order in which reports list them. */
 export const FAULT_KINDS: readonly Fault["kind"][] = FaultSchema.members.map(({ fields }) => fields.kind.literal);
 
-/** A fault that strikes processes or their hosts, not links. */
+/** A fault of processes or their hosts, not of links. */
 export type ProcessFault = Extract<Fault, { readonly target: string }>;
 export type LinkFault = Exclude<Fault, ProcessFault>;
 
-/** The processes that a fault strikes; `others`: those that it parts them from. */
+/** The targets of a fault, and the `others` from which it separates them. */
 export interface FaultTargets {
   readonly targets: readonly ProcessId[];
   readonly others: readonly ProcessId[];
 }
 
-/** Ends a fault. */
 export type HealFault = () => void;
 
-/** Faults that strike a host as a whole: its power, its clocks. */
-const STRIKE_HOSTS: ReadonlySet<Fault["kind"]> = new Set(["crash", "crashByFile", "corrupt", "clockRate", "clockJump"]);
+/** Faults that affect a whole host: its power or its clocks. */
+const HOST_FAULTS: ReadonlySet<Fault["kind"]> = new Set(["crash", "crashByFile", "corrupt", "clockRate", "clockJump"]);
 
 export function affectsHost({ kind }: ProcessFault): boolean {
-  return STRIKE_HOSTS.has(kind);
+  return HOST_FAULTS.has(kind);
 }
 
-/** Strikes one process. Null when the fault cannot strike it. */
+/** Injects a fault into one process. Null if the fault does not apply to it. */
 export function injectProcessFault<T extends MachineTypes>(
   world: World<T>,
   id: ProcessId,
@@ -147,19 +139,16 @@ export function injectProcessFault<T extends MachineTypes>(
   const process = world.process(id);
   const { disk, clock, incarnation } = process;
   const isUp = process.status === "up";
-  // What the power failure takes down comes back with the power, and nothing else.
+  // When the power returns, only the processes that were up restart.
   const onHost = world.processes.filter(({ host, status }) => host === process.host && status === "up");
   const reboot = () => {
     for (const { id: other } of onHost) world.boot(other);
   };
   switch (fault.kind) {
     case "crash":
-      if (!isUp) return null;
-      world.losePower(id, fault.torn);
-      return reboot;
     case "crashByFile":
       if (!isUp) return null;
-      world.losePower(id, false, true);
+      world.losePower(id, fault.kind === "crash" && fault.torn, fault.kind === "crashByFile");
       return reboot;
     case "kill":
       if (!isUp) return null;
@@ -199,71 +188,79 @@ export function injectProcessFault<T extends MachineTypes>(
 }
 
 /**
- * Strikes links between processes. Null when there is none that the fault could strike.
+ * Injects a fault into links between processes. Null if it applies to no link.
  *
  * @param resolve the processes that a name in the fault stands for
  */
 export function injectLinkFault<T extends MachineTypes>(
   world: World<T>,
   fault: LinkFault,
-  struck: FaultTargets,
+  affected: FaultTargets,
   resolve: (name: string) => readonly ProcessId[],
 ): HealFault | null {
-  const { links, words, strike } = linkStrike(world, fault, struck, resolve);
+  const { links, targetText, inject } = planLinkFault(world, fault, affected, resolve);
   if (links.length === 0) return null;
-  world.tell(() => `fault ${fault.kind}${words}`, { kind: "fault", fault, ...struck });
-  const undos = links.map(strike);
+  world.tell(() => `fault ${fault.kind}${targetText}`, { kind: "fault", fault, ...affected });
+  return healAll(links.map(inject));
+}
+
+export function healAll(heals: readonly HealFault[]): HealFault {
   return () => {
-    for (const undo of undos) undo();
+    for (const heal of heals) heal();
   };
 }
 
-interface LinkStrike {
+interface LinkFaultPlan {
   readonly links: readonly Link[];
-  /** Whom it strikes, for the trace. */
-  readonly words: string;
-  strike(this: void, link: Link): HealFault;
+  /** The end of the fault's line in the trace. */
+  readonly targetText: string;
+  inject(this: void, link: Link): HealFault;
 }
 
-function linkStrike<T extends MachineTypes>(
+function planLinkFault<T extends MachineTypes>(
   world: World<T>,
   fault: LinkFault,
   { targets: from, others: to }: FaultTargets,
   resolve: (name: string) => readonly ProcessId[],
-): LinkStrike {
-  const words = ` from ${from.join(" ")} to ${to.join(" ")}`;
+): LinkFaultPlan {
+  const targetText = ` from ${from.join(" ")} to ${to.join(" ")}`;
   switch (fault.kind) {
     case "link":
-      return { links: networkLinks(world, from, to), words, strike: disturb(fault) };
+      return { links: networkLinks(world, from, to), targetText, inject: degrade(fault) };
     case "storm": {
       const ids = world.processes.map(({ id }) => id);
-      return { links: ids.flatMap((a) => ids.map((b) => world.link(a, b))), words: "", strike: disturb(fault) };
+      return { links: ids.flatMap((a) => ids.map((b) => world.link(a, b))), targetText: "", inject: degrade(fault) };
     }
     case "clog": {
       const { messages = null } = fault;
-      if (messages === null) return { links: networkLinks(world, from, to), words, strike: clog(world, { messages }) };
+      const inject = clog(world, { messages });
+      if (messages === null) return { links: networkLinks(world, from, to), targetText, inject };
       const links = from.flatMap((a) => to.filter((b) => a !== b).map((b) => world.link(a, b)));
-      return { links, words: ` of ${messages.join(", ")}${words}`, strike: clog(world, { messages }) };
+      return { links, targetText: ` of ${messages.join(", ")}${targetText}`, inject };
     }
     case "refuse": {
       const links = networkLinks(world, from, to).filter(({ connection }) => connection);
-      return { links, words, strike: refuse };
+      return { links, targetText, inject: refuse };
     }
     case "partition": {
       const heard = fault.direction === "out" ? [] : networkLinks(world, to, from);
       const told = fault.direction === "in" ? [] : networkLinks(world, from, to);
-      return { links: [...heard, ...told], words: `: ${from.join(" ")} | ${to.join(" ")}`, strike: cutLink(world) };
+      return {
+        links: [...heard, ...told],
+        targetText: `: ${from.join(" ")} | ${to.join(" ")}`,
+        inject: cutLink(world),
+      };
     }
     case "partial": {
       const groups = fault.groups.map((group) => group.flatMap(resolve));
       const hear = (a: ProcessId, b: ProcessId) => groups.some((group) => group.includes(a) && group.includes(b));
       const links = networkLinks(world, from, from).filter((link) => !hear(link.from, link.to));
-      return { links, words: `: ${groups.map((group) => group.join(" ")).join(" | ")}`, strike: cutLink(world) };
+      return { links, targetText: `: ${groups.map((group) => group.join(" ")).join(" | ")}`, inject: cutLink(world) };
     }
   }
 }
 
-/** The links from some processes to others. Processes of one host talk without the network, so it has no link for them. */
+/** The network links from some processes to others. Processes of one host do not use the network. */
 export function networkLinks<T extends MachineTypes>(
   world: World<T>,
   from: readonly ProcessId[],
@@ -273,7 +270,7 @@ export function networkLinks<T extends MachineTypes>(
   return from.flatMap((a) => to.filter((b) => apart(a, b)).map((b) => world.link(a, b)));
 }
 
-/** Nothing gets through a link. What is sent again waits until it is whole. */
+/** Cuts a link. Retransmitted messages wait until it is healed. */
 export function cutLink<T extends MachineTypes>(world: World<T>): (link: Link) => HealFault {
   return (link) => {
     link.cuts++;
@@ -299,15 +296,11 @@ function clog<T extends MachineTypes>(world: World<T>, held: Clog): (link: Link)
   };
 }
 
-function disturb({
-  loss = 0,
-  duplicate = 0,
-  reorder = 0,
-  delayMs = 0,
-}: Extract<Fault, { readonly kind: "link" | "storm" }>): (link: Link) => HealFault {
-  const trouble: LinkDegradation = { loss, duplicate, reorder, delayUs: Math.round(delayMs * 1000) };
+function degrade(fault: Extract<Fault, { readonly kind: "link" | "storm" }>): (link: Link) => HealFault {
+  const { loss = 0, duplicate = 0, reorder = 0, delayMs = 0 } = fault;
+  const degradation: LinkDegradation = { loss, duplicate, reorder, delayUs: Math.round(delayMs * 1000) };
   return ({ troubles }) => {
-    troubles.push(trouble);
-    return () => troubles.splice(troubles.indexOf(trouble), 1);
+    troubles.push(degradation);
+    return () => troubles.splice(troubles.indexOf(degradation), 1);
   };
 }

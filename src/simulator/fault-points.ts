@@ -1,11 +1,11 @@
 import type { Effect, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 
-/** A point in the work of a process at which a fault strikes: before or after the n-th effect of a kind. */
+/** A point in the work of a process at which a fault is injected: before or after the n-th effect of a kind. */
 export interface FaultPoint {
   /** Null: whichever process gets there first. */
   readonly process: ProcessId | null;
   readonly effect: Effect<MachineTypes>["kind"];
-  /** The kind of the message or record, what the system calls the message, or the name of the timer or note. Null: any. */
+  /** The kind or detail of the message, the kind of the record, or the name of the timer or note. Null: any. */
   readonly detail: string | null;
   /** 1: the first such effect after the point was armed. */
   readonly nth: number;
@@ -15,11 +15,11 @@ export interface FaultPoint {
 
 /** The points at which faults wait for a process. */
 export class FaultPoints {
-  /** Replaced at each change, because faults that strike in {@link reach} change it. */
+  /** Replaced at each change, because faults that fire in {@link reach} change it. */
   #armed: readonly { readonly point: FaultPoint; left: number }[] = [];
   readonly #messageDetail: (message: unknown) => string;
 
-  /** @param messageDetail what the system calls a message, beside its kind */
+  /** @param messageDetail the system's name for a message, beside its kind */
   constructor(messageDetail: (message: unknown) => string = kindOf) {
     this.#messageDetail = messageDetail;
   }
@@ -37,7 +37,7 @@ export class FaultPoints {
     this.#armed = [];
   }
 
-  /** A process is right before or after an effect: the faults that wait there strike. */
+  /** Fires the faults that wait right before or after this effect of a process. */
   reach(process: ProcessId, effect: Effect<MachineTypes>, edge: "before" | "after"): void {
     const all = this.#armed;
     for (let i = 0; i < all.length; i++) {

@@ -12,7 +12,7 @@ const GREETING = Object.fromEntries(
   }),
 );
 
-/** Whom each process hears between two times, in milliseconds. */
+/** The senders that each process hears between two times, in milliseconds. */
 function heard(faults: readonly Fault[], fromMs: number, toMs: number): string[] {
   const { journal } = runToys(GREETING, faults, toMs);
   return IDS.map((id) => {
@@ -41,7 +41,7 @@ describe("partial", () => {
     expect(heard([partial(["a"], ["b"])], 10, 50)).toEqual(["a: cde", "b: cde", "c: abde", "d: abce", "e: abcd"]);
   });
 
-  test("finds nothing to strike if all processes share a group", () => {
+  test("finds no target if all processes share a group", () => {
     expect(runToys(GREETING, [partial([...IDS])], 20).faults.struck.size).toBe(0);
   });
 });
@@ -62,7 +62,7 @@ describe("refuse", () => {
     expect(journal.texts("b", /receive/)).toEqual(["receive ask1 from a"]);
   });
 
-  test("finds nothing to strike without connections", () => {
+  test("finds no target without connections", () => {
     expect(runToys(ASKING, [REFUSE], 40).faults.struck.size).toBe(0);
   });
 });
@@ -120,7 +120,7 @@ describe("hungDisk", () => {
       expect(journal.of("a")).toEqual(["0 boot", "10 timer w", "25 receive served1 from b", "57 receive work1 from b"]);
     });
 
-    test("a fault may strike when such a message is sent", () => {
+    test("a fault may be injected when such a message is sent", () => {
       const on = { effect: "send", detail: "served", nth: 2, edge: "before" } as const;
       const journal = toys([HUNG, { kind: "kill", atMs: 5, on, target: "self", downMs: 200 }]);
       expect(journal.texts("b", /receive/)).toEqual(["receive served2 from a"]);

@@ -35,7 +35,7 @@ function range(from: number, to: number): number[] {
   return Array.from({ length: to - from + 1 }, (_, i) => from + i);
 }
 
-/** What is on a's disk after a run, over many seeds: each outcome once. */
+/** The contents of a's disk after a run, over many seeds: each outcome once. */
 function disksOf(config: ToyConfig, faults: readonly Fault[], options: ToyWorldOptions = {}): string[] {
   const seen = new Set<string>();
   for (let seed = 0; seed < 60; seed++)
@@ -86,7 +86,7 @@ describe("crash", () => {
     expect(times(journal.of("a"), "receive")).toEqual([2, 3, 4, ...range(25, 40)]);
   });
 
-  test("finds nothing to strike if the process is down", () => {
+  test("finds no target if the process is down", () => {
     const { faults, journal } = runToys(
       { a: {} },
       [CRASH, { ...CRASH, atMs: 10 }, { ...CRASH, atMs: 11, target: "first" }],
@@ -123,7 +123,7 @@ describe("a fault at a point", () => {
     note("end"),
   );
 
-  function strike(effect: "send" | "persist" | "note", nth: number, edge: "before" | "after", more: object = {}) {
+  function inject(effect: "send" | "persist" | "note", nth: number, edge: "before" | "after", more: object = {}) {
     const fault: Fault = {
       kind: "crash",
       atMs: 0,
@@ -137,18 +137,18 @@ describe("a fault at a point", () => {
     return `sent ${received.join("")}, wrote ${world.process("a").durable.join("")}, ${world.process("a").status}`;
   }
 
-  test("strikes before or after the n-th effect of its kind, and later effects do not happen", () => {
+  test("is injected before or after the n-th effect of its kind, and later effects do not happen", () => {
     expect([
-      strike("send", 1, "before"),
-      strike("send", 1, "after"),
-      strike("persist", 1, "before"),
-      strike("persist", 1, "after"),
-      strike("send", 2, "before"),
-      strike("send", 2, "after"),
-      strike("persist", 2, "after"),
-      strike("send", 3, "after"),
-      strike("note", 1, "after"),
-      strike("note", 2, "after"),
+      inject("send", 1, "before"),
+      inject("send", 1, "after"),
+      inject("persist", 1, "before"),
+      inject("persist", 1, "after"),
+      inject("send", 2, "before"),
+      inject("send", 2, "after"),
+      inject("persist", 2, "after"),
+      inject("send", 3, "after"),
+      inject("note", 1, "after"),
+      inject("note", 2, "after"),
     ]).toMatchInlineSnapshot(`
       [
         "sent , wrote , down",
@@ -165,14 +165,14 @@ describe("a fault at a point", () => {
     `);
   });
 
-  test("strikes only at the process and the effect that it names", () => {
-    expect(strike("send", 1, "before", { process: "b" })).toBe("sent 123, wrote 12, up");
-    expect(strike("send", 1, "before", { process: "first" })).toBe("sent , wrote , down");
-    expect(strike("send", 1, "before", { detail: "y" })).toBe("sent 123, wrote 12, up");
-    expect(strike("persist", 2, "before", { detail: "put", process: "a" })).toBe("sent 12, wrote 1, down");
+  test("is injected only at the process and the effect that it names", () => {
+    expect(inject("send", 1, "before", { process: "b" })).toBe("sent 123, wrote 12, up");
+    expect(inject("send", 1, "before", { process: "first" })).toBe("sent , wrote , down");
+    expect(inject("send", 1, "before", { detail: "y" })).toBe("sent 123, wrote 12, up");
+    expect(inject("persist", 2, "before", { detail: "put", process: "a" })).toBe("sent 12, wrote 1, down");
   });
 
-  test("after a synced write: strikes during the fsync", () => {
+  test("after a synced write: is injected during the fsync", () => {
     const fault: Fault = {
       kind: "crash",
       atMs: 0,
@@ -184,7 +184,7 @@ describe("a fault at a point", () => {
     expect(disksOf(onceAfter(1, putSync(1), note("on")), [fault], SLOW_SYNC)).toEqual(["", "1"]);
   });
 
-  test("waits from atMs on, and strikes once", () => {
+  test("waits from atMs on, and is injected once", () => {
     const fault: Fault = {
       kind: "kill",
       atMs: 5.5,
@@ -196,7 +196,7 @@ describe("a fault at a point", () => {
     expect(times(journal.of("a"), "crash")).toEqual([7]);
   });
 
-  test("may strike a process other than the one that reached the point", () => {
+  test("may target a process other than the one that reached the point", () => {
     const fault: Fault = {
       kind: "kill",
       atMs: 0,
@@ -235,7 +235,7 @@ describe("a fault at a point", () => {
     expect(journal.of("a").slice(2)).toEqual(["11 note one", "11 note two", "11 crash"]);
   });
 
-  test("after a pause before an effect, faults still strike at the next effect", () => {
+  test("after a pause before an effect, faults still fire at the next effect", () => {
     const on = { effect: "note", nth: 1, edge: "before" } as const;
     const { journal } = runToys(
       { a: { onBoot: [setTimer("tick", 1000)], onTimer: { tick: [note("on"), setTimer("tick", 1000)] } } },
@@ -373,7 +373,7 @@ describe("partition", () => {
     });
   });
 
-  test("finds nothing to strike if all processes are on one side", () => {
+  test("finds no target if all processes are on one side", () => {
     const { faults } = runToys(
       CONFIGS,
       [
@@ -435,7 +435,7 @@ describe("link", () => {
     expect([...reordered].sort((a, b) => a - b)).toEqual(range(1, 30));
   });
 
-  test("finds nothing to strike between a process and itself, or a process that does not exist", () => {
+  test("finds no target between a process and itself, or a process that does not exist", () => {
     const { faults } = runToys(
       CONFIGS,
       [
@@ -535,7 +535,7 @@ describe("clog of some messages", () => {
     expect(news.find(([, n]) => n === 8)![0]).toBe(16.5);
   });
 
-  test("strikes processes of one host, too, and releases messages before later ones arrive", () => {
+  test("affects processes of one host, too, and releases messages before later ones arrive", () => {
     const { news, answers } = heard([clog({})], { a: "one", b: "one" });
     expect(news.filter(([ms]) => ms > 6.5 && ms < 15.5)).toEqual([]);
     expect(news.map(([, n]) => n)).toEqual(range(1, 20));
@@ -604,7 +604,7 @@ describe("fullDisk", () => {
 describe("corrupt", () => {
   const CORRUPT: Fault = { kind: "corrupt", atMs: 5, target: "a" };
 
-  test("takes its target down for good, and the other processes of the host for a moment", () => {
+  test("takes its target down permanently, and the other processes of the host for a moment", () => {
     const { world, journal } = runToys({ a: {}, b: {} }, [CORRUPT], 3000, { losses: 1, hosts: { a: "h", b: "h" } });
     expect(journal.of("a")).toEqual(["0 boot", "5 crash"]);
     expect(journal.of("b")).toEqual(["0 boot", "5 crash", "1005 boot"]);
@@ -620,7 +620,7 @@ describe("corrupt", () => {
     expect([none.world.process("a").status, none.faults.struck.size]).toEqual(["up", 0]);
   });
 
-  test("strikes a process that is down, which then never starts again", () => {
+  test("affects a process that is down, which then never starts again", () => {
     const crash: Fault = { kind: "crash", atMs: 2, target: "a", downMs: 10, torn: false };
     const { journal } = runToys({ a: {} }, [crash, CORRUPT], 3000, { losses: 1 });
     expect(journal.of("a")).toEqual(["0 boot", "2 crash"]);
@@ -678,7 +678,7 @@ describe("clockRate", () => {
 });
 
 describe("clockJump", () => {
-  test("moves only the calendar clock of the host, and for good", () => {
+  test("moves only the calendar clock of the host, and permanently", () => {
     const jump: Fault = { kind: "clockJump", atMs: 10, target: "a", byMs: -5000 };
     const { world, journal } = runToys({ a: eachMs(), b: eachMs(), c: eachMs() }, [jump], 20, {
       hosts: { a: "h", b: "h" },
@@ -719,7 +719,7 @@ describe("heal", () => {
     peers.map((id) => [id, eachMs(put(1), ...peers.filter((peer) => peer !== id).map((peer) => send(peer, "m")))]),
   );
 
-  test("ends every fault: all processes run and hear each other in time, and no later fault strikes", () => {
+  test("ends every fault: all processes run and hear each other in time, and no later fault is injected", () => {
     const { world, journal, faults } = runToys(
       CONFIGS,
       [...EVERYTHING, { kind: "kill", target: "a", atMs: 60, downMs: 1000 }],
@@ -756,7 +756,7 @@ describe("heal", () => {
     }
   });
 
-  test("keeps processes down for good, but only as many as the system must survive the loss of", () => {
+  test("keeps processes down permanently, but only as many as the system must survive the loss of", () => {
     const { world, journal, faults } = runToys({ a: {}, b: {}, c: {} }, [], 5, { losses: 1 });
     faults.heal(["b", "c"]);
     world.run(100_000);
@@ -803,8 +803,8 @@ describe("coverage", () => {
   });
 });
 
-describe("struck", () => {
-  test("counts the faults that found something to strike, and observers hear of them", () => {
+describe("the injector", () => {
+  test("counts the faults that found a target, and observers hear of them", () => {
     const { world, faults } = toyWorld({ a: {} });
     const told: string[] = [];
     world.observe([{ onFault: (kind) => told.push(kind) }]);

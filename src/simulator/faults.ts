@@ -1,4 +1,4 @@
-import type { MachineTypes, Micros, ProcessId } from "../../models/kernel/index.ts";
+import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { FaultPointSpec } from "./fault-fields.ts";
 import {
   affectsHost,
@@ -6,6 +6,7 @@ import {
   type Fault,
   type FaultTargets,
   type HealFault,
+  healAll,
   injectLinkFault,
   injectProcessFault,
   networkLinks,
@@ -24,12 +25,12 @@ export interface ActiveFault extends FaultTargets {
   end(): void;
 }
 
-/** Lets the faults of a scenario strike a world, and heals them. */
+/** Injects the faults of a scenario into a world, and heals them. */
 export class FaultInjector<T extends MachineTypes> {
   readonly #world: World<T>;
   readonly #active = new Set<HealFault>();
   #healed = false;
-  /** How many faults struck, by kind. A fault without a target to strike does not count. */
+  /** How many faults were injected, by kind. A fault that finds no target does not count. */
   readonly struck = new Map<Fault["kind"], number>();
 
   constructor(world: World<T>) {
@@ -40,16 +41,16 @@ export class FaultInjector<T extends MachineTypes> {
   schedule(faults: readonly Fault[]): void {
     for (const fault of faults)
       this.#world.schedule(Math.round(fault.atMs * 1000), () => {
-        if (fault.on === undefined) this.#strikeForAWhile(fault, null);
-        else armFaultPoint(this.#world, fault.on, (self) => this.#strikeForAWhile(fault, self));
+        if (fault.on === undefined) this.#injectAndScheduleEnd(fault, null);
+        else armFaultPoint(this.#world, fault.on, (self) => this.#injectAndScheduleEnd(fault, self));
       });
   }
 
   /**
    * Ends all faults and starts all processes.
    *
-   * @param stayDown processes that stay down for good, as long as the system must survive their loss
-   * @param stayApart processes that run and stay cut off from all others for good, under the same condition
+   * @param stayDown processes that stay down permanently, as far as the system must tolerate their loss
+   * @param stayApart processes that run and stay cut off from all others permanently, under the same condition
    */
   heal(stayDown: readonly string[], stayApart: readonly string[] = []): void {
     const world = this.#world;
@@ -60,7 +61,7 @@ export class FaultInjector<T extends MachineTypes> {
       if (status !== "dead" && world.mayLose(id)) world.abandon(id);
     for (const { id, status } of stayApart.flatMap((name) => world.resolveAll(name)))
       if (status !== "dead" && world.mayLose(id)) this.#keepApart(id);
-    for (const undo of [...this.#active]) undo();
+    for (const heal of [...this.#active]) heal();
     for (const { id } of world.processes) world.boot(id);
   }
 
@@ -72,26 +73,27 @@ export class FaultInjector<T extends MachineTypes> {
     world.keepApart(id);
   }
 
-  #strikeForAWhile(fault: Fault, self: string | null): void {
-    const strike = this.strike(fault, self);
-    if (strike !== null) this.#world.schedule(this.#world.now + durationUs(fault), strike.end);
+  #injectAndScheduleEnd(fault: Fault, self: string | null): void {
+    const active = this.strike(fault, self);
+    if (active !== null)
+      this.#world.schedule(this.#world.now + Math.round((durationMsOf(fault) ?? MOMENT_MS) * 1000), active.end);
   }
 
   /**
-   * Lets a fault strike now. Null: it finds nothing to strike.
+   * Injects a fault now. Null if it finds no target.
    *
    * @param self the process that the fault may name as `self`
    */
   strike(fault: Fault, self: string | null): ActiveFault | null {
     if (this.#healed) return null;
     const world = this.#world;
-    const struck = this.#struckBy(fault, self);
-    const undo =
+    const affected = this.#targetsOf(fault, self);
+    const heal =
       "target" in fault
-        ? this.#strikeTargets(fault, struck.targets)
-        : injectLinkFault(world, fault, struck, (name) => this.#resolve(name, self));
-    if (undo === null) {
-      world.tell(() => `fault ${fault.kind} finds nothing to strike`);
+        ? this.#injectIntoTargets(fault, affected.targets)
+        : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
+    if (heal === null) {
+      world.tell(() => `fault ${fault.kind} finds no target`);
       return null;
     }
     this.struck.set(fault.kind, (this.struck.get(fault.kind) ?? 0) + 1);
@@ -99,14 +101,14 @@ export class FaultInjector<T extends MachineTypes> {
     const end = () => {
       if (!this.#active.delete(end)) return;
       world.faultEnds(fault.kind);
-      world.tell(() => `fault ${fault.kind} ends`, { kind: "faultEnds", fault, ...struck });
-      undo();
+      world.tell(() => `fault ${fault.kind} ends`, { kind: "faultEnds", fault, ...affected });
+      heal();
     };
     this.#active.add(end);
-    return { targets: struck.targets, others: struck.others, end };
+    return { targets: affected.targets, others: affected.others, end };
   }
 
-  #struckBy(fault: Fault, self: string | null): FaultTargets {
+  #targetsOf(fault: Fault, self: string | null): FaultTargets {
     const all = (names: readonly string[]) => [...new Set(names.flatMap((name) => this.#resolve(name, self)))];
     if ("target" in fault) return { targets: all([fault.target]), others: [] };
     if ("from" in fault) return { targets: all([fault.from]), others: all([fault.to]) };
@@ -116,21 +118,18 @@ export class FaultInjector<T extends MachineTypes> {
     return { targets, others: this.#world.processes.map(({ id }) => id).filter((id) => !targets.includes(id)) };
   }
 
-  /** Strikes each target; a fault of a whole host only the first that it can strike. */
-  #strikeTargets(fault: ProcessFault, targets: readonly ProcessId[]): HealFault | null {
-    const undos: HealFault[] = [];
+  /** Injects a fault into each target; a fault of a whole host only into the first to which it applies. */
+  #injectIntoTargets(fault: ProcessFault, targets: readonly ProcessId[]): HealFault | null {
+    const heals: HealFault[] = [];
     for (const target of targets) {
       const what = { kind: "fault", fault, targets: [target], others: [] } as const;
-      this.#world.tell(() => `fault ${fault.kind} strikes ${target}`, what);
-      const undo = injectProcessFault(this.#world, target, fault);
-      if (undo === null) continue;
-      undos.push(undo);
+      this.#world.tell(() => `fault ${fault.kind} is injected into ${target}`, what);
+      const heal = injectProcessFault(this.#world, target, fault);
+      if (heal === null) continue;
+      heals.push(heal);
       if (affectsHost(fault)) break;
     }
-    if (undos.length === 0) return null;
-    return () => {
-      for (const undo of undos) undo();
-    };
+    return heals.length === 0 ? null : healAll(heals);
   }
 
   #resolve(name: string, self: string | null): readonly string[] {
@@ -139,9 +138,9 @@ export class FaultInjector<T extends MachineTypes> {
   }
 }
 
-function durationUs(fault: Fault): Micros {
-  const durationMs = "downMs" in fault ? fault.downMs : "durationMs" in fault ? fault.durationMs : MOMENT_MS;
-  return Math.round(durationMs * 1000);
+/** The time from the injection of a fault to its end; null for a kind without a duration. */
+export function durationMsOf(fault: Fault): number | null {
+  return "downMs" in fault ? fault.downMs : "durationMs" in fault ? fault.durationMs : null;
 }
 
 /** Waits for a point. Does nothing if the point names a process that does not exist. */

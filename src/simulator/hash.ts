@@ -3,7 +3,6 @@ export class RollingHash {
   #a = 0x243f6a88;
   #b = 0x13198a2e;
 
-  /** Adds one whole number. */
   add(value: number): void {
     const v = value | 0;
     const a = Math.imul(this.#a ^ v, 0x9e3779b1);
@@ -12,7 +11,7 @@ export class RollingHash {
     this.#b = b ^ (b >>> 15);
   }
 
-  /** Adds a point in time: a whole number below 2^53. */
+  /** Adds a point in time: an integer below 2^53. */
   addTime(value: number): void {
     this.add(value);
     if (value > 0xffffffff) this.add(Math.floor(value / 0x1_0000_0000));
@@ -23,7 +22,7 @@ export class RollingHash {
     return (this.#a ^ this.#b) >>> 0;
   }
 
-  /** Goes on from where another hash is. */
+  /** Copies the state of another hash. */
   takeOver(other: RollingHash): void {
     this.#a = other.#a;
     this.#b = other.#b;

@@ -2,7 +2,7 @@ import type { MachineTypes, Micros, ProcessId } from "../../models/kernel/index.
 import { randomHeavyTail, randomInt, randomUniform, type StreamKey, streamKey } from "./random.ts";
 import { isMessageNamed, type NetworkProfile, type System } from "./system.ts";
 
-/** How a fault disturbs a link for a while. Of several, the delays add up and the highest probabilities count. */
+/** A fault's effect on a link. With several, the delays add up and the highest probabilities apply. */
 export interface LinkDegradation {
   /** The probability for one message. The profile's counts where it is higher. */
   readonly loss: number;
@@ -23,7 +23,7 @@ export class Link {
   readonly to: ProcessId;
   /** A connection neither duplicates nor reorders; see System.connected. */
   readonly connection: boolean;
-  /** What is lost is sent again; see System.retransmits. */
+  /** Lost messages are retransmitted; see System.retransmits. */
   readonly retransmits: boolean;
   /** A link between two processes of one host: the profile and the faults of the network do not affect it. */
   readonly local: boolean;
@@ -60,7 +60,7 @@ export class Link {
     this.troubles = troubles;
   }
 
-  /** The key of its random draws. It is derived on first use, because a partition cuts many links that never carry anything. */
+  /** The key of its random draws, derived on first use: a partition cuts many links that never carry anything. */
   get key(): StreamKey {
     this.#key ??= streamKey(this.#seed, `link/${this.from}/${this.to}`);
     return this.#key;
@@ -94,7 +94,7 @@ const RESEND_US = 200_000;
 const RESENDS_MAX = 8;
 
 /**
- * When the next message on a link arrives. The profile and the link's troubles decide whether it is lost, delayed or
+ * When the next message on a link arrives. The profile and the link's faults decide whether it is lost, delayed or
  * reordered. A message that is not reordered does not overtake the one before it.
  *
  * @returns the time of arrival, -1 if the message is lost, or {@link ARRIVES_AFTER_HEAL}
@@ -106,10 +106,10 @@ export function arrivalTime(link: Link, profile: NetworkProfile, nowUs: Micros):
   let { loss, reorder } = profile;
   let delayUs = 0;
   for (let i = 0; i < troubles.length; i++) {
-    const trouble = troubles[i]!;
-    loss = Math.max(loss, trouble.loss);
-    reorder = Math.max(reorder, trouble.reorder);
-    delayUs += trouble.delayUs;
+    const degradation = troubles[i]!;
+    loss = Math.max(loss, degradation.loss);
+    reorder = Math.max(reorder, degradation.reorder);
+    delayUs += degradation.delayUs;
   }
   if (link.cuts > 0) return link.retransmits ? ARRIVES_AFTER_HEAL : -1;
   if (loss > 0 && randomUniform(key, number, SALT.loss) < loss) {

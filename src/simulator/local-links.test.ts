@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Fault } from "./faults.ts";
 import { runToys, send, setTimer, type ToyConfig } from "./testing.ts";
 
-/** Sends a message to a neighbour and to somebody elsewhere each 10 ms. */
+/** Sends a message to a process on its host and to a remote one each 10 ms. */
 const talker: ToyConfig = {
   onBoot: [setTimer("talk", 10_000)],
   onTimer: { talk: [send("b", "local"), send("c", "far"), setTimer("talk", 10_000)] },
@@ -60,7 +60,7 @@ describe("a fault that names a host", () => {
     expect(world.process("d").clock.offsetUs).toBe(1_000_000);
   });
 
-  test("keeps all its processes down for good, as far as the system must survive it", () => {
+  test("keeps all its processes down permanently, as far as the system must survive it", () => {
     const { world, faults } = runToys({ a: {}, b: {}, c: {}, d: {} }, [], 10, { hosts: HOSTS, losses: 1 });
     faults.heal(["two"]);
     expect(world.processes.map(({ status }) => status)).toEqual(["up", "up", "dead", "up"]);

@@ -1,8 +1,8 @@
 const SLOTS = 64;
 
 /**
- * A value for each of a few names that are looked up at every event, such as the kinds of messages. In front of a Map, it keeps
- * the last name of each length: V8 compiles that comparison into its caller, while a Map costs a call and a hash.
+ * A map for a few names that are looked up at every event, such as the kinds of messages. It caches the last name of
+ * each length: V8 inlines that comparison, while a Map costs a call and a hash.
  */
 export class NameTable<V> {
   readonly #make: (name: string) => V;

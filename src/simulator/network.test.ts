@@ -73,7 +73,7 @@ describe("a link", () => {
     }
   });
 
-  test("delays of several troubles add up, and of their rates the highest counts", () => {
+  test("delays of several faults add up, and of their rates the highest counts", () => {
     const link = new Link(1, "a", "b");
     link.troubles.push({ loss: 0, duplicate: 0, reorder: 1, delayUs: 5000 });
     link.troubles.push({ loss: 0, duplicate: 1, reorder: 0, delayUs: 300 });
@@ -91,10 +91,10 @@ describe("a link", () => {
   test("draws by the number of the message, so a lost message does not change the others", () => {
     const profile = { ...JITTERY, reorder: 1 };
     const plain = arrivals(new Link(1, "a", "b"), profile, 100);
-    const troubled = new Link(1, "a", "b");
+    const faulty = new Link(1, "a", "b");
     const seen = Array.from({ length: 100 }, (_, i) => {
-      troubled.cuts = i % 3 === 0 ? 1 : 0;
-      return arrivalTime(troubled, { ...profile, loss: i % 5 === 0 ? 1 : 0 }, 0);
+      faulty.cuts = i % 3 === 0 ? 1 : 0;
+      return arrivalTime(faulty, { ...profile, loss: i % 5 === 0 ? 1 : 0 }, 0);
     });
     expect(seen).toEqual(plain.map((due, i) => (i % 3 === 0 || i % 5 === 0 ? -1 : due)));
   });

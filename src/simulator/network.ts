@@ -7,7 +7,6 @@ import type { NetworkProfile, System } from "./system.ts";
 
 export * from "./link.ts";
 
-/** What happens to a message when it is sent. */
 export type SendOutcome = "onItsWay" | "lost" | "refused";
 
 /** The links between the processes of a world, and the messages that faults hold back. */
@@ -21,7 +20,7 @@ export class Network<T extends MachineTypes> {
   /** By the indexes of sender and receiver; made on their first use. */
   readonly #links: (Link | undefined)[][];
   readonly #profile: NetworkProfile;
-  readonly #calmProfile: NetworkProfile;
+  readonly #reliableProfile: NetworkProfile;
   #held: { link: Link; event: WorldEvent<T> }[] = [];
 
   constructor(
@@ -38,7 +37,7 @@ export class Network<T extends MachineTypes> {
     // Written out, so that the profiles of all runs have one shape.
     const { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder } = network;
     this.#profile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder };
-    this.#calmProfile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss: 0, duplicate: 0, reorder: 0 };
+    this.#reliableProfile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss: 0, duplicate: 0, reorder: 0 };
   }
 
   /** The directed link between two processes. */
@@ -54,7 +53,7 @@ export class Network<T extends MachineTypes> {
     return link;
   }
 
-  /** Faults of a link strike its datagrams, too. */
+  /** Faults of a link affect its datagrams too. */
   #datagrams(link: Link): Link {
     const { from, to, local, troubles } = link;
     link.datagrams ??= new Link(`${this.#seed}/datagrams`, from, to, false, local, false, troubles);
@@ -62,7 +61,7 @@ export class Network<T extends MachineTypes> {
     return link.datagrams;
   }
 
-  /** A process sends something, also to itself. */
+  /** Sends a message. A process may send to itself. */
   send(from: Process<T>, to: Process<T>, message: T["message"]): SendOutcome {
     const { now } = this.#agenda;
     if (to === from) {
@@ -75,7 +74,7 @@ export class Network<T extends MachineTypes> {
       this.#refuse(from, to, link, message);
       return "refused";
     }
-    const profile = this.calm ? this.#calmProfile : this.#profile;
+    const profile = this.calm ? this.#reliableProfile : this.#profile;
     const due = arrivalTime(way, profile, now);
     if (due === -1) return "lost";
     const event = this.#delivery(from, to, way.connection ? to.incarnation : ANY_INCARNATION, message);
@@ -99,7 +98,7 @@ export class Network<T extends MachineTypes> {
     }
   }
 
-  /** Does what the network of another world does. */
+  /** Copies the state of another world's network. */
   takeOver(other: Network<T>, processes: readonly Process<T>[], events: EventCopies<T>): void {
     this.calm = other.calm;
     this.#seed = other.#seed;
@@ -145,11 +144,11 @@ export class Network<T extends MachineTypes> {
   #refuse(from: Process<T>, to: Process<T>, link: Link, message: T["message"]): void {
     const refusal = this.#system.refusal?.(message) ?? null;
     if (refusal === null || !to.hasPower) return;
-    const profile = this.calm ? this.#calmProfile : this.#profile;
+    const profile = this.calm ? this.#reliableProfile : this.#profile;
     const back = this.link(to, from);
     const stuck = [link, back].find(({ clogs, cuts }) => clogs.length > 0 || cuts > 0);
     if (stuck !== undefined && link.retransmits) {
-      // The sender goes on trying, and learns of it when it gets through.
+      // The sender keeps retrying, and learns of the refusal when it gets through.
       this.#held.push({ link: stuck, event: this.#delivery(to, from, from.incarnation, refusal) });
       return;
     }
@@ -165,7 +164,7 @@ export class Network<T extends MachineTypes> {
   }
 }
 
-/** What the trace says about a message that does not arrive. */
-export function describeSendOutcome(fate: Exclude<SendOutcome, "onItsWay">, to: ProcessId): string {
-  return fate === "lost" ? `  lost on its way to ${to}` : `  ${to} takes no connection`;
+/** The trace text for a message that does not arrive. */
+export function describeSendOutcome(outcome: Exclude<SendOutcome, "onItsWay">, to: ProcessId): string {
+  return outcome === "lost" ? `  lost on its way to ${to}` : `  ${to} takes no connection`;
 }

@@ -88,11 +88,11 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   stepCostUs: Micros = 0;
   pending: readonly Effect<T>[] = [];
   pendingAt = 0;
-  /** One of the faults that waited before the effect at `pendingAt` stalls the process, so they must not strike again. */
+  /** A fault that fired before the effect at `pendingAt` stalls the process. Such faults must not fire again. */
   heldBefore = false;
   readonly inbox: WorldEvent<T>[] = [];
   #seed: string | number;
-  /** How often each timer was set before the last crash. These numbers are the addresses of its draws, which never repeat. */
+  /** How often each timer was set before the last crash, so that the addresses of its draws never repeat. */
   readonly #timerArmings = new Map<TimerName, number>();
 
   constructor(spec: ProcessSpec<T>, index: number, clock: HostClock, diskProfile: DiskProfile, seed: string | number) {
@@ -139,7 +139,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
     if (at >= 0) this.inbox.splice(at, 1);
   }
 
-  /** Is what a process of another world is. */
+  /** Copies the state of a process of another world. */
   takeOver(other: Process<T>, events: EventCopies<T>): void {
     const { status, apart, incarnation, hasPower, state } = other;
     const { stalls, pausedBy, stepCostUs, pending, pendingAt, heldBefore } = other;
@@ -176,7 +176,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   }
 }
 
-/** The copies of the events of one world for another that is to go on as it does. */
+/** Copies the events of one world for a copy of that world. */
 export class EventCopies<T extends MachineTypes> {
   readonly #processes: readonly Process<T>[];
   readonly #known = new Map<WorldEvent<T>, WorldEvent<T>>();
@@ -186,7 +186,7 @@ export class EventCopies<T extends MachineTypes> {
     this.#processes = processes;
   }
 
-  /** A timer has an event of its own. */
+  /** Registers a copy that already exists, such as the event of a timer. */
   know(event: WorldEvent<T>, copy: WorldEvent<T>): void {
     this.#known.set(event, copy);
   }

@@ -28,7 +28,7 @@ describe("draws", () => {
     `);
   });
 
-  test("are uniform: chi-squared over 64 buckets of neighbouring addresses, in each salt", () => {
+  test("are uniform: chi-squared over 64 buckets of adjacent addresses, in each salt", () => {
     for (const salt of [0, 1, 2, 3, 4]) {
       const counts = new Array<number>(64).fill(0);
       for (let address = 0; address < 64_000; address++) counts[Math.floor(randomUniform(key, address, salt) * 64)]!++;

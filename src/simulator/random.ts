@@ -25,13 +25,13 @@ export function randomUniform(key: StreamKey, address: number, salt: number): nu
   return (randomBits(key, address, salt) >>> 0) * 2 ** -32;
 }
 
-/** A whole number in [min, max] for an address of a stream. */
+/** An integer in [min, max] for an address of a stream. */
 export function randomInt(key: StreamKey, address: number, salt: number, min: number, max: number): number {
   return min + Math.floor(randomUniform(key, address, salt) * (max - min + 1));
 }
 
 /**
- * A whole number from a distribution with a heavy tail: half of the draws lie in [0, scale), and each doubling of the
+ * An integer from a distribution with a heavy tail: half of the draws lie in [0, scale), and each doubling of the
  * value halves what is left, up to `doublingsMax` doublings (a Pareto tail of exponent 1, cut off). Integer arithmetic
  * only, so that it is the same on every machine.
  */

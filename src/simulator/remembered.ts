@@ -6,7 +6,7 @@ export function clearAllCaches(): void {
   epoch++;
 }
 
-/** A cache by text that keeps the entries used last. Values are shared, so nobody may change them. */
+/** A cache by text that keeps the entries used last. Values are shared, so callers must not change them. */
 export class LruCache<V> {
   readonly #keep: number;
   #recent = new Map<string, V>();

@@ -6,6 +6,11 @@ export function described<S extends Schema.Top>(schema: S, description: string):
   return schema.annotate({ description });
 }
 
+/** A described field that may be left out, and has no default. */
+export function optional<S extends Schema.Top>(schema: S, description: string) {
+  return Schema.optionalKey(described(schema, description));
+}
+
 /** A field that may be left out; it then has this value. */
 export function withDefault<S extends Schema.Constraint>(schema: S, value: S["Encoded"], description?: string) {
   // The annotations only tell the reader of the JSON Schema.
@@ -14,7 +19,7 @@ export function withDefault<S extends Schema.Constraint>(schema: S, value: S["En
   return Schema.withDecodingDefaultKey<S>(Effect.succeed(value))(annotated);
 }
 
-/** A whole number in a range, both ends included. */
+/** An integer in a range, both ends included. */
 export function integer(minimum: number, maximum: number) {
   return Schema.Int.check(Schema.isBetween({ minimum, maximum }));
 }
@@ -24,7 +29,6 @@ export function numberIn(minimum: number, maximum: number) {
   return Schema.Finite.check(Schema.isBetween({ minimum, maximum }));
 }
 
-/** A probability. */
 export const Probability = numberIn(0, 1);
 
 /** A point in time or a duration in milliseconds, up to a week; fractions of a microsecond are rounded. */

@@ -2,7 +2,6 @@ import type { Input, Machine, MachineTypes, ProcessId, RequestId } from "../../m
 
 export type { ClockProfile, DiskProfile, NetworkProfile } from "./profiles.ts";
 
-/** A process of a system. */
 export interface ProcessSpec<T extends MachineTypes> {
   readonly id: ProcessId;
   /** Processes of one host share its power and its clock, and talk without the network between them. */
@@ -16,35 +15,34 @@ export interface System<T extends MachineTypes> {
   /** Their order gives them their indexes in the world. */
   readonly processes: readonly ProcessSpec<T>[];
   /**
-   * Whether messages from one process to another go over a connection (TCP): they arrive in order, at most once, and only
-   * at the incarnation that they were sent to. They may still be lost, as when a connection breaks. Left out: all messages
-   * are datagrams, or their senders reconnect by themselves.
+   * Whether messages between two processes use a connection (TCP): they arrive in order, at most once, and only at the
+   * incarnation that they were sent to. They may still be lost, as when a connection breaks. Left out: all messages are
+   * datagrams, or their senders reconnect by themselves.
    */
   connected?(from: ProcessId, to: ProcessId): boolean;
   /**
-   * Whether what is lost between two processes is sent again, as TCP does: it arrives later, and what is sent while they are
-   * cut off from each other arrives when they no longer are. Only for processes that are {@link connected}. Left out: never;
-   * processes send again what matters to them.
+   * Whether two {@link connected} processes retransmit, as TCP does: lost messages arrive later, and those sent during
+   * a partition arrive after it. Left out: never; processes retry by themselves.
    */
   retransmits?(from: ProcessId, to: ProcessId): boolean;
   /**
-   * Whether a message between connected processes goes without their connection, as over UDP: it may be lost, arrive twice or
-   * overtake others, and nobody is told. Left out: none does.
+   * Whether a message between connected processes bypasses their connection, as over UDP: it may be lost, duplicated or
+   * reordered without notice. Left out: none does.
    */
   isDatagram?(message: T["message"]): boolean;
   /**
-   * The message "connection refused" that a process gets when it sends this message over a connection to a process that is
-   * not running. It gets none from a host without power. Null, or left out: it gets none at all and waits for its timeout.
+   * The "connection refused" that answers this message if its receiver is not running. A host without power sends none.
+   * Null, or left out: the sender waits for its timeout.
    */
   refusal?(message: T["message"]): T["message"] | null;
   /**
-   * The message "connection reset" that `told` gets when `ended` ends while its host stays up. Only processes that have sent
-   * something to `ended` over a connection get it. Null, or left out: they get none and wait for their timeout.
+   * The "connection reset" that `told` gets when `ended` exits while its host stays up. Only processes that have sent
+   * to `ended` over a connection get it. Null, or left out: they wait for their timeout.
    */
   reset?(ended: ProcessId, told: ProcessId): T["message"] | null;
   /**
-   * Whether a process still receives and sends this message while an fsync of it hangs. All its other inputs and effects
-   * wait, in order. Left out: everything waits.
+   * Whether a process still receives and sends this message while its fsync hangs. All other inputs and effects wait,
+   * in order. Left out: everything waits.
    */
   passesDisk?(message: T["message"]): boolean;
   /** The kind of a message, as observers name it in their concerns. */
@@ -63,12 +61,12 @@ export interface System<T extends MachineTypes> {
   changed?(before: T["state"], after: T["state"]): number;
   /** The process that a role such as `leader` stands for at this moment, or null. Ids of processes never get here. */
   resolve(role: string, processes: readonly ProcessView<T>[]): ProcessId | null;
-  /** Whether the system must survive the loss of these processes and their disks. Faults never destroy more than that. */
+  /** Whether the system must tolerate the loss of these processes and their disks. Faults never destroy more. */
   survives(lost: ReadonlySet<ProcessId>, processes: readonly ProcessView<T>[]): boolean;
 }
 
 /**
- * The bit of each field of {@link System.fields}, by name. `System.changed` compares the fields one by one and adds their
+ * The bit of each of {@link System.fields}, by name. `System.changed` compares the fields one by one and adds their
  * bits: a loop over a table of functions would take ten times as long, at every step of every process.
  */
 export function fieldBits<const Fields extends readonly string[]>(fields: Fields) {
@@ -99,7 +97,7 @@ export interface ProcessView<T extends MachineTypes> {
   readonly id: ProcessId;
   readonly index: number;
   readonly host: string;
-  /** down: crashed, and may restart. dead: lost for good. */
+  /** down: crashed, and may restart. dead: lost permanently. */
   readonly status: "up" | "down" | "dead";
   /** It runs but stays cut off from all others after the heal, so nobody waits for it. */
   readonly apart?: boolean;
@@ -107,12 +105,12 @@ export interface ProcessView<T extends MachineTypes> {
   readonly incarnation: number;
   /** The state of its machine; the last one if it is not up. */
   readonly state: T["state"];
-  /** What would certainly survive a power failure at this moment. */
+  /** The state that would certainly survive a power failure now. */
   readonly durable: T["durable"];
   readonly config: T["config"];
 }
 
-/** What an observer wants to hear of, so that the world can skip all other calls. A field that is left out excludes nothing. */
+/** The events that an observer needs, so that the world can skip all other calls. An absent field excludes nothing. */
 export interface Concerns {
   /** `onStep` is called only if one of these {@link System.fields} has changed, compared by identity. */
   readonly changes?: readonly string[];
@@ -130,7 +128,7 @@ export interface Observer<T extends MachineTypes> {
   /** A process has started. Its first effects are not carried out yet. */
   onBoot?(process: ProcessView<T>): void;
   /**
-   * A process took an input. The effects are not carried out yet, and `process.state` is `after`. This is called very often:
+   * A process took an input. The effects are not carried out yet, and `process.state` is `after`. This is a hot path:
    * return at once if nothing of interest changed.
    */
   onStep?(process: ProcessView<T>, before: T["state"], after: T["state"], input: Input<T>): void;

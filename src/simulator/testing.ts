@@ -1,4 +1,4 @@
-/** For tests: a machine that does what its inputs say, a world of such machines, and a journal of what happens there. */
+/** For tests: a machine that does what its inputs say, and a small world around it. */
 import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../models/kernel/index.ts";
 import { NO_EFFECTS } from "../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
@@ -123,7 +123,7 @@ export interface JournalEntry {
   readonly atUs: Micros;
   readonly process: ProcessId;
   readonly text: string;
-  /** What the process's clocks showed; only for inputs. */
+  /** The process's clock readings; only for inputs. */
   readonly clock?: ClockReading;
 }
 
@@ -167,7 +167,7 @@ export class Journal implements Observer<ToyTypes> {
     this.sent.push({ atUs: this.#now(), process: process.id, text: `${to} ${kind}${n}` });
   }
 
-  /** What happened to a process, one line an event: the time in milliseconds and the text. */
+  /** The history of a process, one line an event: the time in milliseconds and the text. */
   of(id: ProcessId): string[] {
     return this.entries.filter(({ process }) => process === id).map(({ atUs, text }) => `${atUs / 1000} ${text}`);
   }
@@ -205,7 +205,7 @@ export interface ToyWorldOptions {
   readonly connected?: boolean;
   /** The kind of message with which a process goes on while an fsync of it hangs. */
   readonly passesDisk?: string;
-  /** How many processes may be lost for good. */
+  /** How many processes may be lost permanently. */
   readonly losses?: number;
   /** The digest of a state; by default a hash of all inputs. */
   readonly digestState?: (state: ToyState) => number;
@@ -257,8 +257,8 @@ export function runToys(
 }
 
 /**
- * The system of some toy machines. A process that sends an `ask` learns that its connection is refused; all learn that a
- * connection is reset. The role `first` is the first process that is up.
+ * The system of some toy machines. The sender of an `ask` learns of a refused connection; all learn of a reset one. The
+ * role `first` is the first process that is up.
  */
 export function toySystem(
   configs: Readonly<Record<ProcessId, ToyConfig>>,

@@ -4,7 +4,6 @@ import type { Lanes } from "./lanes.ts";
 import type { Process, Timer, WorldEvent } from "./process.ts";
 import { randomInt } from "./random.ts";
 
-/** Sets and cancels the timers of processes. */
 export class Timers<T extends MachineTypes> {
   readonly #agenda: Agenda<WorldEvent<T>>;
   readonly #lanes: Lanes;
@@ -37,10 +36,7 @@ export class Timers<T extends MachineTypes> {
     }
   }
 
-  /**
-   * Whether a timer whose event was taken from the agenda fires. If it was set to a later time meanwhile, its event is put
-   * there; if it was cancelled, nothing happens.
-   */
+  /** Whether a timer whose event was taken fires. A postponed timer is queued again; a cancelled one is dropped. */
   fires(timer: Timer<T>): boolean {
     const due = this.#agenda.takenDue;
     if (due !== timer.queuedUs) return false;

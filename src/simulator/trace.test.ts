@@ -38,7 +38,7 @@ describe("a trace", () => {
       1        0.500 ms  a    timer t
       1        0.500 ms  a      {"kind":"persist","record":{"kind":"put","values":[1]},"sync":false}
       2        1.000 ms  b    receive from a {"kind":"hello","n":1}
-      3        2.000 ms       fault crash strikes b
+      3        2.000 ms       fault crash is injected into b
       3        2.000 ms  b    power lost, last write torn
       4        3.000 ms       fault crash ends
       4        3.000 ms  b    boot"

@@ -2,7 +2,7 @@ import type { Effect, Input, MachineTypes, Micros, ProcessId } from "../../model
 import type { Fault, FaultTargets } from "./faults.ts";
 import type { ProcessView } from "./system.ts";
 
-/** What happened, as data. A narrator puts it into words. */
+/** An event of a trace, as data. A narrator puts it into words. */
 export type TraceEvent<T extends MachineTypes> =
   /** A process took an input. `before` is its earlier state; the process itself has the new one. */
   | { readonly kind: "step"; readonly input: Input<T>; readonly before: T["state"] }
@@ -48,7 +48,6 @@ export function traceLineOf({ event, atUs, process, hash, text }: TraceEntry): T
   return { event, atUs, process: process?.id ?? "", text: text(), hash };
 }
 
-/** Keeps the lines of a trace. */
 export class TraceRecorder implements TraceSink {
   readonly lines: TraceLine[] = [];
 

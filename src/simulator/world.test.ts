@@ -2,7 +2,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect } from "vitest";
 import type { Micros } from "../../models/kernel/index.ts";
 import { contractBreach } from "../../models/kernel/index.ts";
-import { ChosenAgenda, ExhaustiveChooser, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
+import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
 import type { Fault } from "./faults.ts";
 import type { WorldEvent } from "./process.ts";
 import {
@@ -164,9 +164,9 @@ describe("connections", () => {
   });
 
   test("are refused after a round trip, unless the host has no power or cannot be reached", () => {
-    const refused = (strike: (toys: ReturnType<typeof toyWorld>) => void) => {
+    const refused = (inject: (toys: ReturnType<typeof toyWorld>) => void) => {
       const toys = toyWorld(configs, { connected: true, hosts });
-      toys.world.schedule(500, () => strike(toys));
+      toys.world.schedule(500, () => inject(toys));
       request(toys, 1, "a", send("b", "ask"), send("b", "tell"));
       toys.world.start();
       toys.world.run(10_000);
@@ -190,11 +190,11 @@ describe("connections", () => {
   });
 
   describe("are reset", () => {
-    const told = (strike: (toys: ReturnType<typeof toyWorld>) => void, options: ToyWorldOptions = {}) => {
+    const told = (inject: (toys: ReturnType<typeof toyWorld>) => void, options: ToyWorldOptions = {}) => {
       const toys = toyWorld(configs, { connected: true, hosts, ...options });
       request(toys, 1, "a", send("b", "ask"));
       request(toys, 3, "b", send("a", "last"));
-      toys.world.schedule(3000, () => strike(toys));
+      toys.world.schedule(3000, () => inject(toys));
       toys.world.start();
       toys.world.run(10_000);
       return ["a", "c"].flatMap((id) => toys.journal.of(id).filter((text) => text.includes("receive")));
@@ -235,7 +235,7 @@ describe("timers", () => {
     ),
   });
 
-  /** What timers must do, the naive way: a list of what is set, looked at each microsecond. */
+  /** Naive timers: a list of what is set, looked at each microsecond. */
   function naive(steps: readonly { afterUs: number; act: { kind: string; name?: string; us?: number } }[]): string[] {
     const fired: string[] = [];
     let due: { name: string; atUs: number }[] = [];
@@ -255,13 +255,13 @@ describe("timers", () => {
   }
 
   test.prop([fc.array(step, { maxLength: 40 }), fc.boolean()], { seed: 1, numRuns: 500 })(
-    "fire once when they are due, unless set anew, cancelled or lost in a crash, as in a naive list",
+    "fire once when they are due, unless set again, cancelled or lost in a crash, as in a naive list",
     (steps, chosen) => {
       const agenda = new ChosenAgenda<WorldEvent<ToyTypes>>(randomChooser(1), 0);
       agenda.chooseByTime();
       const { world, journal } = toyWorld({ a: {} }, chosen ? { agenda } : {});
       let now = 0;
-      // What the scenario does was scheduled first, so it comes before timers that are due at the same time.
+      // Actions of the scenario were scheduled first, so they come before timers that are due at the same time.
       for (const { afterUs, act } of steps) {
         now += afterUs;
         world.schedule(now, () => {
@@ -552,68 +552,6 @@ describe("chosen orders", () => {
     const { entries } = run(randomChooser(9), 3000);
     const times = entries.map(({ atUs }) => atUs);
     expect(times).toEqual([...times].sort((a, b) => a - b));
-  });
-
-  /** All orders in which a hears of two messages of each of some others: (2n)! / 2^n of them. */
-  function orders(senders: readonly string[], windowUs: number): string[] {
-    const chooser = new ExhaustiveChooser(100);
-    const seen: string[] = [];
-    const configs = Object.fromEntries(senders.map((id) => [id, { onBoot: [send("a", id, 1), send("a", id, 2)] }]));
-    do {
-      const agenda = new ChosenAgenda<WorldEvent<ToyTypes>>(chooser, windowUs);
-      const { journal } = runToys({ a: {}, ...configs }, [], 10, { agenda });
-      seen.push(
-        journal
-          .texts("a", /receive/)
-          .map((text) => text.slice(8, 10))
-          .join(" "),
-      );
-    } while (chooser.next());
-    expect(chooser.truncated).toBe(0);
-    return seen;
-  }
-
-  test("exhaustively: every interleaving of a tiny world, once each", () => {
-    expect(orders(["b", "c"], Number.POSITIVE_INFINITY)).toMatchInlineSnapshot(`
-      [
-        "b1 b2 c1 c2",
-        "b1 c1 b2 c2",
-        "b1 c1 c2 b2",
-        "c1 b1 b2 c2",
-        "c1 b1 c2 b2",
-        "c1 c2 b1 b2",
-      ]
-    `);
-    const three = orders(["b", "c", "d"], Number.POSITIVE_INFINITY);
-    expect([three.length, new Set(three).size]).toEqual([90, 90]);
-  });
-
-  test("exhaustively: two messages, and a kill and a restart of the receiver, in each of 4!/(2! 2!) orders", () => {
-    const chooser = new ExhaustiveChooser(100);
-    const seen = new Set<string>();
-    let runs = 0;
-    do {
-      const agenda = new ChosenAgenda<WorldEvent<ToyTypes>>(chooser, Number.POSITIVE_INFINITY);
-      const { journal } = runToys(
-        { a: { onReceive: { x: [putSync(1)] } }, b: { onBoot: [send("a", "x", 1), send("a", "x", 2)] } },
-        [{ kind: "kill", atMs: 1, target: "a", downMs: 1 }],
-        10,
-        { agenda },
-      );
-      seen.add(journal.texts("a").join(", "));
-      runs++;
-    } while (chooser.next());
-    expect(runs).toBe(6);
-    expect([...seen].sort()).toMatchInlineSnapshot(`
-      [
-        "boot, crash, boot",
-        "boot, crash, boot, receive x1 from b, receive x2 from b",
-        "boot, crash, boot, receive x2 from b",
-        "boot, receive x1 from b, crash 1, boot 1",
-        "boot, receive x1 from b, crash 1, boot 1, receive x2 from b",
-        "boot, receive x1 from b, receive x2 from b, crash 1 1, boot 1 1",
-      ]
-    `);
   });
 });
 

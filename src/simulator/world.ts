@@ -12,8 +12,8 @@ import { EVENT_WORDS, type TraceEvent, type TraceSink } from "./trace.ts";
 import type { WorldOptions } from "./world-options.ts";
 
 /**
- * A simulated world: processes with their disks, the network between them, and the events to come. It knows neither faults
- * nor properties. Faults call its methods, and properties watch as its observers.
+ * A simulated world: processes with their disks, the network between them, and the events to come. It knows neither
+ * faults nor properties: faults call its methods, and properties are its observers.
  */
 export class World<T extends MachineTypes> {
   readonly system: System<T>;
@@ -47,11 +47,11 @@ export class World<T extends MachineTypes> {
   }
 
   /**
-   * A second world in the state of this one. If the same faults and requests come, both do the same. Nobody observes it yet.
-   * It costs little, because states, messages and disks are immutable and shared.
+   * A copy of this world, without observers. Given the same faults and requests, both behave the same. Copying is
+   * cheap, because states, messages and disks are immutable and shared.
    *
-   * @param trace receives the trace of the copy; left out: nobody does
-   * @throws Error if faults or actions of the scenario are to come: they belong to this world
+   * @param trace receives the trace of the copy
+   * @throws Error if faults or actions of the scenario are still scheduled: they belong to this world
    */
   copy(trace?: TraceSink): World<T> {
     const agenda = this.#agenda;
@@ -96,7 +96,7 @@ export class World<T extends MachineTypes> {
     return this.#agenda.now;
   }
 
-  /** From here on, latencies and timeouts are drawn from another seed. What is on its way stays as it is. */
+  /** From here on, latencies and timeouts are drawn from another seed. Messages in flight are not affected. */
   reseed(seed: string | number): void {
     this.network.reseed(seed);
     for (const process of this.processes) process.reseed(seed);
@@ -107,7 +107,7 @@ export class World<T extends MachineTypes> {
     for (const process of this.processes) this.boot(process.id);
   }
 
-  /** Runs all events due up to `untilUs` and moves the time there, unless an observer or {@link eventsMax} stops the run. */
+  /** Runs all events up to `untilUs` and moves the time there, unless an observer or {@link eventsMax} stops it. */
   run(untilUs: Micros): void {
     const agenda = this.#agenda;
     const executor = this.#executor;
@@ -136,10 +136,8 @@ export class World<T extends MachineTypes> {
   }
 
   /**
-   * Performs an action of the scenario a microsecond from now, before everything else that is due then. A run in which the same
-   * action is {@link schedule}d for that time before the start does the same.
-   *
-   * @returns the time
+   * Performs an action of the scenario a microsecond from now, before all else that is due then, and returns that time.
+   * A run that has {@link schedule}d the action for that time before its start behaves the same.
    */
   act(action: () => void): Micros {
     this.run(this.now);
@@ -183,7 +181,7 @@ export class World<T extends MachineTypes> {
 
   // ---- Processes
 
-  /** Starts a process from its disk. Does nothing if the process is up or lost for good. */
+  /** Starts a process from its disk. Does nothing if the process is up or permanently lost. */
   boot(id: ProcessId): void {
     const process = this.process(id);
     if (process.status !== "down") return;
@@ -222,8 +220,8 @@ export class World<T extends MachineTypes> {
   }
 
   /**
-   * A record on a process's disk rots. A checksum reveals it at the next start, so the process never starts again. Does
-   * nothing and returns false if the system need not survive the loss.
+   * Corrupts a record on a process's disk. A checksum reveals it, so the process never starts again. Does nothing and
+   * returns false if the system need not tolerate the loss.
    */
   corrupt(id: ProcessId): boolean {
     if (!this.mayLose(id)) return false;
@@ -241,20 +239,20 @@ export class World<T extends MachineTypes> {
     return this.system.survives(new Set([...this.#lost, id]), this.processes);
   }
 
-  /** A process goes down for good. Call {@link mayLose} first. */
+  /** Takes a process down permanently. Call {@link mayLose} first. */
   abandon(id: ProcessId): void {
     const process = this.process(id);
     this.#lost.add(id);
     if (process.status === "up") this.kill(id);
     process.status = "dead";
-    this.#executor.tell(process, () => "stays down for good");
+    this.#executor.tell(process, () => "stays down permanently");
   }
 
-  /** Marks a process that the caller cuts off for good, so that nobody waits for it. Call {@link mayLose} first. */
+  /** Marks a process that the caller cuts off permanently, so that nobody waits for it. Call {@link mayLose} first. */
   keepApart(id: ProcessId): void {
     this.#lost.add(id);
     this.process(id).apart = true;
-    this.#executor.tell(this.process(id), () => "stays cut off for good");
+    this.#executor.tell(this.process(id), () => "stays cut off permanently");
   }
 
   /** A process takes no steps until {@link unpause} was called as often as this. Its clock runs on. */
@@ -281,7 +279,6 @@ export class World<T extends MachineTypes> {
       this.#executor.stall(process, STALL.disk, process.disk.syncLatencyUs());
   }
 
-  /** The directed link between two processes. */
   link(from: ProcessId, to: ProcessId): Link {
     return this.network.link(this.process(from), this.process(to));
   }
