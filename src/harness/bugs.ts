@@ -1,5 +1,6 @@
 import * as Schema from "effect/Schema";
-import { described } from "./schema.ts";
+import { isObject } from "../checkers/plain-data.ts";
+import { described, optional } from "../simulator/schema.ts";
 
 /** An edit of a model's source. The text to find must occur exactly once. */
 export const EditSchema = Schema.Struct({
@@ -17,29 +18,17 @@ export const BugSchema = Schema.Struct({
   title: Schema.String,
   suite: Schema.String,
   source: described(Schema.String, "The paper, issue or postmortem that describes it."),
-  violates: described(
-    Schema.Array(Schema.String),
-    "The ids of properties that the bug breaks. Any other text is valid, too.",
-  ),
+  violates: described(Schema.Array(Schema.String), "The ids of the properties that it violates, or any other text."),
   faults: described(Schema.String, "The faults and operations that it takes to show the bug, in words."),
   edits: Schema.NonEmptyArray(EditSchema),
-  profile: Schema.optionalKey(
-    described(
-      Schema.String,
-      "The profile of the suite for runs with this bug. Left out: the one that the command names.",
-    ),
+  profile: optional(Schema.String, "The suite's profile for this bug. Left out: that of the command."),
+  properties: optional(
+    Schema.NonEmptyArray(Schema.String),
+    "Only these properties are checked, which shows that they find a bug that a faster property would find first. Left out: all.",
   ),
-  properties: Schema.optionalKey(
-    described(
-      Schema.NonEmptyArray(Schema.String),
-      "Only these properties watch, which shows that they find a bug that a faster property would find first. Left out: all.",
-    ),
-  ),
-  focus: Schema.optionalKey(
-    described(
-      Schema.Record(Schema.String, Schema.Unknown),
-      "A part of a scenario that is merged into each generated one, so that every run has what the bug needs.",
-    ),
+  focus: optional(
+    Schema.Record(Schema.String, Schema.Unknown),
+    "A part of a scenario that is merged into each generated one, so that every run has what the bug needs.",
   ),
 });
 
@@ -127,10 +116,7 @@ function indent(text: string, indentation: string | null): string {
   return text === "" ? "" : `${lines.map((line) => (line.trim() === "" ? "" : indentation + line)).join("\n")}\n`;
 }
 
-/**
- * Merges a part into a value. Objects are merged field by field, unless their `kind` differs; anything else is replaced.
- * Neither argument is changed.
- */
+/** Merges a part into a copy of a value: objects field by field, unless their `kind` differs; all else is replaced. */
 export function mergeScenarioPart(value: unknown, part: unknown): unknown {
   if (!isObject(value) || !isObject(part)) return part;
   if (part.kind !== undefined && part.kind !== value.kind) return part;
@@ -138,8 +124,4 @@ export function mergeScenarioPart(value: unknown, part: unknown): unknown {
   for (const [key, inner] of Object.entries(part))
     merged[key] = key in value ? mergeScenarioPart(value[key], inner) : inner;
   return merged;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -215,7 +215,7 @@ describe("a batch", () => {
     expect([sums.runs, hashes.map(({ run }) => run)]).toEqual([2, [1, 3]]);
   });
 
-  test("counts excused runs", () => {
+  test("counts runs with a liveness exemption", () => {
     const never = toyProperty("toy/never", "eventually", () => ({ pending: () => "never" }));
     const excused = runBatch(toySuite([never], { excuse: () => "gone" }), PLAN, [0, 1, 2]);
     expect([excused.sums.excused, excused.violations]).toEqual([3, []]);

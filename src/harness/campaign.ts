@@ -1,10 +1,11 @@
+import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage } from "./cause.ts";
 import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
 import { type RunResult, runScenario, type Violation } from "./run.ts";
 import { RunHashes } from "./run-hashes.ts";
 import type { Scenario } from "./scenario.ts";
-import { validate } from "./schema.ts";
+import { decode } from "./schema.ts";
 import type { AnySuite, Profile } from "./suite.ts";
 
 /** Decides the runs of a campaign and their results, whatever the workers, the batches and their order. */
@@ -13,7 +14,7 @@ export interface CampaignPlan {
   readonly profile: Profile;
   readonly seed: number;
   readonly runs: number;
-  /** If `of` machines share a campaign, this one makes the runs with `run % of === index`. */
+  /** If `of` machines share a campaign, this one executes the runs with `run % of === index`. */
   readonly shard: { readonly index: number; readonly of: number };
   /** A part of a scenario that is merged into each generated one; see {@link mergeScenarioPart}. */
   readonly focus?: Readonly<Record<string, unknown>>;
@@ -43,7 +44,7 @@ export interface RunTotals {
   virtualUs: number;
   /** How many runs reached each `sometimes` property. */
   reached: Record<string, number>;
-  /** How many faults struck, by kind. */
+  /** How many faults were injected, by kind. */
   struck: Record<string, number>;
   /** How often each rule was taken during each kind of fault; see RuleCoverage. */
   coverage: Record<string, number[]>;
@@ -51,9 +52,9 @@ export interface RunTotals {
   firstReached: Record<string, number>;
   /** The lowest generated run that counted in each cell of `coverage`; -1 for none. */
   firstRuns: Record<string, number[]>;
-  /** How many runs had faults that explain why the system did not come to rest. */
+  /** How many runs had a liveness exemption: their faults explain why the system did not converge. */
   excused: number;
-  /** The same runs by their excuse, without its names and numbers. */
+  /** The same runs by the reason for the exemption, without its names and numbers. */
   excuses: Record<string, number>;
 }
 
@@ -69,7 +70,7 @@ export interface BatchResult {
   readonly faults: readonly { readonly run: number; readonly message: string }[];
 }
 
-/** How many runs this shard makes: `index`, `index + of` and so on, below `runs`. */
+/** The number of runs of this shard: `index`, `index + of` and so on, below `runs`. */
 export function runCount({ runs, shard }: CampaignPlan): number {
   return Math.max(0, Math.ceil((runs - shard.index) / shard.of));
 }
@@ -90,16 +91,10 @@ export function scenarioOf(
     ...sampleArbitrary(suite.arbitrary(plan.profile, plan.given), plan.seed, run),
     seed: runSeedOf(plan.seed, run) >>> 0,
   };
-  return plan.focus === undefined ? scenario : focused(suite, scenario, plan.focus);
-}
-
-/** Merges a focus into a scenario. Fields that the focus leaves out get their defaults, as in a file. */
-function focused(suite: AnySuite, scenario: Scenario, focus: Readonly<Record<string, unknown>>): Scenario {
-  const checked = validate(suite.schema, mergeScenarioPart(scenario, focus));
-  if (checked.kind === "fits") return checked.value as Scenario;
-  throw new Error(
-    `a scenario does not fit the suite's schema after merging the focus: ${JSON.stringify(checked.flaws)}`,
-  );
+  if (plan.focus === undefined) return scenario;
+  // Fields that the focus leaves out get their defaults, as in a file.
+  const what = "a scenario does not fit the suite's schema after merging the focus";
+  return decode(suite.schema, mergeScenarioPart(scenario, plan.focus), what) as Scenario;
 }
 
 export interface RunBatchOptions {
@@ -109,7 +104,7 @@ export interface RunBatchOptions {
   readonly stopAtViolation?: boolean;
 }
 
-/** Makes some runs of a campaign. */
+/** Executes some runs of a campaign. */
 export function runBatch(
   suite: AnySuite,
   plan: CampaignPlan,
@@ -139,7 +134,6 @@ export function runBatch(
   return { hashes, sums, violations, known: [], unknown, faults };
 }
 
-/** The results of several batches as one. */
 export function joinBatches(batches: readonly BatchResult[]): BatchResult {
   if (batches.length === 1) return batches[0]!;
   const sums = emptyTotals();
@@ -162,8 +156,8 @@ export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call!);
   const [place, ...callers] = calls.filter((call) => !call.includes("node:")).slice(0, STACK_LINES);
-  const told = place === undefined ? "" : ` (at ${place})`;
-  return [`${error.name}: ${error.message}${told}`, ...callers.map((call) => `    at ${call}`)].join("\n");
+  const location = place === undefined ? "" : ` (at ${place})`;
+  return [`${error.name}: ${error.message}${location}`, ...callers.map((call) => `    at ${call}`)].join("\n");
 }
 
 /** The runs that show a known finding. */
@@ -191,7 +185,7 @@ export class BatchCollector {
   /** How many runs there are of each cause, by property. */
   readonly #occurrences = new Map<string, Map<string, number>>();
 
-  /** @param options.causesOnly keep only the violations that reports show, so that memory does not grow with their number */
+  /** @param options.causesOnly keep only the violations that reports show, so that memory stays bounded */
   constructor({ causesOnly = false } = {}) {
     this.violations = causesOnly ? this.#firsts : [];
   }
@@ -200,12 +194,12 @@ export class BatchCollector {
     for (const { run, hash } of batch.hashes) this.#hashes.add(run, hash);
     for (const found of batch.violations) this.#addViolation(found);
     if (this.violations !== this.#firsts) this.violations.push(...batch.violations);
-    this.violations.sort((a, b) => a.run - b.run);
+    this.violations.sort(byRun);
     for (const found of batch.known) for (const id of found.findings) this.#addKnown(id, found);
     this.unknown.push(...batch.unknown);
-    this.unknown.sort((a, b) => a.run - b.run);
+    this.unknown.sort(byRun);
     this.faults.push(...batch.faults);
-    this.faults.sort((a, b) => a.run - b.run);
+    this.faults.sort(byRun);
     addTotals(this.sums, batch.sums);
   }
 
@@ -219,7 +213,7 @@ export class BatchCollector {
     const same = violations.findIndex(({ violation }) => causeKeyOf(violation) === cause);
     if (same < 0) violations.push(found);
     else if (found.run < violations[same]!.run) violations[same] = found;
-    violations.sort((a, b) => a.run - b.run);
+    violations.sort(byRun);
     const surplus = violations.filter(({ violation }) => violation.property === property)[CAUSES_MAX];
     if (surplus !== undefined) violations.splice(violations.indexOf(surplus), 1);
   }
@@ -254,8 +248,7 @@ export class BatchCollector {
       const countOf = ({ violation }: FoundViolation) => counts.get(causeKeyOf(violation))!;
       const [lowest, ...others] = this.#firsts.filter(({ violation }) => violation.property === property);
       if (first !== lowest) return { first, occurrences: countOf(first) };
-      const sum = (numbers: readonly number[]) => numbers.reduce((total, number) => total + number, 0);
-      return { first, occurrences: sum([...counts.values()]) - sum(others.map(countOf)) };
+      return { first, occurrences: sumBy([...counts.values()], (count) => count) - sumBy(others, countOf) };
     });
   }
 }
@@ -280,46 +273,32 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   sums.events += result.events;
   sums.virtualUs += result.virtualUs;
   for (const id of result.reached) sums.reached[id] = (sums.reached[id] ?? 0) + 1;
-  for (const [kind, count] of Object.entries(result.struck)) sums.struck[kind] = (sums.struck[kind] ?? 0) + count;
-  for (const [row, counts] of Object.entries(result.coverage)) addCounts(sums.coverage, row, counts);
+  addCounts(sums.struck, result.struck);
+  addRows(sums.coverage, result.coverage);
   if (run !== undefined) {
     for (const id of result.reached) sums.firstReached[id] = Math.min(sums.firstReached[id] ?? run, run);
+    const runIfHit = (count: number) => (count > 0 ? run : -1);
     for (const [row, counts] of Object.entries(result.coverage))
-      keepFirstRuns(
-        sums.firstRuns,
-        row,
-        counts.map((count) => (count > 0 ? run : -1)),
-      );
+      keepFirstRuns(sums.firstRuns, row, counts.map(runIfHit));
   }
   if (result.excuse === null) return;
   sums.excused++;
-  const excuse = normalizeMessage(result.excuse);
-  sums.excuses[excuse] = (sums.excuses[excuse] ?? 0) + 1;
+  const exemption = normalizeMessage(result.excuse);
+  sums.excuses[exemption] = (sums.excuses[exemption] ?? 0) + 1;
 }
 
-export function addTotals(to: RunTotals, from: RunTotals): void {
-  to.runs += from.runs;
-  to.events += from.events;
-  to.virtualUs += from.virtualUs;
-  to.excused += from.excused;
-  for (const [excuse, count] of Object.entries(from.excuses)) to.excuses[excuse] = (to.excuses[excuse] ?? 0) + count;
-  for (const [id, count] of Object.entries(from.reached)) to.reached[id] = (to.reached[id] ?? 0) + count;
-  for (const [kind, count] of Object.entries(from.struck)) to.struck[kind] = (to.struck[kind] ?? 0) + count;
-  for (const [row, counts] of Object.entries(from.coverage)) addCounts(to.coverage, row, counts);
-  addFirstRuns(to, from);
-}
+type Tables = "coverage" | "firstRuns";
 
-/** Keeps the lower run for each situation and for each cell of the coverage table. */
-export function addFirstRuns(
-  to: Pick<RunTotals, "firstReached" | "firstRuns">,
-  from: {
-    readonly firstReached?: Readonly<Record<string, number>> | undefined;
-    readonly firstRuns?: Readonly<Record<string, readonly number[]>> | undefined;
-  },
+export function addTotals(
+  to: RunTotals,
+  from: Omit<RunTotals, Tables> & Record<Tables, Readonly<Record<string, readonly number[]>>>,
 ): void {
-  for (const [id, run] of Object.entries(from.firstReached ?? {}))
+  for (const field of ["runs", "events", "virtualUs", "excused"] as const) to[field] += from[field];
+  for (const table of ["excuses", "reached", "struck"] as const) addCounts(to[table], from[table]);
+  addRows(to.coverage, from.coverage);
+  for (const [id, run] of Object.entries(from.firstReached))
     to.firstReached[id] = Math.min(to.firstReached[id] ?? run, run);
-  for (const [row, runs] of Object.entries(from.firstRuns ?? {})) keepFirstRuns(to.firstRuns, row, runs);
+  for (const [row, runs] of Object.entries(from.firstRuns)) keepFirstRuns(to.firstRuns, row, runs);
 }
 
 function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: readonly number[]): void {
@@ -331,8 +310,19 @@ function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: r
   }
 }
 
-function addCounts(coverage: Record<string, number[]>, row: string, counts: readonly number[]): void {
-  coverage[row] ??= counts.map(() => 0);
-  const sum = coverage[row];
-  for (let column = 0; column < counts.length; column++) sum[column]! += counts[column]!;
+function addCounts(to: Record<string, number>, from: Readonly<Record<string, number>>): void {
+  for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
+}
+
+function addRows(to: Record<string, number[]>, from: Readonly<Record<string, readonly number[]>>): void {
+  for (const [row, counts] of Object.entries(from)) {
+    to[row] ??= counts.map(() => 0);
+    const sum = to[row];
+    for (let column = 0; column < counts.length; column++) sum[column]! += counts[column]!;
+  }
+}
+
+/** Orders results by their runs. Corpus files have no number, and come first. */
+export function byRun(a: { readonly run: number | null }, b: { readonly run: number | null }): number {
+  return (a.run ?? -1) - (b.run ?? -1);
 }

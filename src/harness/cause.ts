@@ -6,13 +6,7 @@ export function normalizeMessage(text: string): string {
     .replace(/…(?:(?:,? and |,? or |, | )…)+/g, "…");
 }
 
-/** A key for the probable cause of a violation: the property and the gist of its explanation. */
-export function causeKeyOf({
-  property,
-  explanation,
-}: {
-  readonly property: string;
-  readonly explanation: string;
-}): string {
-  return `${property}: ${normalizeMessage(explanation)}`;
+/** A key for the probable cause of a violation: the property and its normalized explanation. */
+export function causeKeyOf(violation: { readonly property: string; readonly explanation: string }): string {
+  return `${violation.property}: ${normalizeMessage(violation.explanation)}`;
 }

@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { compareText, groupBy } from "../simulator/collections.ts";
 import { described } from "./schema.ts";
 
 const Count = Schema.Int;
@@ -24,15 +25,14 @@ export const FileCoverageSchema = Schema.Struct({
 
 export type FileCoverage = typeof FileCoverageSchema.Type;
 
+export function keyOfFile({ origin, path }: FileCoverage): string {
+  return `${origin}:${path}`;
+}
+
 /** Adds up the hits of each file. The result is sorted by origin and path. */
 export function mergeCodeCoverage(parts: readonly (readonly FileCoverage[])[]): readonly FileCoverage[] {
-  const byFile = new Map<string, FileCoverage>();
-  for (const file of parts.flat()) {
-    const key = `${file.origin}:${file.path}`;
-    const before = byFile.get(key);
-    byFile.set(key, before === undefined ? file : mergeFile(before, file));
-  }
-  return [...byFile].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, file]) => file);
+  const byFile = [...groupBy(parts.flat(), keyOfFile)].sort(([a], [b]) => compareText(a, b));
+  return byFile.map(([, counts]) => counts.reduce(mergeFile));
 }
 
 /** Two counts of a file cannot be added, because they are of different sources. */

@@ -1,4 +1,4 @@
-/** A mistake in a user's condition, such as a promise as its answer. It is neither a violation nor a bug in seatrial. */
+/** An error in a user's condition, such as returning a promise. It is neither a violation nor a bug in seatrial. */
 export class ConditionError extends Error {
   override readonly name = "ConditionError";
 }

@@ -107,7 +107,7 @@ describe("a failure file", () => {
     [{ property: null }, "property"],
     [{ original: { scenario } }, "original.traceHash"],
     [{ signature: "x" }, "signature"],
-  ])("with %o is flawed there", (part, place) => {
+  ])("with %o is invalid there", (part, place) => {
     const checked = validate(FailureSchema, { ...failure, ...part });
     expect(checked.kind === "flawed" && renderPath(checked.flaws[0]!.path)).toBe(place);
   });

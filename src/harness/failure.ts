@@ -1,12 +1,13 @@
 import * as Schema from "effect/Schema";
+import { described, integer, optional } from "../simulator/schema.ts";
 import { type TraceEntry, type TraceLine, type TraceSink, traceLineOf } from "../simulator/trace.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
-import { described, integer } from "./schema.ts";
 import type { AnySuite } from "./suite.ts";
 
-/** The version of the format of failure files. */
 export const FAILURE_FORMAT = 1;
+
+const Count = integer(0, 1e15);
 
 /** A failure file. The schema of the suite checks the scenarios in it. */
 export const FailureSchema = Schema.Struct({
@@ -14,51 +15,36 @@ export const FailureSchema = Schema.Struct({
   seatrial: Schema.String,
   node: Schema.String,
   suite: Schema.String,
-  modules: Schema.optionalKey(
-    described(Schema.Array(Schema.String), "The user's modules of suites that the campaign loaded."),
-  ),
+  modules: optional(Schema.Array(Schema.String), "The user's modules of suites that the campaign loaded."),
   bug: described(Schema.NullOr(Schema.String), "The seeded bug that was in the model, or null."),
   property: Schema.String,
   explanation: Schema.String,
   evidence: Schema.Record(Schema.String, Schema.Unknown),
   origin: described(
-    Schema.NullOr(Schema.Struct({ seed: Schema.Number, profile: Schema.String, run: integer(0, 1e15) })),
+    Schema.NullOr(Schema.Struct({ seed: Schema.Number, profile: Schema.String, run: Count })),
     "The campaign's seed and profile, and the run that failed; null for a scenario file.",
   ),
-  scenario: described(Schema.Unknown, "The scenario to replay: the shrunk one, if it was shrunk."),
+  scenario: described(Schema.Unknown, "The counterexample: the scenario to replay, after shrinking."),
   traceHash: Schema.String,
-  events: integer(0, 1e15),
-  atUs: described(integer(0, 1e15), "Virtual time of the violation, in microseconds."),
-  eventHashes: described(
-    Schema.String,
-    "The rolling hash after each of the first 5,000 events, 8 hexadecimal digits each.",
-  ),
+  events: Count,
+  atUs: described(Count, "Virtual time of the violation, in microseconds."),
+  eventHashes: described(Schema.String, "The rolling hash after each of the first 5,000 events, 8 hex digits each."),
   original: described(
     Schema.NullOr(
-      Schema.Struct({
-        scenario: Schema.Unknown,
-        traceHash: Schema.String,
-        events: integer(0, 1e15),
-        explanation: Schema.String,
-      }),
+      Schema.Struct({ scenario: Schema.Unknown, traceHash: Schema.String, events: Count, explanation: Schema.String }),
     ),
     "The scenario before shrinking; null if it was not shrunk.",
   ),
   shrinking: described(
     Schema.NullOr(
-      Schema.Struct({
-        executions: integer(1, 1e9),
-        events: integer(0, 1e15),
-        seconds: Schema.Number,
-        exhausted: Schema.Boolean,
-      }),
+      Schema.Struct({ executions: integer(1, 1e9), events: Count, seconds: Schema.Number, exhausted: Schema.Boolean }),
     ),
     "The cost of shrinking; null if the scenario was not shrunk.",
   ),
   replay: described(Schema.String, "The command that replays it, from the top of the project."),
 });
 
-/** The content of a failure file: a violation and everything that is needed to reproduce it. */
+/** The content of a failure file: a counterexample, with everything that is needed to replay it. */
 export interface Failure extends Omit<typeof FailureSchema.Type, "scenario" | "original"> {
   readonly scenario: Scenario;
   readonly original:

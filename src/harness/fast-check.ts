@@ -1,13 +1,10 @@
-/**
- * The only module that imports fast-check, so that a change of its interface changes only this file (fast-check 5 drops
- * synchronous properties).
- */
+/** The only module that imports fast-check, so that API changes stay here (version 5 drops synchronous properties). */
 import fc from "fast-check";
 
 export type { Arbitrary } from "fast-check";
 export { fc };
 
-/** The value of an arbitrary for a seed and a number. It is the same on every machine, for one version of fast-check. */
+/** The value of an arbitrary for a seed and an index. It is the same on every machine, for one fast-check version. */
 export function sampleArbitrary<T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number): T {
   const [value] = fc.sample(arbitrary, { seed: runSeedOf(seed, index), numRuns: 1 });
   return value!;

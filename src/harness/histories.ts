@@ -13,10 +13,7 @@ const CallRow = {
 
 /** Shows that a history is not linearizable. */
 const EvidenceSchema = Schema.Struct({
-  partition: described(
-    Schema.NullOr(Schema.String),
-    "The key whose calls are not linearizable; null for models without keys.",
-  ),
+  partition: described(Schema.NullOr(Schema.String), "The key that is not linearizable; null for models without keys."),
   calls: described(Count, "How many calls that key has, or the history if there are no keys."),
   ordered: described(Count, "How many of these calls can be put into an order that explains their answers."),
   last: described(
@@ -29,17 +26,14 @@ const EvidenceSchema = Schema.Struct({
   ),
 });
 
-/** A file of `seatrial check-history --json FILE`. */
+/** The result for one history file. */
 const HistoryResultSchema = Schema.Struct({
   file: Schema.String,
   verdict: described(
     Schema.NullOr(Schema.Literals(["linearizable", "notLinearizable", "unknown"])),
-    "Null if the file has flaws: then there is no verdict.",
+    "Null if the file has errors: then there is no verdict.",
   ),
-  claim: described(
-    Schema.NullOr(Schema.String),
-    "What the verdict is about: `linearizable`, or what the model demands instead.",
-  ),
+  claim: described(Schema.NullOr(Schema.String), "The consistency model checked: `linearizable`, or the model's own."),
   format: Schema.NullOr(Schema.Literals(["jepsen-log", "edn", "json-lines", "csv"])),
   operations: described(Count, "How many calls the history has."),
   failed: described(Count, "How many calls did not take effect."),
@@ -47,32 +41,29 @@ const HistoryResultSchema = Schema.Struct({
   milliseconds: described(Schema.Number, "The time that reading and checking took."),
   reason: described(Schema.NullOr(Schema.String), "Why the verdict is unknown, if it is."),
   evidence: described(Schema.NullOr(EvidenceSchema), "Why the history is not linearizable, if it is not."),
-  explanation: described(
-    Schema.Array(Schema.String),
-    "Why the claim does not hold, in words, if there is no `evidence`.",
-  ),
+  explanation: described(Schema.Array(Schema.String), "Why the claim does not hold, if there is no `evidence`."),
   isolation: described(
     Schema.NullOr(Schema.String),
-    "For transactions: the strongest level of isolation that was shown to hold; null if there is none.",
+    "For transactions: the strongest isolation level shown to hold, or null.",
   ),
   hint: described(
     Schema.NullOr(Schema.String),
-    "What may explain a violation, such as a first value, or what a pass does not cover.",
+    "A likely cause of a violation, such as an initial value, or a limit of a pass.",
   ),
   warnings: described(
     Schema.Array(Schema.Struct({ line: Count, message: Schema.String })),
-    "What is remarkable about a file that was checked all the same.",
+    "Warnings about a file that was still checked.",
   ),
   flaws: described(
     Schema.Array(
       Schema.Struct({ line: Schema.NullOr(Count), field: Schema.NullOr(Schema.String), message: Schema.String }),
     ),
-    "The first flaws of the file, in the order of its lines.",
+    "The first errors of the file, in the order of its lines.",
   ),
-  flawsFound: described(Count, "How many flaws the file has in all."),
+  flawsFound: described(Count, "How many errors the file has in all."),
 });
 
-/** What `seatrial check-history --json FILE` writes. */
+/** The file that `seatrial check-history --json FILE` writes. */
 export const HistoriesResultSchema = Schema.Struct({
   format: Schema.Literal(1),
   seatrial: Schema.String,

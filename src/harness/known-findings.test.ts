@@ -10,17 +10,17 @@ const FINDINGS: readonly CandidateFinding[] = [
 ];
 
 /**
- * What explains the violation of `first` in a run that goes wrong in some ways, and what was tried for it.
+ * The findings that explain the violation of `first` in a run with some failures, and the fixes that were tried.
  *
- * @param flaws what goes wrong, the first first: the property, and the findings whose fixes are needed against it
+ * @param failures the violations in their order: the property, and the findings whose fixes are needed against it
  */
-async function explained(flaws: readonly (readonly [property: string, fixes: string])[], isLiveness = false) {
+async function explained(failures: readonly (readonly [property: string, fixes: string])[], isLiveness = false) {
   const tried: string[] = [];
   const findings = await attributeToFindings({ property: "first" }, isLiveness, FINDINGS, async (ids) => {
     tried.push(ids.join(""));
-    const left = flaws.find(([, fixes]) => fixes === "" || [...fixes].some((id) => !ids.includes(id)));
+    const left = failures.find(([, fixes]) => fixes === "" || [...fixes].some((id) => !ids.includes(id)));
     const verdict = left === undefined ? { kind: "holds" } : { kind: "violated", violation: { property: left[0] } };
-    return { verdict, excuse: flaws.length === 0 ? "a quorum is gone" : null } as RunResult;
+    return { verdict, excuse: failures.length === 0 ? "a quorum is gone" : null } as RunResult;
   });
   return { findings, tried };
 }
@@ -48,7 +48,7 @@ test("a finding does not hide another violation of the same run", async () => {
   expect((await explained([["first", ""]])).findings).toBeNull();
 });
 
-test("an excused run does not explain a violation after the heal", async () => {
+test("a run with a liveness exemption does not explain a violation after the heal", async () => {
   expect((await explained([], false)).findings).toEqual(["a"]);
   expect((await explained([], true)).findings).toBeNull();
 });

@@ -1,25 +1,23 @@
 import * as Schema from "effect/Schema";
+import { described, optional } from "../simulator/schema.ts";
 import { EditSchema } from "./bugs.ts";
 import type { RunResult, Violation } from "./run.ts";
-import { described } from "./schema.ts";
 
 /**
- * A known finding: a bug of the real software that the models reproduce. Its edits are the fix. A run that violates one of the
- * properties, and holds with the fix, shows this finding and nothing new.
+ * A known finding: a bug of the real software that the models reproduce. Its edits are the fix. A run that violates one
+ * of the properties, and holds with the fix, shows this finding and nothing new.
  */
 export const FindingSchema = Schema.Struct({
   id: Schema.String.check(Schema.isPattern(/^[A-Za-z0-9_-]+$/)),
   title: Schema.NonEmptyString,
   reference: described(
     Schema.NonEmptyString,
-    "The upstream report, such as `kubernetes#141354`; or `unreported` and a related report.",
+    "The upstream report, such as `kubernetes#141354`; or `unreported` and a related one.",
   ),
   affects: described(Schema.NonEmptyString, "The versions that have the bug."),
   suites: Schema.NonEmptyArray(Schema.String),
   properties: described(Schema.NonEmptyArray(Schema.String), "The properties that it may violate."),
-  scenario: Schema.optionalKey(
-    described(Schema.String, "A scenario that shows it: the run violates a property, and holds with the edits."),
-  ),
+  scenario: optional(Schema.String, "A scenario that shows it: the run violates a property, and holds with the edits."),
   edits: Schema.NonEmptyArray(EditSchema),
 });
 
@@ -38,11 +36,11 @@ export function candidateFindings<S extends CandidateFinding>(findings: readonly
 /**
  * The known findings that explain a violation; null if the violation is new.
  *
- * Each finding that may violate the property is tried alone. If none is enough, they are tried together, along with the
- * findings that may violate whatever still fails, because a run can show two findings. The run with the fixes must hold as a
- * whole, so that no finding hides another violation.
+ * Each candidate is tried alone. If none is enough, they are tried together, along with the candidates for whatever
+ * still fails, because a run can show two findings. The whole run must hold with the fixes, so that no finding hides
+ * another violation.
  *
- * @param isLiveness whether the violation was found after the faults had stopped; a run that is excused then proves nothing
+ * @param isLiveness whether the violation came after the heal; a run with a liveness exemption then proves nothing
  */
 export async function attributeToFindings(
   { property }: Pick<Violation, "property">,
@@ -50,15 +48,15 @@ export async function attributeToFindings(
   findings: readonly CandidateFinding[],
   runFixed: RunWithFixes,
 ): Promise<readonly string[] | null> {
-  const suspects = candidateFindings(findings, property).map(({ id }) => id);
-  if (suspects.length === 0) return null;
+  const candidates = candidateFindings(findings, property).map(({ id }) => id);
+  if (candidates.length === 0) return null;
   const holds = (result: RunResult | null) => result !== null && isFixed(result, isLiveness);
   let left: RunResult | null = null;
-  for (const id of suspects) {
+  for (const id of candidates) {
     left = await runFixed([id]);
     if (holds(left)) return [id];
   }
-  let together: readonly string[] = suspects;
+  let together: readonly string[] = candidates;
   for (let tried = 1; ; ) {
     if (together.length > tried) left = await runFixed(together);
     tried = together.length;
@@ -73,7 +71,7 @@ export async function attributeToFindings(
     const fewer = together.filter((other) => other !== id);
     if (holds(await runFixed(fewer))) together = fewer;
   }
-  return together.some((id) => suspects.includes(id)) ? together : null;
+  return together.some((id) => candidates.includes(id)) ? together : null;
 }
 
 /** Whether the run with a fix proves that the fix works. */

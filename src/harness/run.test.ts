@@ -83,7 +83,7 @@ describe("a run that holds", () => {
     expect(asked).toEqual(Array.from({ length: 15 }, (_, i) => 1100 + i * 100));
   });
 
-  test("lists reached properties by name, and counts the faults that struck", () => {
+  test("lists reached properties by name, and counts the injected faults", () => {
     const sometimes = (id: string, reached: boolean) =>
       toyProperty(id, "sometimes", ({ reach }) => ({ onFault: () => reached && reach() }));
     const result = runScenario(
@@ -203,19 +203,19 @@ describe("a run that is not decided", () => {
   });
 });
 
-describe("an excuse", () => {
+describe("a liveness exemption", () => {
   const never = eventually("toy/never", () => "no quorum");
-  const excused = (reason: string | null): ToySuite => toySuite([never], { excuse: () => reason });
+  const exempt = (reason: string | null): ToySuite => toySuite([never], { excuse: () => reason });
 
   test("is asked for if something stays pending, and makes the run hold", () => {
-    expect(runScenario(excused("two of three are gone"), toyScenario())).toMatchObject({
+    expect(runScenario(exempt("two of three are gone"), toyScenario())).toMatchObject({
       verdict: { kind: "holds" },
       excuse: "two of three are gone",
     });
-    expect(runScenario(excused(null), toyScenario())).toMatchObject({ verdict: { kind: "violated" }, excuse: null });
+    expect(runScenario(exempt(null), toyScenario())).toMatchObject({ verdict: { kind: "violated" }, excuse: null });
   });
 
-  test("is not asked for if nothing is pending, and does not excuse safety properties", () => {
+  test("is not asked for if nothing is pending, and does not cover safety properties", () => {
     const suite = toySuite([], { excuse: () => "always" });
     expect(runScenario(suite, toyScenario()).excuse).toBeNull();
     const unsafe = toySuite([never, neverAllOf("toy/one", [1])], { excuse: () => "always" });
@@ -271,7 +271,7 @@ describe("the phases", () => {
     for (const each of Object.values(statuses)) expect(each).toEqual(["up", "dead", "up"]);
   });
 
-  test("the network is calm after the heal", () => {
+  test("the network is reliable after the heal", () => {
     const lossy = { network: { latencyMinUs: 1000, latencyJitterUs: 0, loss: 1 } };
     const first = toyProperty("toy/heard", "sometimes", ({ now, reach, violate }) => ({
       onStep: (_process, _before, _after, input) => {
@@ -326,14 +326,14 @@ describe("a run again", () => {
 
   test("follows the order of time after the heal", () => {
     const { choices } = runScenario(suite, { ...scenario, schedule: { kind: "random", windowMs: 20 } });
-    const calm = runScenario(suite, {
+    const timed = runScenario(suite, {
       ...scenario,
       workload: [],
       schedule: { kind: "random", windowMs: 20 },
       phases: { ...scenario.phases, chaosMs: 0 },
     });
     expect(choices.length).toBeGreaterThan(50);
-    expect(calm.choices).toEqual([]);
+    expect(timed.choices).toEqual([]);
   });
 });
 

@@ -12,7 +12,6 @@ import { type AnySuite, DEFAULT_SETTLE } from "./suite.ts";
 /** A property that did not hold in a run. */
 export interface Violation {
   readonly property: string;
-  /** In a sentence. */
   readonly explanation: string;
   readonly evidence: Evidence;
   /** The number of the event at which it showed, and its virtual time. */
@@ -26,7 +25,6 @@ export type Verdict =
   | { readonly kind: "violated"; readonly violation: Violation }
   | { readonly kind: "unknown"; readonly reason: string };
 
-/** The result of one run. */
 export interface RunResult {
   readonly verdict: Verdict;
   /** The trace hash, 16 hexadecimal digits. */
@@ -35,11 +33,11 @@ export interface RunResult {
   readonly virtualUs: Micros;
   /** `sometimes` properties that were reached. */
   readonly reached: readonly string[];
-  /** How many faults of each kind struck. */
+  /** How many faults of each kind were injected. */
   readonly struck: Readonly<Record<string, number>>;
   /** Counts of each rule, by fault; see RuleCoverage. */
   readonly coverage: Readonly<Record<string, readonly number[]>>;
-  /** Why the system did not have to meet its liveness properties, or null. */
+  /** The liveness exemption: why the system did not have to converge, or null. */
   readonly excuse: string | null;
   /** The lanes chosen, unless events happened in the order of time. */
   readonly choices: readonly number[];
@@ -49,12 +47,12 @@ export interface RunOptions {
   /** A run that reaches this number of events is `unknown`. */
   readonly eventsMax?: number;
   readonly trace?: TraceSink;
-  /** Watch these properties only. */
+  /** Check these properties only. */
   readonly properties?: readonly string[];
   readonly variation?: Variation;
 }
 
-/** A run that is as the scenario says up to an event. From there on, chance is different, and what is due first happens first. */
+/** A run that follows its scenario up to an event, and then uses another seed and the order of time. */
 export interface Variation {
   readonly afterEvent: number;
   readonly seed: number;
@@ -108,7 +106,7 @@ class Run<T extends MachineTypes> {
   #variation: Variation | null;
   #violation: Violation | null = null;
   #unknown: string | null = null;
-  /** What the first undecided property could not decide. */
+  /** The reason of the first undecided property. */
   #undecided: string | null = null;
 
   constructor(suite: AnySuite, scenario: Scenario, options: RunOptions, sliceEvents: number) {
@@ -140,10 +138,10 @@ class Run<T extends MachineTypes> {
     this.#schedule();
     this.#world.start();
     yield* this.#runUntil(Math.round(phases.chaosMs * 1000));
-    let excuse: string | null = null;
-    if (this.#goesOn()) excuse = yield* this.#settle();
-    if (this.#goesOn()) for (const { monitor } of this.#monitors) monitor.atEnd?.();
-    return this.#result(excuse);
+    let exemption: string | null = null;
+    if (this.#isRunning()) exemption = yield* this.#settle();
+    if (this.#isRunning()) for (const { monitor } of this.#monitors) monitor.atEnd?.();
+    return this.#result(exemption);
   }
 
   #schedule(): void {
@@ -161,7 +159,7 @@ class Run<T extends MachineTypes> {
     });
   }
 
-  /** Ends the faults and waits until nothing has been pending for a while. Returns the excuse if something stays pending. */
+  /** Heals the faults and waits until the system has converged. Returns the liveness exemption if it does not. */
   *#settle(): Generator<Micros, string | null> {
     const world = this.#world;
     world.tell(() => "heal");
@@ -174,15 +172,15 @@ class Run<T extends MachineTypes> {
     let last: Pending | null = null;
     for (let poll = 0; poll < polls && quiet < stayPolls; poll++) {
       yield* this.#runUntil(world.now + pollMs * 1000);
-      if (!this.#goesOn()) return null;
+      if (!this.#isRunning()) return null;
       this.#suite.probe(world, poll);
       const pending = this.#firstPending();
       quiet = pending === null ? quiet + 1 : 0;
       last = pending ?? last;
     }
     if (quiet >= stayPolls || last === null) return null;
-    const excuse = this.#suite.excuse(world);
-    if (excuse !== null) return excuse;
+    const exemption = this.#suite.excuse(world);
+    if (exemption !== null) return exemption;
     const seconds = this.#scenario.phases.settleMs / 1000;
     const still = quiet === 0 ? "still pending" : "does not keep holding";
     this.#violate(last.property, `${still} ${seconds} s after the heal: ${last.reason}`, {});
@@ -222,7 +220,7 @@ class Run<T extends MachineTypes> {
     if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
   }
 
-  #goesOn(): boolean {
+  #isRunning(): boolean {
     return !this.#world.stopped && this.#unknown === null;
   }
 
@@ -246,7 +244,7 @@ class Run<T extends MachineTypes> {
     world.stopped = true;
   }
 
-  #result(excuse: string | null): RunResult {
+  #result(exemption: string | null): RunResult {
     const world = this.#world;
     return {
       verdict: this.#verdict(),
@@ -256,7 +254,7 @@ class Run<T extends MachineTypes> {
       reached: [...this.#reached].sort(),
       struck: Object.fromEntries(this.#faults.struck),
       coverage: world.coverage.table(),
-      excuse,
+      excuse: exemption,
       choices: this.#agenda instanceof ChosenAgenda ? this.#agenda.choices : [],
     };
   }

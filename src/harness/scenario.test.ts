@@ -6,7 +6,7 @@ import { ExpectationSchema, FaultSchema, ScheduleSchema, scenarioFields } from "
 import { renderPath, validate } from "./schema.ts";
 import { TOY_PROFILE, ToyScenarioSchema, toySuite } from "./testing.ts";
 
-function flaws(schema: Parameters<typeof validate>[0], value: unknown): string[] {
+function errorsOf(schema: Parameters<typeof validate>[0], value: unknown): string[] {
   const checked = validate(schema, value);
   return checked.kind === "fits" ? [] : checked.flaws.map(({ path, message }) => `${renderPath(path)}: ${message}`);
 }
@@ -33,14 +33,14 @@ const LEAST: Record<(typeof FAULT_KINDS)[number], object> = {
 };
 
 describe("a fault", () => {
-  test.each(FAULT_KINDS)("%s needs these fields, and strikes at the start by default", (kind) => {
+  test.each(FAULT_KINDS)("%s needs these fields, and is injected at the start by default", (kind) => {
     const least = { kind, ...LEAST[kind] };
     expect(validate(FaultSchema, least)).toMatchObject({ kind: "fits", value: { ...least, atMs: 0 } });
     for (const key of Object.keys(LEAST[kind])) {
       const { [key as never]: _, ...without } = least as Record<string, unknown>;
-      expect(flaws(FaultSchema, without).join(), `${kind} without ${key}`).toMatch(new RegExp(`^${key}: `));
+      expect(errorsOf(FaultSchema, without).join(), `${kind} without ${key}`).toMatch(new RegExp(`^${key}: `));
     }
-    expect(flaws(FaultSchema, { ...least, severity: 3 }).join()).toMatch(/^severity: Unknown field/);
+    expect(errorsOf(FaultSchema, { ...least, severity: 3 }).join()).toMatch(/^severity: unknown field/);
   });
 
   test("waits for a point, by default after the first effect of its kind", () => {
@@ -48,8 +48,8 @@ describe("a fault", () => {
     expect(validate(FaultSchema, { ...crash, on: { effect: "send" } })).toMatchObject({
       value: { torn: false, on: { effect: "send", nth: 1, edge: "after" } },
     });
-    expect(flaws(FaultSchema, { ...crash, on: { effect: "breathe" } }).join()).toMatch(/^on\.effect: /);
-    expect(flaws(FaultSchema, { ...crash, on: { effect: "send", nth: 0 } }).join()).toMatch(/^on\.nth: /);
+    expect(errorsOf(FaultSchema, { ...crash, on: { effect: "breathe" } }).join()).toMatch(/^on\.effect: /);
+    expect(errorsOf(FaultSchema, { ...crash, on: { effect: "send", nth: 0 } }).join()).toMatch(/^on\.nth: /);
   });
 
   test.each([
@@ -60,11 +60,11 @@ describe("a fault", () => {
     [{ kind: "slow", target: "m1", durationMs: 5, stepUs: 0.5 }, "stepUs"],
     [{ kind: "pause", target: "m1", durationMs: 5, atMs: "soon" }, "atMs"],
   ])("%o is out of its range", (fault, field) => {
-    expect(flaws(FaultSchema, fault).join()).toMatch(new RegExp(`^${field}: `));
+    expect(errorsOf(FaultSchema, fault).join()).toMatch(new RegExp(`^${field}: `));
   });
 
-  test("of an unknown kind is flawed", () => {
-    expect(flaws(FaultSchema, { kind: "earthquake", target: "m1" })).not.toEqual([]);
+  test("of an unknown kind is invalid", () => {
+    expect(errorsOf(FaultSchema, { kind: "earthquake", target: "m1" })).not.toEqual([]);
   });
 });
 
@@ -122,9 +122,9 @@ describe("a scenario", () => {
     [{ faults: [{ kind: "storm", durationMs: 1 }, { kind: "storm" }] }, "faults[1].durationMs"],
     [{ workload: [{ kind: "put", atMs: 0 }] }, "workload[0].value"],
     [{ wokload: [] }, "wokload"],
-  ])("with %o has a flaw there", (part, place) => {
+  ])("with %o has an error there", (part, place) => {
     const scenario = { suite: "toy", system: { members: 3 }, phases: { chaosMs: 100 }, ...part };
-    expect(flaws(ToyScenarioSchema, scenario).map((flaw) => flaw.split(": ")[0])).toEqual([place]);
+    expect(errorsOf(ToyScenarioSchema, scenario).map((error) => error.split(": ")[0])).toEqual([place]);
   });
 
   test("that was generated fits its schema, which changes nothing, also after a JSON round trip", () => {
@@ -150,9 +150,9 @@ describe("a schedule", () => {
   });
 
   test("needs the fields of its kind", () => {
-    expect(flaws(ScheduleSchema, { kind: "pct", depth: 0, windowMs: 20, steps: 1 })).not.toEqual([]);
-    expect(flaws(ScheduleSchema, { kind: "replay", windowMs: 20 })).not.toEqual([]);
-    expect(flaws(ScheduleSchema, { kind: "timed", windowMs: 20 })).not.toEqual([]);
+    expect(errorsOf(ScheduleSchema, { kind: "pct", depth: 0, windowMs: 20, steps: 1 })).not.toEqual([]);
+    expect(errorsOf(ScheduleSchema, { kind: "replay", windowMs: 20 })).not.toEqual([]);
+    expect(errorsOf(ScheduleSchema, { kind: "timed", windowMs: 20 })).not.toEqual([]);
   });
 });
 
@@ -161,7 +161,7 @@ test("by default, a scenario is expected to hold", () => {
     kind: "fits",
     value: { verdict: "holds", reached: [], notReached: [] },
   });
-  expect(flaws(ExpectationSchema, { verdict: "unknown" })).not.toEqual([]);
+  expect(errorsOf(ExpectationSchema, { verdict: "unknown" })).not.toEqual([]);
 });
 
 describe("the JSON Schema", () => {

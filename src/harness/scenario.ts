@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema";
 import { type FaultPointSpec, PointSchema } from "../simulator/fault-fields.ts";
 import { FaultSchema } from "../simulator/fault-kinds.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../simulator/profiles.ts";
-import { described, integer, Milliseconds, withDefault } from "./schema.ts";
+import { described, integer, Milliseconds, optional, withDefault } from "../simulator/schema.ts";
 
 export { ClockProfileSchema, DiskProfileSchema, FaultSchema, NetworkProfileSchema, PointSchema };
 
@@ -15,14 +15,11 @@ const window = {
 
 export const ScheduleSchema = described(
   Schema.Union([
-    described(Schema.Struct({ kind: Schema.Literal("timed") }), "What is due first happens first."),
+    described(Schema.Struct({ kind: Schema.Literal("timed") }), "Events happen in the order of time."),
     described(
       Schema.Struct({
         kind: Schema.Literal("pct"),
-        depth: described(
-          integer(1, 20),
-          "The depth of the bugs to look for: how many events must be in a certain order.",
-        ),
+        depth: described(integer(1, 20), "The bug depth: how many events must be in a certain order."),
         ...window,
         steps: described(integer(1, 10_000_000), "The expected number of choices, over which priorities change."),
       }),
@@ -38,59 +35,41 @@ export const ScheduleSchema = described(
       "Each choice is the recorded one.",
     ),
   ]),
-  "What decides the order of events while faults strike. After the heal, what is due first happens first.",
+  "The order of events during the chaos. After the heal, events happen in the order of time.",
 );
 
 export const ExpectationSchema = described(
   Schema.Struct({
     verdict: withDefault(Schema.Literals(["holds", "violated"]), "holds", "The verdict of the run."),
-    property: Schema.optionalKey(
-      described(Schema.String, "The id of the property that is violated, where the verdict is `violated`."),
+    property: optional(Schema.String, "For `violated`: the id of the violated property."),
+    finding: optional(Schema.String, "For `violated`: the id of the known finding that explains the violation."),
+    regressionOf: optional(
+      Schema.String,
+      "The id of the property that the scenario violated when `replay --save` wrote it.",
     ),
-    finding: Schema.optionalKey(
-      described(
-        Schema.String,
-        "The id of the known finding that explains the violation, where the verdict is `violated`.",
-      ),
-    ),
-    regressionOf: Schema.optionalKey(
-      described(Schema.String, "The id of the property that the scenario violated when `replay --save` wrote it."),
-    ),
-    reached: withDefault(Schema.Array(Schema.String), [], "The ids of `sometimes` properties that the run reaches."),
-    notReached: withDefault(
-      Schema.Array(Schema.String),
-      [],
-      "The ids of `sometimes` properties that the run does not reach.",
-    ),
-    excused: Schema.optionalKey(
-      described(
-        Schema.Boolean,
-        "Whether the faults explain that the system never comes to rest. Left out: either is accepted.",
-      ),
-    ),
+    reached: withDefault(Schema.Array(Schema.String), [], "The `sometimes` properties that the run reaches."),
+    notReached: withDefault(Schema.Array(Schema.String), [], "The `sometimes` properties that the run does not reach."),
+    excused: optional(Schema.Boolean, "Whether the run has a liveness exemption. Left out: either is accepted."),
   }),
-  "What the run must come to, for scenarios that are kept as tests.",
+  "The expected result, for scenarios that are kept as tests.",
 );
 
 const PHASES = "How long the phases of the run last, and which processes do not come back.";
 
-/** @param settleMs how long a suite's system has by default to come to rest */
+/** @param settleMs how long a suite's system has by default to converge */
 export function phasesSchema(settleMs: number) {
   return described(
     Schema.Struct({
-      chaosMs: described(
-        Milliseconds,
-        "How long faults and workload go on, in milliseconds. Then all faults end: the heal.",
-      ),
+      chaosMs: described(Milliseconds, "How long faults and workload last, in milliseconds. Then all faults heal."),
       settleMs: withDefault(
         Milliseconds,
         settleMs,
-        "How long after the heal everything that must eventually hold has to do so, in milliseconds.",
+        "The time limit for liveness properties after the heal, in milliseconds.",
       ),
       stayDown: withDefault(
         Schema.Array(Schema.String),
         [],
-        "Processes that do not start again at the heal. Only as many are lost as the system must survive the loss of.",
+        "Processes that do not start again at the heal. Only as many are lost as the system must tolerate.",
       ),
     }),
     PHASES,
@@ -102,7 +81,7 @@ export const LastingPartition = Schema.Struct({
   stayApart: withDefault(
     Schema.Array(Schema.String),
     [],
-    "Processes that run and stay cut off from all others at the heal. Only as many are lost as the system must survive the loss of.",
+    "Processes that run and stay cut off from all others at the heal. Only as many are lost as the system must tolerate.",
   ),
 });
 
@@ -114,9 +93,10 @@ export function phasesWithPartition(settleMs: number) {
 /** The fields that the scenarios of all suites share. A suite adds `system` and `workload`. */
 export const scenarioFields = {
   suite: described(Schema.String, "The name of the suite that runs it."),
-  title: Schema.optionalKey(described(Schema.String, "What the scenario shows, in a sentence.")),
-  module: Schema.optionalKey(
-    described(Schema.String, "The file that defines the suite, from the top of the project, if it is not built in."),
+  title: optional(Schema.String, "What the scenario shows, in a sentence."),
+  module: optional(
+    Schema.String,
+    "The file that defines the suite, from the top of the project, if it is not built in.",
   ),
   seed: withDefault(
     integer(-2_147_483_648, 4_294_967_295),
@@ -127,7 +107,7 @@ export const scenarioFields = {
   network: withDefault(NetworkProfileSchema, {}),
   disk: withDefault(DiskProfileSchema, {}),
   clock: withDefault(ClockProfileSchema, {}),
-  faults: withDefault(Schema.Array(FaultSchema), [], "The faults that strike during the chaos."),
+  faults: withDefault(Schema.Array(FaultSchema), [], "The faults that are injected during the chaos."),
   phases: phasesSchema(60_000),
   expect: Schema.optionalKey(ExpectationSchema),
 } as const;

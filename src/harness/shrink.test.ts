@@ -263,7 +263,7 @@ describe("shrink", () => {
 });
 
 describe("a violation of liveness", () => {
-  /** The value 7 keeps the system from settling for good. With 5 alone, it takes 30 of the 100 seconds. */
+  /** The value 7 keeps the system from ever settling. With 5 alone, it takes 30 of the 100 seconds. */
   const suite = toySuite([
     toyProperty("toy/settles", "eventually", ({ now }) => {
       const put = new Set<number>();

@@ -1,4 +1,4 @@
-import type { Fault } from "../simulator/faults.ts";
+import { durationMsOf, type Fault } from "../simulator/faults.ts";
 import { normalizeMessage } from "./cause.ts";
 import { type RunResult, runScenario, type Violation } from "./run.ts";
 import type { Operation, Scenario } from "./scenario.ts";
@@ -29,8 +29,8 @@ export interface ShrinkBudget {
  */
 export type IsSameCause = (scenario: Scenario, run: (suite: AnySuite, scenario: Scenario) => RunResult) => boolean;
 
-/** A candidate has to fail within EVENTS_MORE times the events of the best scenario plus EVENTS_MIN. */
-const EVENTS_MORE = 1.5;
+/** A candidate has to fail within EVENTS_FACTOR times the events of the best scenario plus EVENTS_MIN. */
+const EVENTS_FACTOR = 1.5;
 const EVENTS_MIN = 500;
 
 /** A candidate for a violation of liveness first gets only this share of the time to settle. */
@@ -39,13 +39,13 @@ const SETTLE_SHARE = 0.1;
 export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 600, eventsMax: 30_000_000 };
 
 /**
- * Looks for a simpler scenario that violates the same property for the same cause.
+ * Shrinks a counterexample: looks for a simpler scenario that violates the same property for the same cause.
  *
- * It removes what comes after the violation, then operations and faults, in chunks and one by one, then hosts and unusual
- * settings, and then makes times and values simple. It repeats all that as long as the scenario gets smaller.
+ * It removes everything after the violation, then operations and faults, in chunks and one by one, then hosts and
+ * unusual settings, and then simplifies times and values. It repeats this while the scenario gets smaller.
  *
- * A violation of liveness shows only after the whole time to settle, which is most of its run. So candidates get a tenth of that
- * time, and a whole run confirms the best one after each stage.
+ * A liveness violation shows only after the whole time to settle, which is most of its run. So candidates get a tenth
+ * of that time, and a full run confirms the best one after each stage.
  *
  * @throws Error if the scenario violates nothing
  */
@@ -69,10 +69,6 @@ export function shrink(
   return { ...again, executions: again.executions + cost.executions, events: again.events + cost.events };
 }
 
-type Action =
-  | { readonly of: "fault"; readonly fault: Fault }
-  | { readonly of: "operation"; readonly operation: Operation };
-
 class Shrinker {
   readonly #suite: AnySuite;
   readonly #budget: ShrinkBudget;
@@ -80,7 +76,7 @@ class Shrinker {
   readonly #tried = new Set<string>();
   readonly #property: string;
   #best: Scenario;
-  /** The last scenario that failed in a whole run. Result and violation are of that run. */
+  /** The last scenario that failed in a full run. Result and violation are of that run. */
   #proven: Scenario;
   #result: RunResult;
   #violation: Violation;
@@ -109,9 +105,9 @@ class Shrinker {
     this.#cut();
     for (let size = -1; size !== this.#size(); ) {
       size = this.#size();
-      this.#confirmed(() => this.#reduceActions());
-      this.#confirmed(() => this.#simplifySystem());
-      this.#confirmed(() => {
+      this.#runConfirmed(() => this.#reduceActions());
+      this.#runConfirmed(() => this.#simplifySystem());
+      this.#runConfirmed(() => {
         this.#simplifyProfiles();
         this.#simplifyActions();
       });
@@ -127,15 +123,15 @@ class Shrinker {
     };
   }
 
-  /** Runs a stage with a short time to settle, until a whole run confirms its result. */
-  #confirmed(stage: () => void): void {
+  /** Runs a stage with a short time to settle, until a full run confirms its result. */
+  #runConfirmed(stage: () => void): void {
     do {
       this.#shortSettleMs = shortSettleMs(this.#suite, this.#best, this.#property);
       stage();
     } while (!this.#confirm());
   }
 
-  /** Whether the best scenario fails in a whole run. If not, goes back to the last one before it that does, by bisection. */
+  /** Whether the best scenario fails in a full run. If not, bisects back to the last one that does. */
   #confirm(): boolean {
     const chain = this.#unconfirmed;
     this.#shortSettleMs = null;
@@ -153,7 +149,7 @@ class Shrinker {
   }
 
   #hasBudget(): boolean {
-    // A candidate may take a short and a whole run, and one more may be needed to confirm the best scenario.
+    // A candidate may take a short and a full run, and one more may be needed to confirm the best scenario.
     const reserved = this.#shortSettleMs === null ? 0 : 2;
     if (this.#executions + reserved >= this.#budget.executionsMax || this.#events >= this.#budget.eventsMax)
       this.#exhausted = true;
@@ -192,10 +188,10 @@ class Shrinker {
 
   /** A candidate that runs much longer than the best one hardly ever fails. Without a limit it would run to the end. */
   #eventsMax(): number {
-    return EVENTS_MORE * this.#result.events + EVENTS_MIN;
+    return EVENTS_FACTOR * this.#result.events + EVENTS_MIN;
   }
 
-  /** Makes a whole run of a candidate. If that fails for the same cause, the candidate becomes the best scenario. */
+  /** Executes a full run of a candidate. If that fails for the same cause, the candidate becomes the best scenario. */
   #accept(candidate: Scenario): boolean {
     const result = this.#run(this.#suite, candidate, this.#eventsMax());
     if (result.verdict.kind !== "violated" || result.verdict.violation.property !== this.#property) return false;
@@ -220,68 +216,66 @@ class Shrinker {
         this.#try({ ...this.#best, ...cut, phases: { ...phases, chaosMs } });
       return;
     }
-    const last = Math.max(0, ...faults.map(endOf), ...workload.map(({ atMs }) => atMs));
+    const last = Math.max(
+      0,
+      ...faults.map((fault) => fault.atMs + (durationMsOf(fault) ?? 0)),
+      ...workload.map(({ atMs }) => atMs),
+    );
     const chaosMs = Math.ceil((last + 100) / 100) * 100;
     if (chaosMs < phases.chaosMs) this.#try({ ...this.#best, phases: { ...phases, chaosMs } });
   }
 
   #reduceActions(): void {
-    const actions: Action[] = [
-      ...this.#best.faults.map((fault) => ({ of: "fault", fault }) as const),
-      ...this.#best.workload.map((operation) => ({ of: "operation", operation }) as const),
-    ].sort((a, b) => startOf(a) - startOf(b));
-    reduceList(actions, (kept) => this.#try(withActions(this.#best, kept)));
+    const faults = new Set<Operation>(this.#best.faults);
+    const actions = [...this.#best.faults, ...this.#best.workload].sort((a, b) => a.atMs - b.atMs);
+    reduceList(actions, (kept) => {
+      const workload = kept.filter((action) => !faults.has(action));
+      return this.#try({
+        ...this.#best,
+        faults: kept.filter((action): action is Fault => faults.has(action)),
+        workload,
+      });
+    });
   }
 
   /** Tries the suite's simpler scenarios, such as fewer hosts. Starts over after each success. */
   #simplifySystem(): void {
-    for (let progress = true; progress; ) {
-      progress = false;
-      for (const candidate of this.#suite.simplify(this.#best)) {
-        if (!this.#try(candidate as Scenario)) continue;
-        progress = true;
-        break;
-      }
-    }
+    while (this.#tryEach(this.#suite.simplify(this.#best)));
+  }
+
+  /** Tries candidates until one becomes the best scenario. False if none does. */
+  #tryEach(candidates: Iterable<Scenario>): boolean {
+    for (const candidate of candidates) if (this.#try(candidate)) return true;
+    return false;
   }
 
   #simplifyProfiles(): void {
     const { network, disk, phases, schedule } = this.#best;
+    const tryWith = <K extends "network" | "disk" | "clock" | "phases">(part: K, fields: Partial<Scenario[K]>) =>
+      this.#try({ ...this.#best, [part]: { ...this.#best[part], ...fields } });
     if (schedule.kind !== "timed") this.#try({ ...this.#best, schedule: { kind: "timed" } });
-    this.#try({ ...this.#best, clock: { driftMax: 0, skewMaxUs: 0 } });
-    this.#try({ ...this.#best, network: { ...network, loss: 0, duplicate: 0, reorder: 0 } });
+    tryWith("clock", { driftMax: 0, skewMaxUs: 0 });
+    tryWith("network", { loss: 0, duplicate: 0, reorder: 0 });
     for (const rate of ["loss", "duplicate", "reorder"] as const)
-      if (network[rate] > 0) this.#try({ ...this.#best, network: { ...this.#best.network, [rate]: 0 } });
-    this.#try({
-      ...this.#best,
-      network: { ...this.#best.network, latencyMinUs: 200, latencyJitterUs: 300, tailDoublingsMax: 6 },
-    });
+      if (network[rate] > 0) tryWith("network", { [rate]: 0 });
+    tryWith("network", { latencyMinUs: 200, latencyJitterUs: 300, tailDoublingsMax: 6 });
     if (disk.syncMinUs !== 100 || disk.syncJitterUs !== 100)
-      this.#try({ ...this.#best, disk: { syncMinUs: 100, syncJitterUs: 100, tailDoublingsMax: 6 } });
-    if ((phases.stayApart ?? []).length > 0)
-      this.#try({ ...this.#best, phases: { ...this.#best.phases, stayApart: [] } });
-    if (phases.stayDown.length > 0) this.#try({ ...this.#best, phases: { ...this.#best.phases, stayDown: [] } });
+      tryWith("disk", { syncMinUs: 100, syncJitterUs: 100, tailDoublingsMax: 6 });
+    for (const lost of ["stayApart", "stayDown"] as const) if (phases[lost]?.length) tryWith("phases", { [lost]: [] });
   }
 
   /** Makes times and durations round and counts small. */
   #simplifyActions(): void {
     for (const list of ["faults", "workload"] as const)
-      for (let i = 0; i < this.#best[list].length; i++) while (this.#simplifyAction(list, i));
+      for (let i = 0; i < this.#best[list].length; i++) while (this.#tryEach(this.#withSimplerAction(list, i)));
   }
 
-  *#simplerActions(list: "faults" | "workload", i: number): Iterable<unknown> {
-    if (list === "workload") yield* this.#suite.simplifyOperation?.(this.#best.workload[i]) ?? [];
-    yield* simplerActions(this.#best[list][i] as unknown as Record<string, unknown>);
-  }
-
-  /** Makes the largest possible simplification of an action. False if there is none. */
-  #simplifyAction(list: "faults" | "workload", i: number): boolean {
-    for (const simpler of this.#simplerActions(list, i)) {
-      const changed = [...this.#best[list]] as unknown[];
-      changed[i] = simpler;
-      if (this.#try({ ...this.#best, [list]: changed } as Scenario)) return true;
-    }
-    return false;
+  /** The best scenario with simpler versions of one action, the largest changes first. */
+  *#withSimplerAction(list: "faults" | "workload", i: number): Iterable<Scenario> {
+    const actions: readonly unknown[] = this.#best[list];
+    const ofSuite = list === "workload" ? (this.#suite.simplifyOperation?.(actions[i]) ?? []) : [];
+    for (const versions of [ofSuite, simplerActions(actions[i] as Record<string, unknown>)])
+      for (const simpler of versions) yield { ...this.#best, [list]: actions.with(i, simpler) };
   }
 }
 
@@ -293,7 +287,7 @@ function isAlike(one: Violation, other: Violation): boolean {
   return one.property === other.property && normalizeMessage(one.explanation) === normalizeMessage(other.explanation);
 }
 
-/** A time to settle in which a sound system mostly comes to rest. Null if it would save little, or the property is about safety. */
+/** A time in which a correct system usually converges. Null if it saves little, or for a safety property. */
 function shortSettleMs(suite: AnySuite, { phases }: Scenario, property: string): number | null {
   const { pollMs, stayPolls } = suite.settle ?? DEFAULT_SETTLE;
   const ms = Math.ceil(Math.max(phases.settleMs * SETTLE_SHARE, 2 * pollMs * stayPolls));
@@ -336,19 +330,4 @@ function* simplerActions(action: Record<string, unknown>): Iterable<Record<strin
     if (Array.isArray(value) && value.length > 1)
       for (let i = 0; i < value.length; i++) yield { ...action, [key]: value.filter((_, at) => at !== i) };
   }
-}
-
-function withActions(scenario: Scenario, kept: readonly Action[]): Scenario {
-  const faults = kept.flatMap((action) => (action.of === "fault" ? [action.fault] : []));
-  const workload = kept.flatMap((action) => (action.of === "operation" ? [action.operation] : []));
-  return { ...scenario, faults: faults as Scenario["faults"], workload };
-}
-
-function startOf(action: Action): number {
-  return action.of === "fault" ? action.fault.atMs : action.operation.atMs;
-}
-
-function endOf(fault: Fault): number {
-  const lasts = "durationMs" in fault ? fault.durationMs : "downMs" in fault ? fault.downMs : 0;
-  return fault.atMs + lasts;
 }

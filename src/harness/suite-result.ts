@@ -1,3 +1,4 @@
+import { sortedByKey } from "../simulator/collections.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { addTotals, type BatchCollector, type CampaignPlan, emptyTotals, type RunTotals } from "./campaign.ts";
 import type { SuiteResult } from "./result.ts";
@@ -41,7 +42,7 @@ export function suiteResultOf(
     ...facts,
     events,
     virtualSeconds: virtualUs / 1e6,
-    eventsPerSecond: Math.round(events / Math.max(facts.wallSeconds, 0.001)),
+    eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
     unknown: [...unknown, ...tally.unknown],
     reached: Object.fromEntries(sometimes.map(({ id }) => [id, reached[id] ?? 0])),
     firstReached: sortedByKey(firstReached),
@@ -61,6 +62,6 @@ export function suiteResultOf(
   };
 }
 
-export function sortedByKey<T>(record: Readonly<Record<string, T>>): Record<string, T> {
-  return Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));
+export function eventsPerSecond(events: number, seconds: number): number {
+  return Math.round(events / Math.max(seconds, 0.001));
 }

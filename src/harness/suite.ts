@@ -10,7 +10,7 @@ import type { Operation, Scenario } from "./scenario.ts";
 /** The size of a campaign and its runs. */
 export interface Profile {
   readonly name: string;
-  /** How many runs a campaign makes by default. */
+  /** How many runs a campaign has by default. */
   readonly runs: number;
   /** The most that a scenario may have of each. */
   readonly chaosMsMax: number;
@@ -38,7 +38,7 @@ export interface InputFile {
   readonly text: string;
 }
 
-/** The content of the user's own files. Warnings and flaws begin with their place: `file:line:column: …`. */
+/** The content of the user's own files. Warnings and errors begin with their place: `file:line:column: …`. */
 export interface ParsedInput {
   /** Plain data that only the suite understands. */
   readonly objects: readonly unknown[];
@@ -62,10 +62,7 @@ export interface ManifestReader {
   ): unknown;
 }
 
-/**
- * A suite: a system, the faults and operations that it goes through, and the properties that must hold. The harness knows
- * nothing else about the system.
- */
+/** A system, its faults and operations, and its properties. The harness knows nothing else about the system. */
 export interface Suite<
   T extends MachineTypes = MachineTypes,
   Spec = unknown,
@@ -73,7 +70,7 @@ export interface Suite<
   S extends Scenario<Spec, Op> = Scenario<Spec, Op>,
 > {
   readonly name: string;
-  /** What it tests, in a sentence. */
+  /** A description in one sentence. */
   readonly summary: string;
   /** The schema of a whole scenario. */
   readonly schema: Schema.ConstraintDecoder<unknown> & { readonly Type: S };
@@ -104,7 +101,7 @@ export interface Suite<
   readonly settle?: Settle;
   /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */
   probe(world: World<T>, poll: number): void;
-  /** Why the system need not come to rest although the faults have ended, such as a lost quorum; or null. */
+  /** The liveness exemption: why the system need not converge after the heal, such as a lost quorum; or null. */
   excuse(world: World<T>): string | null;
   /** Describes a run in the terms of its field, for `replay`. Left out: messages and requests are shown as data. */
   narrator?(): Narrator<T>;
@@ -117,6 +114,5 @@ export interface Suite<
 /** A suite with this type of scenario, usually that of its schema. */
 export type SuiteOf<T extends MachineTypes, S extends Scenario> = Suite<T, S["system"], S["workload"][number], S>;
 
-/** Any suite. */
 // biome-ignore lint/suspicious/noExplicitAny: the harness passes scenarios to the suite without looking inside
 export type AnySuite = Suite<any, any, any, any>;

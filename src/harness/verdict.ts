@@ -3,7 +3,7 @@ import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
 
-/** Something beside a violation that keeps a campaign from passing. */
+/** A reason, other than a violation, why a campaign does not pass. */
 export interface Problem {
   readonly kind:
     | "interrupted"
@@ -40,7 +40,7 @@ export function suiteVerdictOf(
   return verdictOf(suite.violations.length > 0, isUndecided);
 }
 
-function verdictOf(isViolated: boolean, isUndecided: boolean): CampaignResult["verdict"] {
+export function verdictOf(isViolated: boolean, isUndecided: boolean): CampaignResult["verdict"] {
   if (isViolated) return "violated";
   return isUndecided ? "unknown" : "holds";
 }

@@ -1,23 +1,17 @@
 import type { FileCoverage } from "../harness/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import { formatCount } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
-import {
-  compareText,
-  groupBy,
-  isRuleHit,
-  MESSAGES_COMPONENT,
-  type RuleRow,
-  ruleRowsOf,
-  usedColumns,
-} from "./coverage/rules.ts";
+import { compareText, groupBy } from "../simulator/collections.ts";
+import { isRuleHit, MESSAGES_COMPONENT, type RuleRow, ruleRowsOf, usedColumns } from "./coverage/rules.ts";
 import { codeShares, fraction, missedOf, percent } from "./coverage/share.ts";
 import { allFiles, ruleShare } from "./coverage/totals.ts";
-import { formatCount, formatTable, wrapText } from "./format.ts";
+import { formatTable, wrapText } from "./format.ts";
 
 const WIDTH = 100;
 const NAME_WIDTH_MAX = 56;
 
-/** All of a campaign's coverage as text: each situation, each rule under each kind of fault, and each file with a gap. */
+/** A campaign's full coverage as text: each situation, each rule by kind of fault, and each file with a gap. */
 export function renderCoverage(result: CampaignResult): string {
   const blocks = result.suites.flatMap((suite) => [...situationBlocks(suite), ...ruleBlocks(suite)]);
   return `${[...blocks, ...codeBlocks(allFiles(result))].join("\n\n")}\n`;

@@ -1,11 +1,13 @@
 import type { HistoryEvidence, HistoryResult } from "../harness/histories.ts";
-import { printable } from "../narration/text.ts";
-import { formatCount, formatTable, pluralize } from "./format.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
+import { printable, truncateMiddle } from "../narration/text.ts";
+import { formatTable } from "./format.ts";
 import { type Colors, NO_COLORS } from "./text.ts";
 
 /** How many of the ordered calls are shown: the last ones. */
 const LAST_SHOWN = 6;
 const STUCK_SHOWN = 12;
+/** Long texts lose their middle, because an append changes their end. */
 const OPERATION_WIDTH = 60;
 const STATE_WIDTH = 70;
 
@@ -19,7 +21,7 @@ export function printableResult(result: HistoryResult): HistoryResult {
 /** The verdict on one history file, for a terminal: one line, with the evidence below it. */
 export function renderHistory(result: HistoryResult, paint: Colors = NO_COLORS): string {
   const { file, verdict, claim, reason, evidence, explanation, hint } = printableResult(result);
-  const facts = paint.faint(`  ${size(result)}, ${milliseconds(result.milliseconds)}`);
+  const facts = paint.faint(`  ${describeSize(result)}, ${formatMilliseconds(result.milliseconds)}`);
   const below = [...explanation, ...(hint === null ? [] : [hint])].map((line) => `    ${line}\n`).join("");
   switch (verdict) {
     case "linearizable":
@@ -42,12 +44,12 @@ function renderEvidence({ partition, calls, ordered, last, stuck }: HistoryEvide
     const which = shown.length === ordered ? "" : `; the last ${shown.length}`;
     lines.push(
       `    ${at}${formatCount(ordered)} of ${pluralize(calls, "call")} can be put into an order that explains the answers${which}:`,
-      rows(shown, ({ state }) => `then ${middle(state, STATE_WIDTH)}`),
+      renderRows(shown, ({ state }) => `then ${truncateMiddle(state, STATE_WIDTH)}`),
     );
   }
   lines.push(
     "    One of these would have to come next, and none can:",
-    rows(stuck.slice(0, STUCK_SHOWN), ({ reason }) => middle(reason, 2 * STATE_WIDTH)),
+    renderRows(stuck.slice(0, STUCK_SHOWN), ({ reason }) => truncateMiddle(reason, 2 * STATE_WIDTH)),
   );
   if (stuck.length > STUCK_SHOWN) lines.push(`      ... and ${stuck.length - STUCK_SHOWN} more`);
   return `${lines.join("\n")}\n`;
@@ -55,11 +57,11 @@ function renderEvidence({ partition, calls, ordered, last, stuck }: HistoryEvide
 
 type Row = HistoryEvidence["last"][number] | HistoryEvidence["stuck"][number];
 
-function rows<R extends Row>(list: readonly R[], after: (row: R) => string): string {
+function renderRows<R extends Row>(list: readonly R[], after: (row: R) => string): string {
   const cells = list.map((row) => [
     linesOf(row),
     `process ${row.process}`,
-    middle(row.operation, OPERATION_WIDTH),
+    truncateMiddle(row.operation, OPERATION_WIDTH),
     after(row),
   ]);
   return formatTable(cells).replace(/^/gm, "      ");
@@ -71,7 +73,7 @@ function linesOf({ line, answeredLine }: Row): string {
   return line === answeredLine ? `line ${line}` : `lines ${line} to ${answeredLine}`;
 }
 
-function size({ operations, failed, unanswered }: HistoryResult): string {
+function describeSize({ operations, failed, unanswered }: HistoryResult): string {
   const parts = [
     ...(failed > 0 ? [`${formatCount(failed)} failed`] : []),
     ...(unanswered > 0 ? [`${formatCount(unanswered)} without answer`] : []),
@@ -79,13 +81,6 @@ function size({ operations, failed, unanswered }: HistoryResult): string {
   return `${pluralize(operations, "operation")}${parts.length === 0 ? "" : ` (${parts.join(", ")})`}`;
 }
 
-function milliseconds(value: number): string {
+function formatMilliseconds(value: number): string {
   return `${value < 10 ? value.toFixed(1) : formatCount(value)} ms`;
-}
-
-/** Cuts the middle out of a long text, because an append changes its end. */
-function middle(text: string, width: number): string {
-  if (text.length <= width) return text;
-  const head = Math.floor((width - 1) / 2);
-  return `${text.slice(0, head)}…${text.slice(text.length - (width - 1 - head))}`;
 }

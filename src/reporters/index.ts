@@ -1,5 +1,4 @@
 import type { CampaignResult } from "../harness/result.ts";
-import { renderJson } from "./json.ts";
 import { renderJunit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 
@@ -7,7 +6,7 @@ import { renderMarkdown } from "./markdown.ts";
 interface Reporter {
   /** Names the option of `run` that takes the file, and the value for `report --format`. */
   readonly name: string;
-  /** What the option does, for `run --help`. */
+  /** The description of the option in `run --help`. */
   readonly description: string;
   readonly render: (result: CampaignResult) => string;
 }
@@ -28,3 +27,8 @@ export const REPORTERS = [
 ] as const satisfies readonly Reporter[];
 
 export type FileFormat = (typeof REPORTERS)[number]["name"];
+
+/** The whole result. `seatrial schema result` documents its fields. */
+export function renderJson(result: CampaignResult): string {
+  return `${JSON.stringify(result, null, 2)}\n`;
+}

@@ -1,5 +1,6 @@
 import type { CampaignResult } from "../harness/result.ts";
-import { isLivenessUnchecked } from "../harness/verdict.ts";
+import { isLivenessUnchecked, verdictOf } from "../harness/verdict.ts";
+import { sumBy } from "../simulator/collections.ts";
 
 /** The guarantees that everybody in the field knows by name, and the properties that check them. */
 const INVARIANTS: Readonly<Record<string, readonly string[]>> = {
@@ -22,7 +23,7 @@ const INVARIANTS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** What a campaign says about one of these guarantees. */
+/** A campaign's verdict on one of these guarantees. */
 export interface InvariantRow {
   readonly name: string;
   readonly properties: readonly string[];
@@ -48,14 +49,8 @@ export function invariantsOf({ suites }: CampaignResult): readonly InvariantRow[
       (suite) => suite.verdict === "holds" && !(isLiveness && isLivenessUnchecked(suite)),
     );
     const findings = checking.flatMap((suite) => suite.knownFindings).filter((row) => row.properties.some(isOwn));
-    return [
-      {
-        name,
-        properties,
-        verdict: isViolated ? "violated" : isDecided ? "holds" : "unknown",
-        runs: checking.reduce((sum, { runs, corpus, excused }) => sum + runs + corpus - (isLiveness ? excused : 0), 0),
-        knownFindings: new Set(findings.map(({ id }) => id)).size,
-      },
-    ];
+    const verdict = verdictOf(isViolated, !isDecided);
+    const runs = sumBy(checking, (suite) => suite.runs + suite.corpus - (isLiveness ? suite.excused : 0));
+    return [{ name, properties, verdict, runs, knownFindings: new Set(findings.map(({ id }) => id)).size }];
   });
 }

@@ -1,10 +1,10 @@
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { caveatsOf, isLivenessUnchecked, type Problem, problemsOf } from "../harness/verdict.ts";
-import { describeOccurrences, nameOfFinding } from "./known.ts";
+import { describeFinding } from "./known.ts";
 
 /**
- * JUnit XML for a CI server, with one test case per property. Whatever leaves the campaign undecided is an error. Skipped are
- * properties that no run has checked, `sometimes` properties that no run has reached, and properties that only known findings violate: other tools report
+ * JUnit XML for a CI server, with one test case per property. Anything that leaves the campaign undecided is an error.
+ * A property is skipped if no run checked or reached it, or if only known findings violate it: other tools report
  * expected failures in the same way.
  */
 export function renderJunit(result: CampaignResult): string {
@@ -22,8 +22,8 @@ export function renderJunit(result: CampaignResult): string {
   ].join("\n");
 }
 
-/** One mistake can end every run with an error. */
-const FAULT_CASES_MAX = 100;
+/** One bug can end every run with an error. */
+const ERROR_CASES_MAX = 100;
 
 interface Case {
   readonly name: string;
@@ -43,8 +43,8 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
     ...problems.filter(({ kind }) => kind !== "undecided-runs" && kind !== "errors").map(problemCase),
     ...faults
       .filter((fault) => fault.suite === suite.suite)
-      .slice(0, FAULT_CASES_MAX)
-      .map(faultCase),
+      .slice(0, ERROR_CASES_MAX)
+      .map(errorCase),
   ];
   const limits = caveatsOf({ ...result, suites: [suite] }).join(" ") || undefined;
   const properties = { seed, profile, schedule, manifests, runs: suite.runs, hash, limits };
@@ -96,12 +96,8 @@ function problemCase({ kind, suite, message }: Problem): Case {
 }
 
 function knownCase(name: string, findings: SuiteResult["knownFindings"]): Case {
-  const told = findings.map(
-    (finding) =>
-      `known finding ${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${finding.affects})`,
-  );
-  const element = `      <skipped type="known finding" message="${escapeXml(told.join("; "))}"/>`;
-  return { name, outcome: "skipped", element };
+  const message = findings.map((finding) => `known finding ${describeFinding(finding)}`).join("; ");
+  return { name, outcome: "skipped", element: `      <skipped type="known finding" message="${escapeXml(message)}"/>` };
 }
 
 /** All violations of one property; each has a different cause. */
@@ -111,7 +107,7 @@ function violationCase(violations: SuiteResult["violations"]): Case {
     [
       explanation,
       `runs that violate it: ${occurrences}${run === null ? "" : `, first ${run}`}`,
-      ...(scenarioFile === null ? [] : [`failure file: ${scenarioFile}`]),
+      ...(scenarioFile === null ? [] : [`counterexample: ${scenarioFile}`]),
       ...(replay === null ? [] : [`replay: ${replay}`]),
       ...story,
     ].join("\n"),
@@ -133,8 +129,8 @@ function undecidedCases({ unknown }: SuiteResult): Case[] {
   return [{ name: "undecided runs", outcome: "error", element }];
 }
 
-function faultCase({ run, seed, message, replay }: CampaignResult["faults"][number]): Case {
-  const name = run === null ? "fault in the corpus" : `fault in run ${run}`;
+function errorCase({ run, seed, message, replay }: CampaignResult["faults"][number]): Case {
+  const name = run === null ? "error in the corpus" : `error in run ${run}`;
   const where = run === null ? [] : [`run ${run}, scenario seed ${seed}`];
   const details = [...where, message, ...(replay === null ? [] : [`replay: ${replay}`])].join("\n");
   const element = `      <error message="${escapeXml(message.split("\n")[0]!)}" type="fault">${escapeXml(details)}</error>`;

@@ -1,5 +1,5 @@
 import type { KnownFindingRow } from "../harness/result.ts";
-import { pluralize } from "./format.ts";
+import { pluralize } from "../narration/numbers.ts";
 
 /** The name by which people look for a finding: its upstream issue, such as etcd#12345, or else its id. */
 export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "reference">): string {
@@ -10,4 +10,9 @@ export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "r
 export function describeOccurrences({ runs, files }: Pick<KnownFindingRow, "runs" | "files">): string {
   const parts = [...(runs > 0 ? [pluralize(runs, "run")] : []), ...(files > 0 ? [pluralize(files, "file")] : [])];
   return parts.join(" and ");
+}
+
+/** `etcd#12345, 3 runs: A member votes twice (etcd 3.5 to 3.6.9)`. */
+export function describeFinding(finding: KnownFindingRow): string {
+  return `${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${finding.affects})`;
 }

@@ -1,8 +1,9 @@
 import { isConditionError } from "../harness/condition-error.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/result.ts";
 import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
-import { formatCount, formatSeconds, pluralize, shortNumber } from "./format.ts";
+import { formatSeconds, shortNumber } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
@@ -37,7 +38,7 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]}`]);
   for (const reason of result.reasons ?? []) add(RANK.failure, [`> ❓ ${text(reason)}`]);
   for (const caveat of caveatsOf(result)) add(RANK.failure, [`> ${text(caveat)}`]);
-  add(RANK.verdict, [setting(result)]);
+  add(RANK.verdict, [describeSettings(result)]);
   add(RANK.failure, suiteTable(result));
   for (const suite of result.suites)
     for (const violation of suite.violations) {
@@ -49,10 +50,10 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   add(RANK.detail, coverage === undefined ? [] : [coverage.trim()]);
   for (const suite of result.suites) add(RANK.detail, unreachedPart(suite));
   add(RANK.detail, findingsPart(result));
-  return `${fitted(sections).join("\n\n")}\n`;
+  return `${fitSections(sections).join("\n\n")}\n`;
 }
 
-function fitted(sections: readonly Section[]): readonly string[] {
+function fitSections(sections: readonly Section[]): readonly string[] {
   const kept = new Set<Section>();
   let bytes = 0;
   for (const section of [...sections].sort((a, b) => a.rank - b.rank)) {
@@ -67,7 +68,7 @@ function fitted(sections: readonly Section[]): readonly string[] {
   return omitted === 0 ? texts : [...texts, notice];
 }
 
-function setting(result: CampaignResult): string {
+function describeSettings(result: CampaignResult): string {
   const { profile, seed, schedule, manifests, shard, workers, wallSeconds, suites, hash, seatrial, node } = result;
   return [
     `Profile ${text(profile)}, seed ${seed}`,
@@ -116,8 +117,8 @@ function violationPart(violation: ViolationRow): string[] {
     ...(violation.shrinkExecutions > 0
       ? ["", `Shrunk from ${actionsBefore} to ${actionsAfter} faults and operations.`]
       : []),
-    ...(scenarioFile === null ? [] : ["", `Failure file: ${code(scenarioFile)}`]),
-    ...(replay === null ? [] : ["", ...fenced([replay])]),
+    ...(scenarioFile === null ? [] : ["", `Counterexample: ${code(scenarioFile)}`]),
+    ...(replay === null ? [] : ["", ...codeBlock([replay])]),
   ];
 }
 
@@ -126,7 +127,7 @@ function storyPart({ story = [], property }: ViolationRow): string[] {
   const earlier = story.length - STORY_LINES_MAX;
   const lines = story.slice(-STORY_LINES_MAX).map((line) => truncate(line, TEXT_LENGTH_MAX));
   const notice = earlier > 0 ? [`(the replay shows ${pluralize(earlier, "earlier line")})`] : [];
-  return folded(`What led to ${property}`, fenced([...notice, ...lines]));
+  return detailsBlock(`What led to ${property}`, codeBlock([...notice, ...lines]));
 }
 
 function undecidedPart({ suite, unknown }: SuiteResult): string[] {
@@ -135,7 +136,7 @@ function undecidedPart({ suite, unknown }: SuiteResult): string[] {
     .flatMap(({ run, reason, replay }) => [
       "",
       `**${text(suite)}: ${run === null ? "a corpus file" : `run ${run}`} is undecided:** ${text(reason)}`,
-      ...(replay === undefined ? [] : ["", ...fenced([replay])]),
+      ...(replay === undefined ? [] : ["", ...codeBlock([replay])]),
     ])
     .slice(1);
 }
@@ -144,21 +145,23 @@ function errorPart({ suite, run, seed, message, replay }: CampaignResult["faults
   const kind = isConditionError(message) ? "Error in a condition" : "Internal error";
   return [
     `**${kind}** in ${text(suite)}, ${run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`}:`,
-    ...fenced(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),
-    ...(replay === null ? [] : fenced([replay])),
+    ...codeBlock(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),
+    ...(replay === null ? [] : codeBlock([replay])),
   ];
 }
 
 function unreachedPart({ suite, reached, runs }: SuiteResult): string[] {
   const missed = Object.keys(reached).filter((id) => reached[id] === 0);
   if (missed.length === 0 || runs === 0) return [];
-  return folded(`${suite}: never reached: ${pluralize(missed.length, "situation")}`, [missed.map(code).join(", ")]);
+  return detailsBlock(`${suite}: never reached: ${pluralize(missed.length, "situation")}`, [
+    missed.map(code).join(", "),
+  ]);
 }
 
 function findingsPart({ suites }: CampaignResult): string[] {
   const findings = suites.flatMap(({ knownFindings }) => knownFindings);
   if (findings.length === 0) return [];
-  return folded(
+  return detailsBlock(
     `${pluralize(findings.length, "known finding")}: bugs of the real software, not counted as violations`,
     findings.map(
       (finding) =>
@@ -167,12 +170,12 @@ function findingsPart({ suites }: CampaignResult): string[] {
   );
 }
 
-function folded(summary: string, lines: readonly string[]): string[] {
+function detailsBlock(summary: string, lines: readonly string[]): string[] {
   const html = printable(summary).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
   return [`<details><summary>${html}</summary>`, "", ...lines, "", "</details>"];
 }
 
-function fenced(lines: readonly string[]): string[] {
+function codeBlock(lines: readonly string[]): string[] {
   return ["```", ...lines.map((line) => printable(line).replaceAll("```", "'''")), "```"];
 }
 

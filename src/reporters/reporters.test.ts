@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { CampaignResultSchema } from "../harness/result.ts";
 import { validate } from "../harness/schema.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
 import { renderCoverage } from "./coverage.ts";
-import { formatCount, formatSeconds, formatTable, pluralize, shortNumber, wrapText } from "./format.ts";
-import { REPORTERS } from "./index.ts";
-import * as json from "./json.ts";
+import { formatSeconds, formatTable, shortNumber, wrapText } from "./format.ts";
+import { REPORTERS, renderJson } from "./index.ts";
 import * as junit from "./junit.ts";
 import * as markdown from "./markdown.ts";
 import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "./sample.ts";
@@ -32,7 +32,7 @@ describe("a result, rendered", () => {
   });
 
   test("as JSON that its schema accepts", () => {
-    const parsed: unknown = JSON.parse(json.renderJson(SAMPLE));
+    const parsed: unknown = JSON.parse(renderJson(SAMPLE));
     expect(parsed).toEqual(SAMPLE);
     expect(validate(CampaignResultSchema, parsed).kind).toBe("fits");
   });

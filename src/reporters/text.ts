@@ -1,10 +1,12 @@
 import { isConditionError } from "../harness/condition-error.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
-import { formatCount, formatSeconds, pluralize, shortNumber, wrapText } from "./format.ts";
+import { compareText, sumBy } from "../simulator/collections.ts";
+import { formatSeconds, shortNumber, wrapText } from "./format.ts";
 import { invariantsOf } from "./invariants.ts";
-import { describeOccurrences, nameOfFinding } from "./known.ts";
+import { describeFinding } from "./known.ts";
 
 /** Functions that highlight parts of a text, for example with colours. */
 export interface Colors {
@@ -16,7 +18,6 @@ export interface Colors {
 
 const same = (text: string) => text;
 
-/** No colour. */
 export const NO_COLORS: Colors = { good: same, bad: same, doubtful: same, faint: same };
 
 export interface TextOptions {
@@ -37,7 +38,6 @@ const EXAMPLES_MAX = 5;
 /** More known findings than this are only counted, unless the text is verbose. */
 const FINDINGS_MAX = 2;
 
-/** How text is laid out. */
 interface Layout {
   readonly paint: Colors;
   readonly verbose: boolean;
@@ -59,13 +59,13 @@ export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, opt
       ? result.suites.map((suite) => suitePart(suite, result, layout))
       : overview(result, layout);
   if (options.coverage !== undefined) parts.push(options.coverage.trimEnd());
-  parts.push(...errorParts(result, layout), closing(result, layout, options.page));
+  parts.push(...errorParts(result, layout), verdictPart(result, layout, options.page));
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
 const VERDICTS = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" } as const;
 
-function painted(verdict: SuiteResult["verdict"], paint: Colors, length = 0): string {
+function paintVerdict(verdict: SuiteResult["verdict"], paint: Colors, length = 0): string {
   const painter = { holds: paint.good, violated: paint.bad, unknown: paint.doubtful }[verdict];
   return painter(VERDICTS[verdict]) + " ".repeat(Math.max(0, length - VERDICTS[verdict].length));
 }
@@ -74,19 +74,14 @@ function painted(verdict: SuiteResult["verdict"], paint: Colors, length = 0): st
 
 function overview(result: CampaignResult, layout: Layout): string[] {
   const { suites } = result;
-  const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
-  const exempt = `Liveness was not checked in ${pluralize(excused, "run")} whose faults rule out recovery.`;
+  const exemptRuns = sumBy(suites, ({ excused }) => excused);
+  const exempt = `Liveness was not checked in ${pluralize(exemptRuns, "run")} whose faults rule out recovery.`;
+  const findings = suites.flatMap(({ knownFindings }) => knownFindings);
+  const fixed = suites.flatMap(({ mended }) => mended);
   const notes = [
-    ...findingLines(
-      suites.flatMap(({ knownFindings }) => knownFindings),
-      layout,
-      0,
-    ),
-    ...(excused === 0 ? [] : [layout.paragraph(exempt)]),
-    ...mendedLines(
-      suites.flatMap(({ mended }) => mended),
-      layout,
-    ),
+    ...findingLines(findings, layout, 0),
+    ...(exemptRuns === 0 ? [] : [layout.paragraph(exempt)]),
+    ...fixedFailureLines(fixed, layout),
   ];
   return [
     suiteTable(suites, layout.paint),
@@ -115,7 +110,7 @@ function suiteTable(suites: readonly SuiteResult[], paint: Colors): string {
     paint.faint(`  ${"suite".padEnd(nameWidth)}  ${"verdict".padEnd(verdictWidth)}  ${figures(heads)}`),
     ...suites.map(
       ({ verdict }, i) =>
-        `  ${names[i]!.padEnd(nameWidth)}  ${painted(verdict, paint, verdictWidth)}  ${figures(rows[i]!)}`,
+        `  ${names[i]!.padEnd(nameWidth)}  ${paintVerdict(verdict, paint, verdictWidth)}  ${figures(rows[i]!)}`,
     ),
   ].join("\n");
 }
@@ -126,8 +121,10 @@ function invariantLines(result: CampaignResult, paint: Colors): string {
   const marks = { holds: paint.good("✓"), violated: paint.bad("✗"), unknown: paint.doubtful("?") };
   return rows
     .map(({ name, verdict, runs, knownFindings }) => {
-      const but = knownFindings === 0 ? "" : `, but for ${pluralize(knownFindings, "known finding")}`;
-      const said = { holds: `in ${pluralize(runs, "run")}${but}`, violated: "violated", unknown: "undecided" }[verdict];
+      const except = knownFindings === 0 ? "" : `, except for ${pluralize(knownFindings, "known finding")}`;
+      const said = { holds: `in ${pluralize(runs, "run")}${except}`, violated: "violated", unknown: "undecided" }[
+        verdict
+      ];
       return `  ${marks[verdict]} ${name.padEnd(width)}  ${paint.faint(said)}`;
     })
     .join("\n");
@@ -140,24 +137,25 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
   const setting = printable(
     `profile ${profile}, seed ${seed}${schedule === undefined ? "" : `, schedule ${schedule}`}`,
   );
-  const lines = [`${printable(suite.suite)}: ${painted(suite.verdict, paint)}  ${paint.faint(setting)}`];
-  lines.push(paragraph(whatRan(suite)));
-  if (Object.keys(suite.faults).length > 0) lines.push(paragraph(`Faults: ${counts(suite.faults)}.`));
-  lines.push(paragraph(whatWasChecked(suite)));
-  if (suite.excused > 0) lines.push(paragraph(whatWasExcused(suite)));
+  const lines = [`${printable(suite.suite)}: ${paintVerdict(suite.verdict, paint)}  ${paint.faint(setting)}`];
+  lines.push(paragraph(describeRuns(suite)));
+  const faults = byCount(suite.faults).map(([kind, count]) => `${kind} ${formatCount(count)}`);
+  if (faults.length > 0) lines.push(paragraph(`Faults: ${faults.join(", ")}.`));
+  lines.push(paragraph(describeChecks(suite)));
+  if (suite.excused > 0) lines.push(paragraph(describeExemptions(suite)));
   const missed = Object.keys(suite.reached).filter((id) => suite.reached[id] === 0);
   // Each corpus file is about one situation, and need not reach the others.
   if (missed.length > 0 && suite.runs > 0)
     lines.push(
       paint.doubtful(paragraph(`Situations that no run reached: ${joinNames(missed, verbose ? missed.length : 6)}.`)),
     );
-  lines.push(...mendedLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout));
+  lines.push(...fixedFailureLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout));
   for (const violation of suite.violations) lines.push("", violationPart(violation, suite, layout));
   lines.push(...undecidedLines(suite, layout, ""));
   return lines.join("\n");
 }
 
-function mendedLines(files: readonly string[], { paragraph }: Layout): string[] {
+function fixedFailureLines(files: readonly string[], { paragraph }: Layout): string[] {
   if (files.length === 0) return [];
   return [
     paragraph(`Earlier failures that now hold: ${files.join(", ")}. Delete these files once the bugs are fixed.`),
@@ -175,7 +173,7 @@ function undecidedLines({ unknown }: SuiteResult, { paint, paragraph }: Layout, 
   return more > 0 ? [...lines, paragraph(`... and ${more} more undecided runs.`)] : lines;
 }
 
-function whatRan({ runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond }: SuiteResult): string {
+function describeRuns({ runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond }: SuiteResult): string {
   const made = [
     ...(runs > 0 || corpus === 0 ? [pluralize(runs, "generated run")] : []),
     ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
@@ -184,24 +182,25 @@ function whatRan({ runs, corpus, wallSeconds, virtualSeconds, events, eventsPerS
   return `${made} in ${formatSeconds(wallSeconds)}: ${formatSeconds(virtualSeconds)} of virtual time (${speed}).`;
 }
 
-function whatWasChecked({ properties, reached }: SuiteResult): string {
+function describeChecks({ properties, reached }: SuiteResult): string {
   const number = (kind: string) => properties.filter((property) => property.kind === kind).length;
   const sometimes = Object.values(reached);
   const reachedCount = sometimes.filter((runs) => runs > 0).length;
   return [
-    `Checked ${pluralize(number("always"), "property", "properties")} at every step`,
-    `and ${number("eventually")} after the faults had stopped.`,
+    `Checked ${pluralize(number("always"), "safety invariant")} at every step`,
+    `and ${pluralize(number("eventually"), "liveness property", "liveness properties")} after the faults had stopped.`,
     ...(sometimes.length === 0
       ? []
       : [`Reached ${reachedCount} of ${pluralize(sometimes.length, "situation")} that runs should reach.`]),
   ].join(" ");
 }
 
-function whatWasExcused({ excused, excuses }: SuiteResult): string {
-  const reasons = Object.entries(excuses).sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1));
-  // An excuse ends with the names that differ from run to run, and "…" stands for them here.
-  const told = reasons.map(([excuse, runs]) => `${excuse.replace(/: [^:]*…[^:]*$/, "")} (${pluralize(runs, "run")})`);
-  const why = told.length === 0 ? "." : `: ${told.join("; ")}.`;
+function describeExemptions({ excused, excuses }: SuiteResult): string {
+  // A reason ends with the names that differ from run to run, and "…" stands for them here.
+  const reasons = byCount(excuses).map(
+    ([text, runs]) => `${text.replace(/: [^:]*…[^:]*$/, "")} (${pluralize(runs, "run")})`,
+  );
+  const why = reasons.length === 0 ? "." : `: ${reasons.join("; ")}.`;
   return `Liveness was not checked in ${pluralize(excused, "run")}, because the faults keep the system from recovering${why}`;
 }
 
@@ -217,9 +216,7 @@ function findingLines(
     ];
   }
   return findings.flatMap((finding) => [
-    paragraph(
-      `Known finding ${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${finding.affects}).`,
-    ),
+    paragraph(`Known finding ${describeFinding(finding)}.`),
     ...(finding.replay === null ? [] : [paint.faint(`    See it: ${printable(finding.replay)}`)]),
   ]);
 }
@@ -227,23 +224,23 @@ function findingLines(
 function violationPart(violation: SuiteResult["violations"][number], suite: SuiteResult, layout: Layout): string {
   const { paint, paragraph } = layout;
   const { property, explanation, run, occurrences, actionsBefore, actionsAfter, story = [] } = violation;
+  const times = occurrences === 1 ? "once" : `in ${formatCount(occurrences)} runs`;
   const where = run === null ? "by a corpus file" : `first in run ${run}`;
   const lines = [
-    `  ${paint.bad("✗")} ${printable(property)}  ${paint.faint(`violated ${times(occurrences)}, ${where}`)}`,
+    `  ${paint.bad("✗")} ${printable(property)}  ${paint.faint(`violated ${times}, ${where}`)}`,
     paragraph(truncate(explanation, EXPLANATION_LENGTH_MAX), "    "),
   ];
   const source = suite.properties.find(({ id }) => id === property)?.source;
   if (source !== undefined) lines.push(paint.faint(paragraph(`Source: ${source}`, "    ")));
-  if (violation.shrinkExecutions > 0)
-    lines.push(
-      paragraph(
-        `Shrunk from ${actionsBefore} to ${pluralize(actionsAfter, "fault or operation", "faults and operations")}, ${formatCount(violation.eventsBefore)} to ${pluralize(violation.eventsAfter, "event")}, in ${formatSeconds(violation.shrinkSeconds)} (${pluralize(violation.shrinkExecutions, "execution")}).`,
-        "    ",
-      ),
-    );
+  if (violation.shrinkExecutions > 0) {
+    const actions = `${actionsBefore} to ${pluralize(actionsAfter, "fault or operation", "faults and operations")}`;
+    const events = `${formatCount(violation.eventsBefore)} to ${pluralize(violation.eventsAfter, "event")}`;
+    const cost = `${formatSeconds(violation.shrinkSeconds)} (${pluralize(violation.shrinkExecutions, "execution")})`;
+    lines.push(paragraph(`Shrunk from ${actions}, ${events}, in ${cost}.`, "    "));
+  }
   if (layout.verbose) lines.push(...story.map((line) => `  ${printable(line)}`));
   // These are never broken into lines, so that they can be copied.
-  if (violation.scenarioFile !== null) lines.push(`    Saved: ${printable(violation.scenarioFile)}`);
+  if (violation.scenarioFile !== null) lines.push(`    Counterexample: ${printable(violation.scenarioFile)}`);
   if (violation.replay !== null) lines.push(`    Replay: ${printable(violation.replay)}`);
   if (violation.page !== undefined) lines.push(`    Open in a browser: ${printable(violation.page)}`);
   return lines.join("\n");
@@ -252,7 +249,7 @@ function violationPart(violation: SuiteResult["violations"][number], suite: Suit
 // ---- The whole campaign
 
 function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
-  const mistakes = faults.filter(({ message }) => isConditionError(message));
+  const ofConditions = faults.filter(({ message }) => isConditionError(message));
   const internal = faults.filter(({ message }) => !isConditionError(message));
   const part = (heading: string, errors: CampaignResult["faults"], most: number) => {
     if (errors.length === 0) return "";
@@ -265,7 +262,7 @@ function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
     return [paint.bad(heading), ...lines, ...more].join("\n");
   };
   return [
-    part(`A mistake in a condition ended ${pluralize(mistakes.length, "run")}:`, mistakes, 1),
+    part(`A mistake in a condition ended ${pluralize(ofConditions.length, "run")}:`, ofConditions, 1),
     part(
       `${pluralize(internal.length, "internal error")}, not a failure of the simulated system:`,
       internal,
@@ -275,14 +272,14 @@ function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
 }
 
 /** The overall verdict with its reasons and limits, and what to do next. */
-function closing(result: CampaignResult, { paint, paragraph, verbose }: Layout, page: string | undefined): string {
+function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layout, page: string | undefined): string {
   const { verdict, stoppedBy, suites, violations, faults, hash, profile, reasons = [] } = result;
   const generated = suites.some(({ runs }) => runs > 0);
   // The hash covers generated runs only. Without any, it would always be the same.
   const hashed = generated ? `  ${paint.faint(`hash of all runs ${printable(hash)}`)}` : "";
   const lines = [
     ...(stoppedBy === "interrupt" ? ["Interrupted: this result covers the runs made until then."] : []),
-    `Verdict: ${painted(verdict, paint)}${hashed}`,
+    `Verdict: ${paintVerdict(verdict, paint)}${hashed}`,
     ...reasons.map((reason) => paint.doubtful(paragraph(`? ${reason}`))),
     ...caveatsOf(result).map((caveat) => paragraph(caveat)),
   ];
@@ -302,13 +299,6 @@ function closing(result: CampaignResult, { paint, paragraph, verbose }: Layout, 
   return [...lines, ...next.map((line) => paint.faint(paragraph(line, "")))].join("\n");
 }
 
-function times(occurrences: number): string {
-  return occurrences === 1 ? "once" : `in ${formatCount(occurrences)} runs`;
-}
-
-function counts(numbers: Readonly<Record<string, number>>): string {
-  return Object.entries(numbers)
-    .sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1))
-    .map(([name, number]) => `${name} ${formatCount(number)}`)
-    .join(", ");
+function byCount(counts: Readonly<Record<string, number>>): readonly (readonly [name: string, count: number])[] {
+  return Object.entries(counts).sort((a, b) => b[1] - a[1] || compareText(a[0], b[0]));
 }

@@ -14,7 +14,7 @@ export interface CoverageGap {
 }
 
 /** Whether a suite reached each of its situations, or each of its listed rules. */
-export function reachedIn(suite: SuiteResult, kind: CoverageGap["kind"]): ReadonlyMap<string, boolean> {
+function reachedIn(suite: SuiteResult, kind: CoverageGap["kind"]): ReadonlyMap<string, boolean> {
   if (kind === "situation") return new Map(Object.entries(suite.reached).map(([id, runs]) => [id, runs > 0]));
   return new Map(
     ruleRowsOf(suite).flatMap((row) => (row.kind === "rule" ? [[row.name, isRuleHit(row)] as const] : [])),

@@ -100,7 +100,7 @@ describe("a baseline", () => {
     ]);
   });
 
-  test("without first runs cannot excuse a lost rule", () => {
+  test("without first runs cannot explain a lost rule", () => {
     const old = { coverage: sampleTable({ "x/one": [1, 0, 0] }) };
     expect(compare(old, missesRule)).toEqual([expect.stringContaining("record a new one")]);
     expect(compare(old, old)).toEqual([]);

@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
-import { formatCount } from "../format.ts";
 import { regressionsOf } from "./regressions.ts";
 import { MEASURES, type Measure, percent } from "./share.ts";
 import { campaignTotals, type Totals, testedFiles } from "./totals.ts";

@@ -19,7 +19,7 @@ export function coverageGrowthOf(suite: SuiteResult, shard: CampaignResult["shar
   const { firstReached, coverage } = suite;
   if (suite.runs === 0 || firstReached === undefined || coverage.firstRuns === undefined) return null;
   const firstRunsOf = new Map(Object.entries(coverage.firstRuns));
-  // A shard makes every n-th run of its campaign.
+  // A shard has every n-th run of its campaign.
   const positions = (runs: readonly number[]): readonly number[] =>
     runs
       .filter((run) => run >= 0)

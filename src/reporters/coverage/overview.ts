@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
-import { pluralize } from "../format.ts";
 import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";
 import { hitsOf, type Measure, missedOf } from "./share.ts";
 import {
@@ -19,7 +19,7 @@ export interface NameList {
   readonly names: readonly string[];
 }
 
-/** What the summaries for the terminal and for Markdown show. Texts are not escaped yet. */
+/** The content of the summaries for the terminal and for Markdown. Texts are not escaped yet. */
 export interface CoverageOverview {
   /** The columns that have any figure. */
   readonly measures: readonly Measure[];
@@ -79,7 +79,7 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
   ];
 }
 
-/** What a table of the first `shown` components leaves out; null if nothing. */
+/** Describes the components after the first `shown`; null if there are none. */
 export function describeOmitted({ components, completeComponents }: CoverageOverview, shown: number): string | null {
   const parts = [
     ...(components.length > shown ? [`${components.length - shown} more with gaps`] : []),

@@ -1,6 +1,8 @@
+import { samePlainData } from "../../checkers/plain-data.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { printable } from "../../narration/text.ts";
-import { formatCount, pluralize } from "../format.ts";
+import { sumBy } from "../../simulator/collections.ts";
 import { type CoverageGap, findSuite } from "./gaps.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 import { hitsOf, percent, shareOf } from "./share.ts";
@@ -25,18 +27,14 @@ interface Comparison {
 /** One sentence for each loss of coverage against the baseline that chance does not explain. */
 export function regressionsOf(result: CampaignResult, baseline: CampaignResult): readonly string[] {
   // Bonferroni's correction: each situation and rule is one more opportunity for a false alarm.
-  const compared = baseline.suites.reduce(
-    (sum, suite) => sum + coveredIn(suite, "situation").length + coveredIn(suite, "rule").length,
-    0,
+  const compared = sumBy(
+    baseline.suites,
+    (suite) => coveredIn(suite, "situation").length + coveredIn(suite, "rule").length,
   );
   const chanceMax = FALSE_ALARM_RATE / Math.max(compared, 1);
   const isSamePlan =
-    result.seed === baseline.seed &&
-    result.profile === baseline.profile &&
-    result.schedule === baseline.schedule &&
-    result.manifests === baseline.manifests &&
-    result.shard.index === baseline.shard.index &&
-    result.shard.of === baseline.shard.of;
+    (["seed", "profile", "schedule", "manifests"] as const).every((field) => result[field] === baseline[field]) &&
+    samePlainData(result.shard, baseline.shard);
   return baseline.suites
     .filter((before) => sizeOf(before) > 0)
     .flatMap((before) => {

@@ -3,6 +3,9 @@ import { CLIENT_NOTES as API_CLIENT_NOTES } from "../../../models/machinery/clie
 import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../models/network/notes.ts";
 import { RAFT_NOTES } from "../../../models/raft/notes.ts";
 import type { SuiteResult } from "../../harness/result.ts";
+import { compareText } from "../../simulator/collections.ts";
+
+export { compareText, groupBy } from "../../simulator/collections.ts";
 
 /** A row of a suite's table of rules by fault. */
 export interface RuleRow {
@@ -94,21 +97,4 @@ export function isRuleHit({ counts }: RuleRow): boolean {
 /** The indices of the columns in which any row has a hit. */
 export function usedColumns(columns: readonly string[], rows: readonly RuleRow[]): readonly number[] {
   return [...columns.keys()].filter((column) => rows.some(({ counts }) => (counts[column] ?? 0) > 0));
-}
-
-/** Orders texts in the same way in every locale. */
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
-}
-
-/** Groups items by a key, in the order in which the keys first appear. */
-export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }

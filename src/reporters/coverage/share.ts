@@ -1,5 +1,5 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../../narration/numbers.ts";
 
 /** How many of some items were covered. A total of 0 means that there is nothing to measure. */
 export interface Share {
@@ -7,7 +7,7 @@ export interface Share {
   readonly total: number;
 }
 
-export const CODE_MEASURES = ["lines", "branches", "functions"] as const;
+const CODE_MEASURES = ["lines", "branches", "functions"] as const;
 export const MEASURES = ["situations", "rules", ...CODE_MEASURES] as const;
 
 export type CodeMeasure = (typeof CODE_MEASURES)[number];
@@ -31,11 +31,8 @@ export function hitsOf(files: readonly FileCoverage[], measure: CodeMeasure): re
 }
 
 export function codeShares(files: readonly FileCoverage[]): Readonly<Record<CodeMeasure, Share>> {
-  return {
-    lines: shareOf(hitsOf(files, "lines")),
-    branches: shareOf(hitsOf(files, "branches")),
-    functions: shareOf(hitsOf(files, "functions")),
-  };
+  const share = (measure: CodeMeasure) => shareOf(hitsOf(files, measure));
+  return { lines: share("lines"), branches: share("branches"), functions: share("functions") };
 }
 
 export function missedOf({ covered, total }: Share): number {

@@ -1,7 +1,10 @@
-import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
-import { compareText, groupBy, isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
+import { compareText, groupBy } from "../../simulator/collections.ts";
+import { isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
 import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";
+
+export { keyOfFile } from "../../harness/code-coverage.ts";
 
 /** The coverage of a suite, a component or a whole campaign. */
 export interface Totals extends Readonly<Record<Measure, Share>> {
@@ -23,10 +26,6 @@ export function suiteTotals(suite: SuiteResult): Totals {
     rules: ruleShare(ruleRowsOf(suite)),
     ...codeShares(suite.code ?? []),
   };
-}
-
-export function keyOfFile({ origin, path }: FileCoverage): string {
-  return `${origin}:${path}`;
 }
 
 /** The files that the suites test, each once, with the hits of all suites. */
