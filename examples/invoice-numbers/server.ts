@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 
-// Each invoice gets the next number, under a lock that expires. A process that is held up longer than the lock lasts goes on as
-// if it still had it: nothing tells Redis that its last write comes too late.
+// Each invoice gets the next number, under a lock that expires. A process that is held up longer than the lock lasts
+// goes on as if it still had it: nothing tells Redis that its last write comes too late.
 
 const redis = new Redis(6379, "cache");
 redis.on("error", ({ message }) => console.log(`lost the connection: ${message}`));

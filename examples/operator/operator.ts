@@ -1,7 +1,7 @@
 import * as k8s from "@kubernetes/client-node";
 
-// An ordinary operator, which knows nothing of a simulator. Each deployment with several replicas gets a disruption budget, so that
-// `kubectl drain` takes its pods one at a time.
+// An ordinary operator, which knows nothing of a simulator. Each deployment with several replicas gets a disruption
+// budget, so that `kubectl drain` takes its pods one at a time.
 
 const config = new k8s.KubeConfig();
 config.loadFromDefault();

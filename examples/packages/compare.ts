@@ -1,4 +1,4 @@
-// npx tsx examples/packages/compare.ts [NAME…]: runs each program in Node and in the simulator, and compares what it prints.
+// npx tsx examples/packages/compare.ts [NAME…]: compares each program's output in Node and in the simulator.
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";

@@ -9,9 +9,9 @@ export interface TwoPhaseCommit {
     /** The other processes: for the coordinator its participants, for a participant the coordinator. */
     readonly peers: readonly string[];
     readonly isCoordinator: boolean;
-    /** What is on disk: prepared transactions, and the outcomes. */
+    /** The durable state: prepared transactions, and the outcomes. */
     readonly log: Log;
-    /** Who has said yes, for each open transaction of the coordinator. */
+    /** The participants that have said yes, for each open transaction of the coordinator. */
     readonly votes: Readonly<Record<string, readonly string[]>>;
   };
   readonly message: { readonly kind: "prepare" | "yes" | "outcome?" | Outcome; readonly transaction: string };

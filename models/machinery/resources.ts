@@ -151,10 +151,15 @@ export function isGroup(storage: string): boolean {
 export function resourceOfKind(apiVersion: string, kind: string): ResourceInfo {
   const known = BY_KIND.get(kind);
   if (known !== undefined && known.apiVersion === apiVersion) return known;
-  const slash = apiVersion.indexOf("/");
-  const group = slash < 0 ? "" : apiVersion.slice(0, slash);
+  const { group } = parseApiVersion(apiVersion);
   const plural = pluralOf(kind.toLowerCase());
   return { ...resourceNamed(group === "" ? plural : `${plural}.${group}`), kind, apiVersion };
+}
+
+/** `apps/v1` has the group `apps`; that of `v1` is empty (apimachinery schema.ParseGroupVersion). */
+export function parseApiVersion(apiVersion: string): { readonly group: string; readonly version: string } {
+  const slash = apiVersion.indexOf("/");
+  return { group: apiVersion.slice(0, Math.max(0, slash)), version: apiVersion.slice(slash + 1) };
 }
 
 /** Guesses the plural of a kind (apimachinery meta.UnsafeGuessKindToResource). */

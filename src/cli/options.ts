@@ -7,7 +7,7 @@ export function integerOption(minimum: number, maximum: number): (text: string) 
   return (text) => {
     const value = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
     if (!(value >= minimum && value <= maximum))
-      throw new InvalidArgumentError(`Expected a whole number from ${minimum} to ${maximum}.`);
+      throw new InvalidArgumentError(`Expected an integer from ${minimum} to ${maximum}.`);
     return value;
   };
 }

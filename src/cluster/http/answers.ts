@@ -16,7 +16,7 @@ export interface ApiCall {
   readonly request: ApiRequest;
   readonly resource: ServedResource;
   readonly form: ResponseFormat;
-  /** What the client should hear besides the answer. */
+  /** Warnings for the client, beside the answer. */
   readonly warnings: readonly string[];
 }
 
@@ -67,12 +67,7 @@ function listOf({ resource, form }: ApiCall, list: List, wallUs: Micros): object
   };
   if (form.kind === "table") return inForm(resource, form, items, wallUs, metadata, false);
   if (form.kind === "metadata")
-    return {
-      kind: "PartialObjectMetadataList",
-      apiVersion: "meta.k8s.io/v1",
-      metadata,
-      items: items.map(metadataOf),
-    };
+    return { kind: "PartialObjectMetadataList", apiVersion: "meta.k8s.io/v1", metadata, items: items.map(metadataOf) };
   return {
     kind: resource.defined?.listKind ?? `${resource.kind}List`,
     apiVersion: resource.apiVersion,
@@ -142,8 +137,8 @@ export function watchErrorLine(status: Status): string {
 }
 
 /**
- * Whether a watch that the server refuses begins like any other, and says so in its first event: the client asked for a version that
- * is too old (apiserver storage/cacher, newErrWatcher).
+ * Whether a watch that the server refuses begins like any other, and says so in its first event: the client asked for
+ * a version that is too old (apiserver storage/cacher, newErrWatcher).
  */
 export function isWatchErrorEvent({ reason }: Status): boolean {
   return reason === "Expired" || reason === "Gone";

@@ -11,7 +11,7 @@ export type ResponseFormat =
   | { readonly kind: "table"; readonly includeObject: "None" | "Metadata" | "Object" }
   /** The log of a container of a pod; empty: of its only one. */
   | { readonly kind: "log"; readonly container: string }
-  /** What these pods, or their nodes, use. `name` empty: all of them. */
+  /** The resource usage of these pods, or of their nodes. `name` empty: all of them. */
   | { readonly kind: "usage"; readonly of: string; readonly name: string }
   /** A token of a service account, for this TokenRequest. */
   | { readonly kind: "token"; readonly request: Json };
@@ -21,8 +21,7 @@ const OBJECTS: ResponseFormat = { kind: "objects" };
 const TYPES = ["", "*/*", "application/*", "application/json"];
 
 /**
- * The form that a client asks for in the header `Accept`: the first one that there is (apiserver endpoints/handlers/negotiation). Null:
- * there is none.
+ * The first supported format in the header `Accept` (apiserver endpoints/handlers/negotiation). Null: there is none.
  */
 export function parseAccept(http: HttpRequest, query: URLSearchParams): ResponseFormat | null {
   for (const clause of headerOf(http, "accept").split(",")) {

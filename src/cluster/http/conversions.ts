@@ -2,8 +2,8 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
 
 /**
- * Objects of one resource in several versions. The API server of the models has each in one version only, and here they are converted. The
- * versions of a custom resource differ in nothing else than their names (`strategy: None`).
+ * Converts objects between the versions of a resource. The API server of the models has each in one version only. The
+ * versions of a custom resource differ only in their names (`strategy: None`).
  */
 
 type Loose = { readonly [key: string]: unknown };
@@ -68,7 +68,7 @@ function renamed(object: Loose, names: Readonly<Record<string, string>>): Loose 
   return Object.fromEntries(Object.entries(object).map(([name, value]) => [names[name] ?? name, value]));
 }
 
-// ---- Autoscalers: version 1 knows only the usage of processors (apis/autoscaling/v1/conversion.go)
+// ---- Autoscalers: version 1 knows only CPU usage (apis/autoscaling/v1/conversion.go)
 
 function withMetrics(object: Loose): Loose {
   const { targetCPUUtilizationPercentage: percentage, ...spec } = (object["spec"] ?? {}) as Loose;

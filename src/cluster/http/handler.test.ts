@@ -3,7 +3,7 @@ import { type ApiBackend, createApiListener } from "./index.ts";
 
 const TABLE = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
 
-/** What a client gets who asks for a table. */
+/** The answer to a request for a table. */
 function tableFrom(executor: Partial<ApiBackend>, url: string) {
   let status = 0;
   let text = "";

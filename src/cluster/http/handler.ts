@@ -7,9 +7,9 @@ import { type HttpRequest, type HttpResponse, headerOf, toStatusResponse } from 
 import { parseApiRequest } from "./requests.ts";
 import { shiftTimestamps } from "./timestamps.ts";
 
-/** Whoever carries out the requests of the API: one API server, or a client that knows several. */
+/** Carries out the requests of the API: one API server, or a client that knows several. */
 export interface ApiBackend {
-  /** @param answer gets the response; null: the connection to the API server broke, and nobody knows what has happened */
+  /** @param answer gets the response; null: the connection to the API server broke, and the outcome is unknown */
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void;
   /** Opens a watch, and returns a function that ends it. */
   watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void;
@@ -32,7 +32,7 @@ export interface Watcher {
   broken(): void;
 }
 
-/** What is needed of an `IncomingMessage` of node:http. */
+/** The used part of an `IncomingMessage` of node:http. */
 interface Incoming {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
@@ -42,7 +42,7 @@ interface Incoming {
   on(event: "end", listener: () => void): unknown;
 }
 
-/** What is needed of a `ServerResponse` of node:http. */
+/** The used part of a `ServerResponse` of node:http. */
 interface Outgoing {
   writeHead(status: number, headers: HttpResponse["headers"]): unknown;
   flushHeaders(): void;
@@ -55,9 +55,9 @@ interface Outgoing {
 /**
  * The API of Kubernetes as a listener for `createServer` of node:http.
  *
- *     createServer(apiOverHttp(executor)).listen(8001);
+ *     createServer(createApiListener(backend)).listen(8001);
  */
-export function createApiListener(executor: ApiBackend): (request: Incoming, response: Outgoing) => void {
+export function createApiListener(backend: ApiBackend): (request: Incoming, response: Outgoing) => void {
   return (request, response) => {
     let body = "";
     request.setEncoding("latin1");
@@ -66,7 +66,7 @@ export function createApiListener(executor: ApiBackend): (request: Incoming, res
     });
     request.on("end", () => {
       const { method = "GET", url = "/", headers } = request;
-      answer(executor, { method, url, headers, body }, response);
+      answer(backend, { method, url, headers, body }, response);
     });
   };
 }
@@ -75,19 +75,19 @@ export function createApiListener(executor: ApiBackend): (request: Incoming, res
 const SHOWS_AGES = /^kubectl (describe|events)$/;
 
 /** For people who look at ages, all times of an answer are by the clock of their machine. */
-function onClientsClock(http: HttpRequest, response: HttpResponse, executor: ApiBackend): HttpResponse {
-  if (executor.clientsWallUs === undefined || !SHOWS_AGES.test(headerOf(http, "kubectl-command"))) return response;
-  return { ...response, body: shiftTimestamps(response.body, executor.clientsWallUs() - executor.wallUs()) };
+function onClientsClock(http: HttpRequest, response: HttpResponse, backend: ApiBackend): HttpResponse {
+  if (backend.clientsWallUs === undefined || !SHOWS_AGES.test(headerOf(http, "kubectl-command"))) return response;
+  return { ...response, body: shiftTimestamps(response.body, backend.clientsWallUs() - backend.wallUs()) };
 }
 
-function answer(executor: ApiBackend, http: HttpRequest, response: Outgoing): void {
+function answer(backend: ApiBackend, http: HttpRequest, response: Outgoing): void {
   const send = ({ status, headers, body }: HttpResponse) => {
     response.writeHead(status, { ...headers, "content-length": String(Buffer.byteLength(body)) });
     response.end(http.method === "HEAD" ? undefined : body);
   };
-  const fail = (error: unknown) => toStatusResponse(flawOf(error));
+  const fail = (error: unknown) => toStatusResponse(internalErrorOf(error));
   const asked = attempt(
-    () => parseApiRequest(http, executor.custom?.()),
+    () => parseApiRequest(http, backend.custom?.()),
     (error) => ({ kind: "answered", response: fail(error) }) as const,
   );
   switch (asked.kind) {
@@ -95,9 +95,9 @@ function answer(executor: ApiBackend, http: HttpRequest, response: Outgoing): vo
       send(asked.response);
       return;
     case "call":
-      executor.call(http, asked.request, (given) => {
+      backend.call(http, asked.request, (given) => {
         if (given === null) response.destroy();
-        else send(attempt(() => onClientsClock(http, toHttpResponse(asked, given, executor.wallUs()), executor), fail));
+        else send(attempt(() => onClientsClock(http, toHttpResponse(asked, given, backend.wallUs()), backend), fail));
       });
       return;
     case "watch": {
@@ -109,13 +109,13 @@ function answer(executor: ApiBackend, http: HttpRequest, response: Outgoing): vo
         response.writeHead(200, WATCH_HEADERS);
         response.flushHeaders();
       };
-      const stop = executor.watch(http, asked.request, {
+      const stop = backend.watch(http, asked.request, {
         opened: open,
         events(events) {
           open();
           if (events.length === 0) return;
-          const lines = () => watchLines(asked, events, isFirst, executor.wallUs());
-          response.write(attempt(lines, (error) => watchErrorLine(flawOf(error))));
+          const lines = () => watchLines(asked, events, isFirst, backend.wallUs());
+          response.write(attempt(lines, (error) => watchErrorLine(internalErrorOf(error))));
           isFirst = false;
         },
         ended(status) {
@@ -130,7 +130,7 @@ function answer(executor: ApiBackend, http: HttpRequest, response: Outgoing): vo
   }
 }
 
-/** A flaw of ours in one request or answer must not end the server and all its other clients. */
+/** A bug of ours in one request or answer must not end the server and all its other clients. */
 function attempt<T>(make: () => T, failed: (error: unknown) => T): T {
   try {
     return make();
@@ -139,6 +139,6 @@ function attempt<T>(make: () => T, failed: (error: unknown) => T): T {
   }
 }
 
-function flawOf(error: unknown): Status {
-  return internalError(`this request has shown a flaw of seatrial: ${(error as Error)?.stack ?? error}`);
+function internalErrorOf(error: unknown): Status {
+  return internalError(`this request has shown a bug of seatrial: ${(error as Error)?.stack ?? error}`);
 }

@@ -66,7 +66,7 @@ function detailsOf(details: NonNullable<Status["details"]>, of: ResourceInfo | u
   return Object.fromEntries(Object.entries({ name, ...group, ...rest }).filter(([, value]) => value !== ""));
 }
 
-/** `widgets.example.com` is the resource `widgets` of the group `example.com`, and so is the kind `Widget.example.com`. */
+/** Splits the group `example.com` off a resource, `widgets.example.com`, or a kind, `Widget.example.com`. */
 function groupOf(kind: string): { readonly kind: string; readonly group: string } {
   const { group } = resourceNamed(kind);
   return { group, kind: kind.endsWith(`.${group}`) ? kind.slice(0, -group.length - 1) : kind };

@@ -1,5 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
+import { listRequest } from "../../../models/machinery/client/requests.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { milliValue } from "../../../models/machinery/quantity.ts";
 import { notFound } from "../../../models/machinery/status.ts";
@@ -9,8 +10,8 @@ import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
 import type { ResourcePath } from "./resource-paths.ts";
 
 /**
- * metrics.k8s.io, by which `kubectl top` shows what pods and nodes use. A simulated container uses what it requests, as long as it runs.
- * A node without pods has no metrics.
+ * metrics.k8s.io, by which `kubectl top` shows what pods and nodes use. A simulated container uses what it requests,
+ * as long as it runs. A node without pods has no metrics.
  */
 
 type Usage = Extract<ResponseFormat, { readonly kind: "usage" }>;
@@ -19,17 +20,8 @@ type Usage = Extract<ResponseFormat, { readonly kind: "usage" }>;
 export function podRequestForMetrics({ resource, namespace, name }: ResourcePath, labelSelector: string): ApiRequest {
   const isPods = resource.plural === "pods";
   const at = name === "" ? "" : `${isPods ? "metadata.name" : "spec.nodeName"}=${name}`;
-  return {
-    verb: "list",
-    resource: "pods",
-    namespace,
-    labelSelector: isPods ? labelSelector : "",
-    fieldSelector: [at, "status.phase=Running"].filter(Boolean).join(","),
-    resourceVersion: "",
-    resourceVersionMatch: "",
-    limit: 0,
-    continue: "",
-  };
+  const fieldSelector = [at, "status.phase=Running"].filter(Boolean).join(",");
+  return listRequest("pods", { namespace, labelSelector: isPods ? labelSelector : "", fieldSelector });
 }
 
 export function metricsResponse(

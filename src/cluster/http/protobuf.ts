@@ -2,8 +2,8 @@ import { microTimeOf, timeOf, UNIX_EPOCH_US } from "../../../models/machinery/ti
 import { type Field, type FieldType, type Struct, structOfKind } from "../../../models/machinery/types/index.ts";
 
 /**
- * Objects of built-in kinds in protobuf, as Go's clients send them (apimachinery runtime/serializer/protobuf). The bytes are those of the
- * messages in Kubernetes' `generated.proto` files; numbers and types come from the table of all types.
+ * Objects of built-in kinds in protobuf, as Go's clients send them (apimachinery runtime/serializer/protobuf). The
+ * messages are those of Kubernetes' `generated.proto` files; numbers and types come from the table of all types.
  */
 
 /** Each body begins with these bytes. The message `runtime.Unknown` follows. */
@@ -35,7 +35,7 @@ export function fromProtobuf(bytes: Uint8Array): unknown {
 
 interface Part {
   readonly number: number;
-  /** A whole number, the eight bytes of a fractional one, or bytes. */
+  /** An integer, the eight bytes of a float, or bytes. */
   readonly value: bigint | Uint8Array;
 }
 
@@ -118,7 +118,7 @@ function addTo(result: Loose, { name, type, isPointer, isRequired }: Field, valu
     result[name] ??= [];
     const list = result[name] as unknown[];
     // Numbers may come packed.
-    if (type.of.kind === "basic" && WHOLE.includes(type.of.name) && typeof value !== "bigint") {
+    if (type.of.kind === "basic" && INTEGERS.includes(type.of.name) && typeof value !== "bigint") {
       const reader = new Reader(value);
       while (reader.at < value.length) list.push(signed(reader.varint()));
     } else list.push(valueIn(type.of, value));
@@ -149,10 +149,10 @@ function itemsIn(type: FieldType, bytes: Uint8Array): unknown[] {
   return Array.from(partsOf(bytes), ({ value }) => valueIn(type, value));
 }
 
-const WHOLE: readonly string[] = ["int32", "int64"];
+const INTEGERS: readonly string[] = ["int32", "int64"];
 
 function emptyOf(name: string): unknown {
-  return WHOLE.includes(name) ? 0 : name === "bool" ? false : "";
+  return INTEGERS.includes(name) ? 0 : name === "bool" ? false : "";
 }
 
 function signed(value: bigint): number {
@@ -186,21 +186,21 @@ function basicIn(name: string, value: Part["value"]): unknown {
 
 /** Types that are messages in protobuf, and plain values in JSON. */
 function messageIn(name: string, parts: ReadonlyMap<number, Part["value"]>): unknown {
-  const whole = (number: number) => signed((parts.get(number) ?? 0n) as bigint);
+  const integer = (number: number) => signed((parts.get(number) ?? 0n) as bigint);
   const text = (number: number) => textIn(parts.get(number) ?? new Uint8Array());
   switch (name) {
     case "Quantity":
       return text(1);
     case "IntOrString":
-      return whole(1) === 1 ? text(3) : whole(2);
+      return integer(1) === 1 ? text(3) : integer(2);
     case "Time":
-      return parts.size === 0 ? undefined : timeOf(UNIX_EPOCH_US + whole(1) * 1_000_000);
+      return parts.size === 0 ? undefined : timeOf(UNIX_EPOCH_US + integer(1) * 1_000_000);
     case "MicroTime":
       return parts.size === 0
         ? undefined
-        : microTimeOf(UNIX_EPOCH_US + whole(1) * 1_000_000 + Math.floor(whole(2) / 1000));
+        : microTimeOf(UNIX_EPOCH_US + integer(1) * 1_000_000 + Math.floor(integer(2) / 1000));
     case "Duration":
-      return `${whole(1) / 1e9}s`;
+      return `${integer(1) / 1e9}s`;
     default:
       // A raw object.
       return parts.has(1) ? JSON.parse(text(1)) : undefined;

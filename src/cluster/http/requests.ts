@@ -1,4 +1,5 @@
 import type { ApiRequest, ApiWatchRequest, Subresource, UserName } from "../../../models/machinery/api.ts";
+import { getRequest, listRequest } from "../../../models/machinery/client/requests.ts";
 import type { Json } from "../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, notFound } from "../../../models/machinery/status.ts";
 import type { ApiCall, ApiWatch } from "./answers.ts";
@@ -7,14 +8,14 @@ import { toStoredFields } from "./conversions.ts";
 import { parseDeleteOptions } from "./deletion.ts";
 import { discoveryDocumentAt } from "./discovery/documents.ts";
 import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.ts";
-import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse, toStatusResponse } from "./http.ts";
+import { type HttpRequest, type HttpResponse, headerOf, textResponse, toStatusResponse } from "./http.ts";
 import { podRequestForMetrics } from "./metrics.ts";
 import { parseResourcePath, type ResourcePath } from "./resource-paths.ts";
 import { answerAuthReview } from "./reviews.ts";
 import { integerParameter, invalidOption, isDryRun, isTrue, StatusError } from "./status-errors.ts";
 import { bodyOf, objectInBody, patchInBody, patchType } from "./write-requests.ts";
 
-/** What a request over http asks for. */
+/** The meaning of a request over http. */
 export type ParsedApiRequest =
   /** Something that needs no API server: a document, a review, or a request that is wrong in itself. */
   { readonly kind: "answered"; readonly response: HttpResponse } | ApiCall | ApiWatch;
@@ -43,14 +44,14 @@ export function parseApiRequest(
   user: UserName = "kubernetes-admin",
 ): ParsedApiRequest {
   try {
-    return asked(http, custom, user);
+    return route(http, custom, user);
   } catch (error) {
     if (error instanceof StatusError) return answered(toStatusResponse(error.status));
     throw error;
   }
 }
 
-function asked(http: HttpRequest, custom: readonly ServedResource[], user: UserName): ParsedApiRequest {
+function route(http: HttpRequest, custom: readonly ServedResource[], user: UserName): ParsedApiRequest {
   const question = http.url.indexOf("?");
   const path = question < 0 ? http.url : http.url.slice(0, question);
   const query = new URLSearchParams(question < 0 ? "" : http.url.slice(question + 1));
@@ -80,33 +81,24 @@ function asked(http: HttpRequest, custom: readonly ServedResource[], user: UserN
     const request = podRequestForMetrics(place, query.get("labelSelector") ?? "");
     return { kind: "call", request, resource, form: usage, warnings: [] };
   }
-  if (subresource === "log" || subresource === "token") return ofPart(http, place, query);
+  if (subresource === "log" || subresource === "token") return derivedSubresource(http, place, query);
   const isKnown = subresource === "" || resource.subresources.some(({ name }) => name === subresource);
   if (!isKnown && resource.defined !== undefined) throw new StatusError(notFound(resource.name, place.name));
-  if (!isKnown || !SUBRESOURCES.includes(subresource)) return answered(jsonResponse(404, NOT_HERE));
-  return requested(http, place, query, form);
+  if (!isKnown || !SUBRESOURCES.includes(subresource)) return answered(NOT_HERE);
+  return toApiRequest(http, place, query, form);
 }
 
 const NOT_ALLOWED = new StatusError(
   failure("MethodNotAllowed", 405, "the server does not allow this method on the requested resource", {}),
 );
 
-const NOT_HERE = {
-  kind: "Status",
-  apiVersion: "v1",
-  metadata: {},
-  status: "Failure",
-  message: "the server could not find the requested resource",
-  reason: "NotFound",
-  details: {},
-  code: 404,
-};
+const NOT_HERE = toStatusResponse(failure("NotFound", 404, "the server could not find the requested resource", {}));
 
 /** A group that the server has answers in JSON, everything else is a path without a handler. */
 function nothingAt([first, group, version]: readonly string[], custom: readonly ServedResource[]): HttpResponse {
   const apiVersion = first === "api" ? group : `${group}/${version}`;
   const isServed = [...BUILT_IN_RESOURCES, ...custom].some((resource) => resource.apiVersion === apiVersion);
-  return isServed || first === "api" ? jsonResponse(404, NOT_HERE) : textResponse(404, "404 page not found\n");
+  return isServed || first === "api" ? NOT_HERE : textResponse(404, "404 page not found\n");
 }
 
 function partsOf(path: string): readonly string[] {
@@ -122,22 +114,15 @@ function answered(response: HttpResponse): ParsedApiRequest {
 }
 
 /** Parts of an object whose answer follows from the object itself: the log of a pod, a token of a service account. */
-function ofPart(http: HttpRequest, place: ResourcePath, query: URLSearchParams): ParsedApiRequest {
+function derivedSubresource(http: HttpRequest, place: ResourcePath, query: URLSearchParams): ParsedApiRequest {
   const { resource, namespace, name, subresource } = place;
-  const request: ApiRequest = {
-    verb: "get",
-    resource: resource.name,
-    namespace,
-    name,
-    subresource: "",
-    resourceVersion: "",
-  };
+  const request = getRequest(resource.name, namespace, name);
   const call = (form: ResponseFormat): ParsedApiRequest => ({ kind: "call", request, resource, form, warnings: [] });
   if (subresource === "log") return call({ kind: "log", container: query.get("container") ?? "" });
   return call({ kind: "token", request: objectInBody(http, query, place).value as unknown as Json });
 }
 
-function requested(
+function toApiRequest(
   http: HttpRequest,
   place: ResourcePath,
   query: URLSearchParams,
@@ -158,6 +143,7 @@ function requested(
   const selection = { labelSelector: text("labelSelector"), fieldSelector };
   const resourceVersion = text("resourceVersion");
   const dryRun = isDryRun(query.getAll("dryRun"));
+  const fieldManager = managerOf(http, query);
   switch (http.method) {
     case "GET":
     case "HEAD": {
@@ -166,49 +152,32 @@ function requested(
       const match = text("resourceVersionMatch");
       if (match !== "" && match !== "Exact" && match !== "NotOlderThan")
         throw new StatusError(badRequest(`resourceVersionMatch: Unsupported value: ${JSON.stringify(match)}`));
-      return call({
-        verb: "list",
-        resource: resource.name,
-        namespace,
-        ...selection,
-        resourceVersion,
-        resourceVersionMatch: match,
-        limit: integerParameter(text("limit")),
-        continue: text("continue"),
-      });
+      const page = { limit: integerParameter(text("limit")), continue: text("continue") };
+      return call(
+        listRequest(resource.name, { namespace, ...selection, resourceVersion, resourceVersionMatch: match, ...page }),
+      );
     }
     case "POST": {
       if ((name === "") !== (subresource === "")) break;
       const { value, warnings } = objectInBody(http, query, place);
-      const fieldManager = managerOf(http, query);
       return call({ verb: "create", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
     }
     case "PUT": {
       if (name === "") break;
       const { value, warnings } = objectInBody(http, query, place);
-      const fieldManager = managerOf(http, query);
       return call({ verb: "update", ...at, subresource, object: value, dryRun, fieldManager }, warnings);
     }
     case "PATCH": {
       if (name === "") break;
       const type = patchType(http, place);
-      if (type === "apply" && text("fieldManager") === "")
-        throw invalidOption(
-          "PatchOptions",
-          "fieldManager",
-          "FieldValueRequired",
-          "Required value: is required for apply patch",
-        );
+      if (type === "apply" && text("fieldManager") === "") {
+        const message = "Required value: is required for apply patch";
+        throw invalidOption("PatchOptions", "fieldManager", "FieldValueRequired", message);
+      }
       if (type !== "apply" && query.has("force"))
-        throw invalidOption(
-          "PatchOptions",
-          "force",
-          "FieldValueForbidden",
-          "Forbidden: may not be specified for non-apply patch",
-        );
+        throw forbiddenOption("PatchOptions", "force", "may not be specified for non-apply patch");
       const { value, warnings } = patchInBody(http, query, place, type);
       const force = isTrue(text("force"));
-      const fieldManager = managerOf(http, query);
       return call({ verb: "patch", ...at, subresource, type, patch: value, dryRun, fieldManager, force }, warnings);
     }
     case "DELETE": {
@@ -230,7 +199,11 @@ function requested(
 const ALL = { limit: 0, continue: "" };
 const MANAGER_MAX = 128;
 
-/** Who changes the object: the client says so, or has a name before the first slash of its user agent (managerOrUserAgent). */
+function forbiddenOption(options: string, field: string, why: string): StatusError {
+  return invalidOption(options, field, "FieldValueForbidden", `Forbidden: ${why}`);
+}
+
+/** The field manager: a parameter, or the user agent up to its first slash (managerOrUserAgent). */
 function managerOf(http: HttpRequest, query: URLSearchParams): string {
   return query.get("fieldManager") || headerOf(http, "user-agent").split("/")[0]!.slice(0, MANAGER_MAX) || "unknown";
 }
@@ -247,13 +220,10 @@ function watchOf(
 ): ApiWatchRequest {
   const only = name === "" ? "" : `metadata.name=${name}`;
   const sendInitialEvents = isTrue(query.get("sendInitialEvents"));
-  if (sendInitialEvents && query.get("resourceVersionMatch") !== "NotOlderThan")
-    throw invalidOption(
-      "ListOptions",
-      "resourceVersionMatch",
-      "FieldValueForbidden",
-      "Forbidden: sendInitialEvents requires setting resourceVersionMatch to NotOlderThan",
-    );
+  if (sendInitialEvents && query.get("resourceVersionMatch") !== "NotOlderThan") {
+    const why = "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
+    throw forbiddenOption("ListOptions", "resourceVersionMatch", why);
+  }
   return {
     verb: "watch",
     resource: resource.name,

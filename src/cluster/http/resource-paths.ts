@@ -1,6 +1,6 @@
 import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.ts";
 
-/** What the path of a request names: a resource, or one of its objects. */
+/** The target of a request: a resource, or one of its objects. */
 export interface ResourcePath {
   readonly resource: ServedResource;
   /** Empty: all namespaces, or an object without one. */

@@ -14,7 +14,7 @@ export interface PrunedObject {
 }
 
 /**
- * Removes the fields that a kind does not have, as the API server does when it reads a request. The value may also be a patch.
+ * Removes the fields that a kind does not have, as the API server does with a request. The value may be a patch.
  *
  * @param schema the schema of a custom resource
  */

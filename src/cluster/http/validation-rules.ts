@@ -7,7 +7,7 @@ import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 
 /**
- * The rules in CEL that a CustomResourceDefinition has for its objects (`x-kubernetes-validations`; apiextensions-apiserver
+ * The CEL rules of a CustomResourceDefinition (`x-kubernetes-validations`; apiextensions-apiserver
  * apiserver/schema/cel). A rule that uses functions of Kubernetes' own, such as `quantity`, is not checked.
  */
 
@@ -54,7 +54,7 @@ function evaluated(expression: string, variables: Readonly<Record<string, unknow
   }
 }
 
-/** The conditions of webhooks. Whole numbers are integers, as in objects of the API. */
+/** The conditions of webhooks. Numbers without a fraction are integers, as in objects of the API. */
 export const matchesCelCondition: NonNullable<ApiRules["holds"]> = (expression, variables) => {
   const value = evaluated(expression, withIntegers(variables) as Readonly<Record<string, unknown>>);
   return typeof value === "boolean" ? value : undefined;
@@ -120,7 +120,7 @@ function validate(schema: Ruled, value: Json, old: Json | undefined, path: strin
     const isTransition = /\boldSelf\b/.test(rule.rule);
     if (isTransition && old === undefined) continue;
     const variables = { self: typed(schema, value), ...(isTransition ? { oldSelf: typed(schema, old!) } : {}) };
-    if (evaluated(rule.rule, variables) === false) errors.push(flawOf(schema, rule, variables, path));
+    if (evaluated(rule.rule, variables) === false) errors.push(ruleError(schema, rule, variables, path));
   }
   if (Array.isArray(value)) {
     const keys = schema["x-kubernetes-list-map-keys"] ?? [];
@@ -137,7 +137,7 @@ function validate(schema: Ruled, value: Json, old: Json | undefined, path: strin
     }
 }
 
-function flawOf(
+function ruleError(
   { type = "object" }: Ruled,
   rule: Rule,
   variables: Readonly<Record<string, unknown>>,
@@ -164,7 +164,7 @@ function flawOf(
   };
 }
 
-/** The value as CEL sees it: whole numbers are no fractions, and names of fields have only letters, digits and `_`. */
+/** The value as CEL sees it: integers are no doubles, and names of fields have only letters, digits and `_`. */
 function typed(schema: Ruled, value: Json): unknown {
   if (typeof value === "number")
     return schema.type === "integer" || schema["x-kubernetes-int-or-string"] === true

@@ -4,7 +4,7 @@ import { TestApi } from "./testing.ts";
 // biome-ignore lint/suspicious/noExplicitAny: reviews are looked at as they come
 type Loose = any;
 
-/** What the webhooks have been asked, and what they answer. */
+/** The calls of the webhooks, and their answers. */
 let asked: Loose[] = [];
 let answer: (name: string, request: Loose) => Loose = () => ({ allowed: true });
 beforeEach(() => {

@@ -14,7 +14,7 @@ import type { ResourcePath } from "./resource-paths.ts";
 import { isObject, notSupported, StatusError } from "./status-errors.ts";
 import { pruneUnknownFields } from "./unknown-fields.ts";
 
-/** What the body of a request has, and what the client should hear about it. */
+/** The content of a body, and the warnings about it for the client. */
 export interface WriteBody<T> {
   readonly value: T;
   readonly warnings: readonly string[];
@@ -69,12 +69,10 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
   const wanted = kindAt(place);
   const apiVersion = wanted.group === "" ? wanted.version : `${wanted.group}/${wanted.version}`;
   const given = { apiVersion: body["apiVersion"] || apiVersion, kind: body["kind"] || wanted.kind };
-  if (given.apiVersion !== apiVersion && given.kind === wanted.kind)
-    throw new StatusError(
-      badRequest(
-        `the API version in the data (${given.apiVersion}) does not match the expected API version (${apiVersion})`,
-      ),
-    );
+  if (given.apiVersion !== apiVersion && given.kind === wanted.kind) {
+    const text = `the API version in the data (${given.apiVersion}) does not match the expected API version (${apiVersion})`;
+    throw new StatusError(badRequest(text));
+  }
   if (given.kind !== wanted.kind) {
     const version = String(given.apiVersion).split("/").at(-1)!;
     const kind = String(given.kind);
@@ -100,10 +98,7 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
   const mistyped = mistypedIn(apiVersion, value);
   if (mistyped !== undefined) throw new StatusError(unreadable(wanted, wanted, mistyped));
   const object = value as unknown as KubeObject;
-  return {
-    value: kindAt(place).kind === place.resource.kind ? toStoredVersion(place.resource, object) : object,
-    warnings,
-  };
+  return { value: wanted.kind === place.resource.kind ? toStoredVersion(place.resource, object) : object, warnings };
 }
 
 /** A body that is not what its place asks for (endpoints/handlers/rest.go, transformDecodeError). */
@@ -111,7 +106,7 @@ function unreadable(given: Pick<KindName, "version" | "kind">, { kind }: KindNam
   return badRequest(`${given.kind} in version "${given.version}" cannot be handled as a ${kind}: ${text}`);
 }
 
-/** What Go says of the first field with a value of the wrong type. */
+/** Go's message about the first field with a value of the wrong type. */
 function mistypedIn(apiVersion: string, value: Json): string | undefined {
   const struct = structOfKind(apiVersion, (value as unknown as KubeObject).kind);
   return struct === undefined ? undefined : typeErrorsOf(struct, value)[0]?.message;
@@ -148,8 +143,8 @@ function applyIn({ resource, name }: ResourcePath, value: Json, unknown: readonl
   if (config.apiVersion !== resource.apiVersion || config.kind !== resource.kind)
     throw new StatusError(badRequest(`invalid object type: ${typeName(config.apiVersion, config.kind)}`));
   if (unknown.length > 0) {
-    const flaws = unknown.map((field) => `.${field}: field not declared in schema`);
-    const text = flaws.length === 1 ? flaws[0] : `errors:\n${flaws.map((flaw) => `  ${flaw}`).join("\n")}`;
+    const errors = unknown.map((field) => `.${field}: field not declared in schema`);
+    const text = errors.length === 1 ? errors[0] : `errors:\n${errors.map((error) => `  ${error}`).join("\n")}`;
     const own = config.metadata?.name ?? "";
     const place = `${config.metadata?.namespace ?? ""}/${own}; ${typeName(config.apiVersion, config.kind)}`;
     throw new StatusError(failure("", 500, `failed to create typed patch object (${place}): ${text}`));

@@ -1,9 +1,9 @@
-import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import type { ResourceInfo } from "../../../models/machinery/resources.ts";
+import { isObject } from "../../../models/machinery/apply/values.ts";
+import { parseApiVersion } from "../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
 import { parseValue } from "../manifests/documents.ts";
 import type { KubectlCommand } from "../system/requests.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
+import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { objectsInFiles } from "./manifests.ts";
 import {
   kindName,
@@ -16,27 +16,20 @@ import {
 } from "./resources.ts";
 import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
 
-export const DELETE_FLAGS = [
-  ...[
-    KUBECTL_FLAGS.all,
-    KUBECTL_FLAGS.cascade,
-    KUBECTL_FLAGS.filename,
-    KUBECTL_FLAGS.force,
-    KUBECTL_FLAGS.gracePeriod,
-    KUBECTL_FLAGS.namespace,
-    KUBECTL_FLAGS.selector,
-    KUBECTL_FLAGS.wait,
-  ],
-];
-export const SCALE_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.replicas];
-export const SET_FLAGS = [KUBECTL_FLAGS.namespace];
-export const LABEL_FLAGS = [
-  KUBECTL_FLAGS.all,
-  KUBECTL_FLAGS.namespace,
-  KUBECTL_FLAGS.overwrite,
-  KUBECTL_FLAGS.selector,
-];
-export const PATCH_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.patch, KUBECTL_FLAGS.type];
+export const DELETE_FLAGS = flagsNamed(
+  "all",
+  "cascade",
+  "filename",
+  "force",
+  "gracePeriod",
+  "namespace",
+  "selector",
+  "wait",
+);
+export const SCALE_FLAGS = flagsNamed("namespace", "replicas");
+export const SET_FLAGS = flagsNamed("namespace");
+export const LABEL_FLAGS = flagsNamed("all", "namespace", "overwrite", "selector");
+export const PATCH_FLAGS = flagsNamed("namespace", "patch", "type");
 
 /** Names one object for a command of the cluster's kubectl, whether it exists or not. */
 interface Target {
@@ -53,23 +46,17 @@ function targetsOf(given: ParsedCommand, words: readonly string[]): readonly Tar
     if (given.flags.text(KUBECTL_FLAGS.selector) === null && !given.flags.isOn(KUBECTL_FLAGS.all))
       throw new CommandError("error: resource(s) were provided, but no name was specified");
     return selectObjects(given, { resource, names }).objects.map((object) => ({
+      ...nameOf(resource, object),
       resource,
-      ...nameIn(resource, object),
     }));
   });
 }
 
-function nameIn(resource: ResourceInfo, object: KubeObject) {
-  const { name, namespace } = nameOf(resource, object);
-  return { name, namespace };
-}
-
 /** A command for one object, which then says `deployment.apps/web scaled`. */
 function stepFor(target: Target, command: KubectlCommand, verb: string | CommandStep["says"]): CommandStep {
-  const { resource, name, namespace } = target;
-  const about = { resource: resource.name, namespace, name };
+  const { resource, name } = target;
   const says = typeof verb === "string" ? () => `${kindName(resource)}/${name} ${verb}` : verb;
-  return { command, about, says };
+  return { command, about: fields(target), says };
 }
 
 function fields({ resource, name, namespace }: Target) {
@@ -88,8 +75,11 @@ export function kubectlDelete(given: ParsedCommand): CommandResult {
     flags.all(KUBECTL_FLAGS.filename).length === 0
       ? null
       : objectsInFiles(given).objects.map((object) => {
-          const resource = resolveResource(view, kindName({ kind: object.kind, group: groupOf(object) }));
-          return { resource, ...nameIn(resource, object) };
+          const resource = resolveResource(
+            view,
+            kindName({ kind: object.kind, ...parseApiVersion(object.apiVersion) }),
+          );
+          return { ...nameOf(resource, object), resource };
         });
   const targets = inFiles ?? targetsOf(given, words);
   const isForced = flags.isOn(KUBECTL_FLAGS.force);
@@ -118,10 +108,6 @@ export function kubectlDelete(given: ParsedCommand): CommandResult {
       );
     }),
   );
-}
-
-function groupOf({ apiVersion }: KubeObject): string {
-  return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }
 
 function cascade(text: string | null): "Orphan" | "Background" | "Foreground" | null {
@@ -226,8 +212,7 @@ function parsePatch(text: string | null): Readonly<Record<string, unknown>> {
   if (text === null) throw new CommandError("error: must specify --patch or -p containing the contents of the patch");
   try {
     const content = parseValue(text);
-    if (typeof content === "object" && content !== null && !Array.isArray(content))
-      return content as Readonly<Record<string, unknown>>;
+    if (isObject(content)) return content;
   } catch {
     // The message is the same.
   }

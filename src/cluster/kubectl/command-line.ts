@@ -24,7 +24,7 @@ export function parseCommandLine(text: string): CommandLine {
   return pipe < 0 ? { words: own, piped: null } : { words: own.slice(0, pipe), piped: own.slice(pipe + 1) };
 }
 
-/** What a command after a pipe leaves of a text. */
+/** The command after a pipe, as a function of its input. */
 export function pipeFilter([name, ...given]: readonly string[]): (text: string) => string {
   const options = given.filter((word) => word.startsWith("-")).join("");
   const pattern = given.find((word) => !word.startsWith("-"));

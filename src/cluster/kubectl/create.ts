@@ -1,39 +1,27 @@
 import type { Container, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
+import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { applyObjectStep, objectsInFiles } from "./manifests.ts";
 import { selectObject } from "./resources.ts";
 import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
 
-export const APPLY_FLAGS = [KUBECTL_FLAGS.filename, KUBECTL_FLAGS.namespace];
-export const CREATE_FLAGS = [
-  KUBECTL_FLAGS.filename,
-  KUBECTL_FLAGS.fromLiteral,
-  KUBECTL_FLAGS.image,
-  KUBECTL_FLAGS.namespace,
-  KUBECTL_FLAGS.port,
-  KUBECTL_FLAGS.replicas,
-];
-export const RUN_FLAGS = [KUBECTL_FLAGS.image, KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.port, KUBECTL_FLAGS.restart];
-export const EXPOSE_FLAGS = [
-  KUBECTL_FLAGS.name,
-  KUBECTL_FLAGS.namespace,
-  KUBECTL_FLAGS.port,
-  KUBECTL_FLAGS.targetPort,
-  KUBECTL_FLAGS.type,
-];
+export const APPLY_FLAGS = flagsNamed("filename", "namespace");
+export const CREATE_FLAGS = flagsNamed("filename", "fromLiteral", "image", "namespace", "port", "replicas");
+export const RUN_FLAGS = flagsNamed("image", "namespace", "port", "restart");
+export const EXPOSE_FLAGS = flagsNamed("name", "namespace", "port", "targetPort", "type");
 
 export function kubectlApply(given: ParsedCommand): CommandResult {
+  return writeFiles("apply", given);
+}
+
+function writeFiles(verb: "apply" | "create", given: ParsedCommand): CommandResult {
   const { objects, warnings } = objectsInFiles(given);
-  return { kind: "steps", text: warnings, steps: objects.map((object) => applyObjectStep("apply", object)) };
+  return { kind: "steps", text: warnings, steps: objects.map((object) => applyObjectStep(verb, object)) };
 }
 
 /** kubectl create, from files or for the kinds that people create by hand (kubectl pkg/cmd/create). */
 export function kubectlCreate(given: ParsedCommand): CommandResult {
   const { words, flags } = given;
-  if (words.length === 0 && flags.all(KUBECTL_FLAGS.filename).length > 0) {
-    const { objects, warnings } = objectsInFiles(given);
-    return { kind: "steps", text: warnings, steps: objects.map((object) => applyObjectStep("create", object)) };
-  }
+  if (words.length === 0 && flags.all(KUBECTL_FLAGS.filename).length > 0) return writeFiles("create", given);
   const [type = "", name] = words;
   const make = { deployment, deploy: deployment, namespace, ns: namespace, configmap, cm: configmap }[type];
   if (make === undefined)
@@ -104,7 +92,7 @@ export function kubectlRun(given: ParsedCommand): CommandResult {
   return { kind: "steps", text: "", steps: [applyObjectStep("create", pod as KubeObject)] };
 }
 
-/** What can stand behind a service: a workload, a pod, or another service. */
+/** The backend of a service: a workload, a pod, or another service. */
 interface Exposable extends KubeObject {
   readonly spec: {
     readonly selector?: { readonly matchLabels?: object };

@@ -52,6 +52,11 @@ export const KUBECTL_FLAGS = {
   watch: toggle("watch", "w"),
 } as const;
 
+/** The flags of one command. */
+export function flagsNamed(...names: readonly (keyof typeof KUBECTL_FLAGS)[]): Flag[] {
+  return names.map((name) => KUBECTL_FLAGS[name]);
+}
+
 /** The values of flags, by their names. */
 export class Flags {
   readonly #values: ReadonlyMap<string, readonly string[]>;
@@ -101,6 +106,7 @@ export function parseFlags(
   const words: string[] = [];
   const values = new Map<string, string[]>();
   const set = ({ name }: Flag, value: string) => void values.set(name, [...(values.get(name) ?? []), value]);
+  const names = known.map(({ name }) => name);
   const rest = [...given];
   const next = (flag: Flag, where: string) => {
     const value = rest.shift();
@@ -112,13 +118,7 @@ export function parseFlags(
     else if (word.startsWith("--")) {
       const [, name = "", value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(word)!;
       const flag = known.find((one) => one.name === name);
-      if (flag === undefined) {
-        const hint = didYouMean(
-          name,
-          known.map((one) => one.name),
-        );
-        throw new CommandError(`error: unknown flag: --${name}${hint}`);
-      }
+      if (flag === undefined) throw new CommandError(`error: unknown flag: --${name}${didYouMean(name, names)}`);
       if (value !== undefined) set(flag, value);
       else if (flag.kind === "switch") set(flag, "true");
       else next(flag, `--${name}`);

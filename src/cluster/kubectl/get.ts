@@ -1,23 +1,24 @@
+import { isObject } from "../../../models/machinery/apply/values.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../models/machinery/resources.ts";
-import { type Cell, compileJsonPath, type Table, tableOf } from "../http/tables/index.ts";
+import { type Cell, compileJsonPath, labelsText, type Table, tableOf } from "../http/tables/index.ts";
 import { stringifyYaml } from "../manifests/yaml.ts";
 import { alignColumns } from "./align.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
+import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { CRD_RESOURCE, kindName, parseResourceArgs, type ResourceSelection, selectObjects } from "./resources.ts";
 import { CommandError, type CommandResult, type OutputStream, type ParsedCommand } from "./types.ts";
 
-export const GET_FLAGS = [
-  KUBECTL_FLAGS.allNamespaces,
-  KUBECTL_FLAGS.labelColumns,
-  KUBECTL_FLAGS.namespace,
-  KUBECTL_FLAGS.noHeaders,
-  KUBECTL_FLAGS.output,
-  KUBECTL_FLAGS.selector,
-  KUBECTL_FLAGS.showLabels,
-  KUBECTL_FLAGS.sortBy,
-  KUBECTL_FLAGS.watch,
-];
+export const GET_FLAGS = flagsNamed(
+  "allNamespaces",
+  "labelColumns",
+  "namespace",
+  "noHeaders",
+  "output",
+  "selector",
+  "showLabels",
+  "sortBy",
+  "watch",
+);
 
 /** kubectl get (kubectl pkg/cmd/get/get.go). */
 export function kubectlGet(given: ParsedCommand): CommandResult {
@@ -66,22 +67,12 @@ function sorted({ flags }: ParsedCommand, objects: readonly KubeObject[]): reado
 // ---- Tables
 
 function tableText(
-  given: ParsedCommand,
-  resource: ResourceInfo,
-  objects: readonly KubeObject[],
-  hasKind: boolean,
-  hasHead: boolean,
-): string {
-  return alignColumns(linesOf(given, resource, objects, hasKind, hasHead), { cellMin: 6, padding: 3 });
-}
-
-function linesOf(
   { view, flags }: ParsedCommand,
   resource: ResourceInfo,
   objects: readonly KubeObject[],
   hasKind: boolean,
   hasHead: boolean,
-): readonly string[] {
+): string {
   const { apiVersion, kind, name } = resource;
   const definition = view.objects(CRD_RESOURCE).find(({ metadata }) => metadata.name === name);
   const { wallUs } = view;
@@ -106,15 +97,11 @@ function linesOf(
         ({ i, format }) => `${hasKind && format === "name" ? `${kindName(resource)}/` : ""}${cellText(cells[i])}`,
       ),
       ...labels.map((label) => metadata.labels?.[label] ?? ""),
-      ...(isLabelled ? [labelsOf(metadata.labels)] : []),
+      ...(isLabelled ? [labelsText(metadata.labels)] : []),
     ].join("\t");
   });
-  return hasHead && !flags.isOn(KUBECTL_FLAGS.noHeaders) ? [head.join("\t"), ...rows] : rows;
-}
-
-function labelsOf(labels: Readonly<Record<string, string>> = {}): string {
-  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
-  return pairs.toSorted().join(",") || "<none>";
+  const lines = hasHead && !flags.isOn(KUBECTL_FLAGS.noHeaders) ? [head.join("\t"), ...rows] : rows;
+  return alignColumns(lines, { cellMin: 6, padding: 3 });
 }
 
 /** Only the first line of a text (cli-runtime pkg/printers/tableprinter.go, printTable). */
@@ -185,6 +172,5 @@ export function yamlText(content: object): string {
 }
 
 function inOrder(_: string, value: unknown): unknown {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))) : value;
+  return isObject(value) ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))) : value;
 }

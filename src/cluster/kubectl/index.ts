@@ -1,4 +1,4 @@
-/** The command line of kubectl, for people who look at a simulated cluster. It knows nothing about time: whoever runs it carries out its steps. */
+/** kubectl's command line for a simulated cluster. It knows nothing about time: its caller carries out the steps. */
 
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { nearestName } from "../../narration/nearest.ts";

@@ -1,17 +1,11 @@
 import type { Node, Pod, Taint } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../models/machinery/pods.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
+import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { notFound, resolveResource } from "./resources.ts";
 import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
 
-export const DRAIN_FLAGS = [
-  KUBECTL_FLAGS.deleteEmptydirData,
-  KUBECTL_FLAGS.force,
-  KUBECTL_FLAGS.gracePeriod,
-  KUBECTL_FLAGS.ignoreDaemonsets,
-  KUBECTL_FLAGS.timeout,
-];
+export const DRAIN_FLAGS = flagsNamed("deleteEmptydirData", "force", "gracePeriod", "ignoreDaemonsets", "timeout");
 
 function nodeMeant({ words, view }: ParsedCommand): Node {
   const [word] = words;
@@ -35,7 +29,7 @@ function cordonStep(kind: "cordon" | "uncordon", node: string): CommandStep {
   return { command: { kind, node }, about: aboutNode(node), says: () => `node/${node} ${kind}ed` };
 }
 
-/** kubectl drain refuses pods that would be lost, unless a flag says that this is fine (kubectl pkg/drain/filters.go). */
+/** kubectl drain refuses pods that would be lost, unless a flag allows it (kubectl pkg/drain/filters.go). */
 export function kubectlDrain(given: ParsedCommand): CommandResult {
   const { flags, view } = given;
   const { metadata } = nodeMeant(given);

@@ -12,17 +12,11 @@ import { CHANGE_CAUSE_ANNOTATION } from "../../../models/machinery/well-known.ts
 import type { KubectlCommand } from "../system/requests.ts";
 import { alignColumns } from "./align.ts";
 import { revisionOf } from "./describe/workloads.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
+import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, nameOf, selectObject } from "./resources.ts";
-import {
-  CommandError,
-  type CommandResult,
-  type KubectlContext,
-  type OutputStream,
-  type ParsedCommand,
-} from "./types.ts";
+import { CommandError, type CommandResult, type ObjectName, type OutputStream, type ParsedCommand } from "./types.ts";
 
-export const ROLLOUT_FLAGS = [KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.toRevision, KUBECTL_FLAGS.watch];
+export const ROLLOUT_FLAGS = flagsNamed("namespace", "toRevision", "watch");
 
 const KINDS = ["Deployment", "StatefulSet", "DaemonSet"];
 
@@ -42,7 +36,7 @@ export function kubectlRollout(given: ParsedCommand): CommandResult {
   if (!KINDS.includes(object.kind))
     throw new CommandError(`error: no rollout has been implemented for "${kindName(resource)}"`);
   const about = nameOf(resource, object);
-  if (what === "status") return { kind: "follows", following: statusOf(given.view, about) };
+  if (what === "status") return { kind: "follows", following: statusOf(about) };
   if (what === "history") return { kind: "printed", text: historyOf(given, object) };
   const toRevision = given.flags.whole(KUBECTL_FLAGS.toRevision) ?? 0;
   const command: KubectlCommand =
@@ -56,7 +50,7 @@ export function kubectlRollout(given: ParsedCommand): CommandResult {
 }
 
 /** Tells how far a rollout is until it has ended (kubectl pkg/polymorphichelpers/rollout_status.go). */
-function statusOf(_: KubectlContext, { resource, namespace, name }: ReturnType<typeof nameOf>): OutputStream {
+function statusOf({ resource, namespace, name }: ObjectName): OutputStream {
   let last = "";
   return {
     look(view) {

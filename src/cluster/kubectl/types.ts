@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { KubectlCommand } from "../system/requests.ts";
 import type { Flags } from "./flags.ts";
 
-/** What a command line sees of a cluster. */
+/** A command line's view of a cluster. */
 export interface KubectlContext {
   /** The calendar time, in microseconds since 2026 began. */
   readonly wallUs: Micros;
@@ -31,11 +31,11 @@ export interface CommandStep {
 
 /** Prints more and more, as the cluster changes. */
 export interface OutputStream {
-  /** What is new since the last look. */
+  /** Returns the output since the last call. */
   look(view: KubectlContext): { readonly text: string; readonly hasEnded: boolean };
 }
 
-/** What comes of a line. Texts are whole lines without the last line break. */
+/** The result of a command line. Texts are complete lines without the last line break. */
 export type CommandResult =
   | { readonly kind: "printed"; readonly text: string }
   | { readonly kind: "failed"; readonly text: string }

@@ -1,16 +1,10 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
+import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, parseResourceArgs, selectObjects } from "./resources.ts";
 import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
 
-export const WAIT_FLAGS = [
-  KUBECTL_FLAGS.all,
-  KUBECTL_FLAGS.for,
-  KUBECTL_FLAGS.namespace,
-  KUBECTL_FLAGS.selector,
-  KUBECTL_FLAGS.timeout,
-];
+export const WAIT_FLAGS = flagsNamed("all", "for", "namespace", "selector", "timeout");
 
 interface WithStatus extends KubeObject {
   readonly status?: { readonly conditions?: readonly Condition[] };

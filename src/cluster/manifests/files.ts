@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import type { ManifestFile } from "./types.ts";
 
 /** The user's own files: manifests, and how messages name them. */
 
@@ -31,7 +32,7 @@ export function describeFsError(error: unknown): string {
 }
 
 /**
- * The file at a path, or all manifests below a directory, sorted by name. Hidden folders and installed packages have none.
+ * The file at a path, or all manifests below a directory by name, without hidden folders and installed packages.
  *
  * @throws Error for the folder of a chart, whose files are templates
  */
@@ -49,19 +50,12 @@ export function readManifestTree(path: string): readonly string[] {
     .map((name) => join(path, name));
 }
 
-/** A file of the user's own, as it was read. */
-interface ReadFile {
-  /** As the user names it. */
-  readonly path: string;
-  readonly text: string;
-}
-
 /**
  * The content of a file with manifests; `-` is standard input.
  *
  * @throws Error when it cannot be read, or has more than `bytesMax`
  */
-export function readManifestFile(path: string, bytesMax: number): ReadFile {
+export function readManifestFile(path: string, bytesMax: number): ManifestFile {
   const isInput = path === "-";
   const shown = isInput ? "standard input" : displayPath(resolve(path));
   const read = <T>(what: () => T): T => {
@@ -77,7 +71,7 @@ export function readManifestFile(path: string, bytesMax: number): ReadFile {
 }
 
 /** All manifests that a simulation names: files, or directories with manifests. */
-export function readManifestPaths(names: readonly (string | URL)[], bytesMax: number): readonly ReadFile[] {
+export function readManifestPaths(names: readonly (string | URL)[], bytesMax: number): readonly ManifestFile[] {
   return names.flatMap((name) => {
     const path = typeof name === "string" ? name : fileURLToPath(name);
     const files = readManifestTree(path);

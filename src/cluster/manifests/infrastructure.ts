@@ -14,8 +14,8 @@ import { desiredPodCount, podSpecOf } from "./pod-specs.ts";
 const NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
 /**
- * What a cluster has before somebody applies these objects to it: their namespaces, a default StorageClass, and the classes that
- * their claims name. Only what is needed and not given.
+ * The objects that a cluster has before these are applied: their namespaces, a default StorageClass, and the classes
+ * that their claims name. Only those that are needed and not given.
  */
 export function prerequisitesOf(objects: readonly KubeObject[]): readonly KubeObject[] {
   const given = new Set(objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`));

@@ -1,4 +1,4 @@
-import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { KNOWN_RESOURCES, parseApiVersion } from "../../../models/machinery/resources.ts";
 
 /** Kinds of Kubernetes that the models do not know. They are accepted as plain objects. */
 const OTHERS: Readonly<Record<string, readonly string[]>> = {
@@ -29,12 +29,10 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
 /** API groups that Kubernetes has removed. */
 const GONE = ["extensions"];
 
-/**
- * kubectl's message for a kind that no API server has, or null. Groups that are not part of Kubernetes may have any kind.
- */
+/** kubectl's message for a kind that no API server has, or null. Groups outside Kubernetes may have any kind. */
 export function unknownKindError(apiVersion: string, kind: string): string | null {
   if (KNOWN_RESOURCES.some((resource) => resource.apiVersion === apiVersion && resource.kind === kind)) return null;
-  const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
+  const { group } = parseApiVersion(apiVersion);
   const known = OTHERS[apiVersion];
   if (known?.includes(kind)) return null;
   const isOurs =

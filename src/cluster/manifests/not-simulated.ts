@@ -4,8 +4,8 @@ import { POD_SECURITY_ENFORCE_LABEL } from "../../../models/machinery/well-known
 import { POD_SPEC_PATHS } from "./pod-specs.ts";
 
 /**
- * Kinds and fields that the API accepts, but that no model uses. A run warns about them, because its verdict says nothing about
- * them. `not-simulated.test.ts` compares the fields with those that the models read.
+ * Kinds and fields that the API accepts, but that no model uses. A run warns about them, because its verdict says
+ * nothing about them. `not-simulated.test.ts` compares the fields with those that the models read.
  */
 
 /** Kinds that no model uses, and the consequence. */

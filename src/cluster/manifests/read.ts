@@ -1,8 +1,9 @@
 import { strategyFor } from "../../../models/apiserver/kinds/index.ts";
 import type { FieldError, Strategy } from "../../../models/apiserver/strategy.ts";
+import { isObject } from "../../../models/machinery/apply/values.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
-import { type ResourceInfo, resourceOfKind } from "../../../models/machinery/resources.ts";
+import { parseApiVersion, type ResourceInfo, resourceOfKind } from "../../../models/machinery/resources.ts";
 import type { SourcePosition } from "../../harness/source-positions.ts";
 import { printable } from "../../narration/text.ts";
 import { withoutServerFields } from "./cleaning.ts";
@@ -22,11 +23,11 @@ interface Candidate {
 }
 
 /** The results of reading so far. */
-interface Found {
+interface Reading {
   readonly ignoredIn: (object: KubeObject) => readonly IgnoredField[];
   readonly objects: ManifestObject[];
   readonly warnings: ManifestDiagnostic[];
-  readonly flaws: ManifestDiagnostic[];
+  readonly errors: ManifestDiagnostic[];
   /** Ignored kinds and fields by `Ignored.what`, with the first place and the names of all objects. */
   readonly ignored: Map<
     string,
@@ -34,19 +35,19 @@ interface Found {
   >;
 }
 
-function nothing(ignored: Found["ignoredIn"]): Found {
-  return { ignoredIn: ignored, objects: [], warnings: [], flaws: [], ignored: new Map() };
+function startReading(ignoredIn: Reading["ignoredIn"]): Reading {
+  return { ignoredIn, objects: [], warnings: [], errors: [], ignored: new Map() };
 }
 
 const DEFAULT_NAMESPACE = "default";
 
 /**
- * Reads the objects of manifest files: YAML with one or more documents, JSON, lists, and the output of `kubectl get -o yaml`.
- * Checks each object as the API server would on creation. Anything that the API would refuse is a flaw. Unknown fields are kept
- * and give a warning, as with kubectl's `--validate=warn`.
+ * Reads the objects of manifest files: YAML documents, JSON, lists, and the output of `kubectl get -o yaml`. Checks
+ * each object as the API server would on creation. Unknown fields are kept and give a warning, as with kubectl's
+ * `--validate=warn`.
  */
 export function readManifests(files: readonly ManifestFile[]): Manifests {
-  const found = nothing(ignoredFieldsIn);
+  const found = startReading(ignoredFieldsIn);
   const given = files.flatMap((file) => candidatesIn(file, found));
   const owners = new Set(given.map(({ value }) => identityOf(value)));
   for (const candidate of given) {
@@ -56,44 +57,44 @@ export function readManifests(files: readonly ManifestFile[]): Manifests {
   }
   warnOfDuplicates(found);
   warnOfIgnored(found);
-  return { objects: found.objects, warnings: found.warnings, flaws: found.flaws, nothingRuns: nothingRunsOf(found) };
+  return { objects: found.objects, warnings: found.warnings, flaws: found.errors, nothingRuns: nothingRunsOf(found) };
 }
 
 /**
- * Reads the objects of a running cluster from the output of `kubectl get -o yaml` or `-o json`. Other than {@link readManifests},
- * it keeps all objects, with all fields that the server has set.
+ * Reads the objects of a running cluster from the output of `kubectl get -o yaml` or `-o json`. Unlike
+ * {@link readManifests}, it keeps all objects, with all fields that the server has set.
  */
 export function readStoredObjects(files: readonly ManifestFile[]): Manifests {
-  const found = nothing(ignoredByScheduling);
+  const found = startReading(ignoredByScheduling);
   for (const candidate of files.flatMap((file) => candidatesIn(file, found))) {
     const object = readObject(candidate, found);
     if (object !== null) keepIfValid(candidate, withDefaults(withoutNulls(object)), statusErrors(object), found);
   }
   warnOfDuplicates(found);
   warnOfIgnored(found);
-  return { objects: found.objects, warnings: found.warnings, flaws: found.flaws, nothingRuns: false };
+  return { objects: found.objects, warnings: found.warnings, flaws: found.errors, nothingRuns: false };
 }
 
-/** Adds the defaults that an API server would set, such as requests from limits, to objects that no server has seen yet. */
+/** Adds an API server's defaults, such as requests from limits, to objects that no server has seen yet. */
 function withDefaults(object: KubeObject): KubeObject {
   return object.kind === "Pod" || object.kind === "Node"
     ? strategyFor(resourceOfKind(object.apiVersion, object.kind)).defaults(object)
     : object;
 }
 
-/** `file:line:column: message`, for each flaw. */
-export function formatDiagnostics(flaws: readonly ManifestDiagnostic[]): readonly string[] {
-  return flaws.map(({ file, line, column, message }) => printable(`${file}:${line}:${column}: ${message}`));
+/** `file:line:column: message`, for each error or warning. */
+export function formatDiagnostics(diagnostics: readonly ManifestDiagnostic[]): readonly string[] {
+  return diagnostics.map(({ file, line, column, message }) => printable(`${file}:${line}:${column}: ${message}`));
 }
 
 // ---- The objects of a file
 
-function candidatesIn({ path: file, text }: ManifestFile, found: Found): readonly Candidate[] {
+function candidatesIn({ path: file, text }: ManifestFile, found: Reading): readonly Candidate[] {
   const { documents, warnings, flaws } = parseDocuments(text);
   const isTemplate = flaws.length > 0 && text.includes("{{");
   const hint = isTemplate ? " (this is a template: render it first, as with helm template)" : "";
   for (const { line, col, message } of flaws)
-    found.flaws.push({ file, line, column: col, field: "", message: `not well-formed: ${message}${hint}` });
+    found.errors.push({ file, line, column: col, field: "", message: `not well-formed: ${message}${hint}` });
   for (const { line, col, message } of warnings) found.warnings.push({ file, line, column: col, field: "", message });
   const candidates = documents
     .flatMap((document) => itemsIn({ file, document, path: [], value: document.value }))
@@ -104,67 +105,56 @@ function candidatesIn({ path: file, text }: ManifestFile, found: Found): readonl
 }
 
 /** The file of kustomize beside the manifests is no manifest. */
-function isKustomization(candidate: Candidate, found: Found): boolean {
+function isKustomization(candidate: Candidate, found: Reading): boolean {
   const { file, value } = candidate;
   const isOne =
     /(?:^|[\\/])kustomization\.ya?ml$/.test(file) ||
-    (isMapping(value) && String(value["apiVersion"]).startsWith("kustomize.config.k8s.io/"));
+    (isObject(value) && String(value["apiVersion"]).startsWith("kustomize.config.k8s.io/"));
   if (isOne)
     found.warnings.push(
-      flawAt(candidate, "", "is not applied: kubectl kustomize writes the manifests that it stands for"),
+      diagnosticAt(candidate, "", "is not applied: kubectl kustomize writes the manifests that it stands for"),
     );
   return isOne;
 }
 
 /**
- * The items of a list (`List`, `PodList`), including lists inside it; for anything else, the object itself. In a typed list as the
- * API gives it, items have no kind and version of their own.
+ * The items of a list (`List`, `PodList`), including lists inside it; for anything else, the object itself. In a typed
+ * list as the API gives it, items have no kind and version of their own.
  */
 function itemsIn(candidate: Candidate): readonly Candidate[] {
   const { value, path } = candidate;
-  if (!isMapping(value) || typeof value["kind"] !== "string" || !value["kind"].endsWith("List")) return [candidate];
+  if (!isObject(value) || typeof value["kind"] !== "string" || !value["kind"].endsWith("List")) return [candidate];
   const { items, apiVersion } = value;
   if (!Array.isArray(items)) return items === null || items === undefined ? [] : [candidate];
   const kind = value["kind"].slice(0, -"List".length);
-  const typed = (item: unknown) => (kind !== "" && isMapping(item) ? { apiVersion, kind, ...item } : item);
+  const typed = (item: unknown) => (kind !== "" && isObject(item) ? { apiVersion, kind, ...item } : item);
   return items.flatMap((item, index) => itemsIn({ ...candidate, path: [...path, "items", index], value: typed(item) }));
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 // ---- Checking an object
 
-/** The object, or null if it has the wrong shape or types. Adds its flaws and warnings to `found`. */
-function readObject(candidate: Candidate, found: Found): KubeObject | null {
-  const shape = shapeFlaws(candidate);
-  if (shape.length > 0) {
-    found.flaws.push(...shape);
-    return null;
-  }
+/** The object, or null if it has the wrong shape or types. Adds its errors and warnings to `found`. */
+function readObject(candidate: Candidate, found: Reading): KubeObject | null {
+  const shape = shapeErrors(candidate);
+  found.errors.push(...shape);
+  if (shape.length > 0) return null;
   const given = candidate.value as KubeObject;
   const resource = resourceOfKind(given.apiVersion, given.kind);
   const strategy = strategyFor(resource);
   for (const field of strategy.unknownFields(given))
-    found.warnings.push(flawAt(candidate, field, `${nameOf(given, resource)}: unknown field "${field}"`));
+    found.warnings.push(diagnosticAt(candidate, field, `${nameOf(given, resource)}: unknown field "${field}"`));
   const mistyped = decodingErrors(given, strategy);
-  found.flaws.push(...mistyped.map((error) => apiFlaw(candidate, given, resource, error)));
+  found.errors.push(...mistyped.map((error) => apiDiagnostic(candidate, resource, error)));
   return mistyped.length > 0 ? null : given;
 }
 
-function keepIfValid(candidate: Candidate, given: KubeObject, known: readonly FieldError[], found: Found): void {
+function keepIfValid(candidate: Candidate, given: KubeObject, known: readonly FieldError[], found: Reading): void {
   const resource = resourceOfKind(given.apiVersion, given.kind);
   const object = inNamespace(given, resource);
   const errors = apiErrors(object, strategyFor(resource));
   const others = known.filter(({ field }) => errors.every((error) => error.field !== field));
-  const flaws = [...others, ...errors].map((error) =>
-    apiFlaw(candidate, candidate.value as KubeObject, resource, error),
-  );
-  if (flaws.length > 0) {
-    found.flaws.push(...flaws);
-    return;
-  }
+  for (const error of [...others, ...errors]) found.errors.push(apiDiagnostic(candidate, resource, error));
+  if (others.length + errors.length > 0) return;
   found.objects.push(manifestObject(candidate, object));
   const { namespace, name } = object.metadata;
   for (const ignored of found.ignoredIn(object)) {
@@ -187,38 +177,38 @@ function manifestObject(candidate: Candidate, object: KubeObject): ManifestObjec
 }
 
 /** Errors in `apiVersion`, `kind` and `metadata`, in kubectl's words. */
-function shapeFlaws(candidate: Candidate): readonly ManifestDiagnostic[] {
+function shapeErrors(candidate: Candidate): readonly ManifestDiagnostic[] {
   const { value } = candidate;
-  const flaw = (field: string, message: string) => flawAt(candidate, field, message);
-  if (!isMapping(value)) {
+  const error = (field: string, message: string) => diagnosticAt(candidate, field, message);
+  if (!isObject(value)) {
     const what = Array.isArray(value) ? "a list" : JSON.stringify(value);
-    return [flaw("", `expected a Kubernetes object (a mapping with apiVersion, kind and metadata), not ${what}`)];
+    return [error("", `expected a Kubernetes object (a mapping with apiVersion, kind and metadata), not ${what}`)];
   }
   const { apiVersion, kind, metadata } = value;
   const missing = [
-    ...(typeof apiVersion === "string" && apiVersion !== "" ? [] : [flaw("apiVersion", "apiVersion not set")]),
-    ...(typeof kind === "string" && kind !== "" ? [] : [flaw("kind", "kind not set")]),
+    ...(typeof apiVersion === "string" && apiVersion !== "" ? [] : [error("apiVersion", "apiVersion not set")]),
+    ...(typeof kind === "string" && kind !== "" ? [] : [error("kind", "kind not set")]),
   ];
   if (missing.length > 0) return missing;
   const unknown = unknownKindError(apiVersion as string, kind as string);
-  if (unknown !== null) return [flaw("kind", unknown)];
-  if (metadata !== undefined && metadata !== null && !isMapping(metadata))
-    return [flaw("metadata", "metadata: expected a mapping")];
+  if (unknown !== null) return [error("kind", unknown)];
+  if (metadata !== undefined && metadata !== null && !isObject(metadata))
+    return [error("metadata", "metadata: expected a mapping")];
   const { name, generateName } = (metadata ?? {}) as { readonly name?: unknown; readonly generateName?: unknown };
   if (typeof name === "number" || typeof name === "boolean")
     return [
-      flaw(
+      error(
         "metadata.name",
         `${kind}: json: cannot unmarshal ${typeof name === "number" ? "number" : "bool"} into Go struct field ObjectMeta.metadata.name of type string`,
       ),
     ];
   if (typeof name === "string" && name !== "") return [];
   if (typeof generateName === "string" && generateName !== "")
-    return [flaw("metadata.generateName", `from ${generateName}: cannot use generate name with apply`)];
-  return [flaw("metadata.name", `${kind}: resource name may not be empty`)];
+    return [error("metadata.generateName", `from ${generateName}: cannot use generate name with apply`)];
+  return [error("metadata.name", `${kind}: resource name may not be empty`)];
 }
 
-/** The errors that the API server would report while it decodes the object. If there are any, it checks nothing else. */
+/** The errors that the API server would find while it decodes the object. With any, it checks nothing else. */
 function decodingErrors(object: KubeObject, strategy: Strategy): readonly FieldError[] {
   return strategy.validate(strategy.defaults(object)).filter(({ reason }) => reason === "FieldValueTypeInvalid");
 }
@@ -236,22 +226,22 @@ function inNamespace(object: KubeObject, resource: ResourceInfo): KubeObject {
   return namespace ? object : { ...object, metadata: { ...object.metadata, namespace: DEFAULT_NAMESPACE } };
 }
 
-/** Whether another given object will create this one, as a ReplicaSet creates the pods that `kubectl get` prints beside it. */
-function isLeftOut(candidate: Candidate, given: KubeObject, owners: ReadonlySet<string>, found: Found): boolean {
+/** Whether another given object will create this one, as a ReplicaSet creates the pods listed beside it. */
+function isLeftOut(candidate: Candidate, given: KubeObject, owners: ReadonlySet<string>, found: Reading): boolean {
   const references = (given.metadata as { readonly ownerReferences?: unknown }).ownerReferences;
-  if (!Array.isArray(references) || !references.every(isMapping)) return false;
+  if (!Array.isArray(references) || !references.every(isObject)) return false;
   const owner = controllerOf(given);
   const isGiven = owner !== null && owners.has(identity(owner.kind, given.metadata.namespace, owner.name));
   const what = `${given.kind} "${given.metadata.name}"`;
   const message = isGiven
     ? `${what} is left out: its ${owner.kind} "${owner.name}" is among the objects, and will create it`
     : `${what}: its owner references are left out, because the owners are not among the objects`;
-  found.warnings.push(flawAt(candidate, "metadata.ownerReferences", message));
+  found.warnings.push(diagnosticAt(candidate, "metadata.ownerReferences", message));
   return isGiven;
 }
 
 function identityOf(value: unknown): string {
-  if (!isMapping(value) || !isMapping(value["metadata"])) return "";
+  if (!isObject(value) || !isObject(value["metadata"])) return "";
   const { name, namespace } = value["metadata"];
   return identity(String(value["kind"]), namespace as string | undefined, String(name));
 }
@@ -260,7 +250,7 @@ function identity(kind: string, namespace: string | undefined, name: string): st
   return `${kind}/${namespace ?? DEFAULT_NAMESPACE}/${name}`;
 }
 
-function warnOfDuplicates(found: Found): void {
+function warnOfDuplicates(found: Reading): void {
   const seen = new Map<string, ManifestObject>();
   for (const given of found.objects) {
     const { object, file } = given;
@@ -277,24 +267,24 @@ function warnOfDuplicates(found: Found): void {
 const NAMES_MAX = 3;
 
 /** One warning for each kind and each field that no model uses, with the line of the first object that has it. */
-function warnOfIgnored(found: Found): void {
+function warnOfIgnored(found: Reading): void {
   for (const { candidate, ignored, names } of found.ignored.values()) {
     const { kind } = candidate.value as KubeObject;
     const shown = names.slice(0, NAMES_MAX).join(", ");
     const others = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
     const what = ignored.field === "" ? "not simulated" : `${ignored.field} is not simulated`;
     const message = `${kind} ${shown}${others}: ${what}, ${ignored.why}`;
-    found.warnings.push(flawAt(candidate, ignored.field, message));
+    found.warnings.push(diagnosticAt(candidate, ignored.field, message));
   }
 }
 
 /** Whether no model acts on any of the objects, so that a run could say nothing about them. */
-function nothingRunsOf({ objects, ignored }: Found): boolean {
+function nothingRunsOf({ objects, ignored }: Reading): boolean {
   const idle = [...ignored.values()].filter((one) => one.ignored.field === "");
   return objects.length > 0 && idle.reduce((sum, { names }) => sum + names.length, 0) === objects.length;
 }
 
-// ---- Flaws and their lines
+// ---- Errors and their lines
 
 /** An object as the API names it: `Deployment.apps "web"`. */
 function nameOf(object: KubeObject, { group }: ResourceInfo): string {
@@ -302,28 +292,24 @@ function nameOf(object: KubeObject, { group }: ResourceInfo): string {
 }
 
 /** An error in the format of the API server (apimachinery api/errors NewInvalid, NewBadRequest). */
-function apiFlaw(
-  candidate: Candidate,
-  object: KubeObject,
-  resource: ResourceInfo,
-  error: FieldError,
-): ManifestDiagnostic {
-  const version = object.apiVersion.slice(object.apiVersion.indexOf("/") + 1);
+function apiDiagnostic(candidate: Candidate, resource: ResourceInfo, error: FieldError): ManifestDiagnostic {
+  const object = candidate.value as KubeObject;
+  const { version } = parseApiVersion(object.apiVersion);
   const message =
     error.reason === "FieldValueTypeInvalid"
       ? `${object.kind} in version "${version}" cannot be handled as a ${object.kind}: ${error.message}`
       : `${nameOf(object, resource)} is invalid: ${error.field}: ${error.message}`;
-  return flawAt(candidate, error.field, message);
+  return diagnosticAt(candidate, error.field, message);
 }
 
-function flawAt(candidate: Candidate, field: string, message: string): ManifestDiagnostic {
+function diagnosticAt(candidate: Candidate, field: string, message: string): ManifestDiagnostic {
   const { line, col } = placeOf(candidate, field);
   const object = objectNamed(candidate.value);
   return { file: candidate.file, line, column: col, field, message, ...(object === null ? {} : { object }) };
 }
 
 function objectNamed(value: unknown): Required<ManifestDiagnostic>["object"] | null {
-  if (!isMapping(value) || !isMapping(value["metadata"])) return null;
+  if (!isObject(value) || !isObject(value["metadata"])) return null;
   const { name, namespace = "" } = value["metadata"];
   return typeof value["kind"] === "string" && typeof name === "string"
     ? { kind: value["kind"], namespace: String(namespace), name }
@@ -334,12 +320,12 @@ function placeOf({ document, path, value }: Candidate, field: string): SourcePos
   return document.placeOf([...path, ...existing(value, parseFieldPath(field))]);
 }
 
-/** The path in the manifest. The API reports a template's labels as `template.labels`, but they are in `template.metadata`. */
+/** The path in the manifest. The API says `template.labels` for the labels in `template.metadata`. */
 function existing(value: unknown, path: FieldPath): FieldPath {
   const found: (string | number)[] = [];
   let at = value;
   for (const key of path) {
-    if (isMapping(at) && at[key] === undefined && isMapping(at["metadata"]) && at["metadata"][key] !== undefined) {
+    if (isObject(at) && at[key] === undefined && isObject(at["metadata"]) && at["metadata"][key] !== undefined) {
       found.push("metadata");
       at = at["metadata"];
     }

@@ -1,16 +1,17 @@
 import type { FieldError } from "../../../models/apiserver/strategy.ts";
+import { isObject } from "../../../models/machinery/apply/values.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { quantityError } from "../../../models/machinery/quantity.ts";
 
 const LISTS = ["capacity", "allocatable"];
 
-/** Invalid quantities in the status of a node or claim. An API server never returns them, but the file may have been edited. */
+/** Invalid quantities in the status of a node or claim. No API server returns them, but people edit files. */
 export function statusErrors(object: KubeObject): readonly FieldError[] {
   const { status } = object as KubeObject & { readonly status?: unknown };
-  if (!isMapping(status)) return [];
+  if (!isObject(status)) return [];
   return LISTS.flatMap((list) => {
     const amounts = status[list];
-    if (!isMapping(amounts)) return [];
+    if (!isObject(amounts)) return [];
     return Object.keys(amounts).flatMap((name) => quantityErrorAt(`status.${list}[${name}]`, amounts[name]));
   });
 }
@@ -19,8 +20,4 @@ function quantityErrorAt(field: string, quantity: unknown): readonly FieldError[
   const message = quantityError(quantity);
   if (message === null) return [];
   return [{ field, reason: "FieldValueInvalid", message: `Invalid value: ${JSON.stringify(quantity)}: ${message}` }];
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

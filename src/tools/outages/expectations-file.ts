@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { isObject } from "../../../models/machinery/apply/values.ts";
 import { parseSeconds } from "../../../models/machinery/duration.ts";
 import { decodeFileText, displayPath } from "../../cluster/manifests/files.ts";
 import type { ValidationError } from "../../harness/schema.ts";
@@ -63,19 +64,19 @@ function expectationsIn(file: string, known: Known, isComplete: boolean): readon
       else found.push({ service, incident, figure, most, from: `${document.file}:${document.lineOf([...path, key])}` });
     }
   };
-  if (!isMapping(document.value))
+  if (!isObject(document.value))
     reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
   for (const [name, value] of entriesOf(document.value)) {
     const service = name === "*" || name.includes("/") ? name : `default/${name}`;
     if (service !== "*" && isComplete && !known.services.includes(service))
       reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);
-    if (!isMapping(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
+    if (!isObject(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
     const [figures, incidents] = partsOf(value, (key) => key in FIGURES);
     figuresAt([name], figures, service, "*");
     for (const [incident, expected] of incidents) {
       if (incident !== "*" && !incident.split("+").every((part) => known.incidents.includes(part)))
         reject([name, incident], unknownKey(incident, [...Object.keys(FIGURES), "*", ...known.incidents]));
-      else if (!isMapping(expected)) reject([name, incident], "expected figures, such as { outage: 30s, failed: 10% }");
+      else if (!isObject(expected)) reject([name, incident], "expected figures, such as { outage: 30s, failed: 10% }");
       else figuresAt([name, incident], expected, service, incident);
     }
   }
@@ -115,9 +116,5 @@ function partsOf(value: unknown, isFirst: (key: string) => boolean) {
 }
 
 function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
-  return isMapping(value) ? Object.entries(value) : [];
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return isObject(value) ? Object.entries(value) : [];
 }

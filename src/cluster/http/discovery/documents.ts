@@ -1,6 +1,6 @@
 import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse } from "../http.ts";
 import { openapiDocument } from "./openapi.ts";
-import { BUILT_IN_RESOURCES, type KindName, type ServedResource } from "./resources.ts";
+import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
 
 /** The version of Kubernetes whose behaviour the models have. */
 const VERSION = {
@@ -15,8 +15,7 @@ const VERSION = {
 const HEALTH = ["healthz", "livez", "readyz"];
 
 /**
- * The documents in which an API server tells what it has: its health, its version, its groups and resources, and OpenAPI. Null: the
- * path names none.
+ * The documents of an API server about itself: health, version, groups, resources, OpenAPI. Null: the path names none.
  *
  * @param parts the parts of the path, decoded
  * @param custom the custom resources that are defined
@@ -115,28 +114,17 @@ function aggregated(http: HttpRequest, groups: readonly Group[]): HttpResponse |
 
 function discovered(resource: ServedResource): object {
   const { plural, singular, namespaced, verbs, shortNames, categories, subresources } = resource;
+  const parts = subresources.map(({ name, kind, verbs }) => ({ subresource: name, responseKind: kind, verbs }));
   return {
     resource: plural,
-    responseKind: ownKind(resource),
+    responseKind: { group: resource.group, version: resource.version, kind: resource.kind },
     scope: namespaced ? "Namespaced" : "Cluster",
     singularResource: singular,
     verbs,
     ...(shortNames.length === 0 ? {} : { shortNames }),
     ...(categories.length === 0 ? {} : { categories }),
-    ...(subresources.length === 0
-      ? {}
-      : {
-          subresources: subresources.map(({ name, kind, verbs }) => ({
-            subresource: name,
-            responseKind: kind,
-            verbs,
-          })),
-        }),
+    ...(parts.length === 0 ? {} : { subresources: parts }),
   };
-}
-
-function ownKind({ group, version, kind }: ServedResource): KindName {
-  return { group, version, kind };
 }
 
 // ---- One version of a group

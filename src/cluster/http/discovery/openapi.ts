@@ -4,8 +4,8 @@ import { type JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
 import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
 
 /**
- * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. They have no
- * descriptions. Null: the path names none.
+ * The documents below `/openapi`: version 3 has one for each version of a group, version 2 one for everything. They
+ * have no descriptions. Null: the path names none.
  *
  * @param parts the parts of the path after `openapi`
  */
@@ -121,7 +121,7 @@ const ACTIONS: Readonly<Record<string, readonly [method: string, action: string]
   delete: ["delete", "delete"],
 };
 
-/** What can be done with the resources. Clients look up which kind a path has, and which parameters it takes. */
+/** The operations on the resources. Clients look up which kind a path has, and which parameters it takes. */
 function operationsOf(resources: readonly ServedResource[]): object {
   const paths: Record<string, object> = {};
   for (const { group, version, kind, apiVersion, namespaced, plural, verbs, subresources } of resources) {

@@ -1,6 +1,11 @@
 import { findCondition } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { KNOWN_RESOURCES, type ResourceInfo, resourceNamed } from "../../../../models/machinery/resources.ts";
+import {
+  KNOWN_RESOURCES,
+  parseApiVersion,
+  type ResourceInfo,
+  resourceNamed,
+} from "../../../../models/machinery/resources.ts";
 import type { JsonSchema } from "./openapi-schemas.ts";
 import { TABLE } from "./table.generated.ts";
 
@@ -43,7 +48,7 @@ export interface CustomDefinition {
 
 const ALL_VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-/** What the metrics server adds to the API. */
+/** The resources of the metrics server. */
 const METRICS = `
 # metrics.k8s.io/v1beta1
 nodes,,Cluster,NodeMetrics,get+list,,
@@ -62,9 +67,7 @@ function builtIn(table: string): readonly ServedResource[] {
     }
     const [plural = "", singular = "", scope, kind = "", verbs = "", shortNames = "", categories = "", ...parts] =
       line.split(",");
-    const slash = apiVersion.indexOf("/");
-    const group = apiVersion.slice(0, Math.max(0, slash));
-    const version = apiVersion.slice(slash + 1);
+    const { group, version } = parseApiVersion(apiVersion);
     const subresources = parts.map((part) => {
       const [name = "", of = "", allowed = ""] = part.split(" ");
       return { name, kind: kindNamed(of, group, version), verbs: allowed.split("+") };
@@ -204,7 +207,7 @@ export function undefinedResource(name: string, { apiVersion, kind, metadata }: 
   };
 }
 
-/** Stable versions come before beta and alpha, and higher numbers first (apimachinery version.CompareKubeAwareVersionStrings). */
+/** Stable before beta before alpha, and higher numbers first (apimachinery version.CompareKubeAwareVersionStrings). */
 export function compareVersions(one: { readonly name: string }, two: { readonly name: string }): number {
   const [a, b] = [rankOf(one.name), rankOf(two.name)];
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return b[i]! - a[i]!;

@@ -2,6 +2,7 @@
 
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { parseApiVersion } from "../../../../models/machinery/resources.ts";
 import { agesAt } from "./age.ts";
 import { COLUMNS, DEFAULT_COLUMNS } from "./columns.ts";
 import { customTable } from "./custom.ts";
@@ -72,17 +73,17 @@ export interface TableRequest {
   readonly kind: string;
   /** The calendar time at the server, in microseconds since 2026 began: all ages end there. */
   readonly wallUs: Micros;
-  /** What a row has of its object [Metadata]. */
+  /** The part of its object that a row has [Metadata]. */
   readonly includeObject?: "None" | "Metadata" | "Object";
   /** Whether to leave out the columns: the request says so, or an earlier event of the same watch had them. */
   readonly noHeaders?: boolean;
-  /** What the table repeats of its list. */
+  /** The metadata of the list. */
   readonly list?: TableMeta;
   /** The CustomResourceDefinition of a custom resource. */
   readonly definition?: KubeObject;
 }
 
-/** The table that the API server gives for objects of one kind. It always has the columns for `-o wide`, at priority 1. */
+/** The table for objects of one kind. It always has the columns for `-o wide`, at priority 1. */
 export function tableOf(objects: readonly KubeObject[], request: TableRequest): Table {
   const { wallUs, includeObject = "Metadata", noHeaders = false, list = {} } = request;
   const { columns, cells } = printerOf(request);
@@ -109,22 +110,18 @@ function printerOf({ apiVersion, kind, definition }: TableRequest): {
   readonly columns: readonly TableColumn[];
   readonly cells: Cells;
 } {
-  if (definition === undefined && isBuiltIn(apiVersion)) {
+  const { group, version } = parseApiVersion(apiVersion);
+  // Groups of Kubernetes have no dot, or end in `.k8s.io`.
+  if (definition === undefined && (!group.includes(".") || group.endsWith(".k8s.io"))) {
     const cells = CELLS[kind];
     return cells === undefined ? { columns: DEFAULT_COLUMNS, cells: plainCells } : { columns: COLUMNS[kind]!, cells };
   }
-  return customTable(definition, apiVersion.slice(apiVersion.indexOf("/") + 1));
+  return customTable(definition, version);
 }
 
 /** A bookmark of a watch has the kind of its objects, but nothing else of them. */
 function isBookmark({ metadata }: KubeObject): boolean {
   return metadata.name === undefined;
-}
-
-/** Groups of Kubernetes have no dot, or end in `.k8s.io`. */
-function isBuiltIn(apiVersion: string): boolean {
-  const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
-  return !group.includes(".") || group.endsWith(".k8s.io");
 }
 
 function plainCells({ metadata }: KubeObject): readonly Cell[] {

@@ -16,7 +16,7 @@ interface Source {
 
 type Metric = { readonly type: string } & { readonly [type: string]: Source | string | undefined };
 
-/** What is measured, and what is aimed at (kubernetes pkg/printers/internalversion/printers.go, formatHPAMetrics). */
+/** The current values and the targets (kubernetes pkg/printers/internalversion/printers.go, formatHPAMetrics). */
 export function metricsText(scaler: HorizontalPodAutoscaler): string {
   const { wanted, found } = metricsOf(scaler);
   return wanted.length === 0

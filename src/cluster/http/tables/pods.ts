@@ -49,7 +49,7 @@ function added({ count, last }: Restarts, { restartCount, lastState }: Container
 interface Summary {
   readonly ready: number;
   readonly total: number;
-  /** What the column `Status` says. */
+  /** The text of the column `Status`. */
   readonly reason: string;
   readonly restarts: Restarts;
 }
@@ -99,7 +99,7 @@ function initialization({ spec, status = {} }: Pod) {
   return { restarts, ofSidecars, ready, reason: null };
 }
 
-/** What the containers say of a pod, the first one last. */
+/** The summary of a pod's containers. The first container has the last word. */
 function running({ status = {} }: Pod, phase: string, ofSidecars: Restarts): Omit<Summary, "total"> {
   let reason = phase;
   let failure = "";

@@ -10,7 +10,7 @@ export interface Table {
   readonly rows: readonly TableRow[];
 }
 
-/** What a table repeats of the list that it shows. */
+/** The metadata of the list that a table shows. */
 export interface TableMeta {
   readonly resourceVersion?: ResourceVersion;
   readonly continue?: string;

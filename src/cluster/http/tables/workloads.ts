@@ -11,6 +11,7 @@ import type {
   StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting } from "../../../../models/machinery/meta.ts";
+import { parseApiVersion } from "../../../../models/machinery/resources.ts";
 import { wallOf } from "../../../../models/machinery/time.ts";
 import { humanDuration } from "./age.ts";
 import { metricsText } from "./metrics.ts";
@@ -114,10 +115,10 @@ export function cronJobCells({ metadata, spec, status }: CronJob, age: Age): rea
 
 export function revisionCells(revision: ControllerRevision, age: Age): readonly Cell[] {
   const owner = controllerOf(revision);
-  const group = owner?.apiVersion.includes("/") ? `.${owner.apiVersion.slice(0, owner.apiVersion.indexOf("/"))}` : "";
+  const { group } = parseApiVersion(owner?.apiVersion ?? "");
   return [
     revision.metadata.name,
-    owner === null ? "<none>" : `${owner.kind.toLowerCase()}${group}/${owner.name}`,
+    owner === null ? "<none>" : `${owner.kind.toLowerCase()}${group && `.${group}`}/${owner.name}`,
     revision.revision,
     age(revision.metadata.creationTimestamp),
   ];

@@ -1,7 +1,7 @@
 import type { EndpointSlice, Event, KubeObject, Node, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
 import { SERVICE_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { agesAt, labelsText } from "../../http/tables/index.ts";
-import { KUBECTL_FLAGS } from "../flags.ts";
+import { flagsNamed } from "../flags.ts";
 import { parseResourceArgs, selectObjects } from "../resources.ts";
 import { CommandError, type CommandResult, type KubectlContext, type ParsedCommand } from "../types.ts";
 import { describeNode } from "./node.ts";
@@ -9,7 +9,7 @@ import { describePod } from "./pod.ts";
 import { DescribeWriter } from "./sheet.ts";
 import * as workloads from "./workloads.ts";
 
-export const DESCRIBE_FLAGS = [KUBECTL_FLAGS.allNamespaces, KUBECTL_FLAGS.namespace, KUBECTL_FLAGS.selector];
+export const DESCRIBE_FLAGS = flagsNamed("allNamespaces", "namespace", "selector");
 
 /** kubectl describe (kubectl pkg/describe/describe.go). A name may also be the beginning of one. */
 export function kubectlDescribe(given: ParsedCommand): CommandResult {
@@ -61,23 +61,28 @@ function sheetOf(object: KubeObject, view: KubectlContext): DescribeWriter {
 function describeEvents(sheet: DescribeWriter, { metadata }: KubeObject, view: KubectlContext): void {
   const age = agesAt(view.wallUs);
   const events = view.objects<Event>("events").filter(({ involvedObject }) => involvedObject.uid === metadata.uid);
-  if (events.length === 0) {
-    sheet.field("Events", "<none>");
-    return;
-  }
-  sheet.line("Events:");
-  sheet.line("Type\tReason\tAge\tFrom\tMessage", 1);
-  sheet.line("----\t------\t----\t----\t-------", 1);
-  for (const { type, reason, lastTimestamp, source, message = "" } of events)
-    sheet.line([type, reason, age(lastTimestamp), source?.component, message.trim()].join("\t"), 1);
+  const rows = events.map((one) => [
+    one.type,
+    one.reason,
+    age(one.lastTimestamp),
+    one.source?.component,
+    one.message?.trim(),
+  ]);
+  if (rows.length === 0) sheet.field("Events", "<none>");
+  else sheet.table("Events:", ["Type", "Reason", "Age", "From", "Message"], rows);
+}
+
+function describeMetadata({ name, namespace, labels, annotations }: KubeObject["metadata"]): DescribeWriter {
+  const sheet = new DescribeWriter();
+  sheet.field("Name", name);
+  sheet.field("Namespace", namespace);
+  sheet.labels("Labels", labels);
+  sheet.annotations(annotations);
+  return sheet;
 }
 
 function describeService({ metadata, spec }: Service, view: KubectlContext): DescribeWriter {
-  const sheet = new DescribeWriter();
-  sheet.field("Name", metadata.name);
-  sheet.field("Namespace", metadata.namespace);
-  sheet.labels("Labels", metadata.labels);
-  sheet.annotations(metadata.annotations);
+  const sheet = describeMetadata(metadata);
   sheet.field("Selector", labelsText(spec.selector));
   sheet.field("Type", spec.type);
   sheet.field("IP", spec.clusterIP);
@@ -110,11 +115,7 @@ function describeService({ metadata, spec }: Service, view: KubectlContext): Des
 function describeFields(object: KubeObject): DescribeWriter {
   const { metadata, ...others } = object;
   const { name, namespace, labels, annotations, ...rest } = metadata;
-  const sheet = new DescribeWriter();
-  sheet.field("Name", name);
-  sheet.field("Namespace", namespace);
-  sheet.labels("Labels", labels);
-  sheet.annotations(annotations);
+  const sheet = describeMetadata(metadata);
   describeContent(sheet, { ...others, metadata: rest }, 0);
   return sheet;
 }

@@ -1,16 +1,12 @@
-import type { Lease, Node, Pod, ResourceList } from "../../../../models/machinery/kinds/index.ts";
+import type { Lease, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { isPodTerminal, podRequests, requestOf } from "../../../../models/machinery/pods.ts";
 import { formatQuantity, milliValue } from "../../../../models/machinery/quantity.ts";
-import { quantityText } from "../../http/tables/index.ts";
 import { rolesOf } from "../../http/tables/nodes.ts";
+import type { Age } from "../../http/tables/table.ts";
 import type { KubectlContext } from "../types.ts";
 import { DescribeWriter, dateText } from "./sheet.ts";
 
-export function describeNode(
-  node: Node,
-  view: KubectlContext,
-  age: (time: string | undefined) => string,
-): DescribeWriter {
+export function describeNode(node: Node, view: KubectlContext, age: Age): DescribeWriter {
   const { metadata, spec = {}, status = {} } = node;
   const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
@@ -29,48 +25,22 @@ export function describeNode(
     sheet.field("HolderIdentity", lease.spec?.holderIdentity ?? "<unset>", 1);
     sheet.field("RenewTime", dateText(lease.spec?.renewTime), 1);
   }
-  sheet.line("Conditions:");
-  sheet.line("Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage", 1);
-  sheet.line("----\t------\t-----------------\t------------------\t------\t-------", 1);
-  for (const {
-    type,
-    status: state,
-    lastHeartbeatTime,
-    lastTransitionTime,
-    reason = "",
-    message = "",
-  } of status.conditions ?? [])
-    sheet.line(
-      [
-        `${type} `,
-        `${state} `,
-        `${dateText(lastHeartbeatTime)} `,
-        `${dateText(lastTransitionTime)} `,
-        `${reason} `,
-        message,
-      ].join("\t"),
-      1,
-    );
+  const conditions = (status.conditions ?? []).map((one) => {
+    const cells = [one.type, one.status, dateText(one.lastHeartbeatTime), dateText(one.lastTransitionTime), one.reason];
+    return [...cells.map((cell = "") => `${cell} `), one.message];
+  });
+  const head = ["Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message"];
+  sheet.table("Conditions:", head, conditions);
   sheet.line("Addresses:");
   for (const { type, address } of status.addresses ?? []) sheet.field(type, address, 1);
-  describeList(sheet, "Capacity", status.capacity);
-  describeList(sheet, "Allocatable", status.allocatable);
+  sheet.quantities("Capacity", status.capacity);
+  sheet.quantities("Allocatable", status.allocatable);
   sheet.some("PodCIDR", spec.podCIDR);
   describePods(sheet, node, view, age);
   return sheet;
 }
 
-function describeList(sheet: DescribeWriter, name: string, list: ResourceList = {}): void {
-  sheet.line(`${name}:`);
-  for (const resource of Object.keys(list).toSorted()) sheet.field(resource, quantityText(list[resource]), 1);
-}
-
-function describePods(
-  sheet: DescribeWriter,
-  node: Node,
-  view: KubectlContext,
-  age: (time: string | undefined) => string,
-): void {
+function describePods(sheet: DescribeWriter, node: Node, view: KubectlContext, age: Age): void {
   const { allocatable = {} } = node.status ?? {};
   const pods = view
     .objects<Pod>("pods")
@@ -87,18 +57,12 @@ function describePods(
       memory: `${formatQuantity(memory * 1000, true)} ${share(memory, memoryMax)}`,
     };
   };
-  sheet.field("Non-terminated Pods", `(${pods.length} in total)`);
-  sheet.line("Namespace\tName\tCPU Requests\tMemory Requests\tAge", 1);
-  sheet.line("---------\t----\t------------\t---------------\t---", 1);
-  for (const pod of pods) {
+  const rows = pods.map((pod) => {
     const { namespace, name, creationTimestamp } = pod.metadata;
     const { cpu, memory } = used([pod]);
-    sheet.line([namespace, name, cpu, memory, age(creationTimestamp)].join("\t"), 1);
-  }
-  const all = used(pods);
-  sheet.line("Allocated resources:");
-  sheet.line("Resource\tRequests", 1);
-  sheet.line("--------\t--------", 1);
-  sheet.line(`cpu\t${all.cpu}`, 1);
-  sheet.line(`memory\t${all.memory}`, 1);
+    return [namespace, name, cpu, memory, age(creationTimestamp)];
+  });
+  const head = ["Namespace", "Name", "CPU Requests", "Memory Requests", "Age"];
+  sheet.table(`Non-terminated Pods:\t(${pods.length} in total)`, head, rows);
+  sheet.table("Allocated resources:", ["Resource", "Requests"], Object.entries(used(pods)));
 }

@@ -5,13 +5,11 @@ import type {
   Pod,
   PodTemplateSpec,
   Probe,
-  ResourceRequirements,
   Toleration,
   Volume,
 } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal, qosClass } from "../../../../models/machinery/pods.ts";
-import { quantityText } from "../../http/tables/index.ts";
 import { DescribeWriter, dateText } from "./sheet.ts";
 
 export function describePod(pod: Pod, age: (time: string) => string): DescribeWriter {
@@ -83,21 +81,17 @@ function describeContainers(
       ({ containerPort, protocol = "TCP", name }) => `${containerPort}/${protocol}${name ? ` (${name})` : ""}`,
     );
     sheet.field(ports.length > 1 ? "Ports" : "Port", ports.join(", ") || "<none>", 2);
-    for (const [name, words] of [
-      ["Command", container.command],
-      ["Args", container.args],
-    ] as const)
+    for (const [name, words] of Object.entries({ Command: container.command, Args: container.args }))
       if (words !== undefined && words.length > 0) {
         sheet.line(`${name}:`, 2);
         for (const word of words) sheet.line(word.replaceAll("\n", " "), 3);
       }
     if (status !== undefined) describeStatus(sheet, status);
-    describeResources(sheet, container.resources);
-    for (const [name, probe] of [
-      ["Liveness", container.livenessProbe],
-      ["Readiness", container.readinessProbe],
-      ["Startup", container.startupProbe],
-    ] as const)
+    const { limits = {}, requests = {} } = container.resources ?? {};
+    if (Object.keys(limits).length > 0) sheet.quantities("Limits", limits, 2);
+    if (Object.keys(requests).length > 0) sheet.quantities("Requests", requests, 2);
+    const { livenessProbe: Liveness, readinessProbe: Readiness, startupProbe: Startup } = container;
+    for (const [name, probe] of Object.entries({ Liveness, Readiness, Startup }))
       if (probe !== undefined) sheet.field(name, probeText(probe), 2);
   }
 }
@@ -123,16 +117,6 @@ function describeState(sheet: DescribeWriter, name: string, { running, terminate
   } else {
     sheet.field(name, "Waiting", 2);
     sheet.some("Reason", waiting?.reason, 3);
-  }
-}
-
-function describeResources(sheet: DescribeWriter, { limits = {}, requests = {} }: ResourceRequirements = {}): void {
-  for (const [name, list] of [
-    ["Limits", limits],
-    ["Requests", requests],
-  ] as const) {
-    if (Object.keys(list).length > 0) sheet.line(`${name}:`, 2);
-    for (const resource of Object.keys(list).toSorted()) sheet.field(resource, quantityText(list[resource]), 3);
   }
 }
 

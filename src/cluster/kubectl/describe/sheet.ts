@@ -1,9 +1,10 @@
-import type { Condition, StringMap, Time } from "../../../../models/machinery/kinds/index.ts";
+import type { Condition, ResourceList, StringMap, Time } from "../../../../models/machinery/kinds/index.ts";
 import { calendarOf, wallOf } from "../../../../models/machinery/time.ts";
 import { LAST_APPLIED_ANNOTATION } from "../../../../models/machinery/well-known.ts";
+import { quantityText } from "../../http/tables/index.ts";
 import { alignColumns } from "../align.ts";
 
-/** The lines of `kubectl describe`, whose values stand below each other (kubectl pkg/describe/describe.go, PrefixWriter). */
+/** The lines of `kubectl describe`, with aligned values (kubectl pkg/describe/describe.go, PrefixWriter). */
 export class DescribeWriter {
   readonly #lines: string[] = [];
 
@@ -39,10 +40,19 @@ export class DescribeWriter {
 
   conditions(conditions: readonly Condition[] | undefined): void {
     if (conditions === undefined || conditions.length === 0) return;
-    this.line("Conditions:");
-    this.line("Type\tStatus\tReason", 1);
-    this.line("----\t------\t------", 1);
-    for (const { type, status, reason } of conditions) this.line(`${type} \t${status}\t${reason ?? ""}`, 1);
+    const rows = conditions.map(({ type, status, reason }) => [`${type} `, status, reason]);
+    this.table("Conditions:", ["Type", "Status", "Reason"], rows);
+  }
+
+  /** A title, and below it a table with an underlined head. */
+  table(title: string, head: readonly string[], rows: readonly (readonly unknown[])[]): void {
+    this.line(title);
+    for (const row of [head, head.map((name) => "-".repeat(name.length)), ...rows]) this.line(row.join("\t"), 1);
+  }
+
+  quantities(name: string, list: ResourceList = {}, level = 0): void {
+    this.line(`${name}:`, level);
+    for (const key of Object.keys(list).toSorted()) this.field(key, quantityText(list[key]), level + 1);
   }
 
   toString(): string {

@@ -3,6 +3,7 @@ import type {
   Deployment,
   Job,
   KubeObject,
+  LabelSelector,
   Pod,
   ReplicaSet,
   StatefulSet,
@@ -14,13 +15,13 @@ import type { KubectlContext } from "../types.ts";
 import { describeTemplate } from "./pod.ts";
 import { DescribeWriter, dateText } from "./sheet.ts";
 
-function begun(object: KubeObject, selector: string): DescribeWriter {
+function describeWorkload(object: KubeObject, selector: LabelSelector | undefined): DescribeWriter {
   const { metadata } = object;
   const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
   sheet.field("Namespace", metadata.namespace);
   sheet.field("CreationTimestamp", dateText(metadata.creationTimestamp));
-  sheet.field("Selector", selector || "<none>");
+  sheet.field("Selector", selectorText(selector) || "<none>");
   sheet.labels("Labels", metadata.labels);
   sheet.annotations(metadata.annotations);
   const owner = controllerOf(object);
@@ -40,7 +41,7 @@ function podsStatus(sheet: DescribeWriter, object: KubeObject, view: KubectlCont
 
 export function describeDeployment(deployment: Deployment, view: KubectlContext): DescribeWriter {
   const { spec, status } = deployment;
-  const sheet = begun(deployment, selectorText(spec.selector));
+  const sheet = describeWorkload(deployment, spec.selector);
   const { updatedReplicas = 0, replicas = 0, availableReplicas = 0, unavailableReplicas = 0 } = status ?? {};
   sheet.field(
     "Replicas",
@@ -72,7 +73,7 @@ export function revisionOf({ metadata }: KubeObject): number {
 
 export function describeReplicaSet(set: ReplicaSet, view: KubectlContext): DescribeWriter {
   const { spec, status } = set;
-  const sheet = begun(set, selectorText(spec.selector));
+  const sheet = describeWorkload(set, spec.selector);
   sheet.field("Replicas", `${status?.replicas ?? 0} current / ${spec.replicas ?? 0} desired`);
   podsStatus(sheet, set, view);
   if (spec.template !== undefined) describeTemplate(sheet, spec.template);
@@ -82,7 +83,7 @@ export function describeReplicaSet(set: ReplicaSet, view: KubectlContext): Descr
 
 export function describeStatefulSet(set: StatefulSet, view: KubectlContext): DescribeWriter {
   const { spec, status } = set;
-  const sheet = begun(set, selectorText(spec.selector));
+  const sheet = describeWorkload(set, spec.selector);
   sheet.field("Replicas", `${spec.replicas ?? 0} desired | ${status?.replicas ?? 0} total`);
   sheet.field("Update Strategy", spec.updateStrategy?.type);
   podsStatus(sheet, set, view);
@@ -92,7 +93,7 @@ export function describeStatefulSet(set: StatefulSet, view: KubectlContext): Des
 
 export function describeDaemonSet(set: DaemonSet, view: KubectlContext): DescribeWriter {
   const { spec, status } = set;
-  const sheet = begun(set, selectorText(spec.selector));
+  const sheet = describeWorkload(set, spec.selector);
   sheet.line(`Desired Number of Nodes Scheduled: ${status?.desiredNumberScheduled ?? 0}`);
   sheet.line(`Current Number of Nodes Scheduled: ${status?.currentNumberScheduled ?? 0}`);
   sheet.line(`Number of Nodes Scheduled with Up-to-date Pods: ${status?.updatedNumberScheduled ?? 0}`);
@@ -105,7 +106,7 @@ export function describeDaemonSet(set: DaemonSet, view: KubectlContext): Describ
 
 export function describeJob(job: Job): DescribeWriter {
   const { spec, status = {} } = job;
-  const sheet = begun(job, selectorText(spec.selector));
+  const sheet = describeWorkload(job, spec.selector);
   sheet.some("Parallelism", spec.parallelism);
   sheet.field("Completions", spec.completions ?? "<unset>");
   sheet.some("Suspend", spec.suspend);
