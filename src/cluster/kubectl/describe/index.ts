@@ -69,7 +69,7 @@ function describeEvents(sheet: DescribeWriter, { metadata }: KubeObject, view: K
     one.message?.trim(),
   ]);
   if (rows.length === 0) sheet.field("Events", "<none>");
-  else sheet.table("Events:", ["Type", "Reason", "Age", "From", "Message"], rows);
+  else sheet.table("Events:", ["Type", "Reason", "Age", "From", "Message"], rows, 4);
 }
 
 function describeMetadata({ name, namespace, labels, annotations }: KubeObject["metadata"]): DescribeWriter {

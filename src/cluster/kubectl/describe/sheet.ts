@@ -44,10 +44,11 @@ export class DescribeWriter {
     this.table("Conditions:", ["Type", "Status", "Reason"], rows);
   }
 
-  /** A title, and below it a table with an underlined head. */
-  table(title: string, head: readonly string[], rows: readonly (readonly unknown[])[]): void {
+  /** A title, and below it a table with an underlined head. Each rule has at least `ruleMin` dashes. */
+  table(title: string, head: readonly string[], rows: readonly (readonly unknown[])[], ruleMin = 0): void {
     this.line(title);
-    for (const row of [head, head.map((name) => "-".repeat(name.length)), ...rows]) this.line(row.join("\t"), 1);
+    const rules = head.map((name) => "-".repeat(Math.max(ruleMin, name.length)));
+    for (const row of [head, rules, ...rows]) this.line(row.join("\t"), 1);
   }
 
   quantities(name: string, list: ResourceList = {}, level = 0): void {
