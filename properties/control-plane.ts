@@ -4,8 +4,8 @@ import { nodeProperties } from "./node/index.ts";
 import { workloadProperties } from "./workloads/index.ts";
 
 /**
- * Everything that must hold for a control plane and its nodes. If one event violates several properties, the first in
- * this list is reported: first what API servers promise, then what runs on the nodes, then what controllers do.
+ * The safety and liveness properties of a control plane and its nodes. If one event violates several, the first in this
+ * list is reported: those of API servers, then those of nodes, then those of controllers.
  */
 export const controlPlaneProperties: readonly ClusterProperty[] = [
   ...apiServerProperties,

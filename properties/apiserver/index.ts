@@ -15,7 +15,7 @@ import { statusApartFromSpec } from "./status-apart-from-spec.ts";
 import { uidNeverReused } from "./uid-never-reused.ts";
 import { versionsAreTrue } from "./versions-are-true.ts";
 
-/** What API servers promise to all clients, and to the caches of these. */
+/** The guarantees of API servers to all clients and their caches. */
 export const apiServerProperties: readonly ClusterProperty[] = [
   uidNeverReused,
   versionsAreTrue,

@@ -36,7 +36,7 @@ export const informersCatchUp: ClusterProperty = {
 /** The last cache of each informer that lacked nothing, and the last revision of its resource at that time. */
 type Complete = WeakMap<Informer["spec"], { readonly objects: Informer["objects"]; readonly revision: number }>;
 
-/** Whether an informer has even the newest changes. It is not compared again until its cache or the resource changes. */
+/** Whether an informer is up to date. It is not compared again until its cache or the resource changes. */
 function isComplete(ledger: ClusterLedger, complete: Complete, informer: Informer): boolean {
   const { spec, objects } = informer;
   const revision = ledger.lastRevision(spec.resource);

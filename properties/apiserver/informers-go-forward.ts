@@ -4,9 +4,7 @@ import type { ClusterContext, ClusterProperty } from "../cluster/cluster-propert
 import { apiOf, selectionOf } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 
-/**
- * What a watch brings is compared with the changes since the version before, and what a list brings with all objects.
- */
+/** Watch events are compared with the changes since the previous version, and a list with all objects. */
 export const informersGoForward: ClusterProperty = {
   id: "apiserver/informers-go-forward",
   kind: "always",

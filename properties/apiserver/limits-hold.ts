@@ -22,9 +22,11 @@ export const limitsHold: ClusterProperty = {
         if (namespaceOf(range) !== namespaceOf(key) || atUs - sinceUs < KNOWN_US) continue;
         for (const item of object.spec?.limits ?? [])
           for (const container of item.type === "Container" ? [...containers, ...initContainers] : []) {
-            const flaw = flawOf(container, item);
-            if (flaw !== null)
-              context.violate(`container ${container.name} of the new pod ${key} ${flaw}, against LimitRange ${range}`);
+            const excess = limitViolationOf(container, item);
+            if (excess !== null)
+              context.violate(
+                `container ${container.name} of the new pod ${key} ${excess}, against LimitRange ${range}`,
+              );
           }
       }
     });
@@ -32,7 +34,7 @@ export const limitsHold: ClusterProperty = {
   },
 };
 
-function flawOf(
+function limitViolationOf(
   { resources }: Container,
   { defaultRequest, default: limits, min, max }: LimitRangeItem,
 ): string | null {

@@ -8,8 +8,8 @@ import { namespaceOf, quantityOf, same } from "../cluster/objects.ts";
 const KNOWN_US: Micros = 15_000_000;
 
 /**
- * This looks at what admission adds to a quota, and not at the pods that exist: the quota controller may count pods in a cache that
- * lags, and admission then lets too many in. So does the real one.
+ * This looks at what admission adds to a quota, and not at the pods that exist: the quota controller may count pods in
+ * a cache that lags, and admission then lets too many in. So does the real one.
  */
 export const quotasHold: ClusterProperty = {
   id: "apiserver/quotas-hold",

@@ -24,7 +24,7 @@ export interface ApiCall {
   readonly sentAt: Revision;
 }
 
-/** Told of calls as they are sent, and as servers answer them. */
+/** Listens to calls as they are sent, and as servers answer them. */
 export interface CallListener {
   /** Limits the listener to calls about these resources, which spares it the many renewals of leases. */
   readonly resources?: readonly ResourceName[];

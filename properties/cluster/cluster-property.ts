@@ -7,7 +7,7 @@ import type { ProcessView } from "../../src/simulator/system.ts";
 /** A property of a cluster: its store, API servers, controllers and nodes. */
 export type ClusterProperty = Property<ClusterTypes>;
 
-/** What its monitor may see and say. */
+/** The context of its monitor. */
 export type ClusterContext = MonitorContext<ClusterTypes>;
 
 /** A process as a property sees it. */

@@ -1,5 +1,5 @@
 /**
- * What a cluster should come to: how many pods of which image each workload should have. This is computed in the
+ * The desired state of a cluster: how many pods of which image each workload should have. This is computed in the
  * simplest possible way, only from the objects that people wrote. Properties compare it with the real cluster.
  */
 import type {
@@ -33,7 +33,7 @@ export interface DesiredPods {
   readonly count: number;
 }
 
-/** What all Deployments, StatefulSets, DaemonSets and ReplicaSets without a Deployment want. */
+/** The desired state of all Deployments, StatefulSets, DaemonSets and ReplicaSets without a Deployment. */
 export function desiredPods(ledger: ClusterLedger, canBe: (spec: PodSpec) => boolean): readonly DesiredPods[] {
   const desired: DesiredPods[] = [];
   const want = (kind: string, stored: Stored, template: PodTemplateSpec, count: number) => {

@@ -15,7 +15,7 @@ export function cachedObject(state: ClusterState | null, resource: ResourceName,
   return informer === undefined ? null : (mapGet(informer.objects, key) ?? null);
 }
 
-/** Tells which objects an informer selects; null: properties cannot read its selectors. */
+/** Returns the filter of an informer; null: properties cannot read its selectors. */
 export function selectionOf({ spec }: Informer): ((object: KubeObject) => boolean) | null {
   if (spec.labelSelector !== "") return null;
   if (spec.fieldSelector === "") return () => true;

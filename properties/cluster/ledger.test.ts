@@ -3,7 +3,7 @@ import type { ClusterProperty } from "./cluster-property.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf, placeOf } from "./ledger.ts";
 import { ClusterDrill, objectOf, podOf } from "./testing.ts";
 
-/** A drill, its ledger, and what a listener is told of pods. */
+/** A drill, its ledger, and the pod changes that a listener gets. */
 function followed() {
   let ledger: ClusterLedger | undefined;
   const told: Change[] = [];

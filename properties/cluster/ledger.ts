@@ -135,7 +135,7 @@ export class ClusterLedger {
       if (stored.resource === resource && controllerOf(stored.object)?.uid === uid) yield stored as Stored<O>;
   }
 
-  /** The pods that this UID controls, by their names. Properties ask at every poll, so the list is kept until a pod changes. */
+  /** The pods that this UID controls, by name. Cached until a pod changes, because properties ask at every poll. */
   podsOf(uid: Uid): readonly Stored<Pod>[] {
     const known = this.#podsByController.get(uid);
     if (known !== undefined) return known;
@@ -307,8 +307,8 @@ const BY_STORAGE: ReadonlyMap<string, ResourceInfo> = new Map(RESOURCES.map((inf
 const PREFIX = "/registry/";
 
 /**
- * `/registry/<storage>/[<namespace>/]<name>`; the storage of custom resources is `<group>/<plural>`. The ranges of addresses and
- * ports are not a resource.
+ * `/registry/<storage>/[<namespace>/]<name>`; the storage of custom resources is `<group>/<plural>`. The ranges of
+ * addresses and ports are not a resource.
  */
 export function placeOf(storeKey: string): Place | null {
   if (!storeKey.startsWith(PREFIX)) return null;

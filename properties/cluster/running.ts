@@ -100,7 +100,7 @@ export class RunningLedger {
   }
 }
 
-/** What runs on the nodes of the run that a monitor watches. */
+/** The ledger of running containers for the run that a monitor watches. */
 export const runningLedgerOf: (context: ClusterContext) => RunningLedger = sharedByRun(
   (context) => new RunningLedger(context),
 );

@@ -80,7 +80,7 @@ class RequestWatch {
   readonly #byPacket = new Map<PacketId, Trace>();
   /** The last packet by client and flow. */
   readonly #byFlow = new Map<string, Trace>();
-  /** What a DNS server knew when it answered. */
+  /** The state of a DNS server when it answered. */
   readonly #names = new Map<PacketId, NameVersions>();
 
   constructor(context: ClusterContext) {

@@ -6,7 +6,7 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue, joinKey } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
-/** How old the controller's picture of a node may be. */
+/** How stale the controller's view of a node may be. */
 const KNOWN_US: Micros = 30_000_000;
 
 /** Disks of nodes that are not ready, or out of service, may be taken away by force. */
@@ -21,7 +21,7 @@ export const disksStayWhileUsed: ClusterProperty = {
     /** The claims of each pod that has had a node, because containers may outlive their pod. */
     const claims = new Map<Uid, readonly string[]>();
     /** When each node was last not ready, or out of service. */
-    const troubled = new Map<string, Micros>();
+    const unhealthyAt = new Map<string, Micros>();
     ledger.on<Pod>("pods", ({ after }) => {
       const { namespace, uid = "" } = after?.metadata ?? {};
       const own = (after?.spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) =>
@@ -30,7 +30,7 @@ export const disksStayWhileUsed: ClusterProperty = {
       if (own.length > 0) claims.set(uid, own);
     });
     ledger.on<Node>("nodes", ({ key, before, after, atUs }) => {
-      if ([before, after].some((node) => node === null || !mustBeAsked(node))) troubled.set(key, atUs);
+      if ([before, after].some((node) => node === null || !mustBeAsked(node))) unhealthyAt.set(key, atUs);
     });
     ledger.on<VolumeAttachment>(ATTACHMENTS, ({ before, after, atUs }) => {
       // The driver begins when the deletion is marked.
@@ -38,7 +38,7 @@ export const disksStayWhileUsed: ClusterProperty = {
       if (after !== null && after.metadata.deletionTimestamp === undefined) return;
       const { nodeName, source } = before.spec;
       const node = ledger.get<Node>("nodes", nodeName)?.object;
-      const since = troubled.get(nodeName);
+      const since = unhealthyAt.get(nodeName);
       if (node === undefined || !mustBeAsked(node) || (since !== undefined && atUs - since < KNOWN_US)) return;
       const volume = ledger.get<PersistentVolume>("persistentvolumes", source.persistentVolumeName)?.object;
       const claim = joinKey(volume?.spec.claimRef?.namespace, volume?.spec.claimRef?.name ?? "");

@@ -9,8 +9,8 @@ import { runningLedgerOf } from "../cluster/running.ts";
 const FAST = 0.9;
 
 /**
- * Only hooks that sleep are looked at, because their length is certain. A container that is killed for a failed probe may be in its
- * preStop hook already when its pod is deleted. A kubelet that restarts does not know of a postStart hook that was running.
+ * Checks only hooks that sleep, whose length is known. A container that is killed for a failed probe may already be in
+ * its preStop hook when its pod is deleted. A restarted kubelet does not know of a running postStart hook.
  */
 export const hooksAreAwaited: ClusterProperty = {
   id: "node/hooks-are-awaited",

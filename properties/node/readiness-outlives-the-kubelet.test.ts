@@ -7,7 +7,7 @@ import { containerOf, runs } from "./testing.ts";
 const BOOTED_US = 60_000_000;
 const empty: Loose = { reports: emptyOrderedMap(), workers: emptyOrderedMap(), bootedWall: BOOTED_US };
 
-/** What the kubelet tells of the pod, or would. */
+/** The pod status that the kubelet reports, or would report. */
 function told(ready: boolean, phase = "sync", wasReady = true): Loose {
   const condition = ready ? { status: "True" } : { status: "False", reason: "ContainersNotReady" };
   const status = { conditions: [{ type: "Ready", ...condition }] };

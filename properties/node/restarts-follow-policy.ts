@@ -7,8 +7,8 @@ import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
  * The container's own restartPolicy and its rules for exit codes take precedence over the pod's policy. A restart count
- * may decrease only after a power failure of the node, which loses what was not on disk yet, and when an earlier status of
- * the kubelet arrives after a later one: the API takes it, because status patches carry no resourceVersion.
+ * may decrease only after a power failure of the node, which loses what was not on disk yet, and when an earlier status
+ * of the kubelet arrives after a later one: the API takes it, because status patches carry no resourceVersion.
  *
  * This also checks that containers survive a restart of their daemon, except with docker without live-restore.
  */

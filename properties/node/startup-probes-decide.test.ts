@@ -5,7 +5,7 @@ import { startupProbesDecide } from "./startup-probes-decide.ts";
 
 const HTTP = { httpGet: { port: 80 } };
 
-/** What the kubelet tells of the pod: its container has started. */
+/** The pod status that the kubelet reports: its container has started. */
 function told(startupProbe: object | undefined, phase = "sync", id = "c0"): Loose {
   const pod = podOf("a", { spec: { containers: [{ name: "main", ...(startupProbe ? { startupProbe } : {}) }] } });
   const status = { containerStatuses: [{ name: "main", started: true, containerID: `containerd://${id}` }] };

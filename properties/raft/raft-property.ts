@@ -5,7 +5,7 @@ import type { ProcessView } from "../../src/simulator/system.ts";
 /** A property of a Raft cluster with any application. */
 export type RaftProperty = Property<RaftTypes<unknown>>;
 
-/** What the property's monitor may use. */
+/** The context of the property's monitor. */
 export type RaftContext = MonitorContext<RaftTypes<unknown>>;
 
 /** A member as a property sees it. */

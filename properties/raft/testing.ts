@@ -65,7 +65,7 @@ export function snapshotOf(
   return { index, term, configuration: configurationOf(voters), application };
 }
 
-/** What a leader has in memory, when it knows how far each peer matches. */
+/** A leader's state, given the match index of each peer. */
 export function leaderOf(matchIndexes: Readonly<Record<string, number>> = {}): LeaderState {
   const progress = Object.entries(matchIndexes).map(
     ([id, matchIndex]): Progress => ({
@@ -136,7 +136,7 @@ export class Drill {
     return this;
   }
 
-  /** What a member has in memory is written to its disk. */
+  /** Writes a member's state to its disk. */
   write(id: string): this {
     const member = this.member(id);
     member.durable = durableOf(member.state);
@@ -236,7 +236,7 @@ export class Drill {
     return this;
   }
 
-  /** What is pending, or null. */
+  /** The reason why the property is still pending, or null. */
   get pending(): string | null {
     return this.#monitor.pending?.() ?? null;
   }

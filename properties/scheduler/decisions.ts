@@ -41,7 +41,7 @@ export class Decided {
     return `${namespace}/${name}`;
   }
 
-  /** What the scheduler knew. */
+  /** The scheduler's view at the time. */
   get known(): Known {
     const { snapshot, nominations, pod } = this.decision;
     this.#known ??= knownFrom(this.state, snapshot, nominations, pod.id);
@@ -50,10 +50,10 @@ export class Decided {
 }
 
 /**
- * What a scheduler knows: the nodes and pods of a snapshot, the other objects of its informers, and what it is writing
- * for other pods.
+ * A scheduler's view: the nodes and pods of a snapshot, the other objects of its informers, and its pending writes for
+ * other pods.
  *
- * @param but leaves out what it is writing for this pod
+ * @param but leaves out its writes for this pod
  */
 export function knownFrom(
   state: SchedulerState,
@@ -95,7 +95,7 @@ export function informed(state: SchedulerState, resource: string): readonly (rea
 
 export type DecisionListener = (decided: Decided) => void;
 
-/** Tells listeners of the decisions of all schedulers of a run. */
+/** Notifies listeners of the decisions of all schedulers of a run. */
 export class DecisionLedger {
   readonly #listeners: DecisionListener[] = [];
   readonly #feed = new FedOnce({

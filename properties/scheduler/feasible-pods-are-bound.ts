@@ -22,9 +22,9 @@ export const feasiblePodsAreBound: ClusterProperty = {
         if (waiting.length === 0) return null;
         const known = knownToStore(ledger);
         // Their victims are created again and again, and may wait again each time.
-        const calm = Math.max(Number.NEGATIVE_INFINITY, ...contestedPods(ledger).map(priorityOf));
+        const contestedPriority = Math.max(Number.NEGATIVE_INFINITY, ...contestedPods(ledger).map(priorityOf));
         for (const { key, object: pod } of waiting) {
-          if (priorityOf(pod) < calm) continue;
+          if (priorityOf(pod) < contestedPriority) continue;
           const node = known.cluster.nodes.find((one) => naiveRefusals(known, pod, one).length === 0);
           if (node === undefined) continue;
           const said = conditionOf(pod.status?.conditions, "PodScheduled")?.message ?? "its condition gives no reason";

@@ -9,8 +9,8 @@ const after = (scores: readonly { node: string; total: number }[]) =>
     .violated;
 
 test("holds for the sum of the formulas, and is violated by any other number", () => {
-  // TaintToleration gives 100 three times over to both. Least allocated: the mean of 0 and 96, of 50 and 98. Balance: 50 and
-  // half of what is better with the pod than without, (50 + 51 - 75) and (50 + 75 - 100).
+  // TaintToleration gives 100 three times over to both. Least allocated: the mean of 0 and 96, of 50 and 98. Balance:
+  // 50 and half of what is better with the pod than without, (50 + 51 - 75) and (50 + 75 - 100).
   const exact = [
     { node: "n1", total: 300 + 48 + 63 },
     { node: "n2", total: 300 + 74 + 62 },

@@ -36,7 +36,7 @@ export function withDefaultSpread(state: SchedulerState, nodes: readonly Node[],
   return { ...pod, spec: { ...pod.spec, topologySpreadConstraints: [constraint(HOST, 3), constraint(ZONE, 5)] } };
 }
 
-/** What the services and the owner of the pod select; null for nothing (plugins/helper/spread.go, DefaultSelector). */
+/** The selector of the pod's services and owner; null if it has none (plugins/helper/spread.go, DefaultSelector). */
 function ownSelector(state: SchedulerState, pod: Pod): LabelSelector | null {
   const { namespace, labels = {} } = pod.metadata;
   const matchLabels: Record<string, string> = {};

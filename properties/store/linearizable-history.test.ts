@@ -5,7 +5,7 @@ import { putOf, rangeOf, StoreDrill } from "./testing.ts";
 
 const drill = () => new StoreDrill(linearizableHistory);
 const nothing = (revision: number): RangeResponse => ({ kind: "range", revision, kvs: [], count: 0, more: false });
-/** What a read of `a` finds after all that was agreed on. */
+/** The result of a read of `a` after all committed commands. */
 const found = (run: StoreDrill): RangeResponse => {
   const content = run.contentAt();
   const { kvs, count } = { kvs: [] as RangeResponse["kvs"][number][], count: 0 };

@@ -4,7 +4,7 @@ import type { Key, LeaseId } from "../../models/store/types.ts";
 import { driftBoundOf, leaseLedgerOf } from "./lease-ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** What a session holds by a lease, as far as it knows. */
+/** A lock that a session believes it holds by a lease. */
 interface Claim {
   readonly client: ProcessId;
   readonly lease: LeaseId;

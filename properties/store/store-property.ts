@@ -9,7 +9,7 @@ import type { Member as RaftMember, RaftProperty } from "../raft/raft-property.t
 /** A property of a store: of its members and its clients. */
 export type StoreProperty = Property<StoreWorldTypes>;
 
-/** What the property's monitor may use. */
+/** The context of the property's monitor. */
 export type StoreContext = MonitorContext<StoreWorldTypes>;
 
 /** A member or a client as a property sees it. */

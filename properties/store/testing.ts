@@ -28,7 +28,7 @@ import type { Client, ClientState, Member, MemberState, StoreInput, StorePropert
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** What a step changes in a member. */
+/** The changes that a step makes to a member. */
 export interface MemberChanges {
   readonly raft?: Partial<MemberState["raft"]>;
   readonly server?: Partial<MemberState["server"]>;
@@ -70,7 +70,7 @@ export class StoreDrill {
   /** Why the property could not be decided, or null. */
   undecided: string | null = null;
   now = 0;
-  /** What the members agree on: the log, and what came of each of its commands. */
+  /** The committed log, and the result of each of its commands. */
   #log: Log = logOf();
   readonly #contents: StoreState[] = [INITIAL_STORE];
   readonly #responses: (StoreResponse | null)[] = [null];
@@ -142,7 +142,7 @@ export class StoreDrill {
     return this.#contents[index]!;
   }
 
-  /** What came of the command at an index. */
+  /** The result of the command at an index. */
   responseAt(index = this.lastIndex): StoreResponse {
     return this.#responses[index]!;
   }
@@ -169,7 +169,7 @@ export class StoreDrill {
     return this.step(id, { raft: { role: "leader", currentTerm: term, leaderId: id } });
   }
 
-  /** What a member has applied is committed to its backend. */
+  /** Commits a member's applied state to its backend. */
   commitBackend(id: string): this {
     const member = this.member(id);
     const content = member.state.raft.application;
@@ -260,7 +260,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** A client tells what came of a piece of work. */
+  /** A client reports the outcome of a request. */
   done(
     client: string,
     id: string,
@@ -271,7 +271,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** A client tells what came of a piece of work by an answer of the store. */
+  /** A client reports the outcome of a request, with the store's answer. */
   reply(client: string, id: string, answer: StoreResponse): this {
     const response = { kind: "done", outcome: "ok", code: null, result: null, answer } as const;
     this.#monitor.onReply?.(this.process(client), id, response);
@@ -314,7 +314,7 @@ export class StoreDrill {
     return this;
   }
 
-  /** What is pending, or null. */
+  /** The reason why the property is still pending, or null. */
   get pending(): string | null {
     return this.#monitor.pending?.() ?? null;
   }

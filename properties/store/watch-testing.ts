@@ -76,12 +76,12 @@ export class WatchStory {
     return this.respond({ created: true });
   }
 
-  /** The member tells of all that some revisions changed, in one response. */
+  /** The member sends all changes of some revisions in one response. */
   tell(...revisions: Revision[]): this {
     return this.respond({ events: revisions.flatMap((revision) => this.events(revision)) });
   }
 
-  /** The member says how far it has told all. */
+  /** The member sends a progress notification. */
   promise(revision = this.revision): this {
     return this.respond({ revision });
   }
@@ -117,7 +117,7 @@ export class WatchStory {
     return message;
   }
 
-  /** What a revision changed. */
+  /** The changes of a revision. */
   events(revision: Revision): readonly StoreEvent[] {
     const { events, eventsFrom } = this.drill.contentAt();
     const [changes] = slice(events, revision - eventsFrom, revision - eventsFrom + 1);
@@ -148,7 +148,7 @@ export class WatchStory {
   }
 }
 
-/** A change as a watcher is told of it. */
+/** A change as a watch event. */
 export function eventOf(kv: KeyValue, prevKv: KeyValue | null = null): StoreEvent {
   return { type: kv.version === 0 ? "delete" : "put", kv, prevKv };
 }

@@ -8,7 +8,7 @@ const ROUNDED = 0.03;
 /** An autoscaler tolerates a tenth. */
 const TOLERANCE = 0.1 + ROUNDED;
 
-/** The load is what the scenario says in an annotation. Only autoscalers with one metric, a utilization of CPU, are looked at. */
+/** An annotation in the scenario sets the load. Checks only autoscalers whose one metric is CPU utilization. */
 export const autoscalersConverge: ClusterProperty = {
   id: "workloads/autoscalers-converge",
   kind: "eventually",

@@ -31,7 +31,7 @@ test("pending until each ready pod is counted, even while other pods are missing
   expect(drill(2).pending).toBeNull();
 });
 
-test("violated at the end of an excused run if a pod was due long ago", () => {
+test("violated at the end of a run with a liveness exemption if a pod was due long ago", () => {
   expect(renewed(drill(0).after(150)).atEnd().violated).toBeNull();
   expect(renewed(drill(0).after(195)).atEnd().violated).toMatch(
     "says 0 available, but 1 of its pods are ready, longer",

@@ -20,7 +20,7 @@ const MORE_SECONDS = 60;
 
 /**
  * It does not matter who leads then, or whether the other pods of the set are ready. The check at the end also covers
- * runs that are excused from coming to rest.
+ * runs with a liveness exemption.
  */
 export const availablePodsAreCounted: ClusterProperty = {
   id: "workloads/available-pods-are-counted",

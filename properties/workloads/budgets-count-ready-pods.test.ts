@@ -3,7 +3,7 @@ import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
 import { budgetsCountReadyPods } from "./budgets-count-ready-pods.ts";
 import { ManagerStory } from "./testing.ts";
 
-/** What is said of a status with so many healthy pods, where one is ready, one is not, and one is of another app. */
+/** The verdict on a status with this many healthy pods, where one is ready, one is not, and one is of another app. */
 function counted(currentHealthy: number): string | null {
   const object = objectOf("PodDisruptionBudget", "web", {
     spec: { selector: { matchLabels: { app: "web" } } },

@@ -161,7 +161,7 @@ export function cachedPods({ objects, indexes }: Informer, uid: Uid): Pod[] {
   return pods;
 }
 
-/** What controllers create in the run that a monitor watches. That monitor must come from {@link watchingCreations}. */
+/** The objects that controllers create in a run. The monitor must come from {@link watchingCreations}. */
 export const creationsOf: (context: ClusterContext) => Creations = sharedByRun((context) => new Creations(context));
 
 const fedOf = sharedByRun((context) => {

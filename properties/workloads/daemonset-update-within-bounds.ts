@@ -15,7 +15,7 @@ interface UpdateStep {
   readonly doomed: readonly Pod[];
 }
 
-/** What counts is what the controller sees when it decides. Pods that are not available may go at any time. */
+/** Checked against the controller's view when it decides. Pods that are not available may be deleted at any time. */
 export const daemonSetUpdateWithinBounds: ClusterProperty = {
   id: "workloads/daemonset-update-within-bounds",
   kind: "always",

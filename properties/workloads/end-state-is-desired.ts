@@ -7,8 +7,8 @@ import { programsOf } from "../cluster/programs.ts";
 import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
 
 /**
- * What should run is computed only from the objects that people wrote: for each workload, how many pods, and with which
- * images. Names, addresses, nodes, UIDs and times may differ.
+ * The desired state is computed only from the objects that people wrote: for each workload, how many pods, and with
+ * which images. Names, addresses, nodes, UIDs and times may differ.
  */
 export const endStateIsDesired: ClusterProperty = {
   id: "workloads/end-state-is-desired",
@@ -49,7 +49,7 @@ function firstDifference(context: ClusterContext, ledger: ClusterLedger, running
   return null;
 }
 
-/** What differs on the node of a pod that is reported as ready; null: nothing does. */
+/** The mismatch on the node of a pod that is reported as ready; null if there is none. */
 function whatRunsInstead(running: RunningLedger, key: string, pod: Pod): string | null {
   const now = new Map(
     running.of(pod.metadata.uid ?? "").map(({ container }) => [container.container, container.image]),

@@ -7,8 +7,8 @@ import { cachedObject } from "../cluster/informers.ts";
 const REASON = "DeletionByTaintManager";
 
 /**
- * What counts is what the evicting controller knows. An eviction that waits for its time is cancelled when its taint
- * goes, whatever other taints stay.
+ * Checked against the evicting controller's view. An eviction that waits for its time is cancelled when its taint is
+ * removed, whatever other taints stay.
  */
 export const evictionsByTaintAreDue: ClusterProperty = {
   id: "workloads/evictions-by-taint-are-due",

@@ -5,7 +5,7 @@ import { ManagerStory } from "./testing.ts";
 
 const log = objectOf("DaemonSet", "log");
 
-/** What is said of a new pod on node-1 where these have failed, and others elsewhere. */
+/** The verdict on a new pod on node-1 where these have failed, and others elsewhere. */
 function asked(here: number, elsewhere: number): string | null {
   const story = new ManagerStory(new ClusterDrill(failedDaemonsWait));
   for (let i = 0; i < here + elsewhere; i++)

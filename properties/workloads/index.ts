@@ -45,7 +45,7 @@ import { statusesAreValid } from "./statuses-are-valid.ts";
 import { updatesEndAvailable } from "./updates-end-available.ts";
 import { writesCease } from "./writes-cease.ts";
 
-/** What controllers keep to, and what they come to in the end. */
+/** The invariants and liveness properties of controllers. */
 export const workloadProperties: readonly ClusterProperty[] = [
   statefulSetIdentityRunsOnce,
   statefulSetOrdered,

@@ -17,7 +17,7 @@ interface Lost {
   asked: boolean;
 }
 
-/** What a manager has seen since it began to lead. */
+/** A manager's observations since it became the leader. */
 interface Acting {
   readonly start: string;
   readonly lost: Map<string, Lost>;

@@ -13,7 +13,7 @@ const TOLERANCE = 0.8;
 const TOGETHER_US: Micros = 400_000;
 
 /**
- * What counts is what the node lifecycle controller sees, and that it has seen no ready node for three of its periods.
+ * Applies once the node lifecycle controller has seen no ready node for three of its periods.
  *
  * If the last nodes become unknown together, their pods must not be marked as not ready, or no service would have an
  * endpoint left.

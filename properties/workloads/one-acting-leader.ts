@@ -5,7 +5,7 @@ import { leadOf } from "./leaders.ts";
 /**
  * After these faults, a process may act on outdated beliefs, or clocks run at rates that elections do not allow for.
  */
-const EXCUSES: readonly string[] = ["pause", "slow", "clockRate"];
+const EXEMPTING_FAULTS: readonly string[] = ["pause", "slow", "clockRate"];
 
 /**
  * Nothing fences a former leader: what it has sent may still arrive after another took over, and after a pause it
@@ -20,10 +20,10 @@ export const oneActingLeader: ClusterProperty = {
     'kubernetes client-go tools/leaderelection/leaderelection.go: tolerant to clock skew, not to skew rate: "RenewDeadline/LeaseDuration must bound the ratio of the slowest to the fastest"; kubernetes#23731, #125761',
   monitor(context) {
     const calls = callLedgerOf(context);
-    let excused = false;
+    let isExempt = false;
     calls.listen({
       called({ request }, process) {
-        if (excused || request.resource === "leases" || request.resource === "events") return;
+        if (isExempt || request.resource === "leases" || request.resource === "events") return;
         const lead = leadOf(calls.ledger, process);
         if (lead === null || lead.holder === "" || lead.holder === lead.identity) return;
         const { key, identity, holder } = lead;
@@ -35,7 +35,7 @@ export const oneActingLeader: ClusterProperty = {
     });
     return calls.with({
       onFault(kind) {
-        if (EXCUSES.includes(kind)) excused = true;
+        if (EXEMPTING_FAULTS.includes(kind)) isExempt = true;
       },
     });
   },

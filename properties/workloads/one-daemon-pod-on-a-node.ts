@@ -2,7 +2,7 @@ import type { DaemonSet, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { creationsOf, watchingCreations } from "./creations.ts";
 
-/** What counts is what the controller can know. With maxSurge there may be two pods while one replaces the other. */
+/** Checked against the controller's view. With maxSurge there may be two pods while one replaces the other. */
 export const oneDaemonPodOnANode: ClusterProperty = {
   id: "workloads/one-daemon-pod-on-a-node",
   kind: "always",

@@ -10,8 +10,8 @@ import { creationsOf, watchingCreations } from "./creations.ts";
 const SYNC_US: Micros = 30_000_000;
 
 /**
- * What counts is what the controller can know: its cache, while that is less than 5 min behind, and the pods that it
- * has requested itself.
+ * Checked against the controller's view: its cache, while that is less than 5 min behind, and the pods that it has
+ * requested itself.
  */
 export const replicaSetNoOvershoot: ClusterProperty = {
   id: "workloads/replicaset-no-overshoot",

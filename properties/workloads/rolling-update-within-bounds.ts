@@ -12,8 +12,8 @@ import { RecentNumbers } from "../cluster/recent.ts";
 const SYNC_US: Micros = 60_000_000;
 
 /**
- * What counts is what the controller sees when it writes. Pods that are lost with their node, or by crashing, are not
- * its doing. While the replicas change, it may use the bounds of either number.
+ * Checked against the controller's view when it writes. Pods that crash or are lost with their node do not count
+ * against it. While the replicas change, it may use the bounds of either number.
  */
 export const rollingUpdateWithinBounds: ClusterProperty = {
   id: "workloads/rolling-update-within-bounds",

@@ -7,8 +7,8 @@ import { controllerOf } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
- * An identity is a pod's name, such as web-0. Neither partitions nor crashes are an excuse. But whoever deletes a pod
- * by force, or its Node, must know that the pod has stopped.
+ * An identity is a pod's name, such as web-0. The invariant also holds during partitions and crashes. But a person who
+ * force-deletes a pod, or its Node, must know that the pod has stopped.
  */
 export const statefulSetIdentityRunsOnce: ClusterProperty = {
   id: "workloads/statefulset-identity-runs-once",

@@ -10,9 +10,7 @@ import { cachedPods } from "./creations.ts";
 /** How old the state may be that a sync began with, when it makes its requests. */
 const SYNC_US: Micros = 60_000_000;
 
-/**
- * What counts is what the controller sees, or what was so a short while ago. Sets with the policy Parallel are exempt.
- */
+/** Checked against the controller's view, or the state a short while ago. Sets with the policy Parallel are exempt. */
 export const statefulSetOrdered: ClusterProperty = {
   id: "workloads/statefulset-ordered",
   kind: "always",

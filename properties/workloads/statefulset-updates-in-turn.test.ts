@@ -7,7 +7,7 @@ import { ManagerStory } from "./testing.ts";
 const SECOND = 1_000_000;
 const db = objectOf("StatefulSet", "db", { spec: { replicas: 2, minReadySeconds: 30 } });
 
-/** What is said when db-0 is deleted so many seconds after db-1 has become ready. */
+/** The verdict when db-0 is deleted this many seconds after db-1 has become ready. */
 function updated(seconds: number, fault?: string, slot = 0): string | null {
   const run = new ClusterDrill(statefulSetUpdatesInTurn).after(100);
   const lease = { metadata: { namespace: "kube-system" }, spec: { renewTime: microTimeOf(run.now) } };

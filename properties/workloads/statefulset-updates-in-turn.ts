@@ -10,7 +10,7 @@ import { controllerCalling } from "./leaders.ts";
 /** Conditions have whole seconds, and the calendar time is extrapolated from the last renewal of the lease. */
 const SLACK_SECONDS = 2;
 
-/** What counts is what the controller sees. After a clock has jumped or run at another rate, nothing is checked. */
+/** Checked against the controller's view. After a clock has jumped or run at another rate, nothing is checked. */
 export const statefulSetUpdatesInTurn: ClusterProperty = {
   id: "workloads/statefulset-updates-in-turn",
   kind: "always",
@@ -19,11 +19,11 @@ export const statefulSetUpdatesInTurn: ClusterProperty = {
     'kubernetes tutorials, StatefulSet Basics: "it will wait until an updated Pod is Running and Ready prior to updating its predecessor"; kubernetes#112307, kubernetes#119234',
   monitor(context) {
     const calls = callLedgerOf(context);
-    let excused = false;
+    let isExempt = false;
     calls.listen({
       resources: ["pods"],
       called({ id, request }, process) {
-        if (excused || request.verb !== "delete" || request.resource !== "pods") return;
+        if (isExempt || request.verb !== "delete" || request.resource !== "pods") return;
         if (controllerCalling(process, id) !== "statefulset") return;
         const find = (resource: string, name: string) =>
           cachedObject(process.state, resource, joinKey(request.namespace, name));
@@ -50,7 +50,7 @@ export const statefulSetUpdatesInTurn: ClusterProperty = {
     });
     return calls.with({
       onFault(kind) {
-        if (kind === "clockJump" || kind === "clockRate") excused = true;
+        if (kind === "clockJump" || kind === "clockRate") isExempt = true;
       },
     });
   },

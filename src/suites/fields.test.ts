@@ -5,7 +5,7 @@ import { controlPlaneSuite } from "./control-plane/suite.ts";
 import { raftSuite } from "./raft/suite.ts";
 import { storeSuite } from "./store/suite.ts";
 
-/** What a change of a state at some path has to be called. The path begins with the kind of the state, if it has one. */
+/** The field names that a change at a path must report. The path begins with the kind of the state, if it has one. */
 const CASES = {
   raft: {
     role: "role",

@@ -1,19 +1,12 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import { redactingReplacer } from "../cluster/scenario/secrets.ts";
 import { requestId } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
 import { FAULT_LABEL, narrateWorldEvent } from "../narration/faults.ts";
 import { truncate } from "../narration/text.ts";
 import { FAULT_KINDS, type Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
-import { manifestLabel } from "./parts.ts";
-import type { Recording, Row } from "./recording.ts";
-
-/** A scenario with its run. */
-interface Made {
-  readonly scenario: Scenario;
-  readonly recording: Recording;
-}
+import type { DisplayedRun, Row } from "./recording.ts";
+import { manifestLabel } from "./scenario-parts.ts";
 
 const LENGTH_MAX = 140;
 
@@ -22,12 +15,8 @@ export function actionText(action: { readonly kind: string }): string {
   if ((FAULT_KINDS as readonly string[]).includes(action.kind)) return faultText(action as Fault);
   const request = (action as { readonly body?: { readonly request?: Partial<ApiRequest> } }).body?.request;
   if (request?.verb !== undefined) return requestText(request as ApiRequest);
-  const {
-    kind,
-    atMs: _,
-    on: _on,
-    ...fields
-  } = JSON.parse(JSON.stringify(action, redactingReplacer)) as Readonly<Record<string, unknown>>;
+  const redacted = JSON.parse(JSON.stringify(action, redactingReplacer)) as Readonly<Record<string, unknown>>;
+  const { kind, atMs: _, on: _on, ...fields } = redacted;
   const words = Object.entries(fields)
     .filter(([, value]) => !isEmpty(value))
     .map(([key, value]) => `${key} ${valueText(value)}`);
@@ -40,18 +29,18 @@ function requestText(request: ApiRequest): string {
   return `${request.verb} ${request.resource} ${[request.namespace, name].filter(Boolean).join("/")}`.trimEnd();
 }
 
-/** A fault or an operation as its run tells it. */
+/** A fault or an operation, as the trace describes it. */
 export interface DescribedAction {
   /** With the names of processes instead of roles such as `leader`, if it took place. */
   readonly text: string;
   /** Its first line in the run; null: it has none. */
   readonly row: Row | null;
-  /** What it waits for after its time; empty: nothing. */
+  /** The effect that it waits for after its time; empty if there is none. */
   readonly trigger: string;
 }
 
 /** The faults of a scenario, in the words of its run. */
-export function describeFaults({ scenario, recording }: Made): readonly DescribedAction[] {
+export function describeFaults({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
   return scenario.faults.map((fault, i) => {
     const rows = recording.faults.flatMap(({ index, place = -1 }) =>
       index === i ? (recording.rows[place] ?? []) : [],
@@ -63,33 +52,33 @@ export function describeFaults({ scenario, recording }: Made): readonly Describe
 }
 
 /** The operations of a scenario in the words of its run, where a person or a client outside gives a command. */
-export function describeOperations({ scenario, recording }: Made): readonly DescribedAction[] {
+export function describeOperations({ scenario, recording }: DisplayedRun): readonly DescribedAction[] {
   const inside = new Set<string>(["", ...recording.processes]);
   const commands = recording.rows.filter(({ who }) => !inside.has(who));
-  const told = new Set<Row>();
+  const used = new Set<Row>();
   return scenario.workload.map((operation, i) => {
     const atUs = Math.round(operation.atMs * 1000);
     const isAnonymous = ({ about }: Row) => !about.some((name) => /^op\d/.test(name));
     const row =
       commands.find(({ about }) => about.includes(requestId(i, 0))) ??
-      commands.find((one) => operation.on === undefined && one.atUs === atUs && isAnonymous(one) && !told.has(one));
+      commands.find((one) => operation.on === undefined && one.atUs === atUs && isAnonymous(one) && !used.has(one));
     const trigger = triggerText(operation.on);
     if (row === undefined) return { text: actionText(operation), row: null, trigger };
-    told.add(row);
+    used.add(row);
     return { text: row.whom === undefined ? row.what : `${row.who} → ${row.whom} ${row.what}`, row, trigger };
   });
 }
 
 /** The texts of {@link describeOperations}. */
-export function operationTexts(made: Made): readonly string[] {
-  return describeOperations(made).map(({ text }) => text);
+export function operationTexts(run: DisplayedRun): readonly string[] {
+  return describeOperations(run).map(({ text }) => text);
 }
 
 /** `just after the leader sends appendEntries` */
 function triggerText(on: Fault["on"]): string {
   if (on === undefined) return "";
   const { process, effect, detail, nth, edge } = on;
-  const [verb, any] = DOES[effect];
+  const [verb, any] = EFFECT_TEXTS[effect];
   const who = process === undefined ? "a process" : roleText(process);
   return `just ${edge} ${who} ${detail === undefined ? any : verb.replace("%", detail)}${nth > 1 ? ` for the ${ordinal(nth)} time` : ""}`;
 }
@@ -99,8 +88,8 @@ function ordinal(number: number): string {
   return `${number}${rule === "one" ? "st" : rule === "two" ? "nd" : rule === "few" ? "rd" : "th"}`;
 }
 
-/** What a process does in an effect: with a detail in place of `%`, and without one. */
-const DOES = {
+/** The text of each effect: with a detail in place of `%`, and without one. */
+const EFFECT_TEXTS = {
   send: ["sends %", "sends a message"],
   persist: ["writes % to its disk", "writes to its disk"],
   reply: ['answers a client with "%"', "answers a client"],

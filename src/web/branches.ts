@@ -7,10 +7,10 @@ export interface Branch {
   readonly violated: number;
 }
 
-/** The odds rise by at least this much where chance decides a violation. A few runs say nothing about smaller steps. */
-const JUMP_MIN = 0.4;
-/** With such odds from the start, it is no chance: they cannot rise much. */
-const CERTAIN = 1 - JUMP_MIN;
+/** The smallest rise of the violation rate that counts. A few runs say nothing about smaller ones. */
+const RISE_MIN = 0.4;
+/** A violation with this rate from the start does not depend on timing: the rate cannot rise much. */
+const MOSTLY_VIOLATED = 1 - RISE_MIN;
 
 export function violationRate({ runs, violated }: Branch): number {
   return runs === 0 ? 0 : violated / runs;
@@ -25,10 +25,10 @@ export function addBranch(branches: readonly Branch[], { afterEvent, runs, viola
 
 /** Whether the violation comes in most runs, whatever is drawn. */
 export function isMostlyViolated([first]: readonly Branch[]): boolean {
-  return first !== undefined && violationRate(first) >= CERTAIN;
+  return first !== undefined && violationRate(first) >= MOSTLY_VIOLATED;
 }
 
-/** The two neighbours between which the odds rise most; null: they rise nowhere. */
+/** The two adjacent branches between which the violation rate rises most; null if it never rises. */
 export function steepestRise(branches: readonly Branch[]): readonly [Branch, Branch] | null {
   let best: readonly [Branch, Branch] | null = null;
   for (const [i, branch] of branches.entries()) {
@@ -40,11 +40,11 @@ export function steepestRise(branches: readonly Branch[]): readonly [Branch, Bra
   return best;
 }
 
-/** The event at which to branch next, to find out where the odds rise; null: that is known, or they do not. */
+/** The next event of the bisection for the rise of the violation rate; null if it is found, or there is none. */
 export function nextBranch(branches: readonly Branch[]): number | null {
-  const jump = steepestRise(branches);
-  if (jump === null || violationRate(jump[1]) - violationRate(jump[0]) < JUMP_MIN) return null;
-  const [from, to] = [jump[0].afterEvent, jump[1].afterEvent];
+  const steepest = steepestRise(branches);
+  if (steepest === null || violationRate(steepest[1]) - violationRate(steepest[0]) < RISE_MIN) return null;
+  const [from, to] = [steepest[0].afterEvent, steepest[1].afterEvent];
   return to - from <= 1 ? null : Math.floor((from + to) / 2);
 }
 

@@ -22,36 +22,36 @@ export function fieldsOf(value: object): readonly (readonly [string, unknown])[]
   return Object.entries(value);
 }
 
-/** The smallest parts of a state that a step has changed, but not more than `most`. What both share is not looked at. */
+/** Up to `limit` of the smallest parts of a state that a step has changed. Shared parts are skipped. */
 export function changesBetween(
   before: unknown,
   after: unknown,
-  concealed: RedactingReplacer,
-  most: number,
+  redact: RedactingReplacer,
+  limit: number,
 ): readonly StateChange[] {
   const changes: StateChange[] = [];
-  // What is added or removed as a whole may have something to conceal anywhere in it.
-  const hidden = (value: unknown) => (isObject(value) ? JSON.parse(JSON.stringify(value, concealed)) : value);
+  // An object that is added or removed as a whole may contain a secret anywhere.
+  const redacted = (value: unknown) => (isObject(value) ? JSON.parse(JSON.stringify(value, redact)) : value);
   const compare = (path: string, old: unknown, now: unknown) => {
-    if (old === now || changes.length >= most) return;
+    if (old === now || changes.length >= limit) return;
     if (!isObject(old) || !isObject(now)) {
-      changes.push({ path, before: hidden(old), after: hidden(now) });
+      changes.push({ path, before: redacted(old), after: redacted(now) });
       return;
     }
     const known = new Map(fieldsOf(old));
     const isList = Array.isArray(now) || "tail" in now;
     const at = (key: string) => (isList ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`);
     for (const [key, value] of fieldsOf(now)) {
-      if (known.get(key) !== value) compare(at(key), concealed(key, known.get(key)), concealed(key, value));
+      if (known.get(key) !== value) compare(at(key), redact(key, known.get(key)), redact(key, value));
       known.delete(key);
     }
-    for (const [key, value] of known) compare(at(key), concealed(key, value), undefined);
+    for (const [key, value] of known) compare(at(key), redact(key, value), undefined);
   };
   compare("", before, after);
   return changes;
 }
 
-/** The changes, those first that a text is about: `compactRevision` comes first where it says "compacted up to revision 33". */
+/** Sorts the changes that a text mentions first: `compactRevision` for "compacted up to revision 33". */
 export function sortByRelevance(changes: readonly StateChange[], text: string): readonly StateChange[] {
   const topic = text.toLowerCase();
   const scoreOf = ({ path }: StateChange) => {

@@ -20,7 +20,7 @@ export interface ClusterObjects {
   readonly slices: readonly EndpointSlice[];
 }
 
-/** What the API says after an event, and what runs then. */
+/** The objects of the API after an event, and the nodes and pods that really run then. */
 export interface ClusterSnapshot extends ClusterObjects {
   /** The nodes that are up. */
   readonly up: ReadonlySet<string>;
@@ -55,18 +55,18 @@ export function clusterAt(recording: Recording, event: number): ClusterSnapshot 
 }
 
 /** How many moments of a run are looked at: as many as a screen can show. */
-const MOMENTS = 500;
+const SAMPLES = 500;
 
 const WATCHED: readonly string[] = ["nodes", "pods", "services", "endpointslices"];
 
-/** What happened to services, nodes and pods over a whole run. Null for a run without an API server. */
+/** The status of services, nodes and pods over a whole run. Null for a run without an API server. */
 export function statusHistoryOf(recording: Recording): StatusHistory | null {
-  const camera = new StatusRecorder();
+  const recorder = new StatusRecorder();
   const requests = requestsIn(recording);
   const shares = new Map<string, number>();
   const untilUs = recording.result.virtualUs;
   const events = [...changesIn(recording), ...requests.map(({ event }) => event)].sort((a, b) => a - b);
-  const columnOf = (event: number) => Math.floor((recording.times[event]! / Math.max(1, untilUs)) * MOMENTS);
+  const columnOf = (event: number) => Math.floor((recording.times[event]! / Math.max(1, untilUs)) * SAMPLES);
   let seen = 0;
   let isCluster = false;
   for (const [i, event] of events.entries()) {
@@ -78,12 +78,12 @@ export function statusHistoryOf(recording: Recording): StatusHistory | null {
     const until = countUpTo(requests, event, (request) => request.event);
     for (const [service, share] of answeredIn(requests.slice(seen, until))) shares.set(service, share);
     seen = until;
-    camera.take(recording.times[event]! / 1e6, sightsOf(cluster, shares));
+    recorder.take(recording.times[event]! / 1e6, statusesOf(cluster, shares));
   }
-  return isCluster ? camera.film(untilUs / 1e6) : null;
+  return isCluster ? recorder.film(untilUs / 1e6) : null;
 }
 
-function sightsOf(cluster: ClusterSnapshot, shares: ReadonlyMap<string, number>): readonly Status[] {
+function statusesOf(cluster: ClusterSnapshot, shares: ReadonlyMap<string, number>): readonly Status[] {
   const { nodes, pods, services, slices, up, running } = cluster;
   return [
     ...services.map((service) => {
@@ -95,13 +95,13 @@ function sightsOf(cluster: ClusterSnapshot, shares: ReadonlyMap<string, number>)
   ];
 }
 
-/** The events at which an API server learned of a change to what a film shows, or a node went down or came back. */
+/** The events at which an API server learned of a change to a watched resource, or a node went down or came back. */
 function changesIn(recording: Recording): readonly number[] {
   const events = new Set<number>();
-  for (const moments of recording.states.values()) {
+  for (const snapshots of recording.states.values()) {
     let before: readonly unknown[] = [];
     let wasUp = false;
-    for (const { event, state } of moments) {
+    for (const { event, state } of snapshots) {
       const view = state as View["state"] | null;
       if (view?.kind === "runtime" || (view === null && wasUp)) {
         if (wasUp !== (view !== null)) events.add(event);
@@ -129,9 +129,9 @@ interface Request {
 /** The requests of simulated clients to services, in the order of their ends. */
 function requestsIn(recording: Recording): readonly Request[] {
   const requests: Request[] = [];
-  for (const moments of recording.states.values()) {
+  for (const snapshots of recording.states.values()) {
     let last = 0;
-    for (const { event, state } of moments) {
+    for (const { event, state } of snapshots) {
       const client = state as View["state"] | null;
       if (client === null) last = 0;
       else if (client.kind !== "trafficClient") break;

@@ -6,7 +6,7 @@ import type { CheckProblem, CheckResult } from "../tools/outages/index.ts";
 import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
 import type { PackedRecording } from "./recording.ts";
 
-/** What must hold, in a sentence, and where that comes from. */
+/** A property in a sentence, and its source. */
 export interface PropertyDescription {
   readonly summary: string;
   readonly source: string;
@@ -27,21 +27,21 @@ export function describeProperties(
   );
 }
 
-/** What the page of a run is given. */
+/** The input of the page of a run. */
 export interface PageData {
   readonly title: string;
   /** The name of the suite. */
   readonly suite: string;
-  /** What is simulated. */
+  /** A description of the simulated system. */
   readonly summary: string;
   /** The ids of the only properties that are checked. Left out: all are. */
   readonly properties?: readonly string[];
-  /** What each property says, by its id. */
+  /** The properties, by id. */
   readonly rules: Readonly<Record<string, PropertyDescription>>;
   readonly scenario: Scenario;
-  /** The violation, if it is known before the page has made the run. */
+  /** The violation, if it is known before the page has replayed the run. */
   readonly violation?: Pick<Violation, "property" | "explanation" | "atUs">;
-  /** What led to the violation, if that is known before the page has made the run. */
+  /** The events that led to the violation, if they are known before the page has replayed the run. */
   readonly story?: readonly StoryLine[];
   /** Whether the violation needs every fault and operation of the scenario. */
   readonly isShrunk?: boolean;
@@ -51,12 +51,12 @@ export interface PageData {
   readonly sources?: PackedSources;
 }
 
-/** What the page of `check` is given. */
+/** The input of the page of `check`. */
 export interface CheckData {
   /** The manifests, as the user named them. */
   readonly paths: readonly string[];
   readonly result: CheckResult;
   readonly problems: readonly CheckProblem[];
-  /** What happens in each incident, by its name. */
+  /** The description of each incident, by name. */
   readonly summaries: Readonly<Record<string, string>>;
 }

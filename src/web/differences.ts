@@ -7,7 +7,14 @@ export interface Difference {
   readonly isNew: boolean;
 }
 
-/** The changes that only one of two runs has from an event on, in the order of time. When they happen does not count. */
+/** The first event at which two runs differ; null: they do not. */
+export function firstDifferingEvent(before: Recording, after: Recording): number | null {
+  const length = Math.max(before.hashes.length, after.hashes.length);
+  for (let event = 0; event < length; event++) if (before.hashes[event] !== after.hashes[event]) return event;
+  return null;
+}
+
+/** The changes that only one of two runs has from an event on, sorted by time. Their times are not compared. */
 export function differencesBetween(before: Recording, after: Recording, fromEvent: number): readonly Difference[] {
   const linesOf = ({ rows }: Recording) =>
     rows.filter(({ event, weight }) => event >= fromEvent && weight >= WEIGHT.change);

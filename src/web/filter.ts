@@ -41,7 +41,7 @@ export function matchingRowIndexes(
   return places;
 }
 
-/** What lines are about, apart from processes. Names that no line shows, such as UIDs, are left out. */
+/** The objects that lines are about, apart from processes. Names that no line shows, such as UIDs, are left out. */
 export function objectNamesIn(rows: readonly Row[], processes: readonly ProcessId[]): readonly string[] {
   const names = new Set<string>();
   for (const { what, about } of rows) for (const name of about) if (what.includes(name)) names.add(name);

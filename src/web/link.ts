@@ -1,7 +1,7 @@
 import type { Filter } from "./filter.ts";
 import { countUpTo, type Row } from "./recording.ts";
 
-/** What the fragment of a page's address says: `#event=1301&line=2&show=all&tab=code&query=vote`. */
+/** The fragment of a page's URL: `#event=1301&line=2&show=all&tab=code&query=vote`. */
 export interface Link {
   /** The place of the chosen line; null: the address names no event. */
   readonly place: number | null;

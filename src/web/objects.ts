@@ -3,6 +3,7 @@ import { controllerOf } from "../../models/machinery/meta.ts";
 import { wallOf } from "../../models/machinery/time.ts";
 import { tableOf } from "../cluster/http/tables/index.ts";
 import { redactingReplacer } from "../cluster/scenario/secrets.ts";
+import { WORKLOAD_KINDS, type WorkloadKind } from "../cluster/scenario/workload-plan.ts";
 import { cachedObjects } from "../cluster/system/exemptions.ts";
 import { processesAt } from "./cluster.ts";
 import type { Recording } from "./recording.ts";
@@ -19,16 +20,14 @@ export interface ObjectLine {
   readonly figures: readonly (readonly [column: string, value: string])[];
 }
 
-const WORKLOADS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob"];
-
 /** Kinds whose objects are named after something else, and matter only if a text names the kind, too. */
 const NAMED_AFTER_OTHERS: readonly string[] = ["Lease", "CSINode", "Namespace", "ServiceAccount", "Event"];
 
 const OBJECTS_MAX = 40;
 
 /**
- * The objects that a text names, as the API has them after an event, with their owners and the workloads that those own. If it names
- * none, all workloads.
+ * The objects that a text names, as the API has them after an event, with their owners and the workloads that those
+ * own. If it names none, all workloads.
  */
 export function objectsNamedIn(text: string, recording: Recording, event: number): readonly ObjectLine[] {
   const all = objectsAt(recording, event);
@@ -48,7 +47,7 @@ export function objectsNamedIn(text: string, recording: Recording, event: number
   const pathOf = (chain: readonly KubeObject[]) =>
     [roots.has(chain[0]) ? 0 : 1, ...chain.map(({ kind, metadata }) => `${kind} ${metadata.name}`)].join("\0");
   return all
-    .filter((object) => needed.has(object) || WORKLOADS.includes(object.kind))
+    .filter((object) => needed.has(object) || WORKLOAD_KINDS.includes(object.kind as WorkloadKind))
     .map((object) => ownersOf(object))
     .filter(([root]) => named.size === 0 || roots.has(root))
     .sort((a, b) => (pathOf(a) < pathOf(b) ? -1 : 1))

@@ -15,11 +15,11 @@ export interface Member {
 
 /** The processes that are members of Raft, alone or as a part of a store. */
 export function membersAt({ states }: Pick<Recording, "states">, event: number): readonly Member[] {
-  return [...states].flatMap(([id, moments]) => {
-    let at = Math.max(0, countUpTo(moments, event, (moment) => moment.event) - 1);
-    const isUp = moments[at]!.state !== null;
-    while (at > 0 && moments[at]!.state === null) at--;
-    const whole = moments[at]!.state as { readonly raft?: unknown } | null;
+  return [...states].flatMap(([id, snapshots]) => {
+    let at = Math.max(0, countUpTo(snapshots, event, (snapshot) => snapshot.event) - 1);
+    const isUp = snapshots[at]!.state !== null;
+    while (at > 0 && snapshots[at]!.state === null) at--;
+    const whole = snapshots[at]!.state as { readonly raft?: unknown } | null;
     const state = whole?.raft ?? whole;
     return isRaftState(state) ? [{ id, state, isUp }] : [];
   });
@@ -57,8 +57,8 @@ export function indexesIn(text: string): readonly Index[] {
 const COLUMNS_MAX = 20;
 
 /**
- * The indexes to show, in order. Of long logs these are the ends of the logs, the commit indexes, the first conflict and the named
- * ones, each with its neighbours.
+ * The indexes to show, in order. For long logs: the ends of the logs, the commit indexes, the first conflict and the
+ * named indexes, each with the one before and after it.
  */
 export function indexesToShow(members: readonly Member[], named: readonly Index[]): readonly Index[] {
   const ends = members.map(({ state }) => lastIndex(state.log));
@@ -73,9 +73,9 @@ export function indexesToShow(members: readonly Member[], named: readonly Index[
 const COMMAND_MAX = 400;
 
 /** An entry in words. Commands of a cluster's store may hold Secrets. */
-export function entryText(entry: Entry, concealed: RedactingReplacer): string {
+export function entryText(entry: Entry, redact: RedactingReplacer): string {
   if (entry.kind === "noop") return "no-op";
-  if (entry.kind === "command") return truncate(String(concealed("command", entry.command)), COMMAND_MAX);
+  if (entry.kind === "command") return truncate(String(redact("command", entry.command)), COMMAND_MAX);
   const { voters, votersOutgoing, learners } = entry.configuration;
   const outgoing = votersOutgoing.length === 0 ? "" : `; outgoing voters ${joinNames(votersOutgoing, 9)}`;
   return `voters ${joinNames(voters, 9)}${outgoing}${learners.length === 0 ? "" : `; learners ${joinNames(learners, 9)}`}`;

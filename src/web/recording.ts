@@ -17,24 +17,24 @@ export interface Row extends NarratedLine {
   readonly sentUs: Micros | null;
   /** The event in which `who` sent it; null: the line is about something else than the arrival of a message. */
   readonly sentEvent: number | null;
-  /** What the story adds: how often the line is repeated, or why the violation cites it. */
+  /** The story's note: how often the line is repeated, or why the violation cites it. */
   readonly note?: string;
 }
 
 /** The time in which a fault was active. */
 export interface FaultInterval {
   readonly kind: string;
-  /** The processes that it struck. */
+  /** The processes that it affected. */
   readonly targets: readonly ProcessId[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
   /** Its position among the faults of the scenario; -1: the suite made it. */
   readonly index?: number;
-  /** The place of the line that tells of it. */
+  /** The index of its row. */
   readonly place?: number;
 }
 
-/** What a process was from some event on; null: it was down. */
+/** The state of a process from some event on; null while it is down. */
 export interface ProcessSnapshot {
   readonly event: number;
   readonly state: unknown;
@@ -62,6 +62,12 @@ export interface Recording {
   readonly violationProbes?: Int32Array | null;
 }
 
+/** A scenario with its run. */
+export interface DisplayedRun {
+  readonly scenario: Scenario;
+  readonly recording: Recording;
+}
+
 /** Runs a scenario and keeps all of it. */
 export function recordRun(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
   const recorder = new Recorder(suite, scenario, probes);
@@ -86,7 +92,7 @@ class Recorder {
   readonly #narrate: (entry: TraceEntry) => readonly NarratedLine[];
   readonly #story: Story;
   readonly #rows: Row[] = [];
-  readonly #spans: Draft<FaultInterval>[] = [];
+  readonly #faults: Draft<FaultInterval>[] = [];
   readonly #active = new Map<unknown, number>();
   readonly #states = new Map<ProcessId, ProcessSnapshot[]>();
   readonly #sent = new WeakMap<object, Pick<TraceEntry, "event" | "atUs">>();
@@ -114,12 +120,12 @@ class Recorder {
     this.#hashes[event] = hash;
     this.#times[event] = atUs;
     this.#follow(entry);
-    const told = this.#narrate(entry);
-    this.#story.take(entry, told);
-    this.#watchForViolation(entry, told);
-    if (this.#steps !== null) this.#origins.push(...this.#steps.take(entry, told));
+    const lines = this.#narrate(entry);
+    this.#story.take(entry, lines);
+    this.#watchForViolation(entry, lines);
+    if (this.#steps !== null) this.#origins.push(...this.#steps.take(entry, lines));
     const sent = this.#sentBefore(entry);
-    for (const one of told) {
+    for (const one of lines) {
       const isMessage = sent !== null && one.whom !== undefined;
       const isArrival = isMessage && one.whom === entry.process?.id && one.who === sent.from;
       const [sentUs, sentEvent] = [isMessage ? sent.atUs : null, isArrival ? sent.event : null];
@@ -129,9 +135,9 @@ class Recorder {
 
   end(result: RunResult): Recording {
     const { verdict, virtualUs } = result;
-    for (const at of this.#active.values()) this.#spans[at]!.toUs = virtualUs;
-    const led = verdict.kind === "violated" ? this.#story.of(verdict.violation) : [];
-    const notes = new Map(led.map((line) => [keyOf(line), line.note]));
+    for (const at of this.#active.values()) this.#faults[at]!.toUs = virtualUs;
+    const storyLines = verdict.kind === "violated" ? this.#story.of(verdict.violation) : [];
+    const notes = new Map(storyLines.map((line) => [keyOf(line), line.note]));
     const failed = this.#suite.properties.find(
       ({ id }) => verdict.kind === "violated" && id === verdict.violation.property,
     );
@@ -148,7 +154,7 @@ class Recorder {
       processes: [...this.#states.keys()],
       rows: this.#rows,
       story: new Set(story),
-      faults: this.#spans,
+      faults: this.#faults,
       states: this.#states,
       hashes: this.#hashes,
       times: this.#times,
@@ -159,15 +165,15 @@ class Recorder {
   }
 
   /** Properties see a step or an effect right after the trace does. */
-  #watchForViolation({ event, atUs, process }: TraceEntry, told: readonly NarratedLine[]): void {
+  #watchForViolation({ event, atUs, process }: TraceEntry, lines: readonly NarratedLine[]): void {
     const last = this.#rows[this.#observed[0] ?? -1];
     if (last?.event !== event || last.atUs !== atUs) this.#observed = [];
-    if (told.some(isViolationRow)) {
+    if (lines.some(isViolationRow)) {
       this.#violating = this.#observed;
       this.#violationProbes = this.#steps?.probes() ?? null;
-    } else if (process !== null && told.length > 0) {
-      const most = Math.min(WEIGHT.change, Math.max(...told.map(({ weight }) => weight)));
-      this.#observed = told.flatMap(({ weight }, i) => (weight >= most ? [this.#rows.length + i] : []));
+    } else if (process !== null && lines.length > 0) {
+      const limit = Math.min(WEIGHT.change, Math.max(...lines.map(({ weight }) => weight)));
+      this.#observed = lines.flatMap(({ weight }, i) => (weight >= limit ? [this.#rows.length + i] : []));
     }
   }
 
@@ -175,12 +181,12 @@ class Recorder {
     if (what.kind === "effect" && what.effect.kind === "send")
       this.#sent.set(what.effect.message as object, { event, atUs });
     else if (what.kind === "fault") {
-      this.#active.set(what.fault, this.#spans.length);
+      this.#active.set(what.fault, this.#faults.length);
       const [index, place] = [this.#scenario.faults.indexOf(what.fault), this.#rows.length];
-      this.#spans.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place });
+      this.#faults.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place });
     } else if (what.kind === "faultEnds") {
       const at = this.#active.get(what.fault);
-      if (at !== undefined) this.#spans[at]!.toUs = atUs;
+      if (at !== undefined) this.#faults[at]!.toUs = atUs;
       this.#active.delete(what.fault);
     }
     if (process === null) return;
@@ -212,38 +218,31 @@ export function isViolationRow({ who, what }: Pick<Row, "who" | "what">): boolea
 }
 
 /**
- * What a process was after an event, and what it was before its last step until then. Null: it was not running. After a restart,
- * `before` is its state when it ended.
+ * The state of a process after an event, and before its last step until then; null if it was not running. After a
+ * restart, `before` is its state when it ended.
  */
 export function stateAfter(
   recording: Recording,
   id: ProcessId,
   event: number,
 ): { readonly now: unknown; readonly before: unknown; readonly isRestarted: boolean } {
-  const moments = recording.states.get(id) ?? [];
-  const count = countUpTo(moments, event, (moment) => moment.event);
-  const isRestarted = count > 2 && moments[count - 2]!.state === null;
-  const before = moments[count - (isRestarted ? 3 : 2)]?.state ?? null;
-  return { now: moments[count - 1]?.state ?? null, before, isRestarted };
+  const snapshots = recording.states.get(id) ?? [];
+  const count = countUpTo(snapshots, event, (snapshot) => snapshot.event);
+  const isRestarted = count > 2 && snapshots[count - 2]!.state === null;
+  const before = snapshots[count - (isRestarted ? 3 : 2)]?.state ?? null;
+  return { now: snapshots[count - 1]?.state ?? null, before, isRestarted };
 }
 
 /** How many items of a sorted list have at most this number. */
-export function countUpTo<T>(sorted: readonly T[], most: number, numberOf: (item: T) => number): number {
+export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (item: T) => number): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (numberOf(sorted[middle]!) <= most) low = middle + 1;
+    if (numberOf(sorted[middle]!) <= limit) low = middle + 1;
     else high = middle;
   }
   return low;
-}
-
-/** The first event at which two runs differ; null: they do not. */
-export function firstDifference(before: Recording, after: Recording): number | null {
-  const length = Math.max(before.hashes.length, after.hashes.length);
-  for (let event = 0; event < length; event++) if (before.hashes[event] !== after.hashes[event]) return event;
-  return null;
 }
 
 /** A recording as plain data, for pages that cannot run it again. */

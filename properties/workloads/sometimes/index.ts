@@ -298,13 +298,10 @@ const SITUATIONS: readonly Situation[] = [
   },
 ];
 
-/**
- * Situations that ask for a coincidence which random trouble seldom brings: a scenario shows them, and no campaign is
- * required to.
- */
+/** Situations that need a coincidence which random faults seldom cause. A scenario reaches them; campaigns need not. */
 export const RARE: readonly string[] = ["workloads/sometimes/delete-hit-another-uid"];
 
-/** What a campaign must have come to, of controllers and what they control. */
+/** The situations of controllers and their objects that a campaign must reach. */
 export const workloadSituations: readonly ClusterProperty[] = SITUATIONS.filter(({ id }) => !RARE.includes(id)).map(
   sometimes,
 );

@@ -1,7 +1,7 @@
 import type { ConnectionMessage } from "../../../models/kernel/index.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
 
-/** The answer to a client of the store if the member does not run. Members get none, and notice by their own timeouts. */
+/** The answer to a client if the store member is down. Members get none, and notice by their own timeouts. */
 export function storeRefusal(message: StoreMessage): ConnectionMessage | null {
   switch (message.kind) {
     case "call":

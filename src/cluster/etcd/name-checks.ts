@@ -1,10 +1,8 @@
+import type { ValidationError } from "../../harness/schema.ts";
 import type { Fault, FaultPointSpec } from "../../simulator/faults.ts";
 
-/** A mistake in a scenario that its schema cannot find, with the path of the field. */
-export interface ScenarioError {
-  readonly path: readonly (string | number)[];
-  readonly message: string;
-}
+/** An error in a scenario that its schema cannot find. */
+export type ScenarioError = ValidationError;
 
 /** Finds names in a scenario that belong to no process and no role. */
 export class NameValidator {
@@ -16,7 +14,7 @@ export class NameValidator {
   }
 
   /** @param self whether `self` is valid, too: it names the process at whose effect the action happens */
-  unknown(path: readonly (string | number)[], name: string | undefined, self = false): ScenarioError | null {
+  unknown(path: ScenarioError["path"], name: string | undefined, self = false): ScenarioError | null {
     if (name === undefined || this.#known.has(name) || (self && name === "self")) return null;
     return { path, message: `Expected one of ${[...this.#known, ...(self ? ["self"] : [])].join(", ")}, not ${name}` };
   }
@@ -55,7 +53,7 @@ export class NameValidator {
   }
 
   /** The first unknown name in a list, such as `phases.stayDown`. */
-  unknownInList(path: readonly (string | number)[], list: readonly string[]): ScenarioError | null {
+  unknownInList(path: ScenarioError["path"], list: readonly string[]): ScenarioError | null {
     for (const [i, name] of list.entries()) {
       const found = this.unknown([...path, i], name);
       if (found !== null) return found;

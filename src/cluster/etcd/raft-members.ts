@@ -16,8 +16,8 @@ export interface RaftMember {
 export const ROLE_NAMES = ["leader", "staleLeader", "follower", "candidate"] as const;
 
 /**
- * The member that currently has a role, or null. `leader` is the leader with the highest term, `staleLeader` any other member
- * that believes it is the leader. `follower` and `candidate` are the first running members in that role.
+ * The member that currently has a role, or null. `leader` is the leader with the highest term, `staleLeader` any other
+ * member that believes it is the leader. `follower` and `candidate` are the first running members in that role.
  */
 export function resolveRole(role: string, members: readonly RaftMember[]): ProcessId | null {
   const up = members.filter(({ status }) => status === "up") as (RaftMember & { state: RaftState<unknown> })[];
@@ -33,8 +33,8 @@ export function resolveRole(role: string, members: readonly RaftMember[]): Proce
 }
 
 /**
- * The voters of a configuration that have no quorum without the lost members; null if all configurations still have one. Checks
- * every configuration that any of the members knows, and both halves of a joint one.
+ * The voters of a configuration that have no quorum without the lost members; null if all configurations still have
+ * one. Checks every configuration that any of the members knows, and both halves of a joint one.
  */
 export function quorumLost(
   lost: ReadonlySet<ProcessId>,
@@ -115,6 +115,10 @@ export function digestRaftMessage<App>(message: RaftMessage<App>, digestOf: (app
   }
 }
 
+export function isRaftKind(kind: string): boolean {
+  return Object.hasOwn(KIND_DIGESTS, kind);
+}
+
 function headOf(kindDigest: number, term: number): number {
   return kindDigest ^ Math.imul(term, 0x9e3779b1);
 }
@@ -156,7 +160,7 @@ export const RAFT_FIELDS = [
 
 const BIT = fieldBits(RAFT_FIELDS);
 
-/** The bits of those {@link RAFT_FIELDS} that differ. They are valid for systems whose own list begins with these fields. */
+/** The bits of the {@link RAFT_FIELDS} that differ. They are valid for systems whose list begins with these fields. */
 export function changedRaftFields(before: RaftState<unknown>, after: RaftState<unknown>): number {
   if (before === after) return 0;
   return (

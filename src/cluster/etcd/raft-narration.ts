@@ -35,7 +35,7 @@ function indexes(first: number, last: number): string[] {
 /** Describes a command of the log. */
 export type CommandFormatter = (command: string) => string;
 
-const AS_IT_IS: CommandFormatter = (command) => quoteValue(command, 30);
+const QUOTED: CommandFormatter = (command) => quoteValue(command, 30);
 
 function content(entry: Entry, commands: CommandFormatter): string {
   switch (entry.kind) {
@@ -53,7 +53,7 @@ function configurationText({ voters, votersOutgoing, learners }: Configuration):
   return `voters ${joinNames(voters)}${joint}${learners.length === 0 ? "" : `, learners ${joinNames(learners)}`}`;
 }
 
-export function describeRaftMessage(message: RaftMessage<unknown>, commands = AS_IT_IS): MessageText {
+export function describeRaftMessage(message: RaftMessage<unknown>, commands = QUOTED): MessageText {
   const { detail, change, plumbing } = WEIGHT;
   const term = "term" in message ? [`term ${message.term}`] : [];
   const say = (what: string, weight: Weight, about: readonly string[] = []) => ({
@@ -81,8 +81,8 @@ export function describeRaftMessage(message: RaftMessage<unknown>, commands = AS
       if (length === 0) return say(`heartbeat of term ${message.term}, round ${message.round}`, plumbing);
       const last = message.prevLogIndex + length;
       const what = length === 1 ? `: ${content(message.entries[0]!, commands)}` : "";
-      const told = `sends ${entries(first, last)} as leader of term ${message.term}${what}`;
-      return { ...say(told, detail, indexes(first, last)), alike: told };
+      const text = `sends ${entries(first, last)} as leader of term ${message.term}${what}`;
+      return { ...say(text, detail, indexes(first, last)), alike: text };
     }
     case "appendEntriesReply":
       return message.success
@@ -115,13 +115,13 @@ function changesOf(
   commands: CommandFormatter,
 ): NarratedLine[] {
   if (before === after) return [];
-  const told: NarratedLine[] = [];
+  const lines: NarratedLine[] = [];
   const say = (
     weight: Weight,
     what: string,
     about: readonly string[] = [],
     more: Pick<NarratedLine, "alike" | "facts"> = {},
-  ) => told.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
+  ) => lines.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
   const dropped = droppedFrom(before, after);
   if (dropped !== null)
     say(WEIGHT.change, `drops ${entries(dropped, lastIndex(before.log))}, which the leader's log does not have`, [
@@ -144,7 +144,7 @@ function changesOf(
       isLeader ? { facts: indexes(first, after.commitIndex) } : { alike: `follower ${committed}` },
     );
   }
-  return told;
+  return lines;
 }
 
 function roleChange(
@@ -167,11 +167,10 @@ function roleChange(
     say(WEIGHT.change, `becomes a candidate in term ${term}`);
   else if (after.role === "preCandidate" && before.role !== "preCandidate")
     say(WEIGHT.detail, `has not heard from a leader in time, and asks for pre-votes in term ${term + 1}`);
-  else if (before.role === "leader")
-    if (after.role !== "leader") {
-      const why = term > before.currentTerm ? `: it has seen term ${term}` : "";
-      say(WEIGHT.turn, `steps down as leader of term ${before.currentTerm}${why}`, [`term ${before.currentTerm}`]);
-    }
+  else if (before.role === "leader" && after.role !== "leader") {
+    const why = term > before.currentTerm ? `: it has seen term ${term}` : "";
+    say(WEIGHT.turn, `steps down as leader of term ${before.currentTerm}${why}`, [`term ${before.currentTerm}`]);
+  }
   if (after.leaderId !== before.leaderId && after.leaderId !== null && after.role === "follower")
     say(WEIGHT.detail, `follows ${after.leaderId} in term ${term}`, [after.leaderId]);
 }
@@ -226,14 +225,14 @@ export function narrateRaftStep(
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
-  commands = AS_IT_IS,
+  commands = QUOTED,
 ): NarratedLine[] {
-  const told: NarratedLine[] = [];
+  const lines: NarratedLine[] = [];
   if (input.kind === "receive" && input.from !== id)
-    told.push({ who: input.from, whom: id, ...describeRaftMessage(input.message, commands) });
+    lines.push({ who: input.from, whom: id, ...describeRaftMessage(input.message, commands) });
   else if (input.kind === "timer")
-    told.push({ who: id, what: `timer ${input.name} fires`, weight: WEIGHT.plumbing, about: [] });
-  return [...told, ...changesOf(id, input, before, after, commands)];
+    lines.push({ who: id, what: `timer ${input.name} fires`, weight: WEIGHT.plumbing, about: [] });
+  return [...lines, ...changesOf(id, input, before, after, commands)];
 }
 
 /** A line about an effect of a Raft member, if it needs one. */
@@ -245,7 +244,7 @@ export function narrateRaftEffect(
   return effect.kind === "persist" ? [{ who: id, ...recordText(effect, durable) }] : [];
 }
 
-/** A line about what a member knew when it ended, and will not know when it starts again; none if its disk has everything. */
+/** A line about the state that a member loses when it ends; none if its disk has everything. */
 export function narrateMemberExit(
   id: string,
   { currentTerm, votedFor, log }: RaftState<unknown>,

@@ -1,4 +1,4 @@
-import { at, type Input, mapDifference } from "../../../models/kernel/index.ts";
+import { at, type Input, type MachineTypes, mapDifference } from "../../../models/kernel/index.ts";
 import type { RaftMessage, RaftTypes } from "../../../models/raft/types.ts";
 import type {
   Command,
@@ -17,6 +17,7 @@ import type {
 } from "../../../models/store/types.ts";
 import { type NarratedLine, WEIGHT, type Weight } from "../../narration/narrator.ts";
 import { formatMicros, joinNames, quoteValue } from "../../narration/text.ts";
+import { isRaftKind } from "./raft-members.ts";
 import { describeRaftMessage, type MessageText, narrateRaftStep } from "./raft-narration.ts";
 
 /** `k`, `["a", "c")`, `all keys`. */
@@ -161,35 +162,29 @@ export function eventText({ type, kv }: StoreEvent): string {
   return `${what} at revision ${kv.modRevision}`;
 }
 
-const RAFT_KINDS: ReadonlySet<string> = new Set<RaftMessage<unknown>["kind"]>([
-  "requestPreVote",
-  "requestPreVoteReply",
-  "requestVote",
-  "requestVoteReply",
-  "appendEntries",
-  "appendEntriesReply",
-  "installSnapshot",
-  "installSnapshotReply",
-  "timeoutNow",
-  "readIndex",
-  "readIndexReply",
-]);
-
 export function isRaftMessage(message: { readonly kind: string }): message is RaftMessage<StoreState> {
-  return RAFT_KINDS.has(message.kind);
+  return isRaftKind(message.kind);
+}
+
+/** The input if it is for Raft, otherwise null. */
+export function raftInputOf<T extends MachineTypes>(input: Input<T>): Input<RaftTypes<unknown>> | null {
+  if (input.kind === "timer") return input;
+  if (input.kind !== "receive") return null;
+  const message = input.message as { readonly kind: string };
+  return isRaftMessage(message) ? { ...input, message } : null;
 }
 
 /** In a store, Raft's lines matter less than in Raft's own suite. Only new leaders keep their weight. */
-export function weightedForStore<P extends { readonly weight: Weight }>(told: P): P {
-  if (told.weight === WEIGHT.turn || told.weight === WEIGHT.plumbing) return told;
-  return { ...told, weight: told.weight === WEIGHT.change ? WEIGHT.detail : WEIGHT.plumbing };
+export function weightedForStore<P extends { readonly weight: Weight }>(line: P): P {
+  if (line.weight === WEIGHT.turn || line.weight === WEIGHT.plumbing) return line;
+  return { ...line, weight: line.weight === WEIGHT.change ? WEIGHT.detail : WEIGHT.plumbing };
 }
 
 /** In a Kubernetes cluster, only new leaders of the store matter. */
 export function weightedForCluster<P extends { readonly weight: Weight; readonly about: readonly string[] }>(
-  told: P,
+  line: P,
 ): P {
-  return told.weight === WEIGHT.turn ? told : { ...told, weight: WEIGHT.plumbing, about: [], facts: [] };
+  return line.weight === WEIGHT.turn ? line : { ...line, weight: WEIGHT.plumbing, about: [], facts: [] };
 }
 
 /** How explanations cite an answer. */
@@ -268,18 +263,18 @@ export class StoreCallNarrator {
     const ofRaft =
       input === null
         ? []
-        : narrateRaftStep(id, input, before.raft, after.raft, commandText).map((told) => weightedForStore(told));
+        : narrateRaftStep(id, input, before.raft, after.raft, commandText).map((line) => weightedForStore(line));
     return [...ofRaft, ...this.#committed(id, before.raft.application, after.raft.application)];
   }
 
   #committed(id: string, before: StoreState, after: StoreState): NarratedLine[] {
     if (before === after) return [];
-    const told: NarratedLine[] = [];
+    const lines: NarratedLine[] = [];
     for (let revision = Math.max(this.#revision + 1, after.eventsFrom); revision <= after.revision; revision++) {
       const changes = at(after.events, revision - after.eventsFrom) ?? [];
       const what = changes.map((kv) => (kv.version === 0 ? `delete ${keyText(kv.key)}` : `put ${kvText(kv)}`));
       const about = [`revision ${revision}`, ...changes.map(({ key }) => key)];
-      told.push({
+      lines.push({
         who: id,
         what: `commits revision ${revision}: ${joinNames(what)}`,
         weight: WEIGHT.detail,
@@ -294,7 +289,7 @@ export class StoreCallNarrator {
         this.#endedLeases.add(lease);
         const { keys } = was;
         const keysToo = keys.length === 0 ? "" : `, which deletes ${joinNames(keys.map(keyText))}`;
-        told.push({
+        lines.push({
           who: id,
           what: `ends lease ${lease}${keysToo}`,
           weight: WEIGHT.change,
@@ -306,7 +301,7 @@ export class StoreCallNarrator {
       const { compactRevision, consistentIndex } = after;
       const isFirst = compactRevision > this.#compacted;
       this.#compacted = Math.max(this.#compacted, compactRevision);
-      told.push({
+      lines.push({
         who: id,
         what: `applies entry ${consistentIndex}: compacts revisions before ${compactRevision}`,
         weight: isFirst ? WEIGHT.change : WEIGHT.detail,
@@ -318,7 +313,7 @@ export class StoreCallNarrator {
         ],
       });
     }
-    return told;
+    return lines;
   }
 
   #answer(id: string, response: StoreResponse, atUs: number): MessageText {
@@ -341,7 +336,7 @@ export class StoreCallNarrator {
     };
   }
 
-  /** A command that a member forwards to the leader. Calls of clients already have a line; the member's own proposals do not. */
+  /** A command that a member forwards to the leader. Clients' calls already have a line; its own proposals do not. */
   #forwarded(id: string, command: string): MessageText {
     const { op } = JSON.parse(command) as Command;
     if (op.kind === "leaseCheckpoint")

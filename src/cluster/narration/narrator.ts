@@ -3,15 +3,14 @@ import { type Effect, type Input, mapEntries, type ProcessId } from "../../../mo
 import type { ApiRequest, ApiResponse, WatchEvent } from "../../../models/machinery/api.ts";
 import { controllerOf, keyFor, keyOf } from "../../../models/machinery/meta.ts";
 import { resourceNamed } from "../../../models/machinery/resources.ts";
-import type { RaftTypes } from "../../../models/raft/types.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "../../narration/narrator.ts";
 import { joinNames } from "../../narration/text.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
 import { describeRaftMessage, narrateRaftStep } from "../etcd/raft-narration.ts";
-import { isRaftMessage, weightedForCluster } from "../etcd/store-narration.ts";
+import { isRaftMessage, raftInputOf, weightedForCluster } from "../etcd/store-narration.ts";
+import { commandText, narrateComponentStep } from "./components.ts";
 import { aliasesOfKey, delayText, objectLabel, relatedNames } from "./objects.ts";
-import { commandText, narrateComponentStep } from "./parts.ts";
 import { logEntryText, WriteNarrator } from "./writes.ts";
 
 type State = ClusterTypes["state"];
@@ -21,7 +20,7 @@ type Message = ClusterTypes["message"];
 const USER = "user";
 
 /** A request without an answer yet. */
-interface Asked {
+interface PendingRequest {
   readonly client: ProcessId;
   readonly request: ApiRequest;
 }
@@ -29,15 +28,12 @@ interface Asked {
 /** Kinds of object that decide whether a pod fits on a node. */
 const SCHEDULED_BY = new Set(["Node", "Pod", "PersistentVolume", "PersistentVolumeClaim", "StorageClass"]);
 
-const ASKED_MAX = 5000;
+const PENDING_MAX = 5000;
 
-/**
- * Describes a run of a cluster: who changed which object and how, what the scheduler, kubelets and runtimes do, and which
- * instances are active.
- */
+/** Describes a run of a cluster: changes of objects, the work of schedulers, kubelets and runtimes, and elections. */
 export class ClusterNarrator implements Narrator<ClusterTypes> {
   readonly #writes = new WriteNarrator();
-  readonly #asked = new Map<string, Asked>();
+  readonly #pending = new Map<string, PendingRequest>();
   #sent: Message | null = null;
 
   tell({ what, process, atUs }: TraceEntry<ClusterTypes>): readonly NarratedLine[] {
@@ -45,20 +41,20 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     const { id, state } = process;
     switch (what.kind) {
       case "lost":
-        return this.#lost(id, what.to);
+        return this.#lossLines(id, what.to);
       case "step":
         return [
-          ...this.#taken(id, what.input, what.before, state, atUs),
+          ...this.#inputLines(id, what.input, what.before, state, atUs),
           ...narrateComponentStep(id, what.before, state),
         ];
       case "effect":
-        return this.#done(id, state, what.effect, atUs);
+        return this.#effectLines(id, state, what.effect, atUs);
       default:
         return [];
     }
   }
 
-  #taken(id: string, input: Input<ClusterTypes>, before: State, after: State, atUs: number): NarratedLine[] {
+  #inputLines(id: string, input: Input<ClusterTypes>, before: State, after: State, atUs: number): NarratedLine[] {
     if (after.kind === "member" && before.kind === "member") {
       const raftInput = raftInputOf(input);
       const ofRaft =
@@ -76,22 +72,23 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     if (input.kind !== "receive") return [];
     const message = input.message as Message;
     if (message.kind === "apiCall") {
-      this.#asked.set(message.id, { client: input.from, request: message.request });
-      if (this.#asked.size > ASKED_MAX) this.#asked.delete(this.#asked.keys().next().value!);
+      this.#pending.set(message.id, { client: input.from, request: message.request });
+      if (this.#pending.size > PENDING_MAX) this.#pending.delete(this.#pending.keys().next().value!);
     }
-    if (message.kind === "apiWatchEvents") return this.#heard(id, input.from, message.events, before, after, atUs);
+    if (message.kind === "apiWatchEvents") return this.#watchLines(id, input.from, message.events, before, after, atUs);
     if (message.kind === "apiWatchEnd" && message.status !== null) {
       const what = `ends its watch: ${message.status.code} ${message.status.reason}`;
       return [{ who: input.from, whom: id, what, weight: WEIGHT.detail, about: [] }];
     }
-    const told = { who: input.from, whom: id, about: [] };
-    if (message.kind === "connectionReset") return [{ ...told, what: "connection reset", weight: WEIGHT.detail }];
-    if (message.kind === "connectionRefused") return [{ ...told, what: "connection refused", weight: WEIGHT.plumbing }];
+    const actors = { who: input.from, whom: id, about: [] };
+    if (message.kind === "connectionReset") return [{ ...actors, what: "connection reset", weight: WEIGHT.detail }];
+    if (message.kind === "connectionRefused")
+      return [{ ...actors, what: "connection refused", weight: WEIGHT.plumbing }];
     return [];
   }
 
   /** Watch events that a client receives. They matter if they are late, or if a scheduler should react to them. */
-  #heard(
+  #watchLines(
     id: string,
     server: string,
     events: readonly WatchEvent[],
@@ -122,7 +119,7 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     });
   }
 
-  #done(id: string, state: State, effect: Effect<ClusterTypes>, atUs: number): NarratedLine[] {
+  #effectLines(id: string, state: State, effect: Effect<ClusterTypes>, atUs: number): NarratedLine[] {
     if (effect.kind === "reply") {
       const response = effect.response as { readonly kind: string; readonly status?: { readonly message: string } };
       if (response.kind === "done") return [];
@@ -143,31 +140,31 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     if (state.kind === "apiServer" && message.kind === "call")
       this.#writes.sent(id, state, message as StoreMessage, atUs);
     if (message.kind !== "apiAnswer") return [];
-    const asked = this.#asked.get(message.id);
-    this.#asked.delete(message.id);
+    const asked = this.#pending.get(message.id);
+    this.#pending.delete(message.id);
     return asked === undefined ? [] : refusal(id, asked, message.response);
   }
 
-  #lost(id: string, to: string): NarratedLine[] {
+  #lossLines(id: string, to: string): NarratedLine[] {
     const message = this.#sent;
     if (message === null) return [];
     if (isRaftMessage(message)) {
       const phrase = weightedForCluster(describeRaftMessage(message, logEntryText));
       return [{ who: id, whom: to, ...phrase, what: `(lost) ${phrase.what}` }];
     }
-    const told = { who: id, whom: to };
+    const actors = { who: id, whom: to };
     if (message.kind === "apiCall") {
       const { what, about } = requestText(message.request);
       return [
-        { ...told, what: `(lost) ${what}`, weight: isWrite(message.request) ? WEIGHT.change : WEIGHT.detail, about },
+        { ...actors, what: `(lost) ${what}`, weight: isWrite(message.request) ? WEIGHT.change : WEIGHT.detail, about },
       ];
     }
     if (message.kind === "apiWatchEvents") {
       const names = message.events.map(({ type, object }) => `${type} ${objectLabel(object)}`);
       const about = message.events.flatMap(({ object }) => relatedNames(object));
-      return [{ ...told, what: `(lost) ${joinNames(names)}`, weight: WEIGHT.change, about }];
+      return [{ ...actors, what: `(lost) ${joinNames(names)}`, weight: WEIGHT.change, about }];
     }
-    return [{ ...told, what: `(lost) ${message.kind}`, weight: WEIGHT.plumbing, about: [] }];
+    return [{ ...actors, what: `(lost) ${message.kind}`, weight: WEIGHT.plumbing, about: [] }];
   }
 }
 
@@ -181,7 +178,7 @@ function stillWaiting(before: State, after: State): readonly string[] {
 }
 
 /** A request that a server refuses. Successful ones have a line when they are committed. */
-function refusal(id: string, { client, request }: Asked, response: ApiResponse): NarratedLine[] {
+function refusal(id: string, { client, request }: PendingRequest, response: ApiResponse): NarratedLine[] {
   if (response.kind !== "status" || response.status.status === "Success") return [];
   const { code, reason, message } = response.status;
   const { what, about } = requestText(request);
@@ -218,12 +215,4 @@ function requestText(request: ApiRequest): { readonly what: string; readonly abo
   }
   const key = name === undefined || name === "" ? namespace : keyFor(namespace, name);
   return { what: `${verb} ${subresource}${kind} ${key}`.trimEnd(), about: aliasesOfKey(key) };
-}
-
-/** The input if it is for Raft, otherwise null. */
-function raftInputOf(input: Input<ClusterTypes>): Input<RaftTypes<unknown>> | null {
-  if (input.kind === "timer") return input;
-  if (input.kind !== "receive") return null;
-  const message = input.message as Message;
-  return isRaftMessage(message) ? { ...input, message } : null;
 }

@@ -11,30 +11,31 @@ export function objectLabel(object: KubeObject): string {
   return `${object.kind} ${keyOf(object)}`;
 }
 
+const MAIN_FIELDS = [
+  "replicas",
+  "parallelism",
+  "completions",
+  "nodeName",
+  "unschedulable",
+  "minAvailable",
+  "clusterIP",
+];
+
 /** The details of a new object: its owner, and the most important fields of its spec. */
 export function describeNewObject(object: KubeObject): string {
   const owner = controllerOf(object);
   const parts: string[] = owner === null ? [] : [`owned by ${owner.kind} ${owner.name}`];
   const spec = (object as unknown as { readonly spec?: Plain }).spec ?? {};
-  for (const field of [
-    "replicas",
-    "parallelism",
-    "completions",
-    "nodeName",
-    "unschedulable",
-    "minAvailable",
-    "clusterIP",
-  ])
-    if (spec[field] !== undefined) parts.push(`${field} ${quoteValue(spec[field])}`);
+  for (const field of MAIN_FIELDS) if (spec[field] !== undefined) parts.push(`${field} ${quoteValue(spec[field])}`);
   return parts.length === 0 ? "" : `: ${parts.join(", ")}`;
 }
 
 /** Fields whose changes are not worth a word: they follow from other fields, or change all the time. */
-const SILENT =
+const IGNORED_FIELDS =
   /^(resourceVersion|managedFields|generation|observedGeneration|observedTime|uid|hash|podHash|currentHash|collisionCount|.*Time|.*Timestamp|.*Hash|message|containerID|imageID|terminatingReplicas|fullyLabeledReplicas|hostIPs?|podIPs|started)$/;
 
 /** Conditions that follow from other conditions. */
-const FOLLOWING = /^(ContainersReady|PodReadyToStartContainers|Initialized)$/;
+const DERIVED_CONDITIONS = /^(ContainersReady|PodReadyToStartContainers|Initialized)$/;
 
 /** The most important changes, which come first. */
 const FIRST = /^(marked|phase|node|replicas|finalizers|succeeded|failed|Ready|unschedulable|taints)/;
@@ -64,8 +65,8 @@ export function describeObjectChanges(before: KubeObject, after: KubeObject): re
 /** The annotations that differ, except those that only repeat other fields. */
 function changedNames(before: StringMap = {}, after: StringMap = {}): string[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  const isNews = (name: string) => name !== LAST_APPLIED && !name.startsWith("deployment.kubernetes.io/");
-  return names.filter((name) => before[name] !== after[name] && isNews(name));
+  const isRelevant = (name: string) => name !== LAST_APPLIED && !name.startsWith("deployment.kubernetes.io/");
+  return names.filter((name) => before[name] !== after[name] && isRelevant(name));
 }
 
 /** Changes of a container's status that the phase and readiness of its pod do not show. */
@@ -114,7 +115,7 @@ function compare(before: unknown, after: unknown, path: readonly string[], chang
     return;
   }
   for (const name of new Set([...Object.keys(was ?? {}), ...Object.keys(is ?? {})])) {
-    if (SILENT.test(name) || (path.at(-1) === "conditions" && FOLLOWING.test(name))) continue;
+    if (IGNORED_FIELDS.test(name) || (path.at(-1) === "conditions" && DERIVED_CONDITIONS.test(name))) continue;
     // The reason of a condition is only shown when the condition is new.
     if (name === "reason" && path.includes("conditions")) continue;
     const [left, right] = [was?.[name], is?.[name]];
@@ -164,7 +165,7 @@ function valueText(value: unknown): string {
   return quoteValue(value, 60);
 }
 
-/** The names that an explanation may use for an object: its key, and its name alone unless that could be an ordinary word. */
+/** The names that an explanation may use for an object: its key, and its name unless that may be an ordinary word. */
 export function aliasesOfKey(key: string): string[] {
   const name = key.slice(key.indexOf("/") + 1);
   return name !== key && /[-\d]/.test(name) ? [key, name] : [key];

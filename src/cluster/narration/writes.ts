@@ -41,7 +41,7 @@ export class WriteNarrator {
   /** A client has sent a request. */
   asked(id: string, atUs: number): void {
     this.#askedAt.set(id, atUs);
-    forgetFirst(this.#askedAt, WRITES_MAX);
+    evictOldest(this.#askedAt, WRITES_MAX);
   }
 
   /** An API server sends something to the store. */
@@ -56,19 +56,19 @@ export class WriteNarrator {
       const write = { key: op.key, value: op.kind === "put" ? op.value : null, server, flight, askedAtUs, isChecked };
       this.#writes.set(op.key, [...(this.#writes.get(op.key) ?? []).slice(-8), write]);
     }
-    forgetFirst(this.#writes, WRITES_MAX);
+    evictOldest(this.#writes, WRITES_MAX);
   }
 
   /** Lines about the revisions that a member is the first to apply. */
   committed(member: string, { events, eventsFrom, revision: last }: StoreState, atUs: number): NarratedLine[] {
-    const told: NarratedLine[] = [];
+    const lines: NarratedLine[] = [];
     for (let revision = Math.max(this.#revision + 1, eventsFrom); revision <= last; revision++) {
       this.#committedAt.set(revision, atUs);
-      for (const kv of at(events, revision - eventsFrom) ?? []) told.push(...this.#change(member, kv, atUs));
+      for (const kv of at(events, revision - eventsFrom) ?? []) lines.push(...this.#change(member, kv, atUs));
     }
-    forgetFirst(this.#committedAt, WRITES_MAX);
+    evictOldest(this.#committedAt, WRITES_MAX);
     this.#revision = Math.max(this.#revision, last);
-    return told;
+    return lines;
   }
 
   /** The changes that an update would make, if the stored object is known. */
@@ -101,14 +101,14 @@ export class WriteNarrator {
         ? { who: write?.server ?? member }
         : { who: flight.client, whom: write!.server };
     const late = write === undefined ? "" : delayText(atUs - write.askedAtUs, "after the request");
-    const isBlind = write?.isChecked === false && before !== null;
-    const how = isBlind ? " without a check of its version" : "";
+    const isUnconditional = write?.isChecked === false && before !== null;
+    const how = isUnconditional ? " without a check of its version" : "";
     const change = changeText(before, after, flight?.request ?? null, how, late);
     const facts = [`version ${kv.modRevision}`, `revision ${kv.modRevision}`];
-    const told = { ...actors, ...change, about: relatedNames(object), facts };
+    const line = { ...actors, ...change, about: relatedNames(object), facts };
     // The slices of a service change with each of its pods.
     const isOneOfMany = object.kind === "EndpointSlice" && before !== null && after !== null;
-    return [isOneOfMany ? { ...told, alike: `update ${objectLabel(object)}` } : told];
+    return [isOneOfMany ? { ...line, alike: `update ${objectLabel(object)}` } : line];
   }
 }
 
@@ -193,6 +193,6 @@ function leaseText(before: Lease | null, after: Lease | null): Pick<NarratedLine
   return { what: `${before === null ? "create" : "update"} ${name}: ${holder}`, weight: WEIGHT.detail };
 }
 
-function forgetFirst(map: Map<unknown, unknown>, most: number): void {
-  if (map.size > most) map.delete(map.keys().next().value);
+function evictOldest(map: Map<unknown, unknown>, sizeMax: number): void {
+  if (map.size > sizeMax) map.delete(map.keys().next().value);
 }

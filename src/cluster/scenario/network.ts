@@ -64,8 +64,8 @@ const ProxySchema = Schema.Struct({
 });
 
 /**
- * A cluster as in `control-plane`, with the network of its nodes: a proxy (`proxy-1`, …) and a client (`client-1`, …) on each node,
- * the DNS server `dns-1` on the host `dns`, and `client-outside` on the host `outside`.
+ * A cluster as in `control-plane`, with the network of its nodes: a proxy (`proxy-1`, …) and a client (`client-1`, …)
+ * on each node, the DNS server `dns-1` on the host `dns`, and `client-outside` on the host `outside`.
  */
 export const NetworkSystemSchema = Schema.Struct({
   ...SystemSchema.fields,
@@ -88,7 +88,7 @@ export type ProxySpec = typeof ProxySchema.Type;
 /** The addresses of pods. The range has a block for each of 1,024 nodes. */
 export const CLUSTER_CIDR = "10.244.0.0/14";
 
-/** The scenario without the network of its nodes. Controllers assign address blocks to nodes, and addresses to load balancers. */
+/** The scenario without the nodes' network. Controllers assign address blocks to nodes, and IPs to load balancers. */
 export function withoutNodeNetwork(scenario: NetworkScenario): ClusterScenario {
   const { config } = scenario.system;
   const controllers = {

@@ -3,18 +3,18 @@ import { PointSchema } from "../../harness/scenario.ts";
 import { described, integer, Milliseconds, withDefault } from "../../harness/schema.ts";
 import { ManifestSchema, manifestFields } from "./schema.ts";
 
-const asked = {
+const common = {
   atMs: withDefault(Milliseconds, 0, "When the command is given, in milliseconds."),
   on: Schema.optionalKey(PointSchema),
   session: withDefault(integer(0, 99), 0, "The terminal of the person. Commands of one session run one after another."),
 };
 const named = {
-  ...asked,
+  ...common,
   resource: described(Schema.String, "The plural name of the resource, such as deployments."),
   namespace: withDefault(Schema.String, "default"),
   name: described(Schema.String, "The name of the object. `web-*` means the first one whose name begins with `web-`."),
 };
-const onNode = { ...asked, node: described(Schema.String, "The name of the node, such as node-1.") };
+const onNode = { ...common, node: described(Schema.String, "The name of the node, such as node-1.") };
 const TaintEffect = Schema.Literals(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
 
 const values = described(
@@ -33,9 +33,9 @@ function command<const Kind extends string, Fields extends Schema.Struct.Fields>
 
 /** The commands that a person gives kubectl. */
 export const OperationSchema = Schema.Union([
-  command("apply", { ...asked, ...manifestFields }, "kubectl apply"),
-  command("create", { ...asked, ...manifestFields }, "kubectl create"),
-  command("replace", { ...asked, object: ManifestSchema }, "kubectl replace"),
+  command("apply", { ...common, ...manifestFields }, "kubectl apply"),
+  command("create", { ...common, ...manifestFields }, "kubectl create"),
+  command("replace", { ...common, object: ManifestSchema }, "kubectl replace"),
   command("scale", { ...named, replicas: integer(0, 100_000) }, "kubectl scale"),
   command(
     "setImage",

@@ -24,12 +24,12 @@ export function holdsSecretValues(scenario: object): boolean {
   return secretValuesIn(scenario).size > 0;
 }
 
-/** From this length on, a placeholder is as long as its value, because the server refuses Secrets that are too large. */
+/** From this length on, a placeholder is as long as its value, because the server refuses oversized Secrets. */
 const LARGE = 10_000;
 
 /**
- * A scenario with placeholders for the values of its Secrets. Equal values get equal placeholders and invalid ones stay invalid,
- * so the run has the same hash, unless a program, a property or an admission policy reads the values.
+ * A scenario with placeholders for the values of its Secrets. Equal values get equal placeholders and invalid ones stay
+ * invalid, so the run has the same hash, unless a program, a property or an admission policy reads the values.
  */
 export function withoutSecretValues<T extends object>(scenario: T): T {
   const numbers = new Map<string, number>();

@@ -101,9 +101,9 @@ const NodeSchema = Schema.Struct({
 
 /**
  * A cluster. Each master (`master-1`, …) has an API server, a controller manager and a scheduler (`api-1`,
- * `controller-manager-1`, `scheduler-1`). The members of the store (`m1`, …) run on the masters or on hosts of their own
- * (`etcd-1`, …). Each node (`node-1`, …) has a kubelet and a container runtime (`kubelet-1`, `runtime-1`). A person uses
- * `kubectl` on the host `admin`.
+ * `controller-manager-1`, `scheduler-1`). The members of the store (`m1`, …) run on the masters or on hosts of their
+ * own (`etcd-1`, …). Each node (`node-1`, …) has a kubelet and a container runtime (`kubelet-1`, `runtime-1`). A person
+ * uses `kubectl` on the host `admin`.
  */
 export const SystemSchema = Schema.Struct({
   masters: withDefault(

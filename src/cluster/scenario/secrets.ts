@@ -14,13 +14,13 @@ export type SecretReplacer = (value: string | number, isBase64: boolean) => unkn
 const hide: SecretReplacer = () => HIDDEN;
 
 /**
- * Keeps the values of Secrets out of traces: a replacer for JSON.stringify that hides them in manifests, lists, patches, the
- * annotation of an apply, and the store.
+ * Keeps the values of Secrets out of traces: a replacer for JSON.stringify that hides them in manifests, lists,
+ * patches, the annotation of an apply, and the store.
  */
 export function redactingReplacer(_: string, value: unknown): unknown {
   // The log of the store has its commands as text.
   if (typeof value === "string") return value.includes("{") && value.includes(SECRET_KEY_PREFIX) ? HIDDEN : value;
-  if (!isPlain(value)) return value;
+  if (!isRecord(value)) return value;
   const key = value["key"];
   if (typeof key === "string" && key.startsWith(SECRET_KEY_PREFIX) && "value" in value)
     return { ...value, value: HIDDEN };
@@ -32,9 +32,9 @@ export function redactSecret(secret: Plain): Plain {
   return replaceAt([], secret, hide) as Plain;
 }
 
-/** Replaces the values in a Secret, a list of Secrets, or a request or command for one. Anything else is returned as it is. */
+/** Replaces the values in a Secret, a list of Secrets, or a request or command for one. Other values stay. */
 export function replaceSecretValues(value: unknown, replace: SecretReplacer): unknown {
-  if (!isPlain(value)) return value;
+  if (!isRecord(value)) return value;
   const { kind, resource, items, object, patch, values } = value;
   // A reference to a Secret has this kind, too.
   if (kind === "Secret" && ("metadata" in value || "data" in value || "stringData" in value))
@@ -54,16 +54,16 @@ export function replaceSecretValues(value: unknown, replace: SecretReplacer): un
 export function replaceInPatch(patch: unknown, replace: SecretReplacer): unknown {
   if (!Array.isArray(patch)) return replaceAt([], patch, replace);
   return patch.map((operation: unknown, i) => {
-    if (!isPlain(operation) || !("value" in operation)) return operation;
+    if (!isRecord(operation) || !("value" in operation)) return operation;
     let path = String(operation["path"]);
     // A value may be written elsewhere first, and then moved or copied.
     for (const later of patch.slice(i + 1))
-      if (isPlain(later) && later["from"] === path && !isContent(pathOf(path))) path = String(later["path"]);
+      if (isRecord(later) && later["from"] === path && !isContent(pathOf(path))) path = String(later["path"]);
     return { ...operation, value: replaceAt(pathOf(path), operation["value"], replace) };
   });
 }
 
-/** The names in a JSON pointer (RFC 6901). The server refuses one without the first slash, but the trace has the request. */
+/** The names in a JSON pointer (RFC 6901). The server refuses one without the first slash, but traces show it. */
 function pathOf(pointer: string): readonly string[] {
   const names = pointer === "" ? [] : pointer.replace(/^\//, "").split("/");
   return names.map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
@@ -79,7 +79,7 @@ function replaceAt(path: readonly string[], part: unknown, replace: SecretReplac
   // Directives of a strategic merge patch, such as `$patch: replace`.
   if (/^\$(patch|retainKeys)$/.test(path.at(-1) ?? "")) return part;
   if (Array.isArray(part)) return part.map((element) => replaceAt(path, element, replace));
-  if (isPlain(part))
+  if (isRecord(part))
     return Object.fromEntries(
       Object.entries(part).map(([name, field]) => [name, replaceAt([...path, name], field, replace)]),
     );
@@ -99,13 +99,13 @@ function replaceInAnnotation(name: string | undefined, text: string, replace: Se
 function objectIn(text: string): Plain | null {
   try {
     const value: unknown = JSON.parse(text);
-    return isPlain(value) ? value : null;
+    return isRecord(value) ? value : null;
   } catch {
     return null;
   }
 }
 
-function isPlain(value: unknown): value is Plain {
+export function isRecord(value: unknown): value is Plain {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 

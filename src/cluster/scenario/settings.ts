@@ -8,7 +8,7 @@ import { cidrFlaws } from "../../../models/machinery/net/index.ts";
 import { RUNTIME_DEFAULTS } from "../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS } from "../../../models/scheduler/index.ts";
 import { decode, integer, numberIn, withDefault } from "../../harness/schema.ts";
-import { raftConfigFields } from "../etcd/raft-config.ts";
+import { msToUs, raftConfigFields } from "../etcd/raft-config.ts";
 
 type DurationFields<Name extends string> = {
   readonly [N in Name as N extends `${infer Stem}Us` ? `${Stem}Ms` : never]: ReturnType<typeof duration>;
@@ -28,7 +28,7 @@ function durations<Name extends `${string}Us`>(
   return Object.fromEntries(fields) as DurationFields<Name>;
 }
 
-/** Whole numbers of a model as fields of a scenario, with the model's own values as defaults. */
+/** Integers of a model as fields of a scenario, with the model's own values as defaults. */
 function counts<Name extends string>(
   model: { readonly [N in Name]: number },
   names: readonly Name[],
@@ -47,8 +47,8 @@ const store = {
 } as const;
 
 const isCidr = Schema.makeFilter((text: string) => {
-  const flaws = cidrFlaws(text);
-  return flaws.length === 0 ? undefined : flaws.join("; ");
+  const errors = cidrFlaws(text);
+  return errors.length === 0 ? undefined : errors.join("; ");
 });
 const isPortRange = Schema.makeFilter((text: string) => {
   return portRange(text) === null ? "must be a range of ports, such as 30000-32767" : undefined;
@@ -136,7 +136,7 @@ const kubectl = {
   drainPollMs: duration(1000, 0.001),
 } as const;
 
-/** Settings that replace the defaults of controllers, by the name of the controller. Durations are in microseconds, as in its `defaults`. */
+/** Overrides of each controller's `defaults`, by its name. Durations are in microseconds, as they are there. */
 const Settings = Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Unknown));
 
 /** The configuration of all components. The defaults are those of a real cluster. */
@@ -154,13 +154,11 @@ export const SettingsSchema = Schema.Struct({
 
 export type ClusterSettings = typeof SettingsSchema.Type;
 
-const MICROS_A_MS = 1000;
-
 /** Converts the fields of a scenario into those of a machine: `…Ms` become `…Us`. */
 export function inMicros<T extends Readonly<Record<string, unknown>>>(part: T): InMicros<T> {
   const result: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(part))
-    if (key.endsWith("Ms")) result[`${key.slice(0, -2)}Us`] = Math.round((value as number) * MICROS_A_MS);
+    if (key.endsWith("Ms")) result[`${key.slice(0, -2)}Us`] = msToUs(value as number);
     else result[key] = value;
   return result as InMicros<T>;
 }

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { InputFile, ManifestReader, ParsedInput } from "../../harness/suite.ts";
 import { formatDiagnostics, prerequisitesOf, readManifests, topologyNeeded } from "../manifests/index.ts";
 import type { ManifestSpec } from "./schema.ts";
-import { withoutSecrets } from "./secrets.ts";
+import { isRecord, withoutSecrets } from "./secrets.ts";
 import { planOfManifest, WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
 
 /** Reads the user's manifests for a suite: checks them as the API server would, and removes the values of Secrets. */
@@ -10,10 +10,10 @@ export const manifestReader: ManifestReader = {
   read(files: readonly InputFile[]): ParsedInput {
     const { objects: read, warnings, flaws, nothingRuns } = readManifests(files);
     const objects = read.map(({ object }) => object);
-    const surroundings = prerequisitesOf(objects);
+    const prerequisites = prerequisitesOf(objects);
     return {
-      objects: [...surroundings, ...objects].map(withoutSecrets),
-      warnings: [...formatDiagnostics(warnings), ...surroundings.map(taken)],
+      objects: [...prerequisites, ...objects].map(withoutSecrets),
+      warnings: [...formatDiagnostics(warnings), ...prerequisites.map(assumedToExist)],
       flaws: formatDiagnostics(flaws),
       nothingRuns,
     };
@@ -31,8 +31,8 @@ export const manifestReader: ManifestReader = {
   },
 };
 
-function taken({ kind, metadata }: KubeObject): string {
-  return `${kind} ${metadata.name} is not among the manifests: it is taken to exist`;
+function assumedToExist({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.name} is not among the manifests: it is assumedToExist to exist`;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -43,10 +43,6 @@ function withObjects(holder: Fields, read: (names: readonly string[]) => readonl
   if (!Array.isArray(names) || names.length === 0 || !names.every((name) => typeof name === "string")) return holder;
   if (!Array.isArray(objects)) return holder;
   return { ...rest, objects: [...objects, ...read(names)] };
-}
-
-function isRecord(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** The user's own objects, with the plans that generated scenarios need for them. */
@@ -76,13 +72,13 @@ export function planUserObjects(given: readonly unknown[]): UserObjects {
 /** Sorts objects so that those that others refer to come first, such as namespaces and classes. */
 export function inInstallOrder(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
   const rank = ({ kind }: ManifestSpec) => {
-    const at = FIRST.indexOf(String(kind));
-    return at < 0 ? FIRST.length : at;
+    const at = INSTALL_ORDER.indexOf(String(kind));
+    return at < 0 ? INSTALL_ORDER.length : at;
   };
   return objects.toSorted((a, b) => rank(a) - rank(b));
 }
 
-const FIRST = [
+const INSTALL_ORDER = [
   "Namespace",
   "CustomResourceDefinition",
   "PriorityClass",

@@ -2,14 +2,14 @@ import * as Schema from "effect/Schema";
 import { controlPlaneProperties } from "../../../properties/control-plane.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { livenessExemption } from "../../cluster/system/exemptions.ts";
-import { withOptionalFeatures } from "../kubernetes/extras.ts";
+import { withOptionalFeatures } from "../kubernetes/optional-features.ts";
 import { clusterScenario } from "../kubernetes/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-parts.ts";
 import { standardProfiles } from "../shared/profiles.ts";
 
 export const ControlPlaneScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("control-plane") });
 
-/** A Kubernetes cluster and a person with kubectl: what it promises, and that it comes to the desired state. */
+/** A Kubernetes cluster and a person with kubectl: its invariants, and that it converges to the desired state. */
 export const controlPlaneSuite: ClusterSuite = {
   name: "control-plane",
   summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",

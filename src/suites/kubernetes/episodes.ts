@@ -1,8 +1,8 @@
 import { episodeGenerator } from "../shared/episode.ts";
 import type { EpisodeGenerator } from "./episode.ts";
 import { conflictingWrites, isolatedAfterRequest, staleCaches } from "./episodes/caches.ts";
-import { eventsLost, missedJobEvents, servicesChange } from "./episodes/lags.ts";
 import { allNodesUnreachable, budgetChanges, nodeAndManagerFail } from "./episodes/lifecycle.ts";
+import { eventsLost, missedJobEvents, servicesChange } from "./episodes/lost-events.ts";
 import {
   badRollout,
   competingWriter,

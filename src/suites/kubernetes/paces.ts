@@ -8,8 +8,8 @@ export interface Timings {
 }
 
 /**
- * With OrderedReady, the real controller never replaces a pod of a broken revision (k#67250), and a person has to delete it. In
- * generated runs nobody does, so the controller replaces it.
+ * With OrderedReady, the real controller never replaces a pod of a broken revision (k#67250), and a person has to
+ * delete it. In generated runs nobody does, so the controller replaces it.
  */
 const CONTROLLERS = { statefulset: { replacesBrokenPods: true } };
 

@@ -7,7 +7,7 @@ import { validate } from "../../harness/schema.ts";
 import { ControlPlaneScenarioSchema, controlPlaneSuite } from "../control-plane/suite.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
-import { withOptionalFeatures } from "./extras.ts";
+import { withOptionalFeatures } from "./optional-features.ts";
 import { type ClusterSize, clusterScenario } from "./scenario.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: whatever a manifest may have
@@ -34,7 +34,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 }
 
 describe("a generated scenario", () => {
-  test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
+  test("fits its schema, has no errors, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
       expect(validate(ControlPlaneScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
@@ -103,7 +103,7 @@ describe("a generated scenario", () => {
     }
   });
 
-  test("covers all sizes, runtimes, workloads, faults and paces", () => {
+  test("covers all sizes, runtimes, workloads, faults and timings", () => {
     for (const kind of WORKLOAD_KINDS)
       expect(
         share(({ system }) => system.objects.some((object) => object["kind"] === kind)),
@@ -127,7 +127,7 @@ describe("a generated scenario", () => {
   });
 });
 
-test("some runs have extras, and are otherwise as they would be without them", () => {
+test("some runs have optional features, and are otherwise as they would be without them", () => {
   const plain = Array.from({ length: 60 }, (_, index) => sampleArbitrary(clusterScenario(profile), 1, index));
   const made = plain.map((_, index) => sampleArbitrary(clusterScenario(profile).chain(withOptionalFeatures), 1, index));
   const changed = made.filter((scenario, index) => !isDeepStrictEqual(scenario, plain[index]));

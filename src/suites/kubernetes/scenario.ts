@@ -8,14 +8,14 @@ import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
+import { type ChaosPlan, withFaultsAndOperations } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisode, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
-import { type ChaosPlan, withFaultsAndOperations } from "./faults.ts";
 import { OPERATION_KINDS } from "./operations.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./paces.ts";
 import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
 
-/** The features of one run. Each run only uses some of them (swarm testing), so that runs differ more from each other. */
+/** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly EpisodeKind[];
   readonly size: ClusterSize;

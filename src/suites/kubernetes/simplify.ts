@@ -42,8 +42,8 @@ function* fewerObjects(scenario: ClusterScenario): Iterable<ClusterScenario> {
 }
 
 /**
- * Whether the program of an image ends. Without such an image, a Job or an init container would run forever, and the same
- * property might fail for that reason.
+ * Whether the program of an image ends. Without such an image, a Job or an init container would run forever, and the
+ * same property might fail for that reason.
  */
 function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
   return exitsAfterMs > 0 && exitsTimes === 0;
@@ -52,8 +52,8 @@ function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
 type Manifest = ClusterSpec["objects"][number];
 
 /**
- * Whether another object refers to this class, claim or volume. Without it, that object would be refused or wait forever, and the same
- * property might fail for that reason.
+ * Whether another object refers to this class, claim or volume. Without it, that object would be refused or wait
+ * forever, and the same property might fail for that reason.
  */
 function isReferenced(object: Manifest, { system, workload }: ClusterScenario): boolean {
   const reference = referenceTo(object);
@@ -109,7 +109,7 @@ function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> 
   for (const config of simplerConfigsOf(system.config)) yield { ...scenario, system: { ...system, config } };
 }
 
-/** The default configuration and that of the short pace, then single fields of the short pace. */
+/** The default configuration and that with short timings, then single fields of the latter. */
 function* simplerConfigsOf(config: ClusterSettings): Iterable<ClusterSettings> {
   const short = settingsWith(SHORT_TIMINGS.config);
   const text = JSON.stringify(config);
@@ -169,7 +169,7 @@ function renamed(scenario: ClusterScenario, rename: Rename): ClusterScenario {
     const node = "node" in operation ? rename(operation.node) : "";
     if (node !== null) workload.push("node" in operation ? { ...operation, node } : operation);
   }
-  // Only the field `node` of an operation is renamed: fields in manifests may have the same names, but never name a process.
+  // Only an operation's `node` is renamed: fields in manifests may have the same names, but never name a process.
   return { ...withRenamed({ ...scenario, workload: [] }, rename), workload };
 }
 

@@ -48,8 +48,8 @@ export const CLUSTER_SUITE_BASE = {
 } as const satisfies Partial<ClusterSuite>;
 
 /**
- * Deletes the nodes that are permanently lost, as a person or a cloud controller would. Other sessions of kubectl may be waiting for
- * this, for example to delete a pod of such a node, so it uses a session that no operation uses.
+ * Deletes the nodes that are permanently lost, as a person or a cloud controller would. Other sessions of kubectl may
+ * be waiting for this, for example to delete a pod of such a node, so it uses a session that no operation uses.
  */
 function deleteLostNodes(world: World<ClusterTypes>): void {
   for (const { status, config } of world.processes) {

@@ -92,7 +92,7 @@ function volumesOf({ name, claims }: WorkloadPlan): readonly ManifestSpec[] {
   return [storageClass, ...volumes];
 }
 
-/** The largest number of replicas that any operation or episode can set: three more than the initial maximum of five. */
+/** The most replicas that any operation or episode can set: three more than the initial maximum of five. */
 const VOLUMES = 8;
 
 function claimTemplatesOf({ name, claims }: WorkloadPlan) {

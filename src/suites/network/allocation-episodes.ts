@@ -31,7 +31,7 @@ function remove(atMs: number, session: number, name: string): ClusterOperation {
   return kubectl.delete(atMs, session, objectRef("services", "default", name));
 }
 
-/** Several services ask for the same address and port at the same time. When the first is deleted, another one asks for them. */
+/** Several services ask for the same address and port at once. When the first is deleted, another asks for them. */
 export const competingServices: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 8000, 4000),
@@ -79,8 +79,8 @@ export const serviceChurn: EpisodeGenerator<NetworkEpisodeContext> = (context) =
 };
 
 /**
- * A node joins late, or is deleted and registers again, while another controller manager takes over and has to learn which node
- * has which block of addresses.
+ * A node joins late, or is deleted and registers again, while another controller manager takes over and has to learn
+ * which node has which block of addresses.
  */
 export const nodeJoinsLate: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
   const { nodes, kubelets } = context.cast;

@@ -12,7 +12,7 @@ const scenarios = Array.from({ length: 120 }, (_, index) => sampleArbitrary(netw
 const text = JSON.stringify(scenarios);
 
 describe("a generated scenario", () => {
-  test("fits its schema, and has no contradictions", () => {
+  test("fits its schema, and has no errors", () => {
     for (const scenario of scenarios) {
       const checked = validate(NetworkScenarioSchema, JSON.parse(JSON.stringify(scenario)));
       expect(checked).toEqual({ kind: "fits", value: scenario });

@@ -67,8 +67,8 @@ const GENERATOR_CONFIG: GeneratorConfig = {
 };
 
 /**
- * Generates scenarios for services: a cluster whose pods and nodes fail, with services of all types, and clients that send
- * requests all the time.
+ * Generates scenarios for services: a cluster whose pods and nodes fail, with services of all types, and clients that
+ * send requests all the time.
  *
  * @param given the user's own objects, which replace the generated workloads
  */

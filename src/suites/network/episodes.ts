@@ -205,8 +205,8 @@ const nodePartition: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
 };
 
 /**
- * Somebody creates an extra endpoint slice for a service, with addresses that other pods have had. All its endpoints are
- * terminating and not serving, because a flow of datagrams would stay with one that serves.
+ * Somebody creates an extra endpoint slice for a service, with addresses that other pods have had. All its endpoints
+ * are terminating and not serving, because a flow of datagrams would stay with one that serves.
  */
 const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({

@@ -13,7 +13,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 }
 
 describe("a generated scenario", () => {
-  test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
+  test("fits its schema, has no errors, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
       expect(validate(RaftScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
@@ -82,7 +82,7 @@ describe("generated scenarios differ in kind", () => {
     if (kind !== "propose") expect(having).toBeLessThan(0.9);
   });
 
-  test("by schedule, by cluster, and by the points at which faults strike", () => {
+  test("by schedule, by cluster, and by the points at which faults are injected", () => {
     for (const kind of ["timed", "pct", "random"])
       expect(share(({ schedule }) => schedule.kind === kind)).toBeGreaterThan(0.02);
     expect(share(({ schedule }) => schedule.kind === "timed")).toBeGreaterThan(0.7);

@@ -13,7 +13,7 @@ import type { RaftSuiteTypes } from "./system.ts";
 /** The names of those who put requests to members. */
 const CLIENT = "client";
 
-/** Tells a run in the words of the Raft paper: votes, terms, entries, and the requests and answers of clients. */
+/** Describes a run in the terms of the Raft paper: votes, terms, entries, and clients' requests and responses. */
 export class RaftNarrator implements Narrator<RaftSuiteTypes> {
   #sent: RaftMessage<unknown> | null = null;
 
@@ -44,7 +44,7 @@ export class RaftNarrator implements Narrator<RaftSuiteTypes> {
   }
 }
 
-/** What a client learns from an answer. */
+/** The facts that a client learns from a response. */
 function factsOf(response: RaftResponse): readonly string[] {
   if (response.kind === "read") return [`lines of index ${response.appliedIndex}`];
   return response.kind === "committed" || response.kind === "superseded" ? [`index ${response.index}`] : [];

@@ -124,9 +124,9 @@ test("a simpler scenario fits the schema, names no missing member, and is no lar
     const before = sampleArbitrary(arbitrary, 2, index);
     for (const after of simplerSystems(before)) {
       expect(validate(RaftScenarioSchema, after)).toEqual({ kind: "fits", value: after });
-      const flaw = raftSuite.contradiction(after);
+      const error = raftSuite.contradiction(after);
       // Some switch may need the others. The shrinker checks each candidate, and drops such a scenario.
-      if (flaw !== null) expect(flaw.path[0]).toBe("system");
+      if (error !== null) expect(error.path[0]).toBe("system");
       expect(after.workload.length + after.faults.length).toBeLessThanOrEqual(
         before.workload.length + before.faults.length,
       );

@@ -61,7 +61,7 @@ describe("the Raft suite", () => {
     expect(new Set(raftSuite.properties.map(({ kind }) => kind)).size).toBe(3);
   });
 
-  test.each([1, 2, 3, 5])("%i members without faults elect a leader, commit and come to rest", (voters) => {
+  test.each([1, 2, 3, 5])("%i members without faults elect a leader, commit and converge", (voters) => {
     const workload = [2000, 3000, 4000].map((atMs, i) => ({ kind: "propose", atMs, command: `c${i}`, count: 2 }));
     const { verdict, virtualUs, coverage } = runScenario(raftSuite, scenario({ system: { voters }, workload }));
     expect(verdict).toEqual({ kind: "holds" });
@@ -157,7 +157,7 @@ describe("the points that faults wait for", () => {
   });
 });
 
-describe("a contradiction", () => {
+describe("a scenario error", () => {
   const at = { atMs: 1 };
 
   test.each([
@@ -210,7 +210,7 @@ describe("a contradiction", () => {
 });
 
 describe("the concerns of monitors", () => {
-  test("are complete: monitors that are told of everything have the same verdicts", () => {
+  test("are complete: monitors that see every event have the same verdicts", () => {
     const plan = { seed: 3, profile: raftSuite.profiles["quick"]! };
     const telling: typeof raftSuite = {
       ...raftSuite,

@@ -86,6 +86,6 @@ describe("a disruptive server", () => {
   });
 });
 
-test("a cluster that comes to rest needs no excuse", () => {
+test("a cluster that converges needs no liveness exemption", () => {
   expect(runScenario(raftSuite, scenarioWith({})).excuse).toBeNull();
 });

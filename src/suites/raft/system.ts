@@ -50,7 +50,7 @@ function configOf({ system }: RaftScenario, id: string, initialConfiguration: Co
   return Object.assign(raftConfigOf(system.config, id, initialConfiguration), system.overrides[id]);
 }
 
-/** The hash tells the whole state. */
+/** The hash stands for the whole state. */
 function digestChain({ hash }: ChainState): number {
   return hash;
 }

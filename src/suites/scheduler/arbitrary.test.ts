@@ -15,7 +15,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 }
 
 describe("a generated scenario", () => {
-  test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
+  test("fits its schema, has no errors, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
       expect(validate(SchedulerScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",

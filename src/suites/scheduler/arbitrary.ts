@@ -5,8 +5,8 @@ import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
+import { type ChaosPlan, withFaultsAndOperations } from "../kubernetes/chaos.ts";
 import type { ClusterEpisodeContext } from "../kubernetes/episode.ts";
-import { type ChaosPlan, withFaultsAndOperations } from "../kubernetes/faults.ts";
 import type { OperationKind } from "../kubernetes/operations.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS } from "../kubernetes/paces.ts";
 import type { ClusterSize } from "../kubernetes/scenario.ts";
@@ -34,7 +34,7 @@ const OPERATIONS = [
   "taint",
 ] as const satisfies readonly OperationKind[];
 
-/** The features of one run. Each run only uses some of them (swarm testing), so that runs differ more from each other. */
+/** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly SchedulingEpisodeKind[];
   readonly objects: readonly ManifestSpec[];
@@ -42,7 +42,7 @@ interface Swarm extends ChaosPlan {
   readonly nodes: readonly NodePlan[];
   /** Whether requests time out before the leader's lease does. */
   readonly hasShortTimeout: boolean;
-  /** The maximum duration of a scheduling attempt. In a long one, as with many nodes, more can happen at the same time. */
+  /** The maximum duration of a scheduling attempt. In a long one, as with many nodes, more happens concurrently. */
   readonly attemptMaxMs: number;
   /** How long a pod waits for its claims. */
   readonly bindTimeoutMs: number;

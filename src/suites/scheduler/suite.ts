@@ -4,7 +4,7 @@ import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-parts
 import { standardProfiles } from "../shared/profiles.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 
-/** A cluster whose small nodes and demanding workloads test the scheduler: its promises, and that no pod waits without need. */
+/** Tests the scheduler with small nodes and demanding workloads: its invariants, and that no pod waits needlessly. */
 export const schedulerSuite: ClusterSuite = {
   name: "scheduler",
   summary: "Scheduling: tight nodes, affinities, spread, priorities, claims, and a scheduler that crashes and lags",
@@ -20,6 +20,6 @@ export const schedulerSuite: ClusterSuite = {
   properties: schedulingProperties,
   ...CLUSTER_SUITE_BASE,
   arbitrary: schedulerScenario,
-  // Pods that fit nowhere are what this suite is about, so a lack of room is no excuse here.
+  // This suite is about pods that fit nowhere, so a lack of capacity is no liveness exemption here.
   excuse: (world) => lostProcessExemption(world.processes),
 };

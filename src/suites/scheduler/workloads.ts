@@ -24,8 +24,8 @@ const priorityClasses: readonly ManifestSpec[] = Object.entries(PRIORITIES).map(
 }));
 
 /**
- * Storage classes. Volumes of `zonal` exist, each in one zone, and are bound when the pod has a node. Volumes of `made` are
- * provisioned when the pod has a node. Volumes of `instant` exist, and are bound at once.
+ * Storage classes. Volumes of `zonal` exist, each in one zone, and are bound when the pod has a node. Volumes of `made`
+ * are provisioned when the pod has a node. Volumes of `instant` exist, and are bound at once.
  */
 export const ZONAL_CLASS = "zonal";
 export const PROVISIONED_CLASS = "made";

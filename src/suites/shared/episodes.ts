@@ -35,8 +35,8 @@ export function raftEpisodes<Op extends Operation>(context: EpisodeContext<Op>):
 }
 
 /**
- * The leader is paused or cut off, in one or both directions, while entries are in flight. The others elect a new leader, and
- * clients still send requests to the old one.
+ * The leader is paused or cut off, in one or both directions, while entries are in flight. The others elect a new
+ * leader, and clients still send requests to the old one.
  */
 function isolatedLeader<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
@@ -111,8 +111,8 @@ function laggingMember<Op extends Operation>(context: EpisodeContext<Op>): Arbit
 export const ON_ELECTED: FaultPointSpec = { effect: "note", detail: "election/won", nth: 1, edge: "after" };
 
 /**
- * Messages from the leader are lost, and messages to it arrive much later. By then there is a new leader, and clients have sent
- * requests to the old one.
+ * Messages from the leader are lost, and messages to it arrive much later. By then there is a new leader, and clients
+ * have sent requests to the old one.
  */
 function oneWayPartition<Op extends Operation>(
   { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
@@ -267,9 +267,9 @@ export function leadershipTransfer<Op extends Operation>(
 }
 
 /**
- * The leader is cut off, and answers to its last heartbeats arrive late. They prove that it was the leader when it sent the
- * heartbeats, but not that it still is. Clients write to the next leader and read from the old one before it notices that it has
- * lost its quorum (thesis 6.4, 6.4.1).
+ * The leader is cut off, and answers to its last heartbeats arrive late. They prove that it was the leader when it sent
+ * the heartbeats, but not that it still is. Clients write to the next leader and read from the old one before it
+ * notices that it has lost its quorum (thesis 6.4, 6.4.1).
  */
 export function lateHeartbeatReplies<Op extends Operation>(
   { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,

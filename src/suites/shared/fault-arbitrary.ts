@@ -2,7 +2,7 @@ import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { FAULT_KINDS, type Fault, type FaultPointSpec } from "../../simulator/faults.ts";
 import { merged, weighted } from "./arbitrary.ts";
 
-/** An effect of a process at which a fault may strike. */
+/** An effect of a process at which a fault may be injected. */
 export type EffectPoint = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
 
 /** Kinds of fault that not every system supports: they need connections, separate files, or voters. */
@@ -34,7 +34,7 @@ export interface FaultContext {
   readonly members?: readonly string[];
   /** Processes with connections that `refuse` faults can refuse. Default: any two. */
   readonly connecting?: Arbitrary<{ readonly from: string; readonly to: string }>;
-  /** The target of a fault that strikes at a time, and not at an effect of some process. */
+  /** The target of a fault that is injected at a time, and not at an effect of some process. */
   readonly target: Arbitrary<string>;
   /** The same for faults of disks. */
   readonly diskTarget: Arbitrary<string>;
@@ -126,8 +126,8 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
 }
 
 /**
- * Groups for a `partial` fault: either two halves with one common member, or a ring in which each member only hears its
- * neighbours. In a ring of at least five members, each one hears a majority, but no two hear the same one.
+ * Groups for a `partial` fault: either two halves with one common member, or a ring in which each member only hears the
+ * adjacent ones. In a ring of five or more, each member hears a majority, but no two hear the same one.
  */
 function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
   const order = fc.shuffledSubarray([...members], { minLength: members.length });
@@ -139,7 +139,7 @@ function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
   });
 }
 
-/** Strikes at a time, or at an effect of a process, which is then the target. */
+/** A time and a target, or an effect of a process, which is then the target. */
 function triggerAndTarget(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
   const edge = fc.constantFrom("before", "after");
   const on = merged(fc.constantFrom(...points), fc.record({ nth: fc.integer({ min: 1, max: 5 }), edge }));

@@ -57,7 +57,7 @@ function renameIn(value: unknown, rename: Rename, isName = false): unknown {
   return copy;
 }
 
-/** Simpler configurations: first all fields at their defaults, then one field at a time, except those that match `coupled`. */
+/** Simpler configurations: all fields at their defaults, then one at a time, except those that match `coupled`. */
 export function* simplerConfigs<C extends Readonly<Record<string, unknown>>>(
   config: C,
   defaults: C,

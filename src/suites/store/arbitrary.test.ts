@@ -31,7 +31,7 @@ function valuesOf(operation: StoreOperation): string[] {
 }
 
 describe("a generated scenario", () => {
-  test("fits its schema, has no contradictions, and survives a JSON round trip", () => {
+  test("fits its schema, has no errors, and survives a JSON round trip", () => {
     for (const scenario of scenarios) {
       expect(validate(StoreScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
@@ -150,7 +150,7 @@ describe("generated scenarios differ in kind", () => {
     if (kind !== "put" && kind !== "get") expect(having).toBeLessThan(0.9);
   });
 
-  test("by schedule, by cluster, and by the points at which faults strike", () => {
+  test("by schedule, by cluster, and by the points at which faults are injected", () => {
     for (const kind of ["timed", "pct", "random"])
       expect(share(({ schedule }) => schedule.kind === kind)).toBeGreaterThan(0.02);
     expect(share(({ schedule }) => schedule.kind === "timed")).toBeGreaterThan(0.7);
@@ -163,12 +163,12 @@ describe("generated scenarios differ in kind", () => {
     expect(share(({ faults }) => faults.length === 0)).toBeGreaterThan(0.005);
   });
 
-  test("faults strike clients and members", () => {
-    const struck = scenarios.flatMap(({ faults }) =>
+  test("faults hit clients and members", () => {
+    const targets = scenarios.flatMap(({ faults }) =>
       faults.flatMap((fault) => ("target" in fault ? [fault.target] : [])),
     );
-    const clients = struck.filter((name) => /^c\d|holder/.test(name)).length;
-    expect(clients / struck.length).toBeGreaterThan(0.05);
-    expect(clients / struck.length).toBeLessThan(0.4);
+    const clients = targets.filter((name) => /^c\d|holder/.test(name)).length;
+    expect(clients / targets.length).toBeGreaterThan(0.05);
+    expect(clients / targets.length).toBeLessThan(0.4);
   });
 });

@@ -3,6 +3,7 @@ import { lateHeartbeatReplies, leadershipTransfer, raftEpisodes } from "../share
 import { crashAtCommit, defragmentedAndCrashed } from "./episodes/backend.ts";
 import { contention, delayedReadIndex, lostClient, newLeaderReads, unnoticedElection } from "./episodes/clients.ts";
 import { compactedTransaction, compactionAndCrash } from "./episodes/compaction.ts";
+import type { StoreEpisode, StoreEpisodeContext } from "./episodes/context.ts";
 import {
   lateRenewal,
   leaseFailover,
@@ -10,7 +11,6 @@ import {
   renewedAtOldLeader,
   renewedByDyingLeader,
 } from "./episodes/leases.ts";
-import type { StoreEpisode, StoreEpisodeContext } from "./episodes/setting.ts";
 import { laggingWatch, slowWatcher } from "./episodes/watches.ts";
 
 /** The kinds of episode. `raft` stands for all those that the suites on Raft share. */

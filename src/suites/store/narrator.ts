@@ -1,11 +1,11 @@
 import type { ClientRequest, ClientResponse, StoreWorldTypes } from "../../../models/client/types.ts";
 import type { Input } from "../../../models/kernel/index.ts";
-import type { RaftTypes } from "../../../models/raft/types.ts";
 import type { StoreDurable, StoreMessage, StoreRequest, StoreResponse } from "../../../models/store/types.ts";
 import { type MessageText, narrateMemberExit, recordText } from "../../cluster/etcd/raft-narration.ts";
 import {
   isRaftMessage,
   keysAndLeasesOf,
+  raftInputOf,
   requestText,
   responseText,
   StoreCallNarrator,
@@ -19,7 +19,7 @@ import type { TraceEntry } from "../../simulator/trace.ts";
 /** The names of those who put requests to processes. */
 const OPERATOR = "user";
 
-/** Tells a run of a store and its clients in the words of etcd's log and `etcdctl`. */
+/** Describes a run of a store and its clients in the terms of etcd's log and `etcdctl`. */
 export class StoreNarrator implements Narrator<StoreWorldTypes> {
   readonly #store = new StoreCallNarrator();
   #sent: StoreMessage | null = null;
@@ -35,16 +35,16 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
       }
       case "step": {
         const { input, before } = what;
-        const told = this.#taken(id, input, atUs);
-        if (state.kind !== "member" || before?.kind !== "member") return told;
-        return [...told, ...this.#store.step(id, raftInput(input), before, state)];
+        const lines = this.#inputLines(id, input, atUs);
+        if (state.kind !== "member" || before?.kind !== "member") return lines;
+        return [...lines, ...this.#store.step(id, raftInputOf(input), before, state)];
       }
       case "effect":
-        return this.#done(id, what.effect, process.durable, atUs);
+        return this.#effectLines(id, what.effect, process.durable, atUs);
       case "words": {
         const durable = process.durable as StoreDurable;
         return state.kind === "member"
-          ? [...narrateMemberExit(id, state.raft, durable.raft), ...leftIn(id, durable)]
+          ? [...narrateMemberExit(id, state.raft, durable.raft), ...backendOnDisk(id, durable)]
           : [];
       }
       default:
@@ -52,24 +52,22 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
     }
   }
 
-  /** Tells of an input. */
-  #taken(id: string, input: Input<StoreWorldTypes>, atUs: number): NarratedLine[] {
+  /** Lines about an input. */
+  #inputLines(id: string, input: Input<StoreWorldTypes>, atUs: number): NarratedLine[] {
     if (input.kind === "request") {
-      const asked = `${input.id}: ${workText(input.body)}`;
-      return [
-        { who: OPERATOR, whom: id, what: asked, weight: WEIGHT.detail, about: [input.id, ...worksOn(input.body)] },
-      ];
+      const text = `${input.id}: ${workText(input.body)}`;
+      return [{ who: OPERATOR, whom: id, what: text, weight: WEIGHT.detail, about: [input.id, ...keysOf(input.body)] }];
     }
     if (input.kind !== "receive") return [];
     const { from, message } = input;
-    // A message was told when its sender sent it.
+    // These messages get their line when they are sent.
     if (isRaftMessage(message) || message.kind === "answer" || message.kind === "watchResponse") return [];
-    const told = { who: from, whom: id, ...this.#store.phrase(message, atUs) };
+    const line = { who: from, whom: id, ...this.#store.phrase(message, atUs) };
     this.#store.take(message, atUs);
-    return from === id ? [] : [told];
+    return from === id ? [] : [line];
   }
 
-  #done(
+  #effectLines(
     id: string,
     effect: Extract<TraceEntry<StoreWorldTypes>["what"], { kind: "effect" }>["effect"],
     durable: StoreWorldTypes["durable"],
@@ -99,7 +97,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
   }
 }
 
-/** What a member's backend has: an index of the log, and the content that it stands for. */
+/** Describes a member's backend: an index of the log, and the content at that index. */
 function backendText(verb: string, { consistentIndex, content }: NonNullable<StoreDurable["backend"]>): MessageText {
   const { revision, consistentIndex: contentIndex } = content;
   const about = [`revision ${revision}`, `index ${consistentIndex}`];
@@ -110,14 +108,8 @@ function backendText(verb: string, { consistentIndex, content }: NonNullable<Sto
 }
 
 /** A line about the backend that a member will start with. */
-function leftIn(id: string, { backend }: StoreDurable): NarratedLine[] {
+function backendOnDisk(id: string, { backend }: StoreDurable): NarratedLine[] {
   return backend === null ? [] : [{ who: id, ...backendText("has on its disk a backend", backend) }];
-}
-
-/** The input if it is for Raft, else null. */
-function raftInput(input: Input<StoreWorldTypes>): Input<RaftTypes<unknown>> | null {
-  if (input.kind === "timer") return input;
-  return input.kind === "receive" && isRaftMessage(input.message) ? { ...input, message: input.message } : null;
 }
 
 function workText(request: StoreRequest | ClientRequest): string {
@@ -149,7 +141,7 @@ function workText(request: StoreRequest | ClientRequest): string {
   }
 }
 
-function worksOn(request: StoreRequest | ClientRequest): string[] {
+function keysOf(request: StoreRequest | ClientRequest): string[] {
   switch (request.kind) {
     case "call":
       return keysAndLeasesOf(request.request);

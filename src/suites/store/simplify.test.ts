@@ -146,11 +146,11 @@ test("a simpler scenario fits the schema, names no missing process, and is no la
     const before = sampleArbitrary(arbitrary, 2, index);
     for (const after of simplerScenarios(before)) {
       expect(validate(StoreScenarioSchema, after)).toEqual({ kind: "fits", value: after });
-      const flaw = findScenarioError(after);
+      const error = findScenarioError(after);
       // A default may contradict other settings or a session that is in use, and "self" needs an operation that waits
       // for a point. The shrinker checks each candidate, and drops these.
-      if (flaw !== null)
-        expect(flaw.path[0] === "system" || /session|client|to|target/.test(`${flaw.path[2]}`)).toBe(true);
+      if (error !== null)
+        expect(error.path[0] === "system" || /session|client|to|target/.test(`${error.path[2]}`)).toBe(true);
       expect(after.workload.length + after.faults.length).toBeLessThanOrEqual(
         before.workload.length + before.faults.length,
       );

@@ -68,7 +68,7 @@ describe("the store suite", () => {
     expect(storeSuite.rules.filter((name) => name.startsWith("configuration/"))).toEqual([]);
   });
 
-  test.each([1, 2, 3, 5])("%i members without faults carry out all requests, and come to rest", (members) => {
+  test.each([1, 2, 3, 5])("%i members without faults carry out all requests, and converge", (members) => {
     const workload = [2500, 3000, 3500].map((atMs, i) => {
       return { kind: "put", atMs, client: `c${i + 1}`, key: "k", value: `v${i}`, count: 2 };
     });
@@ -254,7 +254,7 @@ describe("the points that faults wait for", () => {
   });
 });
 
-describe("a contradiction", () => {
+describe("a scenario error", () => {
   const get = { kind: "get", key: "k" };
 
   test.each([
@@ -306,7 +306,7 @@ describe("a contradiction", () => {
 });
 
 describe("the concerns of monitors", () => {
-  test("are complete: monitors that are told of everything have the same verdicts", () => {
+  test("are complete: monitors that see every event have the same verdicts", () => {
     const plan = { seed: 3, profile: storeSuite.profiles["quick"]! };
     const telling: typeof storeSuite = {
       ...storeSuite,

@@ -35,19 +35,19 @@ export function checkHistory(
   bounds: SearchBounds,
   isolation: IsolationLevel,
 ): HistoryVerdict | InvalidHistory {
-  const judged =
+  const result =
     model === "txn"
-      ? judgeTransactions(bytes, isolation, options, bounds)
+      ? checkTransactions(bytes, isolation, options, bounds)
       : model === "set" || model === "queue"
-        ? judgeCollection(bytes, model, options)
-        : judgeOrder(bytes, model, options, bounds);
-  if ("kind" in judged || judged.verdict !== "linearizable") return judged;
-  const succeeded = judged.operations - judged.failed - judged.unanswered;
-  return succeeded > 0 ? judged : { ...judged, verdict: "unknown", reason: NO_SUCCESS, isolation: null };
+        ? checkCollection(bytes, model, options)
+        : checkOrder(bytes, model, options, bounds);
+  if ("kind" in result || result.verdict !== "linearizable") return result;
+  const succeeded = result.operations - result.failed - result.unanswered;
+  return succeeded > 0 ? result : { ...result, verdict: "unknown", reason: NO_SUCCESS, isolation: null };
 }
 
 /** Whether elements of a set or a queue are lost, come twice, or come from nowhere. */
-function judgeCollection(
+function checkCollection(
   bytes: Uint8Array,
   model: "set" | "queue",
   options: ReadOptions,
@@ -55,22 +55,24 @@ function judgeCollection(
   const history = readCalls(bytes, options, (notation) => new CollectionCalls(model, notation));
   if (history.kind === "flawed") return history;
   const { visitor } = history;
-  const fault = visitor.fault();
+  const violation = visitor.fault();
   const unread = model === "set" ? "nobody read the set" : "nobody drained the queue";
   return {
     ...factsOf(history),
     claim: `a correct ${model}`,
-    verdict: fault === null ? "linearizable" : "notLinearizable",
+    verdict: violation === null ? "linearizable" : "notLinearizable",
     explanation:
-      fault === null ? [] : [`${fault.line === null ? "at the end" : `line ${fault.line}`}: ${fault.message}`],
+      violation === null
+        ? []
+        : [`${violation.line === null ? "at the end" : `line ${violation.line}`}: ${violation.message}`],
     hint: visitor.isComplete ? null : `${unread} at the end: lost elements cannot be seen`,
   };
 }
 
 /** Whether transactions were isolated as a level demands. */
-function judgeTransactions(
+function checkTransactions(
   bytes: Uint8Array,
-  demanded: IsolationLevel,
+  required: IsolationLevel,
   options: ReadOptions,
   bounds: SearchBounds,
 ): HistoryVerdict | InvalidHistory {
@@ -82,36 +84,36 @@ function judgeTransactions(
   );
   if (history.kind === "flawed") return history;
   const { log } = history.visitor;
-  const verdict = checkIsolation(log, demanded, bounds);
+  const verdict = checkIsolation(log, required, bounds);
   const { level, levelMax, reason, anomalies } = verdict;
   const facts = {
     ...factsOf(history),
     hint: initialHint(log, anomalies),
-    claim: demanded,
+    claim: required,
     isolation: level,
-    explanation: explained(log, history.lines, verdict),
+    explanation: explainIsolation(log, history.lines, verdict),
   };
-  if (levelMax === null || !isAsStrong(levelMax, demanded)) {
+  if (levelMax === null || !isAsStrong(levelMax, required)) {
     if (!history.tied || ties === "overlapping") return { ...facts, verdict: "notLinearizable" };
-    const looser = judgeTransactions(bytes, demanded, { ...options, ties: "overlapping" }, bounds);
+    const looser = checkTransactions(bytes, required, { ...options, ties: "overlapping" }, bounds);
     return "kind" in looser || looser.verdict === "notLinearizable"
       ? { ...facts, verdict: "notLinearizable" }
       : { ...facts, verdict: "unknown", reason: TIED };
   }
-  if (level !== null && isAsStrong(level, demanded)) return { ...facts, verdict: "linearizable" };
+  if (level !== null && isAsStrong(level, required)) return { ...facts, verdict: "linearizable" };
   if (!log.hasRepeatedWrites) return { ...facts, verdict: "unknown", reason };
   // Reads do not tell whose write they found. Only the search for an order of all transactions can.
-  const searched = judgeOrder(bytes, "txn", options, bounds);
+  const searched = checkOrder(bytes, "txn", options, bounds);
   if ("kind" in searched) return searched;
   if (searched.verdict === "linearizable")
     return { ...facts, verdict: "linearizable", isolation: "strict-serializable" };
-  if (searched.verdict === "notLinearizable" && demanded === "strict-serializable")
-    return { ...searched, claim: demanded, isolation: null };
+  if (searched.verdict === "notLinearizable" && required === "strict-serializable")
+    return { ...searched, claim: required, isolation: null };
   return { ...facts, verdict: "unknown", isolation: null, reason };
 }
 
 /** The strongest level that holds, and an example of each anomaly that keeps it from being a stronger one. */
-function explained(log: TransactionLog, lines: readonly number[], verdict: IsolationVerdict): readonly string[] {
+function explainIsolation(log: TransactionLog, lines: readonly number[], verdict: IsolationVerdict): readonly string[] {
   const { level, levelMax, anomalies } = verdict;
   if (anomalies.length === 0 && (level === null || level === levelMax)) return [];
   const examples = anomalies.flatMap((anomaly) => [
@@ -137,7 +139,7 @@ function describeLevels({ level, levelMax }: IsolationVerdict): string {
 }
 
 /** Whether some order of the calls explains all answers. */
-function judgeOrder(
+function checkOrder(
   bytes: Uint8Array,
   model: SearchModelName,
   options: ReadOptions,
@@ -201,7 +203,7 @@ function firstValueHint(
     if (typeof value !== "string" || about.some(({ op }) => model.mayMake!(op, value))) continue;
     const other = checkLinearizability({ ...model, initial: value }, about, HINT_BOUNDS);
     if (other.kind === "notLinearizable" && other.evidence.longest.length <= longest.length) continue;
-    return `nobody wrote ${value}: if it was there from the beginning, say so with --initial ${quoted(value)}`;
+    return `nobody wrote ${value}: if it was there from the beginning, say so with --initial ${shellArgument(value)}`;
   }
   return null;
 }
@@ -211,11 +213,11 @@ function initialHint({ versions, hasLists }: TransactionLog, anomalies: readonly
   const garbage = anomalies.find(({ kind }) => kind === "garbage-read");
   if (hasLists || garbage === undefined) return null;
   const value = String(versions[garbage.version!]!.value);
-  return `if ${value} was there from the beginning, say so with --initial ${quoted(value)}`;
+  return `if ${value} was there from the beginning, say so with --initial ${shellArgument(value)}`;
 }
 
 /** A value as an argument of a shell. */
-function quoted(value: string): string {
+function shellArgument(value: string): string {
   return /^[\w.:-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
 }
 

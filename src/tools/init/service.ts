@@ -37,7 +37,7 @@ const LISTENS =
   /\.listen\s*\(|\bserve\s*\(|\bnew (?:WebSocketServer|WebSocket\.Server|Server)\s*\(\s*(?:\d|\{[^}]*\bport\b)/;
 const ROUTE = /\.(get|post|put|patch|delete)\(\s*(["'`])(\/[^"'`$]*)\2/g;
 const VARIABLE = /\bprocess\.env(?:\.(\w+)|\[(["'])(\w+)\2\])/g;
-/** What every host has, or what a service can do without. */
+/** Variables that every host has, or that a service can do without. */
 const USUAL_VARIABLES = new Set(["HOSTNAME", "PEERS", "PORT", "HOST", "NODE_ENV", "LOG_LEVEL", "DEBUG"]);
 /** Folders without programs of the project's own. */
 const SKIPPED =
@@ -46,8 +46,8 @@ const NO_PROGRAM = /\.(d|test|spec|config|simulation)\.[cm]?[jt]s$/;
 const USUAL_NAMES = ["server", "index", "main", "app"];
 
 /**
- * The programs of a project that listen, the best first: what its scripts start, its main file, and then all others. If none
- * does, what its scripts start.
+ * The programs of a project that listen, the best first: what its scripts start, its main file, and then all others. If
+ * none does, what its scripts start.
  *
  * @param project its directory
  */
@@ -74,9 +74,9 @@ export async function detectServices(
 }
 
 /**
- * What the files of a program show.
+ * Finds the routes and environment variables in the files of a program.
  *
- * @throws Error that names file and line of what cannot be read
+ * @throws Error with the file and line that cannot be parsed
  */
 export async function inspectProgram(
   project: string,
@@ -108,7 +108,7 @@ export async function inspectProgram(
   };
 }
 
-/** The source of a file that a script or a manifest names. It may name what is compiled of it, and leave the extension out. */
+/** The source of a file that a script or a manifest names, possibly by its compiled form or without an extension. */
 function sourceOf(project: string, path: string): string | null {
   const plain = relative(project, resolve(project, path)).replace(/\.[cm]?js$/, "");
   const [, ...below] = plain.split("/");

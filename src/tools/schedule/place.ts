@@ -49,13 +49,13 @@ export function placePods(given: readonly KubeObject[], profiles: readonly Profi
   return {
     placements:
       placed.length > 0
-        ? inTurn(placed, (pod) => cluster.placeAgain(pod, profileOf(pod.pod)!))
-        : inTurn(queueOf(waiting), (pod) => cluster.place(pod, profileOf(pod.pod)!)),
+        ? placeLazily(placed, (pod) => cluster.placeAgain(pod, profileOf(pod.pod)!))
+        : placeLazily(queueOf(waiting), (pod) => cluster.place(pod, profileOf(pod.pod)!)),
     foreign: waiting.filter((pod) => profileOf(pod) === undefined),
   };
 }
 
-function* inTurn(queue: readonly PodInfo[], place: (pod: PodInfo) => Placement): Iterable<Placement> {
+function* placeLazily(queue: readonly PodInfo[], place: (pod: PodInfo) => Placement): Iterable<Placement> {
   for (const pod of queue) yield place(pod);
 }
 

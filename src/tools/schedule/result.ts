@@ -54,8 +54,8 @@ export interface ScheduleResult {
   readonly pods: readonly PodResult[];
 }
 
-/** @param isWhole whether to include the answers of all nodes */
-export function podResult(placement: Placement, isWhole: boolean): PodResult {
+/** @param withNodes whether to include the answers of all nodes */
+export function podResult(placement: Placement, withNodes: boolean): PodResult {
   const { pod, profile, result, node, message, preemption } = placement;
   const answers = result?.answers ?? null;
   const preFilters = answers?.filter(({ preFilter, nodeNames }) => preFilter !== null || nodeNames !== null);
@@ -75,7 +75,7 @@ export function podResult(placement: Placement, isWhole: boolean): PodResult {
       ),
     }),
     notScoring: result?.scored?.skipped ?? [],
-    nodes: result === null || !isWhole ? {} : nodeResults(placement),
+    nodes: result === null || !withNodes ? {} : nodeResults(placement),
   };
 }
 

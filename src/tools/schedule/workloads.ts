@@ -29,13 +29,13 @@ const PODS = strategyFor(resourceOfKind("v1", "Pod"));
 export function withPodsOfWorkloads(objects: readonly KubeObject[]): readonly KubeObject[] {
   const owners = ownersOfPods(objects);
   const nodes = objectsOfKind<Node>(objects, "Node");
-  const made = objects
+  const created = objects
     .filter((object) => !owners.has(keyOf(object.kind, object.metadata)))
-    .flatMap((object) => (controllerOf(object) === null ? madeFor(withUid(object), nodes) : []))
+    .flatMap((object) => (controllerOf(object) === null ? objectsCreatedFor(withUid(object), nodes) : []))
     .map((object) => (object.kind === "Pod" ? PODS.defaults(object) : object));
-  if (made.length === 0) return objects;
-  const needsClass = made.some(({ kind }) => kind === "PersistentVolumeClaim") && !objects.some(isClass);
-  return [...objects, ...made, ...(needsClass ? [STANDARD_CLASS] : [])];
+  if (created.length === 0) return objects;
+  const needsClass = created.some(({ kind }) => kind === "PersistentVolumeClaim") && !objects.some(isClass);
+  return [...objects, ...created, ...(needsClass ? [STANDARD_CLASS] : [])];
 }
 
 function isClass({ kind }: KubeObject): boolean {
@@ -66,7 +66,7 @@ function withUid(object: KubeObject): KubeObject {
   return { ...object, metadata: { ...metadata, uid: metadata.uid ?? keyOf(object.kind, metadata) } } as KubeObject;
 }
 
-function madeFor(workload: KubeObject, nodes: readonly Node[]): readonly KubeObject[] {
+function objectsCreatedFor(workload: KubeObject, nodes: readonly Node[]): readonly KubeObject[] {
   switch (workload.kind) {
     case "Deployment": {
       const { metadata, spec } = workload as Deployment;
@@ -96,7 +96,7 @@ function madeFor(workload: KubeObject, nodes: readonly Node[]): readonly KubeObj
         ({ type, status }) => (type === "Complete" || type === "Failed") && status === "True",
       );
       const count = isOver || suspend === true ? 0 : Math.min(parallelism, completions);
-      return numbered(count).map((i) => called(jobPod(job, completionMode === "Indexed" ? i : null), i));
+      return numbered(count).map((i) => withNumberedName(jobPod(job, completionMode === "Indexed" ? i : null), i));
     }
     default:
       return [];
@@ -112,7 +112,7 @@ function numbered(count: number): readonly number[] {
 }
 
 function replicated(set: ReplicaSet): readonly Pod[] {
-  return numbered(set.spec.replicas ?? 1).map((i) => called(podFromTemplate(set.spec.template, set), i));
+  return numbered(set.spec.replicas ?? 1).map((i) => withNumberedName(podFromTemplate(set.spec.template, set), i));
 }
 
 function daemonPod(set: DaemonSet, node: string): Pod {
@@ -127,7 +127,7 @@ function daemonPod(set: DaemonSet, node: string): Pod {
 }
 
 /** A real pod has a random end of its name. */
-function called(pod: Pod, index: number): Pod {
+function withNumberedName(pod: Pod, index: number): Pod {
   const { generateName = "", ...metadata } = pod.metadata as Pod["metadata"] & { readonly generateName?: string };
   return { ...pod, metadata: { ...metadata, name: `${generateName}${index + 1}` } };
 }

@@ -13,11 +13,13 @@ export function startCheck(data: CheckData): void {
   render(<Check data={data} />, document.getElementById("app")!);
 }
 
+type Figures = ServiceFigures | WorkloadFigures;
+
 /** A cell of the table. */
 interface Cell {
   readonly subject: string;
   readonly incident: string;
-  readonly figures: ServiceFigures | WorkloadFigures;
+  readonly figures: Figures;
   /** Whether it is of the manifests with the fix. */
   readonly isFixed: boolean;
 }
@@ -25,7 +27,7 @@ interface Cell {
 /** A row for each service or workload. */
 interface Line {
   readonly subject: string;
-  readonly cells: ReadonlyMap<string, ServiceFigures | WorkloadFigures>;
+  readonly cells: ReadonlyMap<string, Figures>;
 }
 
 function Check({ data: { paths, result, problems, summaries } }: { readonly data: CheckData }) {
@@ -38,35 +40,30 @@ function Check({ data: { paths, result, problems, summaries } }: { readonly data
   const services = linesOf(worstFiguresOf(incidents, "services"));
   const workloads = linesOf(worstFiguresOf(incidents, "workloads"));
   const [cell, setCell] = useState(() => worstCell([...services, ...workloads]));
-  const silent = services.filter(({ cells }) => [...cells.values()].some((figures) => toneOf(figures) === "bad"));
+  const down = services.filter(({ cells }) => [...cells.values()].some((figures) => toneOf(figures) === "bad"));
   const others = loaded.filter(({ state }) => state !== "running");
   return (
     <main class="check">
       <header>
         <p class="title">seatrial check {paths.join(" ")}</p>
-        <h1 class={silent.length + problems.length === 0 ? "holds" : "violated"}>
-          {silent.length === 0
-            ? "No service is silent for long, whatever happens"
-            : `${silent.length} of ${services.length} services ${silent.length === 1 ? "gives" : "give"} no answer for a minute or more when something breaks`}
+        <h1 class={down.length + problems.length === 0 ? "holds" : "violated"}>
+          {down.length === 0
+            ? "No incident takes a service down for a minute or more"
+            : `${down.length} of ${services.length} services ${down.length === 1 ? "is" : "are"} down for a minute or more in some incident`}
         </h1>
         <p>
-          The manifests ran in a simulated cluster, at Kubernetes' own durations. Then each of these incidents struck
-          it. Choose a cell to see what happened.
+          The manifests ran in a simulated cluster with Kubernetes' default timings, and each of these incidents was
+          injected. Choose a cell to see what happened.
         </p>
       </header>
       <Notes {...{ others, findings, problems }} running={loaded.length - others.length} />
       {fix !== undefined && <FixView fix={fix} />}
       <div class="table">
         <table>
+          <Rows {...{ names, summaries, cell, fixed }} title="Downtime (s)" lines={services} onChoose={setCell} />
           <Rows
             {...{ names, summaries, cell, fixed }}
-            title="Seconds without any answer"
-            lines={services}
-            onChoose={setCell}
-          />
-          <Rows
-            {...{ names, summaries, cell, fixed }}
-            title="Seconds with too few pods"
+            title="Time with too few pods (s)"
             lines={workloads}
             onChoose={setCell}
           />
@@ -115,7 +112,7 @@ function worstFirst(incidents: readonly IncidentResult[], { incident, figures }:
   return [...runs.filter(has), ...runs.filter((one) => !has(one))];
 }
 
-function secondsOf(figures: ServiceFigures | WorkloadFigures): number {
+function secondsOf(figures: Figures): number {
   if ("outageSeconds" in figures) return figures.outageSeconds + figures.failedShare;
   // A service that gives no answer matters more.
   return figures.belowWantedSeconds / 1000;
@@ -124,18 +121,18 @@ function secondsOf(figures: ServiceFigures | WorkloadFigures): number {
 const LONG_SECONDS = 60;
 
 const TONES = {
-  good: "no loss",
+  good: "no downtime",
   part: "less than a minute, or some requests",
   bad: "a minute or more, or no recovery",
 } as const;
 
-function toneOf(figures: ServiceFigures | WorkloadFigures): string {
+function toneOf(figures: Figures): string {
   const seconds = "outageSeconds" in figures ? figures.outageSeconds : figures.belowWantedSeconds;
   if (seconds >= LONG_SECONDS || (seconds > 0 && figures.recoveredAfterSeconds === null)) return "bad";
   return seconds > 0 || ("failedShare" in figures && figures.failedShare > 0) ? "part" : "good";
 }
 
-function textOf(figures: ServiceFigures | WorkloadFigures | undefined): string {
+function textOf(figures: Figures | undefined): string {
   if (figures === undefined) return "";
   return "outageSeconds" in figures ? serviceCell(figures) : workloadCell(figures);
 }
@@ -201,7 +198,7 @@ interface NotesProperties extends Pick<CheckData["result"], "findings">, Pick<Ch
   readonly others: readonly LoadedObject[];
 }
 
-/** What is wrong without any fault, and what people should know. */
+/** Problems of the steady state, missed expectations, and other findings. */
 function Notes({ running, others, findings, problems }: NotesProperties) {
   const lines = [
     ...problems
@@ -217,7 +214,7 @@ function Notes({ running, others, findings, problems }: NotesProperties) {
   return (
     <details open={bad.length > 0}>
       <summary>
-        Without any fault, {running} of {running + others.length} objects are there and running
+        Without any fault, {running} of {running + others.length} objects are ready
         {lines.length === 0 ? "" : `; ${lines.length} notes`}
       </summary>
       <ul class="notes">

@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from "../cluster.ts";
 export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonly cluster: ClusterSnapshot }) {
   const known = new Set(nodes.map(({ metadata }) => metadata.name));
   const elsewhere = pods.filter(({ spec }) => !known.has(spec.nodeName ?? ""));
-  const sightsOf = (some: readonly Pod[]) => some.map((pod) => podStatusOf(pod, running.has(pod.metadata.uid ?? "")));
+  const statusesOf = (some: readonly Pod[]) => some.map((pod) => podStatusOf(pod, running.has(pod.metadata.uid ?? "")));
   const boxOf = (node: Node) => {
     const { name } = node.metadata;
     const { tone, text } = nodeStatusOf(node, up.has(name));
@@ -15,7 +15,7 @@ export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonl
         key={name}
         title={name}
         {...{ tone, text }}
-        pods={sightsOf(pods.filter((pod) => pod.spec.nodeName === name))}
+        pods={statusesOf(pods.filter((pod) => pod.spec.nodeName === name))}
       />
     );
   };
@@ -23,7 +23,7 @@ export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonl
     <div class="nodes">
       {nodes.length === 0 && <p class="facts">There are no nodes yet.</p>}
       {nodes.map(boxOf)}
-      {elsewhere.length > 0 && <Box title="on no node" tone="bad" text="" pods={sightsOf(elsewhere)} />}
+      {elsewhere.length > 0 && <Box title="on no node" tone="bad" text="" pods={statusesOf(elsewhere)} />}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Recording, Row } from "../recording.ts";
-import { countRowsUntil, type View } from "./view.ts";
+import { actorsText, countRowsUntil, secondsText, type View } from "./view.ts";
 
 const ROW = 24;
 /** A story has few lines, and room for long ones. Many lanes leave less width, so that a line needs more height. */
@@ -11,34 +11,34 @@ const LANES_FEW = 12;
 const LANE = 28;
 const LANE_MIN = 14;
 const LANES = 260;
-/** Rows beyond those in sight, above and below. */
-const MORE = 8;
+/** Rows that are rendered above and below the visible ones. */
+const OVERSCAN = 8;
 
 interface Properties {
   readonly view: View;
   readonly recording: Recording;
   readonly at: number;
   readonly isStory: boolean;
-  /** What the reader searches for, in lower case. */
+  /** The search terms, in lower case. */
   readonly terms: readonly string[];
   readonly onSelect: (index: number) => void;
 }
 
-/** A lane for each process, from top to bottom. Messages are lines between lanes, faults are shaded. Only what is in sight is drawn. */
+/** A lane for each process. Messages are lines between lanes, and faults are shaded. Only visible rows are drawn. */
 export function Diagram({ view, recording, at, isStory, terms, onSelect }: Properties) {
   const box = useRef<HTMLDivElement>(null);
   const [scroll, setScroll] = useState({ top: 0, height: 600 });
   const { rows, lanes } = view;
   const isHigh = isStory || lanes.length > LANES_FEW;
   const rowHeight = isHigh ? HIGH_ROW : ROW;
-  const look = () => {
+  const measure = () => {
     const { scrollTop: top, clientHeight: height } = box.current!;
     setScroll({ top, height });
   };
   useEffect(() => {
-    look();
-    addEventListener("resize", look);
-    return () => removeEventListener("resize", look);
+    measure();
+    addEventListener("resize", measure);
+    return () => removeEventListener("resize", measure);
   }, []);
   useEffect(() => {
     const { scrollTop, clientHeight } = box.current!;
@@ -49,9 +49,9 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
 
   // After a search, the list may be shorter than the last scroll position.
   const top = Math.min(scroll.top, Math.max(0, rows.length * rowHeight - scroll.height));
-  const first = Math.max(0, Math.floor(top / rowHeight) - MORE);
-  const last = Math.min(rows.length, Math.ceil((top + scroll.height) / rowHeight) + MORE);
-  const inSight = rows.slice(first, last);
+  const first = Math.max(0, Math.floor(top / rowHeight) - OVERSCAN);
+  const last = Math.min(rows.length, Math.ceil((top + scroll.height) / rowHeight) + OVERSCAN);
+  const visible = rows.slice(first, last);
   const lane = Math.max(LANE_MIN, Math.min(LANE, LANES / lanes.length));
   const isViolating = (index: number) => recording.violating?.includes(view.places[index]!) === true;
   const head = headOf(lanes, lane);
@@ -78,11 +78,11 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
         ))}
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it can be scrolled with the keyboard */}
-      <div class="rows" ref={box} onScroll={look} tabIndex={0}>
+      <div class="rows" ref={box} onScroll={measure} tabIndex={0}>
         {rows.length === 0 && <p class="facts">No event matches.</p>}
         <div style={{ height: `${rows.length * rowHeight}px` }}>
           <Lines {...{ view, recording, first, last, width, lane, rowHeight }} />
-          {inSight.map((row, i) => (
+          {visible.map((row, i) => (
             <button
               type="button"
               key={first + i}
@@ -91,10 +91,9 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
               style={{ top: `${(first + i) * rowHeight}px`, height: `${rowHeight}px` }}
               onClick={() => onSelect(first + i)}
             >
-              <time>{(row.atUs / 1e6).toFixed(3)}</time>
+              <time>{secondsText(row.atUs)}</time>
               <span class="text" title={row.what}>
-                <b>{marked(row.whom === undefined ? row.who : `${row.who} → ${row.whom}`, terms)}</b>{" "}
-                {marked(row.what, terms)}
+                <b>{marked(actorsText(row), terms)}</b> {marked(row.what, terms)}
                 {isStory && row.note !== undefined && <i> ({row.note})</i>}
               </span>
             </button>
@@ -109,7 +108,7 @@ const NAME_FONT_SIZE = 11;
 /** The distance between two slanted names. */
 const NAME_SPACING = 13;
 
-/** Names are slanted as far as the width of their lanes allows, so that long ones fit whole. Short ones stand upright. */
+/** Names are slanted as far as the width of their lanes allows, so that long ones fit. Short ones stand upright. */
 function headOf(lanes: readonly ProcessId[], lane: number): { readonly degrees: number; readonly height: number } {
   const length = Math.max(0, ...lanes.map((id) => id.length)) * NAME_FONT_SIZE * 0.6;
   const sine = length <= lane ? 0 : NAME_SPACING / lane;

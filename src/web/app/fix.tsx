@@ -3,7 +3,7 @@ import { yamlOf } from "../../tools/outages/fix/patches.ts";
 import { displayName } from "../../tools/outages/names.ts";
 import type { Fix } from "../../tools/outages/result.ts";
 
-/** What `check --fix` has found: the changes, what they leave, and the patches. */
+/** The result of `check --fix`: the changes, the remaining problems, and the patches. */
 export function FixView({ fix: { workloads, patches, resources, isSmallest } }: { readonly fix: Fix }) {
   const helped = workloads.filter(({ changes }) => changes.length > 0);
   const rest = workloads.filter(({ left, changes }) => left.length > 0 || changes.length === 0);
@@ -35,7 +35,7 @@ export function FixView({ fix: { workloads, patches, resources, isSmallest } }: 
           {rest.map((workload) => (
             <li key={displayName(workload)}>
               <details>
-                <summary>What remains for {displayName(workload)}</summary>
+                <summary>Remaining problems of {displayName(workload)}</summary>
                 {workload.left.map((text) => (
                   <p key={text}>{text}</p>
                 ))}

@@ -1,5 +1,7 @@
 import { render } from "preact";
 import type { HistoriesResult, HistoryEvidence, HistoryResult } from "../../harness/histories.ts";
+import { formatCount } from "../../narration/numbers.ts";
+import { truncate } from "../../narration/text.ts";
 
 /** Shows why recorded histories do not keep what is claimed of them. */
 export function startHistories(data: HistoriesResult): void {
@@ -24,7 +26,7 @@ function History({ result }: { readonly result: HistoryResult }) {
         {file}: {verdict === null ? "not checked" : verdict === "unknown" ? `unknown: ${reason}` : null}
         {verdict === "linearizable" ? claim : verdict === "notLinearizable" ? `not ${claim}` : null}
       </h1>
-      <p class="facts">{operations.toLocaleString("en")} operations</p>
+      <p class="facts">{formatCount(operations)} operations</p>
       {evidence !== null && <Evidence evidence={evidence} />}
       {[...explanation, ...(hint === null ? [] : [hint])].map((line) => (
         <p key={line}>{line}</p>
@@ -80,7 +82,7 @@ function Evidence({ evidence: { partition, calls, ordered, last, stuck } }: { re
               <rect x={x(call.line)} y={y} width={Math.max(4, end - x(call.line))} height={BAR - 6} rx={4} />
               <text x={x(call.line) + 5} y={y + 14}>
                 {isStuck ? "" : `${first + i}. `}
-                {call.operation.length > 32 ? `${call.operation.slice(0, 31)}…` : call.operation}
+                {truncate(call.operation, 32)}
               </text>
             </g>
           );

@@ -13,22 +13,22 @@ interface Properties {
   readonly results: readonly IncidentResult[];
 }
 
-/** What one incident did: in words, and as bars over time. */
+/** The effects of one incident: as a timeline, and as bars over time. */
 export function IncidentView({ subject, isFixed, summary, results }: Properties) {
   const [chosen, setChosen] = useState(0);
   const [first] = results;
   const { incident, target, equalTargets, film, timeline, workloads, blocked } = results[chosen] ?? first!;
-  const [at, setAt] = useState(() => firstLoss(results[0]!, subject));
+  const [at, setAt] = useState(() => firstDegradation(results[0]!, subject));
   const deciding = workloads.filter(({ decidedBy }) => decidedBy !== "");
   return (
     <section class="incident" aria-label={`${incident}: ${subject}`}>
       <h2>
-        {subject} when {incident} strikes{" "}
+        {subject} during {incident} of{" "}
         {results.length === 1 ? (
           target
         ) : (
           <select
-            aria-label="What it strikes"
+            aria-label="Target of the incident"
             value={chosen}
             onChange={({ currentTarget }) => setChosen(Number(currentTarget.value))}
           >
@@ -46,7 +46,7 @@ export function IncidentView({ subject, isFixed, summary, results }: Properties)
       </p>
       <div class="columns">
         <div>
-          <h3>What happened</h3>
+          <h3>Timeline</h3>
           <ol class="moments">
             {timeline.map(({ atSeconds, what }) => (
               <li key={`${atSeconds} ${what}`}>
@@ -63,7 +63,7 @@ export function IncidentView({ subject, isFixed, summary, results }: Properties)
           ))}
           {deciding.length > 0 && (
             <>
-              <h3>What decides it in the manifests</h3>
+              <h3>Relevant fields of the manifests</h3>
               <ul class="notes">
                 {deciding.map((workload) => (
                   <li key={displayName(workload)}>
@@ -74,14 +74,14 @@ export function IncidentView({ subject, isFixed, summary, results }: Properties)
             </>
           )}
         </div>
-        {film !== undefined && <StatusHistoryView film={film} atSeconds={at} onMove={setAt} />}
+        {film !== undefined && <StatusHistoryView history={film} atSeconds={at} onMove={setAt} />}
       </div>
     </section>
   );
 }
 
 /** When the subject first lacked something; 0: never. */
-function firstLoss({ film }: IncidentResult, subject: string): number {
+function firstDegradation({ film }: IncidentResult, subject: string): number {
   const track = film?.tracks.find(({ name }) => name === subject);
   return track?.changes.find(({ tone }) => tone === "bad" || tone === "part")?.atSeconds ?? 0;
 }

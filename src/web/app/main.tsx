@@ -10,13 +10,21 @@ import { type Sources, unpackSources } from "../code/sources.ts";
 import type { PageData } from "../data.ts";
 import { type Filter, matchingRowIndexes, NO_FILTER, searchTermsOf } from "../filter.ts";
 import { fragmentOf, parseFragment } from "../link.ts";
-import { isViolationRow, type Recording, type Row, recordInSlices, recordRun, unpackRecording } from "../recording.ts";
+import {
+  type DisplayedRun,
+  isViolationRow,
+  type Recording,
+  type Row,
+  recordInSlices,
+  recordRun,
+  unpackRecording,
+} from "../recording.ts";
 import { Diagram } from "./diagram.tsx";
-import { Overview, type Span, spanAround } from "./overview.tsx";
-import { SidePanel } from "./side.tsx";
+import { Overview, type TimeWindow, windowAround } from "./overview.tsx";
+import { SidePanel } from "./side-panel.tsx";
 import { EarlyStory, Summary } from "./summary.tsx";
 import { Toolbar } from "./toolbar.tsx";
-import { countRowsUntil, DETAIL_LEVELS, type Detail, type View, visibleRowsOf } from "./view.ts";
+import { countRowsUntil, DETAILS, type Detail, type View, visibleRowsOf } from "./view.ts";
 
 /**
  * Shows a run of the scenario, and lets people change it.
@@ -36,7 +44,7 @@ export function startRunPage(suites: readonly AnySuite[], data: PageData, probes
       </main>,
       root,
     );
-  const goOn = () => {
+  const resume = () => {
     try {
       const slice = run?.next() ?? { done: true as const, value: unpackRecording(data.recorded!) };
       if (slice.done === true) {
@@ -44,18 +52,18 @@ export function startRunPage(suites: readonly AnySuite[], data: PageData, probes
         return;
       }
       wait(slice.value);
-      setTimeout(goOn);
+      setTimeout(resume);
     } catch (error) {
       render(<p class="violated">The run ended with an internal error: {String(error)}</p>, root);
     }
   };
   wait(0);
-  // The first picture comes before the run, which may take a while.
-  afterPicture(goOn);
+  // Paint once before the run, which may take a while.
+  afterNextPaint(resume);
 }
 
-/** A page in a hidden tab draws no pictures. */
-function afterPicture(work: () => void): void {
+/** A hidden tab gets no animation frames. */
+function afterNextPaint(work: () => void): void {
   if (document.hidden) setTimeout(work);
   else requestAnimationFrame(() => setTimeout(work));
 }
@@ -67,7 +75,7 @@ function suiteIn(suites: readonly AnySuite[], { suite: wanted, properties }: Pag
 }
 
 /** The place of the violation, or of the last event. */
-function placeToSee({ rows }: Recording): number {
+function initialPlace({ rows }: Recording): number {
   const verdict = rows.findIndex(isViolationRow);
   return verdict < 0 ? rows.length - 1 : verdict;
 }
@@ -80,12 +88,6 @@ const STEPS: Readonly<Record<string, number>> = {
 
 /** Browsers limit how often a page may change its address. */
 const ADDRESS_DELAY_MS = 150;
-
-/** A scenario with its run. */
-export interface DisplayedRun {
-  readonly scenario: Scenario;
-  readonly recording: Recording;
-}
 
 interface AppProperties {
   readonly suite: AnySuite | null;
@@ -100,21 +102,20 @@ function App({ suite, data, probes, first }: AppProperties) {
   const [showsChanged, setShowsChanged] = useState(false);
   const shown = showsChanged && changed !== null ? changed : original;
   const { recording } = shown;
-  const opening = useMemo(() => openingOf(location.hash, first), [first]);
-  const [wanted, setDetail] = useState(opening.detail);
-  const [filter, setFilter] = useState(opening.filter);
-  const [tab, setTab] = useState(opening.tab);
-  // What is chosen stays so when fewer or more events are shown.
-  const [place, setPlace] = useState(opening.place);
+  const initial = useMemo(() => viewStateOf(location.hash, first), [first]);
+  const [wanted, setDetail] = useState(initial.detail);
+  const [filter, setFilter] = useState(initial.filter);
+  const [tab, setTab] = useState(initial.tab);
+  // The selection stays when fewer or more events are shown.
+  const [place, setPlace] = useState(initial.place);
   const views = useMemo(() => viewsOf(recording, filter), [recording, filter]);
   // A search that finds nothing at one level of detail goes on at the next.
-  const levels = Object.keys(DETAIL_LEVELS) as Detail[];
-  const detail = levels.slice(levels.indexOf(wanted)).find((one) => views.get(one)?.rows.length) ?? "all";
+  const detail = DETAILS.slice(DETAILS.indexOf(wanted)).find((one) => views.get(one)?.rows.length) ?? "all";
   const view = views.get(detail)!;
   const at = view.indexOf(place);
   const chosen = view.places[at] ?? place;
   const atUs = recording.rows[chosen]?.atUs ?? 0;
-  const [span, setSpan] = useState<Span | null>(null);
+  const [span, setSpan] = useState<TimeWindow | null>(null);
   const finder = useFinder(suite, data, probes, shown.scenario);
 
   const stepBy = (lines: number) =>
@@ -146,7 +147,7 @@ function App({ suite, data, probes, first }: AppProperties) {
   }, [link]);
   useEffect(() => {
     const follow = ({ newURL }: HashChangeEvent) => {
-      const next = openingOf(new URL(newURL).hash, first);
+      const next = viewStateOf(new URL(newURL).hash, first);
       setShowsChanged(false);
       setDetail(next.detail);
       setFilter(next.filter);
@@ -161,20 +162,20 @@ function App({ suite, data, probes, first }: AppProperties) {
   const goTo = (target: Row) => {
     const isOfChanged = changed?.recording.rows.includes(target) ?? false;
     const of = isOfChanged ? changed!.recording : first;
-    const next = revealing(of, of.rows.indexOf(target), detail, filter);
+    const next = reveal(of, of.rows.indexOf(target), detail, filter);
     setShowsChanged(isOfChanged);
     setDetail(next.detail);
     setFilter(next.filter);
     setPlace(next.place);
   };
   const run = (scenario: Scenario): string | null => {
-    const flaw = flawIn(suite!, scenario);
-    if (flaw !== null) return flaw;
+    const errors = validationErrorsOf(suite!, scenario);
+    if (errors !== null) return errors;
     try {
       const recording = recordRun(suite!, scenario, probes);
       setChanged({ scenario, recording });
       setShowsChanged(true);
-      setPlace(placeToSee(recording));
+      setPlace(initialPlace(recording));
       return null;
     } catch (error) {
       return `The run ended with an internal error: ${error}`;
@@ -192,7 +193,7 @@ function App({ suite, data, probes, first }: AppProperties) {
       <Overview
         recording={recording}
         atUs={atUs}
-        span={spanAround(span, atUs, recording)}
+        span={windowAround(span, atUs, recording)}
         onSpan={setSpan}
         onMove={moveTo}
       />
@@ -236,33 +237,32 @@ function useFinder(suite: AnySuite | null, data: PageData, probes: Probes | null
 /** The lines that pass a filter, at each level of detail that the run has. */
 function viewsOf(recording: Recording, filter: Filter): ReadonlyMap<Detail, View> {
   const places = matchingRowIndexes(recording, filter);
-  const levels = (Object.keys(DETAIL_LEVELS) as Detail[]).filter((one) => one !== "story" || recording.story.size > 0);
+  const levels = DETAILS.filter((one) => one !== "story" || recording.story.size > 0);
   return new Map(levels.map((one) => [one, visibleRowsOf(recording, one, places)]));
 }
 
 /** The level of detail and the filter, changed as little as it takes to show a line. */
-function revealing(recording: Recording, place: number, detail: Detail, filter: Filter) {
-  const levels = Object.keys(DETAIL_LEVELS) as Detail[];
+function reveal(recording: Recording, place: number, detail: Detail, filter: Filter) {
   const shows = (one: Detail) => place >= 0 && visibleRowsOf(recording, one, [place]).rows.length > 0;
   return {
     place,
-    detail: levels.slice(levels.indexOf(detail)).find(shows) ?? "all",
+    detail: DETAILS.slice(DETAILS.indexOf(detail)).find(shows) ?? "all",
     filter: matchingRowIndexes(recording, filter).includes(place) ? filter : NO_FILTER,
   };
 }
 
-/** What an address asks for. */
-function openingOf(fragment: string, recording: Recording) {
+/** The view that the fragment of a URL describes. */
+function viewStateOf(fragment: string, recording: Recording) {
   const { place, show, tab, filter } = parseFragment(fragment, recording.rows);
   const detail: Detail = show === "changes" || show === "all" ? show : "story";
-  if (place === null || recording.rows.length === 0) return { place: placeToSee(recording), detail, filter, tab };
-  return { ...revealing(recording, place, detail, filter), tab };
+  if (place === null || recording.rows.length === 0) return { place: initialPlace(recording), detail, filter, tab };
+  return { ...reveal(recording, place, detail, filter), tab };
 }
 
-/** What is wrong with a scenario that somebody has edited; null: nothing. */
-function flawIn(suite: AnySuite, scenario: Scenario): string | null {
+/** The validation errors of an edited scenario; null if it is valid. */
+function validationErrorsOf(suite: AnySuite, scenario: Scenario): string | null {
   const checked = validate(suite.schema, scenario);
-  const flaws = checked.kind === "flawed" ? checked.flaws : [suite.contradiction(scenario)];
-  const lines = flaws.flatMap((flaw) => (flaw === null ? [] : [`${renderPath(flaw.path)}: ${flaw.message}`]));
+  const errors = checked.kind === "flawed" ? checked.flaws : [suite.contradiction(scenario)];
+  const lines = errors.flatMap((error) => (error === null ? [] : [`${renderPath(error.path)}: ${error.message}`]));
   return lines.length === 0 ? null : lines.join("\n");
 }

@@ -1,7 +1,8 @@
 import { useMemo } from "preact/hooks";
-import { differencesBetween } from "../differences.ts";
-import { firstDifference, type Row } from "../recording.ts";
-import type { DisplayedRun } from "./main.tsx";
+import { formatCount } from "../../narration/numbers.ts";
+import { differencesBetween, firstDifferingEvent } from "../differences.ts";
+import type { DisplayedRun, Row } from "../recording.ts";
+import { secondsText } from "./view.ts";
 
 interface Properties {
   readonly original: DisplayedRun;
@@ -11,10 +12,10 @@ interface Properties {
 
 const SHOWN_MAX = 40;
 
-/** What came of a change, and what the two runs do not share. */
+/** The verdict of the changed run, and its differences from the original. */
 export function WhatIfOutcome({ original, changed, onGoTo }: Properties) {
   const { verdict } = changed.recording.result;
-  const first = useMemo(() => firstDifference(original.recording, changed.recording), [original, changed]);
+  const first = useMemo(() => firstDifferingEvent(original.recording, changed.recording), [original, changed]);
   const differences = useMemo(
     () => (first === null ? [] : differencesBetween(original.recording, changed.recording, first)),
     [original, changed, first],
@@ -23,7 +24,7 @@ export function WhatIfOutcome({ original, changed, onGoTo }: Properties) {
     verdict.kind === "violated"
       ? `${verdict.violation.property} is violated: ${verdict.violation.explanation}.`
       : verdict.kind === "holds"
-        ? "Everything holds."
+        ? "All properties hold."
         : `Undecided: ${verdict.reason}.`;
   const timeOf = ({ recording: { times } }: DisplayedRun) => times[first ?? 0] ?? Number.POSITIVE_INFINITY;
   const firstUs = Math.min(timeOf(original), timeOf(changed));
@@ -33,18 +34,18 @@ export function WhatIfOutcome({ original, changed, onGoTo }: Properties) {
         {result}{" "}
         {first === null
           ? "The run is the same."
-          : `The first event that differs is number ${first}, at ${(firstUs / 1e6).toFixed(3)} s.`}
+          : `The first event that differs is number ${first}, at ${secondsText(firstUs)} s.`}
       </p>
       {differences.length > 0 && (
         <details open>
           <summary>
-            From there on, {differences.length.toLocaleString("en")} changes happened in only one of the two runs
+            From there on, {formatCount(differences.length)} changes happened in only one of the two runs
           </summary>
           <ol class="log">
             {differences.slice(0, SHOWN_MAX).map(({ row, isNew }) => (
               <li key={`${isNew} ${row.event} ${row.who} ${row.what}`} class={isNew ? "new" : "old"}>
                 <button type="button" onClick={() => onGoTo(row)}>
-                  <b>{isNew ? "now" : "before"}</b> <time>{(row.atUs / 1e6).toFixed(3)}</time> {row.who} {row.what}
+                  <b>{isNew ? "now" : "before"}</b> <time>{secondsText(row.atUs)}</time> {row.who} {row.what}
                 </button>
               </li>
             ))}

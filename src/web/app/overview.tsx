@@ -2,6 +2,7 @@ import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Micros } from "../../../models/kernel/index.ts";
 import { WEIGHT } from "../../narration/narrator.ts";
 import { countUpTo, type Recording } from "../recording.ts";
+import { secondsText } from "./view.ts";
 
 const COLUMNS = 600;
 const HEIGHT = 40;
@@ -9,13 +10,13 @@ const HEIGHT = 40;
 const SPAN_MIN_US = 1000;
 
 /** A part of a run. */
-export interface Span {
+export interface TimeWindow {
   readonly fromUs: Micros;
   readonly toUs: Micros;
 }
 
 /** The part that is shown: the chosen one, moved so that the chosen moment is in it. Null stands for the whole run. */
-export function spanAround(span: Span | null, atUs: Micros, { result }: Recording): Span {
+export function windowAround(span: TimeWindow | null, atUs: Micros, { result }: Recording): TimeWindow {
   if (span === null) return { fromUs: 0, toUs: Math.max(1, result.virtualUs) };
   const { fromUs, toUs } = span;
   if (atUs >= fromUs && atUs <= toUs) return span;
@@ -26,8 +27,8 @@ export function spanAround(span: Span | null, atUs: Micros, { result }: Recordin
 interface Properties {
   readonly recording: Recording;
   readonly atUs: Micros;
-  readonly span: Span;
-  readonly onSpan: (span: Span | null) => void;
+  readonly span: TimeWindow;
+  readonly onSpan: (span: TimeWindow | null) => void;
   readonly onMove: (us: Micros) => void;
 }
 
@@ -87,7 +88,7 @@ export function Overview({ recording, atUs, span, onSpan, onMove }: Properties) 
         onInput={({ currentTarget }) => onMove(Number(currentTarget.value) * 1e6)}
       />
       <p class="scale">
-        <span>{(fromUs / 1e6).toFixed(3)} s</span>
+        <span>{secondsText(fromUs)} s</span>
         <span class="zoom legend">
           <span>
             <i class="activity" /> changes
@@ -102,7 +103,7 @@ export function Overview({ recording, atUs, span, onSpan, onMove }: Properties) 
             +
           </button>
         </span>
-        <span>{(toUs / 1e6).toFixed(3)} s</span>
+        <span>{secondsText(toUs)} s</span>
       </p>
     </section>
   );

@@ -11,14 +11,14 @@ interface Properties {
   readonly text: string;
   /** The processes of the chosen line. */
   readonly actors: readonly ProcessId[];
-  readonly concealed: RedactingReplacer;
+  readonly redact: RedactingReplacer;
 }
 
 /** The number of colours for terms in the style sheet. */
 const COLOURS = 6;
 
 /** All members of Raft side by side: roles, terms, and logs with a column for each index. */
-export function RaftPanel({ members, text, actors, concealed }: Properties) {
+export function RaftPanel({ members, text, actors, redact }: Properties) {
   const [chosen, setChosen] = useState<{ readonly id: ProcessId; readonly index: Index } | null>(null);
   const box = useRef<HTMLDivElement>(null);
   const named = indexesIn(text);
@@ -41,7 +41,7 @@ export function RaftPanel({ members, text, actors, concealed }: Properties) {
         class={`entry term${one.term % COLOURS} ${isCommitted ? "committed" : ""}`}
         aria-label={`${id}, entry ${index} of term ${one.term}, ${isCommitted ? "committed" : "not known to be committed"}`}
         aria-pressed={chosen?.id === id && chosen.index === index}
-        title={entryText(one, concealed)}
+        title={entryText(one, redact)}
         onClick={() => setChosen({ id, index })}
       >
         {one.term}
@@ -119,7 +119,7 @@ export function RaftPanel({ members, text, actors, concealed }: Properties) {
           <b>
             {chosen!.id}, entry {chosen!.index} of term {entry.term}:
           </b>{" "}
-          <code>{entryText(entry, concealed)}</code>
+          <code>{entryText(entry, redact)}</code>
         </p>
       )}
     </section>

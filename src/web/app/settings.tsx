@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { parse, stringify } from "yaml";
 import type { Scenario } from "../../harness/scenario.ts";
-import { editablePartsOf, type Path } from "../parts.ts";
+import { editablePartsOf, type Path } from "../scenario-parts.ts";
 
 interface Properties {
   readonly scenario: Scenario;
@@ -13,15 +13,15 @@ export function Settings({ scenario, onEdit }: Properties) {
   const parts = editablePartsOf(scenario);
   const [chosen, setChosen] = useState(0);
   const [texts, setTexts] = useState<Readonly<Record<number, string>>>({});
-  const [flaw, setFlaw] = useState<string | null>(null);
+  const [parseError, setParseError] = useState<string | null>(null);
   const part = parts[chosen]!;
   const onInput = (text: string) => {
     setTexts({ ...texts, [chosen]: text });
     try {
       onEdit(part.path, parse(text));
-      setFlaw(null);
+      setParseError(null);
     } catch (error) {
-      setFlaw((error as Error).message);
+      setParseError((error as Error).message);
     }
   };
   return (
@@ -46,7 +46,7 @@ export function Settings({ scenario, onEdit }: Properties) {
         value={texts[chosen] ?? stringify(part.value)}
         onInput={({ currentTarget }) => onInput(currentTarget.value)}
       />
-      {flaw !== null && <pre class="violated">{flaw}</pre>}
+      {parseError !== null && <pre class="violated">{parseError}</pre>}
     </details>
   );
 }

@@ -4,6 +4,7 @@ import { WEIGHT } from "../../narration/narrator.ts";
 import { quoteValue } from "../../narration/text.ts";
 import { changesBetween, fieldsOf, type RedactingReplacer, type StateChange, sortByRelevance } from "../changes.ts";
 import { countUpTo, type Recording, type Row, stateAfter } from "../recording.ts";
+import { secondsText } from "./view.ts";
 
 interface Properties {
   readonly recording: Recording;
@@ -12,8 +13,8 @@ interface Properties {
   readonly chosen: ProcessId | null;
   readonly onChoose: (id: ProcessId | null) => void;
   readonly onGoTo: (row: Row) => void;
-  readonly concealed: RedactingReplacer;
-  /** What the violation is about, in words: changes of that come first. */
+  readonly redact: RedactingReplacer;
+  /** The text of the violation. Changes that it mentions come first. */
   readonly topic: string;
 }
 
@@ -23,12 +24,12 @@ const CHANGES_MAX = 500;
 const LINES_MAX = 8;
 
 /** A process after an event: what it did last, what its last step changed, and its whole state. */
-export function StatePanel({ recording, row, chosen, onChoose, onGoTo, concealed, topic }: Properties) {
+export function StatePanel({ recording, row, chosen, onChoose, onGoTo, redact, topic }: Properties) {
   const ids = [...recording.states.keys()];
   const id = chosen ?? concernedBy(row, recording, ids);
   if (id === undefined) return null;
   const { now, before, isRestarted } = stateAfter(recording, id, row.event);
-  const changes = now === null || before === null ? [] : changesBetween(before, now, concealed, CHANGES_MAX);
+  const changes = now === null || before === null ? [] : changesBetween(before, now, redact, CHANGES_MAX);
   const sender = row.sentEvent !== null && chosen === null && recording.states.has(row.who) ? row.who : null;
   return (
     <section role="tabpanel" aria-label="Processes">
@@ -47,30 +48,32 @@ export function StatePanel({ recording, row, chosen, onChoose, onGoTo, concealed
       </p>
       <Log {...{ recording, row, id, onGoTo }} />
       <Changes
-        title={isRestarted ? "What its restart changed" : "What its last step changed"}
+        title={isRestarted ? "Changes by its restart" : "Changes by its last step"}
         changes={sortByRelevance(changes, topic)}
       />
-      {sender !== null && <Sent {...{ recording, concealed, topic }} id={sender} event={row.sentEvent!} />}
+      {sender !== null && <Sent {...{ recording, redact, topic }} id={sender} event={row.sentEvent!} />}
       {now !== null && (
         <details class="tree" open={changes.length === 0}>
-          <summary>Its whole state</summary>
-          <Fields value={now} before={before} concealed={concealed} />
+          <summary>Full state</summary>
+          <Fields value={now} before={before} redact={redact} />
         </details>
       )}
     </section>
   );
 }
 
-/** The process that a line is about; of a violation, the first one that its explanation names, or the last one in its story. */
+/** The process that a line is about. For a violation: the first in its explanation, or the last in its story. */
 function concernedBy(
   { who, whom, what, sentEvent }: Row,
   { rows, story }: Recording,
   ids: readonly ProcessId[],
 ): ProcessId | undefined {
-  const told = [...story].flatMap((i) => [rows[i]!.who, rows[i]!.whom]).reverse();
+  const inStory = [...story].flatMap((i) => [rows[i]!.who, rows[i]!.whom]).reverse();
   // A message concerns its receiver when it arrives, and its sender before.
   const actors = sentEvent === null ? [who, whom] : [whom, who];
-  return [...actors, ...what.split(/[^\w-]+/), ...told].find((one) => one !== undefined && ids.includes(one)) ?? ids[0];
+  return (
+    [...actors, ...what.split(/[^\w-]+/), ...inStory].find((one) => one !== undefined && ids.includes(one)) ?? ids[0]
+  );
 }
 
 interface LogProperties extends Pick<Properties, "recording" | "row" | "onGoTo"> {
@@ -86,12 +89,12 @@ function Log({ recording: { rows }, row, id, onGoTo }: LogProperties) {
   if (last.length === 0) return null;
   return (
     <>
-      <h2>What it did until then</h2>
+      <h2>Recent events</h2>
       <ol class="log">
         {last.map((line) => (
           <li key={`${line.event} ${line.what}`}>
             <button type="button" onClick={() => onGoTo(line)}>
-              <time>{(line.atUs / 1e6).toFixed(3)}</time> {line.whom === undefined ? "" : `${line.who} → ${line.whom} `}
+              <time>{secondsText(line.atUs)}</time> {line.whom === undefined ? "" : `${line.who} → ${line.whom} `}
               {line.what}
             </button>
           </li>
@@ -101,21 +104,18 @@ function Log({ recording: { rows }, row, id, onGoTo }: LogProperties) {
   );
 }
 
-interface SentProperties extends Pick<Properties, "recording" | "concealed" | "topic"> {
+interface SentProperties extends Pick<Properties, "recording" | "redact" | "topic"> {
   readonly id: ProcessId;
   readonly event: number;
 }
 
-/** What the sender of a message did in the step in which it sent it. */
-function Sent({ recording, concealed, topic, id, event }: SentProperties) {
+/** The changes that the sender of a message made in the step that sent it. */
+function Sent({ recording, redact, topic, id, event }: SentProperties) {
   const { now, before } = stateAfter(recording, id, event);
-  const changes = now === null || before === null ? [] : changesBetween(before, now, concealed, CHANGES_MAX);
-  const seconds = ((recording.times[event] ?? 0) / 1e6).toFixed(3);
+  const changes = now === null || before === null ? [] : changesBetween(before, now, redact, CHANGES_MAX);
+  const seconds = secondsText(recording.times[event] ?? 0);
   return (
-    <Changes
-      title={`What ${id} had changed when it sent this, at ${seconds} s`}
-      changes={sortByRelevance(changes, topic)}
-    />
+    <Changes title={`Changes in ${id} when it sent this, at ${seconds} s`} changes={sortByRelevance(changes, topic)} />
   );
 }
 
@@ -151,19 +151,19 @@ function ChangeLine({ path, before, after }: StateChange) {
 interface FieldsProperties {
   readonly value: unknown;
   readonly before: unknown;
-  readonly concealed: RedactingReplacer;
+  readonly redact: RedactingReplacer;
 }
 
 /** How many fields or items are listed at once. */
 const SHOWN_MAX = 200;
 
-function Fields({ value, before, concealed }: FieldsProperties) {
+function Fields({ value, before, redact }: FieldsProperties) {
   const entries = fieldsOf(value as object);
   const old = new Map(typeof before === "object" && before !== null ? fieldsOf(before) : []);
   return (
     <ul>
       {entries.slice(0, SHOWN_MAX).map(([key, raw]) => (
-        <Field key={key} name={key} raw={raw} before={old.get(key)} concealed={concealed} />
+        <Field key={key} name={key} raw={raw} before={old.get(key)} redact={redact} />
       ))}
       {entries.length > SHOWN_MAX && <li>… {entries.length - SHOWN_MAX} more</li>}
     </ul>
@@ -175,9 +175,9 @@ interface FieldProperties extends Omit<FieldsProperties, "value"> {
   readonly raw: unknown;
 }
 
-function Field({ name, raw, before, concealed }: FieldProperties) {
+function Field({ name, raw, before, redact }: FieldProperties) {
   const [isOpen, setIsOpen] = useState(false);
-  const value = concealed(name, raw);
+  const value = redact(name, raw);
   const isNew = raw !== before;
   const fields = typeof value === "object" && value !== null ? fieldsOf(value).length : 0;
   if (fields === 0)
@@ -192,7 +192,7 @@ function Field({ name, raw, before, concealed }: FieldProperties) {
         <summary>
           {name} <small>{fields}</small>
         </summary>
-        {isOpen && <Fields value={value} before={before} concealed={concealed} />}
+        {isOpen && <Fields value={value} before={before} redact={redact} />}
       </details>
     </li>
   );

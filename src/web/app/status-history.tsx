@@ -4,7 +4,7 @@ import type { StatusHistory, StatusSeries } from "../../tools/outages/status-his
 import { countUpTo } from "../recording.ts";
 
 interface Properties {
-  readonly film: StatusHistory;
+  readonly history: StatusHistory;
   readonly atSeconds: number;
   readonly onMove: (seconds: number) => void;
 }
@@ -14,19 +14,19 @@ const GROUPS = { service: "Services", node: "Nodes", pod: "Pods" } as const;
 const PODS_MAX = 25;
 
 /** Services, nodes and pods over time: a bar for each, and in words what it is at the chosen moment. */
-export function StatusHistoryView({ film, atSeconds, onMove }: Properties) {
+export function StatusHistoryView({ history, atSeconds, onMove }: Properties) {
   const [showsAll, setShowsAll] = useState(false);
-  const [first] = film.tracks.map(({ changes }) => changes[0]!.atSeconds).sort((a, b) => a - b);
+  const [first] = history.tracks.map(({ changes }) => changes[0]!.atSeconds).sort((a, b) => a - b);
   const fromSeconds = Math.min(0, first ?? 0);
   return (
-    <div class="film">
+    <div class="status-history">
       <div class="track">
         <span />
         <input
           type="range"
-          aria-label="The moment that the bars are read at, in seconds"
+          aria-label="The selected time, in seconds"
           min={fromSeconds}
-          max={film.untilSeconds}
+          max={history.untilSeconds}
           step="any"
           value={atSeconds}
           onInput={({ currentTarget }) => onMove(Number(currentTarget.value))}
@@ -34,7 +34,7 @@ export function StatusHistoryView({ film, atSeconds, onMove }: Properties) {
         <span class="now">at {atSeconds.toFixed(1)} s</span>
       </div>
       {(Object.keys(GROUPS) as (keyof typeof GROUPS)[]).map((kind) => {
-        const all = film.tracks
+        const all = history.tracks
           .filter((track) => track.kind === kind)
           .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
         const tracks = showsAll ? all : all.slice(0, PODS_MAX);
@@ -43,7 +43,11 @@ export function StatusHistoryView({ film, atSeconds, onMove }: Properties) {
           <section key={kind} aria-label={GROUPS[kind]}>
             <h3>{GROUPS[kind]}</h3>
             {tracks.map((track) => (
-              <Bar key={track.name} {...{ track, atSeconds, fromSeconds, onMove }} untilSeconds={film.untilSeconds} />
+              <Bar
+                key={track.name}
+                {...{ track, atSeconds, fromSeconds, onMove }}
+                untilSeconds={history.untilSeconds}
+              />
             ))}
             {all.length > tracks.length && (
               <button type="button" class="more" onClick={() => setShowsAll(true)}>
@@ -53,19 +57,19 @@ export function StatusHistoryView({ film, atSeconds, onMove }: Properties) {
           </section>
         );
       })}
-      {film.tracks.length > 0 && <Axis fromSeconds={fromSeconds} untilSeconds={film.untilSeconds} />}
+      {history.tracks.length > 0 && <Axis fromSeconds={fromSeconds} untilSeconds={history.untilSeconds} />}
       <p class="facts legend">
         {Object.entries(TONES)
-          .filter(([tone]) => film.tracks.some(({ changes }) => changes.some((change) => change.tone === tone)))
+          .filter(([tone]) => history.tracks.some(({ changes }) => changes.some((change) => change.tone === tone)))
           .map(([tone, text]) => (
             <span key={tone}>
               <i class={tone} /> {text}
             </span>
           ))}
       </p>
-      {film.unchanged > 0 && (
+      {history.unchanged > 0 && (
         <p class="facts">
-          {pluralize(film.unchanged, "other service, node or pod", "other services, nodes and pods")} did not change.
+          {pluralize(history.unchanged, "other service, node or pod", "other services, nodes and pods")} did not change.
         </p>
       )}
     </div>
@@ -99,7 +103,7 @@ function Axis({ fromSeconds, untilSeconds }: Pick<BarProperties, "fromSeconds" |
 
 const WIDTH = 1000;
 
-interface BarProperties extends Omit<Properties, "film"> {
+interface BarProperties extends Omit<Properties, "history"> {
   readonly track: StatusSeries;
   readonly fromSeconds: number;
   readonly untilSeconds: number;
@@ -130,7 +134,7 @@ function Bar({ track: { name, changes }, atSeconds, fromSeconds, untilSeconds, o
         })}
         <line class="cursor" x1={x(atSeconds)} x2={x(atSeconds)} y1={-2} y2={12} />
       </svg>
-      <span class={`now ${now?.tone ?? "gone"}`}>{now?.text ?? "not there yet"}</span>
+      <span class={`now ${now?.tone ?? "gone"}`}>{now?.text ?? "not created yet"}</span>
     </div>
   );
 }

@@ -1,13 +1,15 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../harness/scenario.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import { truncate } from "../../narration/text.ts";
 import type { PageData } from "../data.ts";
 import type { Recording } from "../recording.ts";
+import { actorsText, secondsText } from "./view.ts";
 
 interface Properties {
   readonly data: PageData;
   readonly scenario: Scenario;
-  /** Null: the run is being made. */
+  /** Null while the simulation runs. */
   readonly recording: Recording | null;
   /** How far it is. */
   readonly doneUs: Micros;
@@ -32,7 +34,7 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
       )}
       {recording === null ? (
         <p class="facts">
-          The page is making the run again … {doneUs > 0 && `${(doneUs / 1e6).toFixed(1)} s of simulated time so far`}
+          Replaying the run … {doneUs > 0 && `${(doneUs / 1e6).toFixed(1)} s of simulated time so far`}
         </p>
       ) : (
         <Facts {...{ data, scenario, recording }} />
@@ -41,16 +43,16 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
   );
 }
 
-/** What led to the violation, until the run itself can be shown. */
+/** The events that led to the violation, until the run itself can be shown. */
 export function EarlyStory({ data: { story = [] } }: Pick<Properties, "data">) {
   if (story.length === 0) return null;
   return (
     <section aria-label="What led to it">
       <h2>What led to it</h2>
       <ol class="log">
-        {story.map(({ number, atUs, who, whom, what }) => (
-          <li key={number} class={who === "" ? "violated" : ""}>
-            <time>{(atUs / 1e6).toFixed(3)}</time> <b>{whom === undefined ? who : `${who} → ${whom}`}</b> {what}
+        {story.map((line) => (
+          <li key={line.number} class={line.who === "" ? "violated" : ""}>
+            <time>{secondsText(line.atUs)}</time> <b>{actorsText(line)}</b> {line.what}
           </li>
         ))}
       </ol>
@@ -69,7 +71,7 @@ function Facts({ data, scenario: { network }, recording: { result } }: FactsProp
   return (
     <details class="facts">
       <summary>
-        {events.toLocaleString("en")} events in {(virtualUs / 1e6).toFixed(1)} s of simulated time; faults:{" "}
+        {formatCount(events)} events in {(virtualUs / 1e6).toFixed(1)} s of simulated time; faults:{" "}
         {faults.length === 0 ? "none" : faults.join(", ")}
         {network.loss > 0 &&
           `; the network loses ${Number((network.loss * 100).toFixed(1))} % of all messages by itself`}
@@ -82,7 +84,7 @@ function Facts({ data, scenario: { network }, recording: { result } }: FactsProp
           <p>Evidence: {evidenceText(violation.evidence)}</p>
         </>
       )}
-      <p>Hash of the run: {hash}</p>
+      <p>Trace hash: {hash}</p>
     </details>
   );
 }

@@ -7,7 +7,7 @@ import { DETAIL_LEVELS, type Detail, type View } from "./view.ts";
 
 interface Properties {
   readonly recording: Recording;
-  /** What each level of detail has with the filter. */
+  /** The filtered rows at each level of detail. */
   readonly views: ReadonlyMap<Detail, View>;
   readonly detail: Detail;
   readonly filter: Filter;
@@ -23,7 +23,7 @@ export function Toolbar({ recording, views, detail, filter, onDetail, onFilter, 
   const search = useRef<HTMLInputElement>(null);
   const objects = useMemo(() => objectNamesIn(recording.rows, recording.processes), [recording]);
   useEffect(() => {
-    // The browser's own search would only find the lines in sight. A second Ctrl-F still opens it.
+    // The browser's own search would only find the visible lines. A second Ctrl-F still opens it.
     const onKey = (event: KeyboardEvent) => {
       const isFind = event.key === "f" && (event.ctrlKey || event.metaKey);
       const isTyping = event.target instanceof Element && event.target.matches("input:not([type=range]), textarea");

@@ -8,6 +8,8 @@ export type Detail = "story" | "changes" | "all";
 /** From the fewest lines to the most. */
 export const DETAIL_LEVELS = { story: "What led to it", changes: "All changes", all: "Everything" } as const;
 
+export const DETAILS = Object.keys(DETAIL_LEVELS) as readonly Detail[];
+
 /** The rows that are shown, and a lane for each process in them. */
 export interface View {
   readonly rows: readonly Row[];
@@ -48,4 +50,9 @@ export function countRowsUntil(rows: readonly Row[], us: Micros): number {
 /** A time as the lines of a run have it: `2.474` */
 export function secondsText(us: Micros): string {
   return (us / 1e6).toFixed(3);
+}
+
+/** The sender and receiver of a line, or its only process. */
+export function actorsText({ who, whom }: Pick<Row, "who" | "whom">): string {
+  return whom === undefined ? who : `${who} → ${whom}`;
 }

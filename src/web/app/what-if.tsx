@@ -4,13 +4,12 @@ import { renderPath } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { type DescribedAction, describeFaults, describeOperations } from "../actions.ts";
 import type { PageData } from "../data.ts";
-import { type Path, withPart } from "../parts.ts";
-import type { Row } from "../recording.ts";
-import type { DisplayedRun } from "./main.tsx";
-import { ViolationOdds } from "./odds.tsx";
+import type { DisplayedRun, Row } from "../recording.ts";
+import { type Path, withPart } from "../scenario-parts.ts";
 import { WhatIfOutcome } from "./outcome.tsx";
 import { Settings } from "./settings.tsx";
 import { secondsText } from "./view.ts";
+import { ViolationOdds } from "./violation-rate.tsx";
 
 interface Properties {
   readonly suite: AnySuite;
@@ -35,15 +34,15 @@ interface Edit {
 
 /** Faults and operations can be left out and moved in time, settings and manifests edited. The page then runs again. */
 export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }: Properties) {
-  const [left, setLeft] = useState<ReadonlySet<string>>(new Set());
+  const [omitted, setOmitted] = useState<ReadonlySet<string>>(new Set());
   const [times, setTimes] = useState<Readonly<Record<string, number>>>({});
   const [edits, setEdits] = useState<Readonly<Record<string, Edit>>>({});
   const [seed, setSeed] = useState(data.scenario.seed);
   const [isDraft, setIsDraft] = useState(false);
-  const [flaw, setFlaw] = useState<string | null>(null);
+  const [error, setError] = useState<string | null>(null);
   const edited = Object.values(edits).reduce((all, { path, value }) => withPart(all, path, value), data.scenario);
 
-  const told = useMemo(
+  const described = useMemo(
     () => ({ faults: describeFaults(original), workload: describeOperations(original) }),
     [original],
   );
@@ -53,7 +52,7 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
       actions
         .flatMap((action, i) => {
           const key = `${part}${i}`;
-          return left.has(key) ? [] : [{ ...action, atMs: times[key] ?? action.atMs }];
+          return omitted.has(key) ? [] : [{ ...action, atMs: times[key] ?? action.atMs }];
         })
         .sort((a, b) => a.atMs - b.atMs);
     const { faults, workload } = edited;
@@ -61,7 +60,7 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
   };
   const run = (): boolean => {
     const found = onRun(draft());
-    setFlaw(found);
+    setError(found);
     setIsDraft(false);
     return found === null;
   };
@@ -70,15 +69,15 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
     setIsDraft(true);
   };
   const toggle = (key: string) => {
-    const next = new Set(left);
+    const next = new Set(omitted);
     if (!next.delete(key)) next.add(key);
-    change(setLeft, next);
+    change(setOmitted, next);
   };
   const list = (part: Part, title: string) =>
     edited[part].length > 0 && (
       <fieldset>
         <legend>{title}</legend>
-        {inOrderOfRun<{ readonly kind: string; readonly atMs: number }>(edited[part], told[part]).map(
+        {inOrderOfRun<{ readonly kind: string; readonly atMs: number }>(edited[part], described[part]).map(
           ({ action, i, text, row, trigger }) => {
             const key = `${part}${i}`;
             const time = (
@@ -94,11 +93,11 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
               />
             );
             return (
-              <div key={key} class={left.has(key) ? "action left" : "action"}>
+              <div key={key} class={omitted.has(key) ? "action left" : "action"}>
                 <input
                   type="checkbox"
                   aria-label={`${action.kind} takes place`}
-                  checked={!left.has(key)}
+                  checked={!omitted.has(key)}
                   onChange={() => toggle(key)}
                 />
                 <span>
@@ -147,16 +146,19 @@ export function WhatIf({ suite, data, original, changed, event, onGoTo, onRun }:
           Run again
         </button>
       </p>
-      {flaw !== null && <pre class="violated">{flaw}</pre>}
-      {changed !== null && flaw === null && <WhatIfOutcome {...{ original, changed, onGoTo }} />}
+      {error !== null && <pre class="violated">{error}</pre>}
+      {changed !== null && error === null && <WhatIfOutcome {...{ original, changed, onGoTo }} />}
       <ViolationOdds {...{ suite, shown, event, onGoTo }} onStart={() => isDraft && run()} />
     </section>
   );
 }
 
 /** Actions in the order in which they took place. `i` is the position in the scenario. */
-function inOrderOfRun<A extends { readonly atMs: number }>(actions: readonly A[], told: readonly DescribedAction[]) {
-  const all = actions.map((action, i) => ({ action, i, ...told[i]! }));
+function inOrderOfRun<A extends { readonly atMs: number }>(
+  actions: readonly A[],
+  described: readonly DescribedAction[],
+) {
+  const all = actions.map((action, i) => ({ action, i, ...described[i]! }));
   const timeOf = ({ action, row }: (typeof all)[number]) => row?.atUs ?? action.atMs * 1000;
   return all.sort((a, b) => timeOf(a) - timeOf(b));
 }

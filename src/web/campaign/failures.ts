@@ -76,11 +76,10 @@ function renderLinks({ page, scenarioFile }: Failure, linkTo: (path: string) => 
 
 /** A failure that only the baseline has. It is resolved only if this campaign could have shown it. */
 function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup {
-  const obstacle = whyUnchecked(failure, result);
+  const reason = whyUnchecked(failure, result);
   const suite = findSuite(result, failure.suite);
-  const now =
-    obstacle ?? `Not seen in ${pluralize((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
-  return html`<article class="card earlier"><h3>${failure.property}${obstacle === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
+  const now = reason ?? `Not seen in ${pluralize((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
+  return html`<article class="card earlier"><h3>${failure.property}${reason === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
 <p>${failure.explanation}</p><p class="note">Violated in the baseline ${describeOccurrence(failure)}. ${now}</p>${renderCommand(failure.replay)}</article>`;
 }
 

@@ -11,7 +11,7 @@ const DESCRIPTIONS: ReadonlyMap<string, string | undefined> = new Map([
   ),
 ]);
 
-/** What a kind of fault does, in a sentence or two. */
+/** The effect of a kind of fault, in a sentence or two. */
 export function describeFault(kind: string): string {
   return DESCRIPTIONS.get(kind)?.replaceAll("`", "") ?? "";
 }
@@ -44,7 +44,7 @@ export function exemptionsSection({ suites }: CampaignResult): Section | null {
     .map(({ suite, excused, excuses, runs, corpus }) => {
       const reasons = Object.entries(excuses)
         .sort((a, b) => b[1] - a[1])
-        .map(([excuse, times]) => html`<p class="note">${pluralize(times, "run")}: ${excuse}</p>`);
+        .map(([reason, times]) => html`<p class="note">${pluralize(times, "run")}: ${reason}</p>`);
       return html`<div class="item"><b>${suite}</b>: ${formatCount(excused)} of ${pluralize(runs + corpus, "run")}${reasons}</div>`;
     });
   if (items.length === 0) return null;

@@ -9,7 +9,7 @@ export class Markup {
   }
 }
 
-/** What a template takes. `null`, `undefined` and `false` insert nothing. */
+/** A value in a template. `null`, `undefined` and `false` insert nothing. */
 export type Content = Markup | string | number | null | undefined | false | readonly Content[];
 
 const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };

@@ -44,7 +44,7 @@ export function propertiesSection({ suites }: CampaignResult): Section {
     id: "properties",
     label: "Properties",
     title: "Properties",
-    note: html`<code>always</code> is checked at every step, <code>eventually</code> after the faults have stopped.`,
+    note: html`Invariants (<code>always</code>) are checked at every step, and liveness (<code>eventually</code>) after the faults have stopped.`,
     body: html`<div class="card">${suites.map((suite) => renderSuiteProperties(suite, suites.length === 1))}</div>`,
   };
 }

@@ -1,8 +1,8 @@
 import type { SourceFunction } from "./sources.ts";
 
 /**
- * The latest probes that the script of a page has passed. A positive number is the line of a statement, a negative one the start
- * of a function, and 0 its end.
+ * The latest probes that the script of a page has passed. A positive number is the line of a statement, a negative one
+ * the start of a function, and 0 its end.
  */
 export interface Probes {
   /** Its length is a power of two. */

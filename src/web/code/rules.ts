@@ -1,11 +1,10 @@
 import type { Effect, MachineTypes } from "../../../models/kernel/index.ts";
 import { deepEqual } from "../../../models/machinery/equality.ts";
 import type { ProcessSpec } from "../../simulator/system.ts";
-import type { Row } from "../recording.ts";
 import { allCalls, type Call, callTreeOf, lastSiteOf, type Probes, probesSince, type Site } from "./calls.ts";
 import { matchingLines, type RuleTaken, rulesTakenIn, siteOfEffect, siteOfStep, type TextSite } from "./sites.ts";
 import { definitionAround, type Location, type Sources } from "./sources.ts";
-import type { LineOrigin, RecordedStep } from "./steps.ts";
+import type { LineHint, LineOrigin, RecordedStep } from "./steps.ts";
 
 /** The code that ran in a step. */
 export interface StepCode {
@@ -50,7 +49,7 @@ export class CodeFinder {
   }
 
   /** @param row the line about it, if there is one; its words choose between the rules of a step */
-  codeOf(origin: LineOrigin, row: Pick<Row, "what" | "sentEvent"> | null = null): StepCode {
+  codeOf(origin: LineOrigin, row: LineHint | null = null): StepCode {
     const step = this.#stepOf(origin);
     const { roots, effects } = this.#run(step);
     const sites = this.#sitesIn(roots);

@@ -1,10 +1,10 @@
 /** A step runs hundreds of statements. These functions choose the one that a reader should see first. */
+
 import type { Effect, MachineTypes } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import { deepEqual } from "../../../models/machinery/equality.ts";
-import type { Row } from "../recording.ts";
 import { allCalls, type Call, lastSiteOf, type Site, stackOf } from "./calls.ts";
-import type { RecordedStep } from "./steps.ts";
+import type { LineHint, RecordedStep } from "./steps.ts";
 
 type AnyEffect = Effect<MachineTypes>;
 
@@ -21,7 +21,7 @@ export interface TextSite extends Site {
 }
 
 /** A step that has run with probes. */
-interface Ran {
+interface ProbedStep {
   readonly step: RecordedStep;
   readonly roots: readonly Call[];
   readonly effects: readonly AnyEffect[];
@@ -29,8 +29,8 @@ interface Ran {
   readonly rules: readonly RuleTaken[];
 }
 
-/** For a line about a step as a whole: the function named after what it tells, or else the step's first rule or request. */
-export function siteOfStep(ran: Ran, row: Pick<Row, "what" | "sentEvent"> | null): Site | null {
+/** For a line about a whole step: the function named after its verb, or else the step's first rule or request. */
+export function siteOfStep(ran: ProbedStep, row: LineHint | null): Site | null {
   const isArrival = row !== null && row.sentEvent !== null;
   // `commits entry 5`. Shorter verbs are parts of too many names.
   const verb = /^([a-z]{6,})s /.exec(row?.what ?? "")?.[1] ?? "";
@@ -42,13 +42,13 @@ export function siteOfStep(ran: Ran, row: Pick<Row, "what" | "sentEvent"> | null
 }
 
 /** For a line about an effect: the statement that makes it, or else the last rule before it. */
-export function siteOfEffect(ran: Ran, effect: AnyEffect, what: string): Site | null {
+export function siteOfEffect(ran: ProbedStep, effect: AnyEffect, what: string): Site | null {
   const at = ran.effects.findIndex((other) => deepEqual(other, effect));
   const noted = notedIn(ran, rulesTakenIn(ran.effects.slice(0, at + 1))).toReversed();
   const request = siteOfRequest(ran, effect);
   if (request === null)
     return siteOfContent(ran, effect) ?? siteOfOperation(ran, effect, what) ?? noted[0] ?? handlerOf(ran);
-  // Several controllers may work in one step, and one on several keys. The rule of the same sync says why it makes the request.
+  // One step may run several controllers and keys. The rule of the same sync says why it makes the request.
   const stack = stackOf(request.call);
   const isOwn = (site: Site) => {
     const entry = stackOf(site.call).find((call) => folderOf({ call }) === folderOf(site))!;
@@ -78,7 +78,7 @@ export function matchingLines(sites: readonly TextSite[], matches: (text: string
   });
 }
 
-function notedIn({ rules }: Ran, names: readonly string[]): readonly Site[] {
+function notedIn({ rules }: ProbedStep, names: readonly string[]): readonly Site[] {
   return names.flatMap((name) => rules.find((rule) => rule.name === name)?.site ?? []).filter(isInModel);
 }
 
@@ -88,7 +88,7 @@ function requestIn(effect: AnyEffect): ApiRequest | null {
 }
 
 /** The statement that builds a request to the API of Kubernetes. */
-function siteOfRequest({ effects, sites }: Ran, effect: AnyEffect): Site | null {
+function siteOfRequest({ effects, sites }: ProbedStep, effect: AnyEffect): Site | null {
   const verb = requestIn(effect)?.verb;
   if (verb === undefined) return null;
   const builder = new RegExp(`^(${verb === "create" ? "create|bind|evict" : verb})Request$`);
@@ -105,7 +105,7 @@ function siteOfRequest({ effects, sites }: Ran, effect: AnyEffect): Site | null 
 const ENVELOPES: readonly string[] = ["call", "answer", "apiCall", "apiAnswer"];
 
 /** The statement that makes a message, a reply or a record of this kind, if only one does. */
-function siteOfContent({ sites }: Ran, effect: AnyEffect): Site | null {
+function siteOfContent({ sites }: ProbedStep, effect: AnyEffect): Site | null {
   const { message, response, record } = effect as Partial<Record<"message" | "response" | "record", unknown>>;
   const kind = kindOf(message ?? response ?? record);
   if (kind === "" || ENVELOPES.includes(kind)) return null;
@@ -114,7 +114,7 @@ function siteOfContent({ sites }: Ran, effect: AnyEffect): Site | null {
 }
 
 /** For an answer of the store: the function that is named after the operation, such as `put`. */
-function siteOfOperation({ roots }: Ran, effect: AnyEffect, what: string): Site | null {
+function siteOfOperation({ roots }: ProbedStep, effect: AnyEffect, what: string): Site | null {
   if (effect.kind !== "send" || kindOf(effect.message) !== "answer") return null;
   const [operation] = what.split(" ", 1);
   const wordsOf = (call: Call) => call.function.name.split(/(?=[A-Z])/).map((word) => word.toLowerCase());
@@ -126,7 +126,7 @@ function siteOfOperation({ roots }: Ran, effect: AnyEffect, what: string): Site 
 const DISPATCH_STATEMENTS_MAX = 5;
 
 /** The function that is named after the input, or the first that does more than pass it on. */
-function handlerOf({ step, roots }: Ran): Site | null {
+function handlerOf({ step, roots }: ProbedStep): Site | null {
   const named = callNamed(inputKindOf(step), roots);
   let call = named ?? largestOf(roots);
   while (named === null && call !== null && call.lines.size <= DISPATCH_STATEMENTS_MAX) {

@@ -42,8 +42,8 @@ export async function unpackSources({ own, gzip }: PackedSources): Promise<Sourc
 }
 
 /**
- * Finds the definition of a property: a string with its id, or the call of `always`, `eventually` or `sometimes` with its name.
- * Null if no file has either, for example because the id is computed.
+ * Finds the definition of a property: a string with its id, or the call of `always`, `eventually` or `sometimes` with
+ * its name. Null if no file has either, for example because the id is computed.
  */
 export function locateProperty(
   files: readonly SourceFile[],

@@ -28,8 +28,15 @@ export interface LineOrigin {
   readonly request?: LineOrigin | undefined;
 }
 
+/** The part of a line that decides which rule of its step is shown. */
+export interface LineHint {
+  readonly what: string;
+  /** Null unless the line is about the arrival of a message. */
+  readonly sentEvent: number | null;
+}
+
 interface Request {
-  readonly told: NarratedLine;
+  readonly line: NarratedLine;
   readonly origin: LineOrigin;
 }
 
@@ -42,7 +49,7 @@ export class StepLog {
   readonly #last = new Map<ProcessId, RecordedStep>();
   readonly #sent = new WeakMap<object, LineOrigin>();
   readonly #requests = new Map<ProcessId, Request[]>();
-  readonly #asked = new Map<RequestId, LineOrigin>();
+  readonly #requestSteps = new Map<RequestId, LineOrigin>();
   #current: LineOrigin | null = null;
   /** The number of probes at the end of the last entry. */
   #count: number;
@@ -58,16 +65,16 @@ export class StepLog {
   }
 
   /** Returns the origin of each line about the entry; null for a line that no step made. */
-  take(entry: TraceEntry, told: readonly NarratedLine[]): readonly (LineOrigin | null)[] {
+  take(entry: TraceEntry, lines: readonly NarratedLine[]): readonly (LineOrigin | null)[] {
     const origin = this.#originOf(entry);
     this.#current = origin;
     this.#count = this.#probes.count;
-    if (origin === null) return told.map(() => null);
+    if (origin === null) return lines.map(() => null);
     const { process } = origin.step;
-    return told.map((one) => {
+    return lines.map((one) => {
       if (one.whom === undefined || one.whom === process) return origin;
       if (one.who !== process) return this.#requestOf(one) ?? origin;
-      if (origin.effect?.kind === "send") this.#remember({ told: one, origin });
+      if (origin.effect?.kind === "send") this.#remember({ line: one, origin });
       return origin;
     });
   }
@@ -84,7 +91,7 @@ export class StepLog {
       const { input, before } = what;
       const sender = input.kind === "receive" ? this.#sent.get(input.message as object) : undefined;
       const origin = begin({ kind: "step", before, input }, sender ?? null);
-      if (input.kind === "request") this.#asked.set(input.id, origin);
+      if (input.kind === "request") this.#requestSteps.set(input.id, origin);
       return origin;
     }
     if (what.kind === "lost") return this.#current;
@@ -94,7 +101,7 @@ export class StepLog {
     const origin = {
       step: previous,
       effect,
-      request: effect.kind === "reply" ? this.#asked.get(effect.id) : undefined,
+      request: effect.kind === "reply" ? this.#requestSteps.get(effect.id) : undefined,
     };
     if (effect.kind === "note") previous.notes.push(effect.name);
     if (effect.kind === "send" && typeof effect.message === "object" && effect.message !== null)
@@ -103,21 +110,21 @@ export class StepLog {
   }
 
   #remember(request: Request): void {
-    const known = this.#requests.get(request.told.who) ?? [];
+    const known = this.#requests.get(request.line.who) ?? [];
     known.push(request);
-    this.#requests.set(request.told.who, known.length > 2 * REQUESTS_MAX ? known.slice(-REQUESTS_MAX) : known);
+    this.#requests.set(request.line.who, known.length > 2 * REQUESTS_MAX ? known.slice(-REQUESTS_MAX) : known);
   }
 
   /**
-   * A write to a cluster has its line when the store commits it. The rule behind it is that of the client, so this finds the client's
-   * latest request about the same object, with the same verb if there is one.
+   * A write to a cluster has its line when the store commits it. The rule behind it is that of the client, so this
+   * finds the client's latest request about the same object, with the same verb if there is one.
    */
   #requestOf({ who, whom, what, about }: NarratedLine): LineOrigin | null {
     const verb = what.split(" ", 1)[0]!;
     let best: { readonly origin: LineOrigin; readonly score: number } | null = null;
-    for (const { told, origin } of this.#requests.get(who) ?? []) {
-      if (told.whom !== whom || !told.about.some((name) => about.includes(name))) continue;
-      const score = (told.about[0] === about[0] ? 2 : 0) + (told.what.includes(`${verb} `) ? 1 : 0);
+    for (const { line, origin } of this.#requests.get(who) ?? []) {
+      if (line.whom !== whom || !line.about.some((name) => about.includes(name))) continue;
+      const score = (line.about[0] === about[0] ? 2 : 0) + (line.what.includes(`${verb} `) ? 1 : 0);
       if (best === null || score >= best.score) best = { origin, score };
     }
     return best?.origin ?? null;

@@ -15,24 +15,24 @@ import {
   workloadRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
-import { staleApiServer, writesUnseen } from "./streams.ts";
+import { staleApiServer, writesUnseen } from "./watch-delays.ts";
 
 /** A client can only hear one of the API servers. */
 function cutOtherServers(
-  cast: Topology,
+  topology: Topology,
   server: number,
   to: string,
   atMs: number,
   durationMs: number,
 ): readonly Fault[] {
-  return cast.apiServers
+  return topology.apiServers
     .filter((_, i) => i !== server)
     .map((from): Fault => ({ kind: "link", atMs, durationMs, from, to, loss: 1 }));
 }
 
 /**
- * A client moves from an up-to-date API server to one that lags, without a restart. It must not go back to an older state, and must
- * finally make progress.
+ * A client moves from an up-to-date API server to one that lags, without a restart. It must not go back to an older
+ * state, and must finally make progress.
  */
 const movesToStaleServer: EpisodeGenerator = (context) => {
   const { cast } = context;
@@ -57,8 +57,8 @@ const movesToStaleServer: EpisodeGenerator = (context) => {
 };
 
 /**
- * A node is drained, and then its kubelet restarts and connects to an API server that lags. It must not start pods again that run
- * elsewhere by then.
+ * A node is drained, and then its kubelet restarts and connects to an API server that lags. It must not start pods
+ * again that run elsewhere by then.
  */
 const drainedAndRestarted: EpisodeGenerator = (context) => {
   const { cast } = context;
@@ -217,7 +217,7 @@ const repeatedReplace: EpisodeGenerator = (context) =>
     }),
   }));
 
-/** Nodes are drained while watch events for controllers are late, so that they compute disruption budgets from old pods. */
+/** Nodes are drained while watch events are late, so that controllers compute disruption budgets from stale pods. */
 const drainWithStaleCache: EpisodeGenerator = (context) => {
   const { cast } = context;
   return drawEpisode({

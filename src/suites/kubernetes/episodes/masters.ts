@@ -13,7 +13,7 @@ import {
   workloadRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf, namespaceManifest } from "../workloads.ts";
-import { staleApiServer } from "./streams.ts";
+import { staleApiServer } from "./watch-delays.ts";
 
 /** Requests of controllers. A crash between two of them leaves work half done. */
 const MANAGER_CALLS = [
@@ -35,7 +35,7 @@ const MANAGER_CALLS = [
   "apiCall update namespaces/finalize",
 ] as const;
 
-/** The active controller manager dies or is cut off between two requests. Another one takes over, or it comes back itself. */
+/** The active controller manager dies or is cut off between two requests. Another one takes over, or it recovers. */
 export const managerDies: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context),
@@ -75,8 +75,8 @@ export const masterFails: EpisodeGenerator = (context) => {
 };
 
 /**
- * Messages from the store to one API server are late. Meanwhile a workload changes, and a client that restarts and connects to this
- * server sees the old state.
+ * Messages from the store to one API server are late. Meanwhile a workload changes, and a client that restarts and
+ * connects to this server sees the old state.
  */
 export const staleServer: EpisodeGenerator = (context) => {
   const { cast } = context;
@@ -178,7 +178,7 @@ export const competingWriter: EpisodeGenerator = (context) =>
     return { faults: [], workload };
   });
 
-/** A workload gets an image that never gets ready or does not exist. Then the rollout is undone, or gets a good image. */
+/** A workload gets an image that never gets ready or does not exist. Then it is rolled back, or gets a good image. */
 export const badRollout: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 10_000),

@@ -5,7 +5,7 @@ import type { Fault } from "../../../simulator/faults.ts";
 import { outage } from "../../shared/episode.ts";
 import { type ClusterEpisodeContext, drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
-import { staleApiServer } from "./streams.ts";
+import { staleApiServer } from "./watch-delays.ts";
 
 const STORAGE_CLASS: ManifestSpec = {
   apiVersion: "storage.k8s.io/v1",
@@ -24,7 +24,7 @@ const POINTS = [
   "apiCall update databases.example.com/status",
 ] as const;
 
-/** A database with an operator is scaled, gets larger claims or is deleted, while the operator dies or sees an old state. */
+/** A database is scaled, gets larger claims or is deleted, while its operator dies or sees stale state. */
 export const operatedDatabase: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 20_000),
@@ -89,11 +89,9 @@ function operatorFaults({ cast, leaseMs }: ClusterEpisodeContext): Arbitrary<(at
       index: fc.integer({ min: 0, max: cast.apiServers.length - 1 }),
       durationMs: fc.integer({ min: 6000, max: 15_000 }),
     })
-    .map(({ index, durationMs }) => (atMs: number): readonly Fault[] => {
-      return [
-        ...staleApiServer(cast, index, atMs, durationMs),
-        { kind: "kill", atMs: atMs + Math.floor(durationMs / 2), target: "managerLeader", downMs: 50 },
-      ];
-    });
+    .map(({ index, durationMs }) => (atMs: number): readonly Fault[] => [
+      ...staleApiServer(cast, index, atMs, durationMs),
+      { kind: "kill", atMs: atMs + Math.floor(durationMs / 2), target: "managerLeader", downMs: 50 },
+    ]);
   return fc.oneof(dies, dies, delayed, stale);
 }

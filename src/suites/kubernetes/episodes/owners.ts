@@ -42,7 +42,7 @@ export const ownerDeletedUnseen: EpisodeGenerator = (context) =>
     return { faults: [{ kind: "kill", atMs, target: "managerLeader", downMs }], workload };
   });
 
-/** A workload is deleted with orphan propagation, just after it has created pods, which its controller may not have seen yet. */
+/** A workload is deleted with orphan propagation just after it has created pods, maybe before it sees them. */
 export const orphanDeletion: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context),
@@ -69,8 +69,8 @@ export function lostEvent(resource: string, atMs: number, nth: number): Fault {
 }
 
 /**
- * Somebody writes an owner reference with a wrong name, kind or namespace, alone or next to the right one. Sometimes the garbage
- * collector restarts.
+ * Somebody writes an owner reference with a wrong name, kind or namespace, alone or next to the right one. Sometimes
+ * the garbage collector restarts.
  */
 export const wrongOwner: EpisodeGenerator = (context) =>
   drawEpisode({

@@ -49,7 +49,7 @@ const POD_SHAPES: readonly PodShape[] = [
 export const barePods: EpisodeGenerator = (context) =>
   onOneNode(context, fc.array(fc.constantFrom(...POD_SHAPES), { minLength: 1, maxLength: 4, size: "max" }));
 
-/** Pods use more memory than their node has, so that some are evicted: first those that exceed their requests, then by priority. */
+/** Pods exhaust their node's memory, so that some are evicted: first those above their requests, then by priority. */
 export const memoryPressure: EpisodeGenerator = (context) => {
   const one = fc
     .record({

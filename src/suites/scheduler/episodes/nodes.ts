@@ -21,11 +21,11 @@ import {
   schedulerFaults,
   watchDelay,
   watchEventLoss,
-} from "./setting.ts";
+} from "./actions.ts";
 
 /**
- * A node is deleted, and registers again when its kubelet restarts, without the labels and taints that it had gained. The scheduler
- * may get these events late or never.
+ * A node is deleted, and registers again when its kubelet restarts, without the labels and taints that it had gained.
+ * The scheduler may get these events late or never.
  */
 export const nodeReplaced: EpisodeGenerator = (context) => {
   const { cast } = context;

@@ -15,7 +15,7 @@ import {
   schedulerFault,
   schedulerFaults,
   watchEventLoss,
-} from "./setting.ts";
+} from "./actions.ts";
 
 /** Requests of the scheduler at which it may die or get no answer. */
 const POINTS = [
@@ -55,7 +55,7 @@ export const interruptedRequest: EpisodeGenerator = (context) => {
 
 function interruptions(
   mode: "kill" | "unanswered" | "server",
-  cast: Topology,
+  topology: Topology,
   when: Trigger,
   durationMs: number,
 ): readonly Fault[] {
@@ -63,17 +63,22 @@ function interruptions(
     case "kill":
       return [{ kind: "kill", ...when, target: "self", downMs: durationMs }];
     case "unanswered":
-      return delayedResponses(cast, when, durationMs);
+      return delayedResponses(topology, when, durationMs);
     case "server":
-      return cast.apiServers.map((target) => ({ kind: "kill", ...when, target, downMs: Math.min(durationMs, 600) }));
+      return topology.apiServers.map((target) => ({
+        kind: "kill",
+        ...when,
+        target,
+        downMs: Math.min(durationMs, 600),
+      }));
   }
 }
 
 const important = fc.constantFrom<Priority[]>("high", "urgent", "urgent", "patient");
 
 /**
- * Pods with a high priority preempt others, which a ReplicaSet may create again. Pods with other priorities arrive at the same time.
- * One of the important pods may be deleted just after it has preempted others.
+ * Pods with a high priority preempt others, which a ReplicaSet may create again. Pods with other priorities arrive at
+ * the same time. One of the important pods may be deleted just after it has preempted others.
  */
 export const preemptingPods: EpisodeGenerator = (context) => {
   const nodes = context.cast.nodes.length;

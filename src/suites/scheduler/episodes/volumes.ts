@@ -13,11 +13,11 @@ import {
   ZONAL_CLASS,
   zonalVolume,
 } from "../workloads.ts";
-import { applyInSequence, LEADER, podDeleted, watchDelay } from "./setting.ts";
+import { applyInSequence, LEADER, podDeleted, watchDelay } from "./actions.ts";
 
 /**
- * Pods have claims that are only bound when the pod has a node, and there may be too few volumes. Between the choice of a node and
- * the binding, a process dies or nodes are cordoned. Or one claim is deleted and created again, and needs another volume.
+ * Pods have claims that wait for their first consumer, and there may be too few volumes. Between the choice of a node
+ * and the binding, a process dies or nodes are cordoned. Or a claim is recreated, and needs another volume.
  */
 export const lateBindingClaims: EpisodeGenerator = (context) => {
   const { cast } = context;

@@ -1,7 +1,7 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../simulator/faults.ts";
 import type { StoreOperation } from "../scenario.ts";
-import { episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
+import { episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./context.ts";
 
 /** Members crash around the commits of their backends, while clients write and read (etcd#13766, #14370). */
 export function crashAtCommit(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {

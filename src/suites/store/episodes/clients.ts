@@ -5,7 +5,7 @@ import { onSend, outage } from "../../shared/episode.ts";
 import { ON_ELECTED } from "../../shared/episodes.ts";
 import { ACCOUNTS, type ClientSession, PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
-import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
+import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./context.ts";
 
 /** The leader disappears just after writes, and clients ask the next leader at once (etcd#12680). */
 export function newLeaderReads(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {

@@ -2,7 +2,7 @@ import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../simulator/faults.ts";
 import { outage } from "../../shared/episode.ts";
 import type { RevisionSpec, StoreOperation } from "../scenario.ts";
-import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./setting.ts";
+import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./context.ts";
 
 /** The points of a compaction at which a member crashes. */
 const POINTS: readonly FaultPointSpec[] = [

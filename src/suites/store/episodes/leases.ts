@@ -3,7 +3,7 @@ import type { Fault } from "../../../simulator/faults.ts";
 import { onSend, outage } from "../../shared/episode.ts";
 import { PLACEHOLDER_VALUE } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";
-import { anySession, earlyEpisodeStart, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./setting.ts";
+import { anySession, earlyEpisodeStart, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./context.ts";
 
 /**
  * A lease lives through changes of the leader. The old leader does not learn of some of them. The lease is renewed at
@@ -54,7 +54,7 @@ export function leaseFailover(context: StoreEpisodeContext): Arbitrary<StoreEpis
         at += gapMs;
         if (mode === "move") workload.push({ kind: "moveLeader", atMs: at, to: "leader", target });
         else faults.push(outage(mode, { atMs: at }, "leader", durationMs));
-        // Most changes begin after the one before has ended, so they strike a new leader.
+        // Most changes begin after the previous one has ended, so they hit a new leader.
         at += Math.min(durationMs, timeout * 3);
       }
       workload.push(doing.get(at, { all: true }));

@@ -1,7 +1,7 @@
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import type { RevisionSpec, StoreOperation } from "../scenario.ts";
-import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./setting.ts";
+import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./context.ts";
 
 /**
  * Watchers cannot keep up, because they or their connections are slow while clients write, delete and compact much

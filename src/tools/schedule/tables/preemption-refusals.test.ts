@@ -34,7 +34,7 @@ const preempted = {
 };
 const tainted = { taints: [{ key: "dedicated", effect: "NoSchedule" }] };
 
-/** default_preemption_test.go, TestPostFilter, TestPodEligibleToPreemptOthers and TestPreempt, as far as plugins are real. */
+/** default_preemption_test.go: TestPostFilter, TestPodEligibleToPreemptOthers, TestPreempt; real plugins only. */
 const ROWS: readonly PreemptionRow[] = [
   {
     name: "of the same priority",

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { runScenario } from "../../harness/run.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import {
   addBranch,
   type Branch,
@@ -10,8 +11,8 @@ import {
   steepestRise,
   violationRate,
 } from "../branches.ts";
-import type { Row } from "../recording.ts";
-import type { DisplayedRun } from "./main.tsx";
+import type { DisplayedRun, Row } from "../recording.ts";
+import { actorsText, secondsText } from "./view.ts";
 
 interface Properties {
   readonly suite: AnySuite;
@@ -27,22 +28,22 @@ type Work = (known: readonly Branch[]) => void;
 
 const RUNS = 100;
 /** Runs for each moment while the page looks for the one that decides. */
-const RUNS_A_MOMENT = 10;
+const RUNS_PER_BRANCH = 10;
 
-/** How likely the violation is, if chance is different from some moment on. Where the odds jump, there is the cause. */
+/** The violation rate when timing is drawn again from some event on. The cause is where the rate rises most. */
 export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properties) {
   const [branches, setBranches] = useState<readonly Branch[]>([]);
   const [last, setLast] = useState<number | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   const [isSearch, setIsSearch] = useState(false);
   /** Work for an earlier scenario ends when this changes. */
-  const turn = useRef(0);
+  const generation = useRef(0);
   const current = useRef(shown);
   current.current = shown;
   /** Work that begins when the run that was changed last is shown. */
   const pending = useRef<Work | null>(null);
   const stop = () => {
-    turn.current++;
+    generation.current++;
     setIsBusy(false);
   };
   useLayoutEffect(() => {
@@ -56,25 +57,25 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
   }, [shown]);
 
   /** Each run has a turn of its own, so that the page stays alive. */
-  const tryAfter = (
+  const runBranch = (
     afterEvent: number,
     runs: number,
     known: readonly Branch[],
     then: (all: readonly Branch[]) => void,
   ) => {
-    const mine = turn.current;
+    const started = generation.current;
     setLast(afterEvent);
     setIsBusy(true);
-    const next = (made: number, all: readonly Branch[]) => {
-      if (turn.current !== mine) return;
+    const next = (done: number, all: readonly Branch[]) => {
+      if (generation.current !== started) return;
       setBranches(all);
-      if (made === runs) then(all);
+      if (done === runs) then(all);
       else
         setTimeout(() => {
-          if (turn.current !== mine) return;
+          if (generation.current !== started) return;
           const seed = 1 + (all.find((one) => one.afterEvent === afterEvent)?.runs ?? 0);
           const violated = Number(isViolated(suite, current.current, afterEvent, seed));
-          next(made + 1, addBranch(all, { afterEvent, runs: 1, violated }));
+          next(done + 1, addBranch(all, { afterEvent, runs: 1, violated }));
         });
     };
     next(0, known);
@@ -88,33 +89,35 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
     const { verdict, events } = current.current.recording.result;
     const end = verdict.kind === "violated" ? verdict.violation.event : events;
     const certain = { afterEvent: end, runs: 1, violated: 1 };
-    const goOn = (all: readonly Branch[]) => {
+    const resume = (all: readonly Branch[]) => {
       const next = nextBranch(all);
       if (next === null) setIsBusy(false);
-      else tryAfter(next, RUNS_A_MOMENT, all, goOn);
+      else runBranch(next, RUNS_PER_BRANCH, all, resume);
     };
-    tryAfter(0, RUNS_A_MOMENT, [certain], goOn);
+    runBranch(0, RUNS_PER_BRANCH, [certain], resume);
   };
-  const tryOne = (afterEvent: number) => (known: readonly Branch[]) => {
+  const sampleFrom = (afterEvent: number) => (known: readonly Branch[]) => {
     setIsSearch(false);
-    tryAfter(afterEvent, RUNS, known, () => setIsBusy(false));
+    runBranch(afterEvent, RUNS, known, () => setIsBusy(false));
   };
   const isFailure = shown.recording.result.verdict.kind === "violated";
   const newest = branches.find(({ afterEvent }) => afterEvent === last);
   return (
-    <section class="odds" aria-label="Odds">
-      <h2>Was it chance?</h2>
-      <p>Latencies and timeouts are drawn at random. The page can draw others, from the start or from a moment on.</p>
+    <section class="violation-rate" aria-label="Violation rate">
+      <h2>Does it depend on timing?</h2>
+      <p>
+        Latencies and timeouts are drawn at random. The page can draw new ones, from the start or from the chosen event.
+      </p>
       <p>
         {isFailure && (
           <button type="button" class="run" disabled={isBusy} onClick={() => begin(search)}>
             Find the moment that decided it
           </button>
         )}
-        <button type="button" class="run" disabled={isBusy} onClick={() => begin(tryOne(0))}>
+        <button type="button" class="run" disabled={isBusy} onClick={() => begin(sampleFrom(0))}>
           {RUNS} runs from the start
         </button>
-        <button type="button" class="run" disabled={isBusy} onClick={() => begin(tryOne(event))}>
+        <button type="button" class="run" disabled={isBusy} onClick={() => begin(sampleFrom(event))}>
           {RUNS} runs from the chosen event
         </button>
         {isBusy && (
@@ -126,12 +129,11 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
       {branches.length > 0 && <Chart branches={branches} events={shown.recording.result.events} event={event} />}
       {newest !== undefined && (
         <p>
-          With other latencies and timeouts{" "}
-          {last === 0 ? "from the start" : `after event ${last!.toLocaleString("en")}`}, the rule is violated in{" "}
-          {newest.violated} of {newest.runs} runs
+          With other latencies and timeouts {last === 0 ? "from the start" : `after event ${formatCount(last!)}`}, a
+          property is violated in {newest.violated} of {newest.runs} runs
         </p>
       )}
-      {isSearch && !isBusy && branches.length > 1 && <Finding {...{ branches, shown, onGoTo }} />}
+      {isSearch && !isBusy && branches.length > 1 && <DecidingEvent {...{ branches, shown, onGoTo }} />}
     </section>
   );
 }
@@ -144,31 +146,30 @@ function isViolated(suite: AnySuite, { scenario }: DisplayedRun, afterEvent: num
   return verdict.kind === "violated";
 }
 
-interface FindingProperties extends Pick<Properties, "shown" | "onGoTo"> {
+interface DecidingEventProperties extends Pick<Properties, "shown" | "onGoTo"> {
   readonly branches: readonly Branch[];
 }
 
-function Finding({ branches, shown: { recording }, onGoTo }: FindingProperties) {
-  const jump = steepestRise(branches);
-  if (jump === null || isMostlyViolated(branches))
+function DecidingEvent({ branches, shown: { recording }, onGoTo }: DecidingEventProperties) {
+  const steepest = steepestRise(branches);
+  if (steepest === null || isMostlyViolated(branches))
     return (
       <p class="finding">
         Chance does not decide it: with other latencies, most runs fail as well. Look at the faults, the operations and
         the rules that the processes follow.
       </p>
     );
-  const [before, after] = jump;
+  const [before, after] = steepest;
   const row = rowBetween(recording, before.afterEvent, after.afterEvent);
   const percent = (branch: Branch) => `${Math.round(violationRate(branch) * 100)} %`;
   return (
     <p class="finding">
-      The odds rise most here: before, {percent(before)} of the runs fail, and after it {percent(after)}.{" "}
+      The violation rate rises most here, from {percent(before)} to {percent(after)} of the runs.{" "}
       {row === null ? (
-        `It is event ${after.afterEvent.toLocaleString("en")}.`
+        `It is event ${formatCount(after.afterEvent)}.`
       ) : (
         <button type="button" class="run" onClick={() => onGoTo(row)}>
-          <time>{(row.atUs / 1e6).toFixed(3)} s</time> {row.whom === undefined ? row.who : `${row.who} → ${row.whom}`}{" "}
-          {row.what}
+          <time>{secondsText(row.atUs)} s</time> {actorsText(row)} {row.what}
         </button>
       )}
     </p>
@@ -203,10 +204,10 @@ function Chart({ branches, events, event }: ChartProperties) {
         start
       </text>
       <text x={WIDTH - EDGE} y={HEIGHT - BELOW + 14} text-anchor="end">
-        event {events.toLocaleString("en")}
+        event {formatCount(events)}
       </text>
       <text x={(LEFT + WIDTH - EDGE) / 2} y={HEIGHT - 4} text-anchor="middle">
-        violated runs, by the event after which chance differs
+        violated runs, by the event after which timing differs
       </text>
       <line class="cursor" x1={x(event)} x2={x(event)} y1={0} y2={HEIGHT - BELOW} />
       <polyline points={branches.map((one) => `${x(one.afterEvent)},${y(one)}`).join(" ")} />

@@ -79,8 +79,8 @@ export function withFaultsAndOperations(
 }
 
 /**
- * Adds operations at the end that uncordon nodes and remove taints. They use the session that cordoned or tainted the node, and so
- * run after that command even if it takes long.
+ * Sorts operations, and adds some at the end that uncordon nodes and remove taints. These use the session that cordoned
+ * or tainted the node, and so run after that command even if it takes long.
  */
 function withCleanup(operations: readonly ClusterOperation[], chaosMs: number): readonly ClusterOperation[] {
   const workload = inTimeOrder(operations, chaosMs);
@@ -112,13 +112,13 @@ const disk = fc.record({
   tailDoublingsMax: fc.constantFrom(0, 6),
 });
 
-/** Limits jumps of clocks to 3 s. Larger ones would delay everything that waits for a wall-clock time; the episode `clocksOff` has them. */
+/** Limits clock jumps to 3 s: larger ones delay every wait for a wall-clock time. The episode `clocksOff` has them. */
 function limitClockJump(fault: Fault): Fault {
   if (fault.kind !== "clockJump") return fault;
   return { ...fault, byMs: Math.max(-3000, Math.min(3000, fault.byMs)) };
 }
 
-/** Whole nodes and masters that never restart. */
+/** Nodes and masters that never restart. */
 function stayDown({ nodes, masters }: Topology): Arbitrary<string[]> {
   return weighted([5, []], [1, nodes.length > 1 ? [nodes[0]!] : []], [1, masters.length > 2 ? [masters[0]!] : []]);
 }

@@ -42,8 +42,8 @@ export function staleApiServer(
 const WRITES = ["create pods", "create pods", "delete pods", "patch pods", "create replicasets", "update jobs/status"];
 
 /**
- * After one of its writes, the active controller manager does not see the results of its writes. Or the API servers do not see them,
- * and it restarts.
+ * After one of its writes, the active controller manager does not see the results of its writes. Or the API servers do
+ * not see them, and it restarts.
  */
 export const writesUnseen: EpisodeGenerator = (context) => {
   const { cast } = context;

@@ -6,7 +6,7 @@ import { weighted } from "../shared/arbitrary.ts";
 type Fields = Readonly<Record<string, unknown>>;
 type System = ClusterScenario["system"];
 
-/** The random numbers of a run with extras. */
+/** The random parameters of optional features. */
 interface FeatureParameters {
   readonly seconds: number;
   readonly pods: number;
@@ -25,7 +25,7 @@ const parameters: Arbitrary<FeatureParameters> = fc.record({
   successes: fc.option(fc.constant(1)),
 });
 
-/** What each extra adds to a scenario. */
+/** Each function adds one optional feature to a scenario. */
 const FEATURES = {
   /** Containers sleep after their start and before their end. */
   hooks: (scenario, { seconds }) =>
@@ -97,8 +97,8 @@ export type OptionalFeature = keyof typeof FEATURES;
 export const OPTIONAL_FEATURES = Object.keys(FEATURES) as readonly OptionalFeature[];
 
 /**
- * Adds features that only some clusters use to some of the runs. They are drawn after everything else, so that all other runs are as
- * they would be without them.
+ * Adds features that only some clusters use to some of the runs. They are drawn after everything else, so that all
+ * other runs are as they would be without them.
  */
 export function withOptionalFeatures(scenario: ClusterScenario): Arbitrary<ClusterScenario> {
   return weighted([6, false], [1, true]).chain((has) => {

@@ -6,16 +6,13 @@ import type { StoreOperation } from "../scenario.ts";
 
 export type StoreEpisode = Episode<StoreOperation>;
 
-/** What episodes of a store may use. */
+/** The parameters of a store's episodes. */
 export interface StoreEpisodeContext extends EpisodeContext<StoreOperation>, WorkloadScope {
   /** Makes the operations of the episode. */
   readonly doing: OperationMaker;
 }
 
-/**
- * When an episode begins: after the first election timeout, and `durationMs` before the end of the chaos, if that is long
- * enough.
- */
+/** The start of an episode: after the first election, and if possible `durationMs` before the chaos phase ends. */
 export function episodeStart(
   { chaosMs, electionTimeoutMs }: StoreEpisodeContext,
   durationMs = 1000,

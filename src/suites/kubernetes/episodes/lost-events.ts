@@ -14,7 +14,7 @@ import {
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { lostEvent } from "./owners.ts";
-import { delayedWatchEvents } from "./streams.ts";
+import { delayedWatchEvents } from "./watch-delays.ts";
 
 /** Resources that controllers write or depend on. */
 const LOST_RESOURCES = ["pods", "pods", "endpointslices", "endpointslices", "jobs", "replicasets", "services"] as const;

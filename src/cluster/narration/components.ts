@@ -17,42 +17,42 @@ type Say = (weight: Weight, what: string, about?: readonly string[], more?: Pick
 
 /** Lines about the changes that a step made to the state of a component. Messages have lines of their own. */
 export function narrateComponentStep(id: string, before: State, after: State): NarratedLine[] {
-  const told: NarratedLine[] = [];
-  const say: Say = (weight, what, about = [], more = {}) => told.push({ who: id, what, weight, about, ...more });
+  const lines: NarratedLine[] = [];
+  const say: Say = (weight, what, about = [], more = {}) => lines.push({ who: id, what, weight, about, ...more });
   switch (after.kind) {
     case "controllerManager":
-      election(before as typeof after, after, say);
+      narrateElection(before as typeof after, after, say);
       break;
     case "scheduler": {
       const old = before as typeof after;
-      election(old, after, say);
+      narrateElection(old, after, say);
       if (after.lastDecision !== null && after.lastDecision.number !== old.lastDecision?.number)
-        decision(after.lastDecision, say);
-      queue(old, after, say);
+        narrateDecision(after.lastDecision, say);
+      narrateQueue(old, after, say);
       break;
     }
     case "kubelet":
-      workers(before as typeof after, after, say);
+      narrateWorkers(before as typeof after, after, say);
       break;
     case "runtime":
-      containers(before as typeof after, after, say);
+      narrateContainers(before as typeof after, after, say);
       break;
     case "proxy":
-      rules(before as typeof after, after, say);
+      narrateRules(before as typeof after, after, say);
       break;
     case "trafficClient":
-      results(before as typeof after, after, say);
+      narrateResults(before as typeof after, after, say);
       break;
     default:
   }
-  return told;
+  return lines;
 }
 
 interface Elected {
   readonly election: { readonly leading: boolean };
 }
 
-function election({ election: before }: Elected, { election: after }: Elected, say: Say): void {
+function narrateElection({ election: before }: Elected, { election: after }: Elected, say: Say): void {
   if (before.leading === after.leading) return;
   say(
     WEIGHT.turn,
@@ -61,19 +61,19 @@ function election({ election: before }: Elected, { election: after }: Elected, s
 }
 
 /** The node that the scheduler chose for a pod, or why it found none. */
-function decision(made: Decision, say: Say): void {
-  const pod = podKey(made.pod);
-  const about = [pod, ...made.unschedulablePlugins];
-  if (made.node !== "") {
-    const others = made.scores.length > 1 ? `, one of ${made.scores.length} that fit` : "";
-    say(WEIGHT.change, `chooses ${made.node} for Pod ${pod}${others}`, [...about, made.node]);
+function narrateDecision(result: Decision, say: Say): void {
+  const pod = podKey(result.pod);
+  const about = [pod, ...result.unschedulablePlugins];
+  if (result.node !== "") {
+    const others = result.scores.length > 1 ? `, one of ${result.scores.length} that fit` : "";
+    say(WEIGHT.change, `chooses ${result.node} for Pod ${pod}${others}`, [...about, result.node]);
     return;
   }
-  const victims = made.victims.map(podKey);
-  const room = made.nominated === "" ? "" : `; preempts ${joinNames(victims)} on ${made.nominated}`;
+  const victims = result.victims.map(podKey);
+  const room = result.nominated === "" ? "" : `; preempts ${joinNames(victims)} on ${result.nominated}`;
   // The rest of the line already says what is preempted.
-  const why = made.message.replace(/\.? (no new claims to deallocate|preemption: ).*$/, "");
-  say(WEIGHT.change, `finds no node for Pod ${pod}: ${why}${room}`, [...about, made.nominated, ...victims]);
+  const why = result.message.replace(/\.? (no new claims to deallocate|preemption: ).*$/, "");
+  say(WEIGHT.change, `finds no node for Pod ${pod}: ${why}${room}`, [...about, result.nominated, ...victims]);
 }
 
 function podKey({ pod }: Decision["pod"]): string {
@@ -81,7 +81,7 @@ function podKey({ pod }: Decision["pod"]): string {
 }
 
 /** Unschedulable pods that return to the active queue. */
-function queue({ queue: before }: Of<"scheduler">, { queue: after }: Of<"scheduler">, say: Say): void {
+function narrateQueue({ queue: before }: Of<"scheduler">, { queue: after }: Of<"scheduler">, say: Say): void {
   if (before.unschedulable === after.unschedulable) return;
   mapDifference(before.unschedulable, after.unschedulable, (_, was, is) => {
     if (was === undefined || is !== undefined) return;
@@ -90,7 +90,7 @@ function queue({ queue: before }: Of<"scheduler">, { queue: after }: Of<"schedul
   });
 }
 
-function workers({ workers: before }: Of<"kubelet">, { workers: after }: Of<"kubelet">, say: Say): void {
+function narrateWorkers({ workers: before }: Of<"kubelet">, { workers: after }: Of<"kubelet">, say: Say): void {
   if (before === after) return;
   mapDifference(before, after, (uid, was, is) => {
     const worker = is ?? was!;
@@ -115,7 +115,11 @@ const CAUSES = {
   terminal: "because its phase is final",
 } as const;
 
-function containers({ containers: before }: Of<"runtime">, { containers: after }: Of<"runtime">, say: Say): void {
+function narrateContainers(
+  { containers: before }: Of<"runtime">,
+  { containers: after }: Of<"runtime">,
+  say: Say,
+): void {
   if (before === after) return;
   const old = new Map(before.map((container) => [container.id, container]));
   for (const container of after) {
@@ -139,7 +143,7 @@ function containerText({ container, podNamespace, podName, attempt }: RuntimeCon
 }
 
 /** Changes of the rules that a proxy writes into the kernel of its node. */
-function rules({ kernel: before }: Of<"proxy">, { kernel: after }: Of<"proxy">, say: Say): void {
+function narrateRules({ kernel: before }: Of<"proxy">, { kernel: after }: Of<"proxy">, say: Say): void {
   if (before.rules === after.rules) return;
   mapDifference(before.rules, after.rules, (service, was, is) => {
     const endpoints = endpointsOf(is);
@@ -156,7 +160,11 @@ function endpointsOf(ports: readonly PortRule[] | undefined): string {
   return targets.length === 0 ? "no endpoint" : joinNames([...new Set(targets)]);
 }
 
-function results({ results: before }: Of<"trafficClient">, { results: after }: Of<"trafficClient">, say: Say): void {
+function narrateResults(
+  { results: before }: Of<"trafficClient">,
+  { results: after }: Of<"trafficClient">,
+  say: Say,
+): void {
   if (before === after) return;
   const last = before.at(-1)?.number ?? 0;
   for (const result of after.filter(({ number }) => number > last)) {
@@ -204,17 +212,16 @@ export function commandText({ command }: KubectlTypes["request"]): { readonly wh
   const { resource, namespace, name } = command;
   const key = namespace === "" ? name : `${namespace}/${name}`;
   const object = `${resource} ${key}`;
-  const words = {
-    scale: () => `scale ${object} --replicas=${command.kind === "scale" ? command.replicas : ""}`,
-    setImage: () => `set image ${object} ${command.kind === "setImage" ? command.image : ""}`,
-    rolloutUndo: () => `rollout undo ${object}`,
-    rolloutRestart: () => `rollout restart ${object}`,
-    rolloutPause: () => `rollout ${command.kind === "rolloutPause" && command.paused ? "pause" : "resume"} ${object}`,
-    delete: () => `delete ${object}`,
-    label: () => `label ${object}`,
-    annotate: () => `annotate ${object}`,
-    patch: () => `patch ${object}`,
-    rewrite: () => `edit ${object}`,
-  };
-  return { what: `kubectl ${words[command.kind]()}`, about: [key] };
+  const about = [key];
+  if (command.kind === "scale") return { what: `kubectl scale ${object} --replicas=${command.replicas}`, about };
+  if (command.kind === "setImage") return { what: `kubectl set image ${object} ${command.image}`, about };
+  if (command.kind === "rolloutPause")
+    return { what: `kubectl rollout ${command.paused ? "pause" : "resume"} ${object}`, about };
+  return { what: `kubectl ${VERBS[command.kind] ?? command.kind} ${object}`, about };
 }
+
+const VERBS: Readonly<Record<string, string>> = {
+  rolloutUndo: "rollout undo",
+  rolloutRestart: "rollout restart",
+  rewrite: "edit",
+};

@@ -1,6 +1,7 @@
 import type { Scenario } from "../harness/scenario.ts";
+import type { ValidationError } from "../harness/schema.ts";
 
-export type Path = readonly (string | number)[];
+export type Path = ValidationError["path"];
 
 /** A part of a scenario that people may want to edit on its own. */
 export interface EditablePart {

@@ -10,14 +10,14 @@ import type { Location } from "../code/sources.ts";
 import type { PageData } from "../data.ts";
 import { objectsNamedIn } from "../objects.ts";
 import { membersAt } from "../raft.ts";
-import { isViolationRow, type Recording, type Row } from "../recording.ts";
+import { type DisplayedRun, isViolationRow, type Recording, type Row } from "../recording.ts";
 import { ClusterView } from "./cluster.tsx";
 import { locationOf, locationText, PropertyPanel, StepPanel } from "./code.tsx";
-import type { DisplayedRun } from "./main.tsx";
 import { ObjectsView } from "./objects.tsx";
 import { RaftPanel } from "./raft.tsx";
 import { StatePanel } from "./state.tsx";
 import { StatusHistoryView } from "./status-history.tsx";
+import { actorsText } from "./view.ts";
 import { WhatIf } from "./what-if.tsx";
 
 interface Properties {
@@ -54,7 +54,7 @@ export function SidePanel(properties: Properties) {
   const cluster = useMemo(() => clusterAt(recording, event), [recording, event]);
   const members = useMemo(() => membersAt(recording, event), [recording, event]);
   const [process, setProcess] = useState<ProcessId | null>(null);
-  const concealed = useMemo(
+  const redact = useMemo(
     () => suite?.system(original.scenario).concealed ?? ((_key: string, value: unknown) => value),
     [suite, original],
   );
@@ -63,7 +63,7 @@ export function SidePanel(properties: Properties) {
   const tabs = (Object.keys(TABS) as Tab[]).filter((tab) => tab === "state" || tab === "whatIf" || has[tab]);
   const tab = tabs.find((one) => one === properties.tab) ?? tabs[0]!;
   const isCluster = tab === "cluster";
-  const film = useMemo(() => (isCluster ? statusHistoryOf(recording) : null), [recording, isCluster]);
+  const history = useMemo(() => (isCluster ? statusHistoryOf(recording) : null), [recording, isCluster]);
   const objects = useMemo(
     () => (isCluster ? objectsNamedIn(`${violation?.explanation ?? ""} ${row?.what ?? ""}`, recording, event) : []),
     [isCluster, violation, row, recording, event],
@@ -93,8 +93,7 @@ export function SidePanel(properties: Properties) {
       {row !== null && (
         <>
           <p class="event" aria-live="polite">
-            <time>{(row.atUs / 1e6).toFixed(6)} s</time>{" "}
-            <b>{row.whom === undefined ? row.who : `${row.who} → ${row.whom}`}</b>{" "}
+            <time>{(row.atUs / 1e6).toFixed(6)} s</time> <b>{actorsText(row)}</b>{" "}
             {isViolation ? <b class="violated">The property is violated here.</b> : row.what}
           </p>
           <dl class="where">
@@ -117,11 +116,11 @@ export function SidePanel(properties: Properties) {
         <section role="tabpanel" aria-label="Cluster">
           {objects.length > 0 && <ObjectsView lines={objects} />}
           <ClusterView cluster={cluster} />
-          {film !== null && (
+          {history !== null && (
             <>
-              <h2>Over the whole run</h2>
+              <h2>Status history</h2>
               <StatusHistoryView
-                film={film}
+                history={history}
                 atSeconds={(row?.atUs ?? 0) / 1e6}
                 onMove={(seconds) => onMove(seconds * 1e6)}
               />
@@ -131,13 +130,13 @@ export function SidePanel(properties: Properties) {
       )}
       {tab === "raft" && row !== null && (
         <RaftPanel
-          {...{ members, concealed }}
+          {...{ members, redact }}
           text={row.what}
           actors={isViolation ? row.what.split(/[^\w-]+/) : [row.who, row.whom ?? ""]}
         />
       )}
       {tab === "state" && row !== null && (
-        <StatePanel {...{ recording, row, onGoTo, topic, concealed }} chosen={process} onChoose={setProcess} />
+        <StatePanel {...{ recording, row, onGoTo, topic, redact }} chosen={process} onChoose={setProcess} />
       )}
       {tab === "code" && finder !== null && (
         <section role="tabpanel" aria-label="Code" key={`${recording.result.hash} ${place}`}>

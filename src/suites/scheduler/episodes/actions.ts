@@ -23,7 +23,7 @@ export function podDeleted(name: string, atMs: number, more: object = {}): Clust
   return { ...kubectl.delete(atMs, 3, objectRef("pods", "default", name)), ...more };
 }
 
-/** Delays messages from API servers to the active scheduler. Faults of links would not work: it has no link to the server on its host. */
+/** Delays messages from API servers to the active scheduler. Link faults would miss the server on its own host. */
 function delayMessages(
   { apiServers }: Topology,
   messages: readonly string[],
@@ -37,13 +37,13 @@ function delayMessages(
 
 /** The active scheduler gets watch events late, for one resource or for all. */
 export function watchDelay(
-  cast: Topology,
+  topology: Topology,
   atMs: number,
   durationMs: number,
   resource: string | null,
 ): readonly Fault[] {
   return delayMessages(
-    cast,
+    topology,
     [resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`],
     { atMs },
     durationMs,
@@ -51,25 +51,25 @@ export function watchDelay(
 }
 
 /**
- * The active scheduler gets no watch events, and then the API servers restart without their history. The scheduler has to list all
- * objects again, and never learns of objects that were created and deleted in between.
+ * The active scheduler gets no watch events, and then the API servers restart without their history. The scheduler has
+ * to list all objects again, and never learns of objects that were created and deleted in between.
  */
-export function watchEventLoss(cast: Topology, atMs: number, forMs: number): readonly Fault[] {
-  const kills = cast.apiServers.map((target): Fault => ({ kind: "kill", atMs: atMs + forMs, target, downMs: 200 }));
-  return [...delayMessages(cast, ["apiWatchEvents"], { atMs }, forMs + 1000), ...kills];
+export function watchEventLoss(topology: Topology, atMs: number, forMs: number): readonly Fault[] {
+  const kills = topology.apiServers.map((target): Fault => ({ kind: "kill", atMs: atMs + forMs, target, downMs: 200 }));
+  return [...delayMessages(topology, ["apiWatchEvents"], { atMs }, forMs + 1000), ...kills];
 }
 
 /** Requests of the active scheduler succeed, but their answers are late. */
-export function delayedResponses(cast: Topology, when: object, durationMs: number): readonly Fault[] {
-  return delayMessages(cast, ["apiAnswer"], when, durationMs);
+export function delayedResponses(topology: Topology, when: object, durationMs: number): readonly Fault[] {
+  return delayMessages(topology, ["apiAnswer"], when, durationMs);
 }
 
-/** The kinds of trouble for the active scheduler. */
+/** The kinds of fault for the active scheduler. */
 export const SCHEDULER_FAULTS = ["none", "none", "kill", "pause", "partition", "lag", "loss"] as const;
 export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
 export const schedulerFault = fc.constantFrom(...SCHEDULER_FAULTS);
 
-/** Faults that strike the active scheduler for a while. */
+/** Faults that affect the active scheduler for a while. */
 export function schedulerFaults(
   kind: SchedulerFault,
   { cast, leaseMs }: ClusterEpisodeContext,
