@@ -1,6 +1,6 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { EndpointSlice, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
-import { cachedObjects } from "../cluster/system/exemptions.ts";
+import { cachedObjects } from "../cluster/system/objects.ts";
 import type { ProcessView } from "../simulator/system.ts";
 import {
   nodeStatusOf,

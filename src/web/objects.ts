@@ -4,7 +4,7 @@ import { wallOf } from "../../models/machinery/time.ts";
 import { tableOf } from "../cluster/http/tables/index.ts";
 import { redactingReplacer } from "../cluster/scenario/secrets.ts";
 import { WORKLOAD_KINDS, type WorkloadKind } from "../cluster/scenario/workload-plan.ts";
-import { cachedObjects } from "../cluster/system/exemptions.ts";
+import { cachedObjects } from "../cluster/system/objects.ts";
 import { processesAt } from "./cluster.ts";
 import type { Recording } from "./recording.ts";
 

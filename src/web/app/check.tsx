@@ -1,7 +1,7 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
+import { displayName } from "../../cluster/driver/names.ts";
 import { serviceCell, workloadCell } from "../../tools/outages/cells.ts";
-import { displayName } from "../../tools/outages/names.ts";
 import type { IncidentResult, LoadedObject, ServiceFigures, WorkloadFigures } from "../../tools/outages/result.ts";
 import { worstFiguresOf } from "../../tools/outages/worst.ts";
 import type { CheckData } from "../data.ts";

@@ -1,6 +1,6 @@
+import { displayName } from "../../cluster/driver/names.ts";
 import { joinNames } from "../../narration/text.ts";
 import { yamlOf } from "../../tools/outages/fix/patches.ts";
-import { displayName } from "../../tools/outages/names.ts";
 import type { Fix } from "../../tools/outages/result.ts";
 
 /** The result of `check --fix`: the changes, the remaining problems, and the patches. */

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { displayName } from "../../tools/outages/names.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import type { IncidentResult } from "../../tools/outages/result.ts";
 import { StatusHistoryView } from "./status-history.tsx";
 
