@@ -43,7 +43,7 @@ import {
   webhookRequest,
 } from "./webhook-calls.ts";
 
-/** What a client waits for on a connection. */
+/** The request whose answer a client waits for on a connection. */
 type Waiting =
   | { readonly kind: "call"; readonly http: HttpRequest; readonly asked: ApiCall }
   | {
@@ -57,7 +57,7 @@ type Waiting =
 
 interface Connection {
   readonly client: ProcessId;
-  /** What has arrived and is not read yet. */
+  /** Text that has arrived and is not read yet. */
   readonly text: string;
   /** How many requests were made on it. */
   readonly requests: number;

@@ -16,10 +16,10 @@ import {
   type ProgramView,
 } from "../../sandbox/node/machine.ts";
 
-/** What JSON does not show of a state. */
+/** The key of the part of a state that JSON does not show. */
 const HIDDEN = Symbol("hidden");
 
-/** What can be seen of a program in a container. */
+/** The visible state of a program in a container. */
 export interface ContainerState extends ProgramView {
   readonly kind: "program";
   /** How often the program has ended by itself and was started again. */
@@ -43,10 +43,7 @@ const RESTART_US = 1_000_000;
 const RESTART_MAX_US = 8_000_000;
 const START = "start";
 
-/**
- * A program in a container. When it ends, it is started again after a while, as by a kubelet, with the files of its image: what it has
- * written is gone.
- */
+/** A program in a container. When it ends, it restarts after a backoff, and the files that it wrote are gone. */
 export const containerMachine: Machine<ContainerTypes> = {
   boot(_records, config, reading) {
     const hidden = { program: null, config, hostBoots: reading.hostBoots };
@@ -108,8 +105,8 @@ const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const API = "kubernetes.default.svc";
 
 /**
- * What a program finds in a pod: the address of the API, and the files of its service account. `KubeConfig.loadFromCluster()` of
- * `@kubernetes/client-node` needs nothing else.
+ * Adds what a program finds in a pod: the address of the API, and the files of its service account.
+ * `KubeConfig.loadFromCluster()` of `@kubernetes/client-node` needs nothing else.
  *
  * @param apiServers each connection goes to one of them, as behind the service `kubernetes`
  */

@@ -14,7 +14,7 @@ import { requestsAndFaults } from "../faults.ts";
 import type { ClientRequest } from "../requests.ts";
 import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 
-/** What is the same in all runs. */
+/** The settings that all runs share. */
 export interface OperatorSetup {
   readonly suite: string;
   /** The cluster as the user describes it, and the same with defaults. */
@@ -29,10 +29,10 @@ export interface OperatorSetup {
   readonly settleMs: number;
 }
 
-/** Kinds of fault that strike the programs and the API servers on which they depend. */
+/** Kinds of fault for the programs and the API servers on which they depend. */
 const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
-/** Faults strike when a program has just sent something, and last about as long as the timers of controllers. */
+/** Faults begin when a program has just sent something, and last about as long as the timers of controllers. */
 const HABITS: FaultFreeRun = {
   points: [
     { effect: "send", detail: "data" },

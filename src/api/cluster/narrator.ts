@@ -52,7 +52,7 @@ export class OperatorNarrator implements Narrator<OperatorTypes> {
     if (this.#asked.size > ASKED_MAX) this.#asked.delete(this.#asked.keys().next().value!);
   }
 
-  /** What an API server tells a program. Successful writes have a line when they are committed. */
+  /** Narrates the answers of an API server to a program. Successful writes have a line when they are committed. */
   #heard(connection: string, text: string): readonly Pick<NarratedLine, "what" | "weight" | "about">[] {
     const [, status = "", body = ""] = /^HTTP\/1.1 (\d+).*?\r\n\r\n(.*)$/s.exec(text) ?? [];
     if (status === "") return eventsIn(text);

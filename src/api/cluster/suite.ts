@@ -36,29 +36,29 @@ import { OperatorNarrator } from "./narrator.ts";
 import { isProgram, type OperatorTypes, operatorSystem, PROGRAM_FIELD } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
 
-/** What a cluster is started with. What is left out differs from run to run. */
+/** The options of a cluster. Those that are left out differ from run to run. */
 export interface ClusterSetup extends Omit<ClusterOptions, "manifests"> {
   /** Manifests, or directories with manifests: paths from the directory in which the command runs, or URLs. */
   readonly manifests?: string | URL | readonly (string | URL)[];
 }
 
-/** A Kubernetes cluster, and the user's own program beside it, such as an operator. Only `cluster` and `properties` are needed. */
+/** A Kubernetes cluster, and optionally the user's program beside it, such as an operator. */
 export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes> extends ProgramSettings {
   /** `nodes`, `masters`, `manifests`, and whatever else the field `system` of a scenario has. */
   readonly cluster: ClusterSetup;
-  /** What must hold. Conditions see the objects of the cluster, and the programs. */
+  /** Safety and liveness properties. Conditions see the objects of the cluster, and the programs. */
   readonly properties: readonly Property<T>[];
   /** The main file of a program that uses the API: JavaScript or TypeScript, as a path or a URL. */
   readonly program?: string | URL;
   /** How many hosts run it [1]. They are called `operator-1`, `operator-2`, …, and find each other by these names. */
   readonly nodes?: number;
-  /** The n-th request of a client, from 0, to the first port on which the program listens. Left out: nobody asks anything. */
+  /** The n-th request of a client, from 0, to the program's first port. Left out: there are no requests. */
   readonly request?: (n: number) => HttpRequest;
   /** The hosts that clients ask. Left out: all that run the program. */
   readonly requestTo?: readonly ProcessId[];
   /** Sent to every host that runs the program while the system settles. Properties find the answer in `state.seen`. */
   readonly look?: HttpRequest;
-  /** Kinds of fault that strike (`seatrial list` shows them). Left out: all that every system supports. */
+  /** Kinds of fault to inject (`seatrial list` shows them). Left out: all that every system supports. */
   readonly faults?: readonly Fault["kind"][];
   /** How long faults, requests and people with kubectl go on at most, in milliseconds of virtual time [30,000]. */
   readonly chaosMs?: number;

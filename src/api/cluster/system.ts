@@ -21,7 +21,7 @@ export interface OperatorTypes extends MachineTypes {
   readonly record: ClusterTypes["record"] | ProgramTypes["record"];
   readonly durable: ClusterTypes["durable"] | ProgramTypes["durable"];
   readonly config: ClusterTypes["config"] | ProgramConfig;
-  /** What conditions see. */
+  /** The argument of conditions. */
   readonly view: ClusterView;
 }
 

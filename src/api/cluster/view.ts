@@ -6,7 +6,7 @@ import type { ClusterLedger, Stored } from "../../../properties/cluster/ledger.t
 import type { RunningProcess } from "../properties.ts";
 import type { ContainerTypes } from "./container.ts";
 
-/** What conditions on a cluster see: its objects as they are in the store, and the programs beside it. */
+/** A cluster as conditions see it: its objects as they are in the store, and the programs beside it. */
 export interface ClusterView {
   /** The user's programs that are running. */
   readonly programs: readonly RunningProcess<ContainerTypes>[];

@@ -9,7 +9,7 @@ export type WebhookReview = Extract<ApiServerMessage, { readonly kind: "apiRevie
 export interface WebhookCall {
   readonly to: ProcessId;
   readonly review: WebhookReview;
-  /** What has come of the answer. */
+  /** The part of the answer that has arrived. */
   readonly text: string;
 }
 
@@ -32,7 +32,7 @@ export function webhookRequest({ call: { url }, review }: WebhookReview): string
   return `POST ${pathname}${search} HTTP/1.1\r\n${headers.join("\r\n")}\r\nconnection: close\r\n\r\n${body}`;
 }
 
-/** What a webhook has answered, or null: the rest of the answer is still to come. */
+/** Parses the answer of a webhook. Null: the rest of it is still to come. */
 export function webhookAnswer(text: string): ReviewOutcome | null {
   // An answer has the form of a request, with its status in the place of the path.
   const read = parseRequest(text);

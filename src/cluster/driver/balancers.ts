@@ -1,9 +1,9 @@
-/** How long a load balancer sends requests to a node that has become useless: a few health checks, some seconds apart. */
+/** How long a load balancer keeps using a useless node: a few health checks, some seconds apart. */
 const NOTICED_MS = 10_000;
 
 /**
- * Remembers to which nodes load balancers send the requests of clients outside. A node is useful while it is up and, under the
- * traffic policy Local, has a ready endpoint.
+ * Remembers the nodes to which load balancers send requests from outside. A node is useful while it is up and, under
+ * the traffic policy Local, has a ready endpoint.
  */
 export class LoadBalancers {
   /** When a load balancer will next leave out a node, if nothing else changes. */

@@ -83,7 +83,7 @@ export class CommandRunner {
     this.#tasks = this.#tasks.filter((task) => (task.following === null ? this.#stepOn(task) : this.#look(task)));
   }
 
-  /** What was printed since the last call. */
+  /** Returns the output since the last call. */
   taken(): readonly ConsoleOutput[] {
     return this.#printed.splice(0);
   }

@@ -28,7 +28,7 @@ export type ObjectSource = Pick<RoutedCluster, "objects">;
 /** A Service or an Ingress: where clients send requests. */
 export type EntryPoint = KubeObject;
 
-/** What requests would meet at one moment, from the tables of all proxies and the programs that run. */
+/** The outcome of requests at one moment, from the rules of proxies and the programs that run. */
 export class Reachability {
   readonly #cluster: RoutedCluster;
   readonly #lost: ReadonlySet<string>;
@@ -75,8 +75,8 @@ export class Reachability {
   }
 
   /**
-   * The share of requests that get an answer: to a Service, from the worse side if there are clients inside and outside; through an
-   * Ingress, for its worst backend.
+   * The share of requests that get an answer. For a Service, the worse of inside and outside; for an Ingress, that of
+   * its worst backend.
    *
    * @param balancers what load balancers remember; left out: they know everything at once
    */
@@ -93,7 +93,7 @@ export class Reachability {
     return Math.min(this.#fromInside(service), this.#fromOutside(service, balancers));
   }
 
-  /** An ingress controller sends each request to a ready pod, and not through a proxy. Null: the backend does not exist. */
+  /** An ingress controller sends each request to a ready pod, without a proxy. Null: the backend does not exist. */
   #throughIngress(ingress: KubeObject, { service: name, port }: Backend): number | null {
     const service = backendService(ingress, name, this.#cluster.objects<Service>("services"));
     const named = service === undefined ? undefined : portOf(service, port);
@@ -164,7 +164,7 @@ export class Reachability {
     return answers;
   }
 
-  /** The ready endpoints of a service, which its name stands for if it is headless. Without a port, those of its first one. */
+  /** The ready endpoints of a service, as DNS has them if it is headless. Without a port name, of its first port. */
   #namedBy(service: Service, portName?: string): readonly Address[] {
     return slicesOf(service, this.#cluster.objects<EndpointSlice>("endpointslices")).flatMap(({ endpoints, ports }) =>
       (endpoints ?? [])

@@ -152,7 +152,7 @@ export function digestState(state: State): number {
   }
 }
 
-/** The name of a message in coverage tables and in `on.detail`: its kind, and for API calls and events also verb and resource. */
+/** The name of a message in coverage tables and `on.detail`: its kind, with verb and resource for the API. */
 export function messageDetail(message: Message): string {
   const { kind } = message;
   if (kind === "apiCall") {

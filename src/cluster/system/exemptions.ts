@@ -28,9 +28,8 @@ import { membersOf } from "./roles.ts";
 type View = ProcessView<ClusterTypes>;
 
 /**
- * The reason why a cluster need not reach its desired state: processes are permanently lost, a pod fits on no node or in no
- * quota, or clocks are too far apart. Null if it must reach it. The names in question follow the last colon, so that results can count
- * the reasons without them.
+ * The reason why a cluster need not converge, or null: processes are permanently lost, a pod fits on no node or in no
+ * quota, or clocks are too far apart. Names follow the last colon, so that results can count reasons without them.
  */
 export function livenessExemption(processes: readonly View[]): string | null {
   return (
@@ -42,7 +41,7 @@ export function livenessExemption(processes: readonly View[]): string | null {
   );
 }
 
-/** As {@link livenessExemption}, but only for processes that are permanently lost: a quorum of the store, or all of one kind. */
+/** As {@link livenessExemption}, but only for lost processes: a quorum of the store, or all of one kind. */
 export function lostProcessExemption(processes: readonly View[]): string | null {
   return quorumExemption(membersOf(processes)) ?? nobodyLeft(processes);
 }
@@ -55,7 +54,7 @@ function nobodyLeft(processes: readonly View[]): string | null {
   return null;
 }
 
-/** A pending pod that every node refuses, because it is cordoned, tainted or full, or has a pod that must be kept apart. */
+/** A pending pod that every node refuses, because it is cordoned, tainted or full, or because of anti-affinity. */
 function noRoom(processes: readonly View[]): string | null {
   const pods = cachedObjects<Pod>(processes, "pods");
   const nodes = cachedObjects<Node>(processes, "nodes");
@@ -105,7 +104,7 @@ function podsWantedIn(processes: readonly View[], namespace: string | undefined)
   );
 }
 
-/** A claim whose storage class has no provisioner and no free volume. A volume that was claimed once is never free again. */
+/** A claim whose class has no provisioner and no free volume. A volume that was claimed once is never free again. */
 function noVolume(processes: readonly View[]): string | null {
   const claims = cachedObjects<PersistentVolumeClaim>(processes, "persistentvolumeclaims");
   const classes = cachedObjects<StorageClass>(processes, "storageclasses");
@@ -125,8 +124,8 @@ function noVolume(processes: readonly View[]): string | null {
 const APART_US = 60_000_000;
 
 /**
- * The leading controller manager compares `minReadySeconds` with the time at which a kubelet says that the pod became ready.
- * If the manager's clock is an hour behind the kubelet's, the pod becomes available an hour late, and a rollout waits for it.
+ * The leading controller manager compares `minReadySeconds` with the kubelet's time at which the pod became ready. If
+ * the manager's clock is an hour behind, the pod becomes available an hour late, and a rollout waits for it.
  */
 function clocksApart(processes: readonly View[]): string | null {
   const lease = cachedObjects<Lease>(processes, "leases").find(

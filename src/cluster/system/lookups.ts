@@ -10,10 +10,9 @@ type View = ProcessView<ClusterTypes>;
 const UID_OF = "uidOf/";
 
 /**
- * Replaces the parts of an operation that a person would look up before the command, from the cache of a running API server. A
- * `name` that ends with `*` becomes that of the first object with this beginning. In objects, a text such as
- * `uidOf/services/default/web` becomes the UID of that object (`uidOf/namespaces//extra` for a cluster-scoped one). If there is no
- * such object, the text stays.
+ * Replaces the parts of an operation that a person would look up first, from the cache of a running API server. A
+ * `name` that ends with `*` becomes that of the first object with this prefix. `uidOf/services/default/web` becomes the
+ * UID of that object (`uidOf/namespaces//extra` if cluster-scoped). Without such an object, the text stays.
  */
 export function resolveLookups(operation: ClusterOperation, processes: readonly View[]): ClusterOperation {
   const named =

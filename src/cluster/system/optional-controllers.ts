@@ -8,7 +8,7 @@ const CONTROLLERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The settings of a controller manager for a cluster that gets these objects: they enable the controllers that only some
+ * The settings of a controller manager for a cluster with these objects. They enable the controllers that only some
  * clusters need, and have their objects deleted with their namespaces.
  */
 export function controllerSettingsFor(

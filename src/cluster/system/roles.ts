@@ -8,8 +8,8 @@ import { type RaftMember, ROLE_NAMES, resolveRole } from "../etcd/raft-members.t
 type View = ProcessView<ClusterTypes>;
 
 /**
- * Roles that a scenario may use instead of the name of a process: those of Raft for members of the store; `api`, the first
- * running API server; `managerLeader` and `schedulerLeader`, the first instance that believes it is active; `busyKubelet`, the
+ * Roles that a scenario may use for a process: those of Raft for members of the store; `api`, the first running API
+ * server; `managerLeader` and `schedulerLeader`, the first instance that believes it is active; `busyKubelet`, the
  * kubelet with the most pods. `kubeletOf/default/web-0` is the kubelet of that pod's node.
  */
 export const CLUSTER_ROLES = [...ROLE_NAMES, "api", "managerLeader", "schedulerLeader", "busyKubelet"] as const;

@@ -107,8 +107,8 @@ function refusalOf(message: ClusterTypes["message"]): ClusterTypes["message"] | 
 }
 
 /**
- * Whether a cluster must survive the loss of these processes: a minority of the store, all but one of each kind of process on the
- * masters, and all but one of the nodes, each as a whole.
+ * Whether a cluster must survive the loss of these processes: a minority of the store, all but one of each kind of
+ * process on the masters, and all but one of the nodes, each as a whole.
  */
 function survives(lost: ReadonlySet<string>, processes: readonly ProcessView<ClusterTypes>[]): boolean {
   if (quorumLost(lost, membersOf(processes)) !== null) return false;

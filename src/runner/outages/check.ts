@@ -97,7 +97,7 @@ export async function checkManifests(
   return result;
 }
 
-/** The search ends after this time. Running all incidents with the result comes on top, and takes as long as the check itself. */
+/** The time limit of the search. Running all incidents with its result takes as long as the check again. */
 const SEARCH_MS = 5 * 60_000;
 
 /** Looks for what keeps the services up, and writes it into a folder if there is one. */
@@ -134,7 +134,7 @@ function inNamespace(manifests: Manifests, namespace: string | undefined): Manif
   return { ...manifests, objects };
 }
 
-/** What can be expected something of: `shop/web` and `Ingress shop/web`. Also those that the API refuses. */
+/** The names that expectations may use, such as `shop/web` and `Ingress shop/web`, refused objects included. */
 function servicesIn({ objects, flaws }: Manifests): readonly string[] {
   const given = objects.map(({ object }) => ({ kind: object.kind, ...object.metadata }));
   return [...given, ...flaws.flatMap(({ object }) => object ?? [])]

@@ -6,12 +6,12 @@ import { type IncidentResult, planExperiments } from "../../tools/outages/index.
 import type { SteadyState } from "../../tools/outages/steady-state.ts";
 import { WorkerPool } from "../workers/pool.ts";
 
-/** Another thread needs some seconds to start, and then a calm run of its own. */
+/** Another thread needs some seconds to start, and then to reach the steady state. */
 const ORDEALS_A_THREAD = 12;
 
 /**
- * Lets each incident strike everything that it can strike, and gives the results in that order. Several threads share the work:
- * each has a calm cluster of its own, and takes the next incident when it is done with one.
+ * Runs each incident against each of its targets, and returns the results in that order. Each thread has a cluster of
+ * its own, and takes the next experiment when it is done with one.
  *
  * @param workers how many threads there may be, with this one; left out: one per core
  * @param tell is called before each incident of this thread

@@ -1,6 +1,6 @@
 import type { ServiceFigures, WorkloadFigures } from "./result.ts";
 
-/** What an incident costs a service, in a few characters. */
+/** The downtime of a service in an incident, in a few characters. */
 export function serviceCell(figures: ServiceFigures): string {
   const { outageSeconds, failedShare, failedShareMax = failedShare, failingSeconds, recoveredAfterSeconds } = figures;
   if (outageSeconds > 0) return recoveredAfterSeconds === null ? "for ever" : seconds(outageSeconds);
@@ -11,7 +11,7 @@ export function serviceCell(figures: ServiceFigures): string {
   return failingSeconds === undefined ? share : `${seconds(failingSeconds)} (${share})`;
 }
 
-/** What an incident costs a workload, in a few characters. */
+/** The time for which a workload lacks pods in an incident, in a few characters. */
 export function workloadCell({ belowWantedSeconds, recoveredAfterSeconds }: WorkloadFigures): string {
   return recoveredAfterSeconds === null ? "for ever" : seconds(belowWantedSeconds);
 }

@@ -28,7 +28,7 @@ export function decidingField(
   return "";
 }
 
-/** What lets a rollout take pods away before their successors are ready. */
+/** The field that lets a rollout remove pods before their successors are ready. */
 function decidingRollout(object: KubeObject): string {
   if (object.kind === "StatefulSet") return "spec.updateStrategy (each pod goes before its successor comes)";
   if (object.kind === "DaemonSet") return "spec.updateStrategy.rollingUpdate.maxUnavailable";

@@ -1,7 +1,7 @@
 /** The figures of a service that can have a limit. */
 export type LimitedFigure = "outageSeconds" | "failedShare" | "recoveredAfterSeconds";
 
-/** The most that people accept of a figure. `*` stands for all services or incidents that no other expectation names. */
+/** An upper limit for a figure. `*` stands for all services or incidents that no other expectation names. */
 export interface Expectation {
   /** `shop/web` */
   readonly service: string;

@@ -3,7 +3,7 @@ import type { Manifests } from "../../cluster/manifests/index.ts";
 import { parseIncidentNames } from "./incidents.ts";
 import { applyManifests, type Experiment, type IncidentResult, planExperiments } from "./index.ts";
 
-/** What a worker needs to take its share of incidents. */
+/** The input of a worker that takes a share of the experiments. */
 export interface ExperimentsTask {
   readonly manifests: Manifests;
   readonly nodes: readonly Node[];
@@ -14,7 +14,7 @@ export interface ExperimentsTask {
   readonly taken: SharedArrayBuffer;
 }
 
-/** A result, and the number of its ordeal. */
+/** A result, and the index of its experiment. */
 export type NumberedResult = readonly [number, IncidentResult];
 
 /** Tries what no other thread has taken, until nothing is left. */
@@ -31,7 +31,7 @@ export function* runUnclaimedExperiments(
   }
 }
 
-/** Takes a worker's share. The same manifests give the same calm cluster in every thread, and so the same list. */
+/** Takes a worker's share. The same manifests give the same steady state in every thread, and so the same list. */
 export function performExperimentsTask({
   manifests,
   nodes,

@@ -26,10 +26,10 @@ const LIMIT_MS = 7_200_000;
 /** How much longer an upgrade may take for each node. */
 const LIMIT_A_NODE_MS = 300_000;
 const TOLERATION_SECONDS = 300;
-/** How much of the calm before an incident its film shows. */
+/** How much of the steady state before an incident its status history shows. */
 const CALM_SECONDS = 10;
 
-/** The services that answer and the workloads that run in the calm cluster. */
+/** The services that answer and the workloads that run in the steady state. */
 export function subjectsToMeasure({ trial, loaded }: SteadyState, objects: readonly KubeObject[]): MeasuredSubjects {
   const reach = new Reachability(trial);
   const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
@@ -49,13 +49,13 @@ export function subjectsToMeasure({ trial, loaded }: SteadyState, objects: reado
 }
 
 export interface ExperimentOptions {
-  /** The incident strikes after this time. */
+  /** The incident begins after this time. */
   readonly phaseMs: number;
   /** Whether to keep what happened to each service, node and pod. */
   readonly isFilmed: boolean;
 }
 
-/** Lets an incident strike a copy of the calm cluster, and measures until everything is as before or nothing changes. */
+/** Runs an incident in a copy of the steady state, and measures until the cluster recovers or nothing changes. */
 export function runExperiment(
   calm: Trial,
   incident: Incident,

@@ -12,7 +12,7 @@ import { UsageError } from "../../loader/usage-error.ts";
 import type { BlockedOperation } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
-/** Where an incident strikes: some nodes, or one workload. */
+/** The target of an incident: some nodes, or one workload. */
 export interface IncidentTarget {
   readonly name: string;
   readonly nodes: readonly string[];
@@ -23,12 +23,12 @@ export interface IncidentTarget {
   readonly parts?: readonly IncidentTarget[];
 }
 
-/** What an incident does. It yields conditions, and goes on when they hold. */
+/** The steps of an incident. It yields conditions, and continues when they hold. */
 export type IncidentScript = Generator<() => boolean, void>;
 
 export interface Incident {
   readonly name: string;
-  /** What happens, in a sentence. */
+  /** One sentence. */
   readonly summary: string;
   readonly strikes: "node" | "zone" | "master" | "workload" | "cluster";
   /** Both incidents, if they happen together. */
@@ -60,7 +60,7 @@ function* cutOff(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   yield after(trial, 10 * MINUTE_MS);
 }
 
-/** kubectl drain --ignore-daemonsets --delete-emptydir-data; without --force it refuses pods that nothing would replace. */
+/** kubectl drain --ignore-daemonsets --delete-emptydir-data. Without --force, it refuses pods without a controller. */
 function* drained(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of nodes) {
     const bare = trial.pods.find(
@@ -182,7 +182,7 @@ export function combineIncidents(one: Incident, other: Incident): Incident {
   };
 }
 
-/** Each target of one incident with each of the other. A node goes with the workloads that have pods on it, a master with all. */
+/** Pairs the targets of two incidents. A node goes with the workloads that have pods on it, a master with all. */
 function pairsOf(
   [one, other]: readonly [Incident, Incident],
   calm: Trial,

@@ -56,16 +56,16 @@ const MOVES_DISKS: readonly string[] = ["node-drained", "pod-killed", "rollout"]
 /** Larger clusters are tried in one phase only, because each takes long. */
 const PHASED_NODES_MAX = 12;
 
-/** An incident, and one thing that it can strike. */
+/** An incident with one of its targets. */
 export interface Experiment {
   readonly incident: string;
   readonly target: string;
-  /** Lets it happen in a copy of the calm cluster. */
+  /** Runs it in a copy of the steady state. */
   readonly tryOut: () => IncidentResult;
 }
 
 /**
- * Each incident with everything that it can strike. They do not depend on each other.
+ * Lists each incident with each of its targets. The experiments are independent.
  *
  * @param isFilmed whether to keep what happened to each service, node and pod
  */
@@ -106,7 +106,7 @@ function hasDisks(trial: Trial, { nodes, workload }: IncidentTarget): boolean {
   return disks.some(({ claim, node }) => nodes.includes(node) || claims.includes(claim));
 }
 
-/** What is wrong with these objects although nothing fails: what does not start, and budgets and Services that do not work. */
+/** Problems without any fault: objects that do not start, and budgets and Services that do not work. */
 export function steadyStateProblems(objects: readonly KubeObject[]): readonly string[] {
   if (totalDesiredPods(objects) > PODS_MAX) return [];
   const { loaded, findings } = reachSteadyState(objects, []);

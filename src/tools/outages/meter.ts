@@ -8,7 +8,7 @@ import { podsByWorkload } from "../../cluster/driver/workloads.ts";
 import type { ServiceFigures, WorkloadFigures } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
-/** What is watched during an incident: services that answered, and workloads that had all their pods. */
+/** The services that answered, and the workloads that had all their pods, before an incident. */
 export interface MeasuredSubjects {
   /** With the Ingresses. */
   readonly services: readonly EntryPoint[];

@@ -1,10 +1,10 @@
 import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 import { totalDowntime } from "./worst.ts";
 
-/** Nodes report every ten seconds, and what a lost one costs depends on when it did so last. Times are in milliseconds. */
+/** Nodes report every ten seconds, and the cost of a lost one depends on when it last did so. */
 export const PHASES_MS: readonly number[] = [0, 3300, 6700];
 
-/** One result for several phases: the worst of each figure, with the best beside it, and the timeline of the worst phase. */
+/** Merges several phases: the worst of each figure with the best beside it, and the timeline of the worst phase. */
 export function worstOfPhases(results: readonly IncidentResult[]): IncidentResult {
   const [first, ...others] = results as readonly [IncidentResult, ...IncidentResult[]];
   if (others.length === 0) return first;

@@ -9,7 +9,7 @@ const TOLERANCES = { outageSeconds: 10, recoveredAfterSeconds: 10, failedShare: 
 const FIGURES: readonly LimitedFigure[] = ["outageSeconds", "failedShare", "recoveredAfterSeconds"];
 
 /**
- * What does not start, is refused, or is worse than expected.
+ * Lists objects that do not start or are refused, and figures that are worse than expected.
  *
  * @param expectations without any, and without a baseline, an outage is a figure and not a failure
  * @param baseline an earlier result: only what is worse than there counts

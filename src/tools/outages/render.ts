@@ -9,7 +9,7 @@ import { totalDowntime, type WorstFigures, worstFiguresOf } from "./worst.ts";
 
 const WIDTH = 100;
 
-/** What became of each object in a calm cluster, for a terminal. */
+/** Renders the state of each object before any fault, for a terminal. */
 export function renderSteadyState(
   { loaded, findings }: Pick<CheckResult, "loaded" | "findings">,
   paint: Colors = NO_COLORS,
@@ -26,7 +26,7 @@ export function renderSteadyState(
   return `${lines.join("\n")}\n`;
 }
 
-/** What each incident costs at worst, how it comes to that, and what decides it. */
+/** Renders the worst figures of each incident, their timelines, and the fields that decide them. */
 export function renderIncidents({ loaded, incidents, problems = [] }: CheckResult, paint: Colors = NO_COLORS): string {
   if (incidents.length === 0) return "";
   const lines = [
@@ -57,7 +57,7 @@ function costs(incidents: readonly IncidentResult[]): readonly string[] {
 
 export const SERVICE_CELLS = "Seconds without any answer; 20 (50 %): for 20 s, half of the requests fail:";
 
-/** What each incident does to services. */
+/** The table of downtime by service and incident. */
 export function serviceMatrix(
   incidents: readonly string[],
   rows: readonly WorstFigures<ServiceFigures>[],
@@ -91,7 +91,7 @@ export function matrixRows(incidents: readonly IncidentResult[]): readonly (read
   return [["service", ...names], ...rows];
 }
 
-/** A cell for each incident; it is empty where the incident did not strike. */
+/** A cell for each incident; it is empty where the incident had no target. */
 function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[], cellOf: (figures: F) => string) {
   const figures = new Map(byIncident);
   return incidents.map((incident) => (figures.has(incident) ? cellOf(figures.get(incident)!) : ""));
@@ -130,7 +130,7 @@ function blockades(incidents: readonly IncidentResult[], paint: Colors): readonl
   return lines.length === 0 ? [] : ["", ...new Set(lines)];
 }
 
-/** What is worse than expected. What does not start has been told before. */
+/** Figures that are worse than expected. Objects that do not start were printed before. */
 function failures(
   problems: readonly CheckProblem[],
   loaded: readonly LoadedObject[],
@@ -165,7 +165,7 @@ export function hangingIndent(text: string): string {
   return wrapText(text, WIDTH, "    ").slice(2);
 }
 
-/** What is taken to exist shares one paragraph; everything else has its own. */
+/** Objects that are assumed to exist share one paragraph; each other finding has its own. */
 function told(findings: readonly CheckFinding[]): readonly string[] {
   const taken = findings.filter(({ id }) => id === "taken-to-exist");
   const others = findings.filter(({ id }) => id !== "taken-to-exist");

@@ -30,7 +30,7 @@ export interface Fix {
   readonly patches: readonly KubeObject[];
   readonly resources: readonly KubeObject[];
   readonly workloads: readonly FixedWorkload[];
-  /** What the incidents do with all changes, as far as they strike a workload that was changed. */
+  /** The results with all changes, for the targets that affect a changed workload. */
   readonly incidents: readonly IncidentResult[];
   /** Whether each change is needed. If not, the time was up before all were tried without it. */
   readonly isSmallest: boolean;
@@ -39,13 +39,13 @@ export interface Fix {
 export interface FixedWorkload extends ObjectName {
   /** Empty: nothing that was tried helps. */
   readonly changes: readonly string[];
-  /** What has to be known before somebody takes them. */
+  /** Warnings to read before applying the changes. */
   readonly cautions: readonly string[];
   /** Drains and rollouts that end only with the changes. */
   readonly unblocked: readonly string[];
-  /** What is still not as it should be. */
+  /** The shortfalls that remain. */
   readonly left: readonly string[];
-  /** What was not tried, and why. */
+  /** Changes that were not tried, and why. */
   readonly leftOut: string;
 }
 
@@ -55,7 +55,7 @@ export interface LoadedObject extends ObjectName {
   readonly reason: string;
 }
 
-/** What one incident did to the services and workloads. Times are in seconds from its beginning. */
+/** The effect of one incident on services and workloads. Times are in seconds from its beginning. */
 export interface IncidentResult {
   readonly incident: string;
   readonly target: string;

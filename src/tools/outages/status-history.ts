@@ -22,7 +22,7 @@ export interface StatusSeries extends Pick<Status, "kind" | "name"> {
   readonly changes: readonly (Pick<Status, "tone" | "text"> & { readonly atSeconds: number })[];
 }
 
-/** What happened to the services, nodes and pods of a cluster. */
+/** The statuses of the services, nodes and pods of a cluster over time. */
 export interface StatusHistory {
   readonly untilSeconds: number;
   /** Only those that have changed. */

@@ -144,7 +144,7 @@ function strayIngresses(trial: Trial, objects: readonly KubeObject[]): readonly 
   return objects.filter(isIngress).flatMap((ingress) => ingressFindings(ingress, services));
 }
 
-/** What is wrong without any fault. */
+/** Finds Services without pods, and budgets that block every drain. */
 function findingsIn(trial: Trial): readonly CheckFinding[] {
   const reach = new Reachability(trial);
   const silent = servicesWithPods(trial)

@@ -32,7 +32,7 @@ export function subjectName(figures: ServiceFigures | WorkloadFigures): string {
   return figures.kind === undefined ? `${figures.namespace}/${figures.name}` : displayName(figures as ObjectName);
 }
 
-/** What counts first comes first. */
+/** The most important figure comes first. */
 function badness(figures: ServiceFigures | WorkloadFigures): readonly number[] {
   const recovered = figures.recoveredAfterSeconds ?? Number.POSITIVE_INFINITY;
   return "outageSeconds" in figures

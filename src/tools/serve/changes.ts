@@ -8,7 +8,7 @@ import { podHealth } from "../../cluster/driver/workloads.ts";
 import { cachedObjects } from "../../cluster/system/objects.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 
-/** The API group of the objects with which clients cause trouble and control time. */
+/** The API group of the objects with which clients inject faults and control time. */
 export const CONTROL_API_GROUP = "seatrial.io";
 
 /** Resources that change all the time, or only tell of other changes. */
@@ -23,7 +23,7 @@ export function isWriteRequest({ verb }: ApiRequest): boolean {
   return verb !== "get" && verb !== "list";
 }
 
-/** What a step of an API server shows: something new, or only that a CronJob is due. */
+/** The meaning of a step of an API server: something new, or only that a CronJob is due. */
 export type ApiActivity = "nothing" | "change" | "schedule";
 
 export function activityIn(before: ApiServerState, after: ApiServerState): ApiActivity {
@@ -41,7 +41,7 @@ export function activityIn(before: ApiServerState, after: ApiServerState): ApiAc
   return news;
 }
 
-/** What a cache has heard after a revision, the newest first. */
+/** The events of a cache after a revision, the newest first. */
 export function* changesAfter(revision: number, { ring, ringStart }: ApiServerState["caches"][number]) {
   for (let last = ring.length - 1; last >= ringStart; last--) {
     const event = at(ring, last)!;
@@ -65,7 +65,7 @@ function withoutTimes(node: unknown): string {
   );
 }
 
-/** Whether the cluster has reached what its objects ask for, so that only clients and the calendar can change anything. */
+/** Whether the cluster has converged, so that only clients and the calendar can change anything. */
 export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
   return (
     cachedObjects<Node>(processes, "nodes").every(isNodeReady) &&

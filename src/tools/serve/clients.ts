@@ -23,7 +23,7 @@ import type {
 } from "../../../models/machinery/api.ts";
 import type { Json } from "../../../models/machinery/kinds/index.ts";
 
-/** What clients outside the simulation ask of the cluster. */
+/** A request of a client outside the simulation. */
 export type ClientRequest =
   | {
       readonly kind: "call";
@@ -39,7 +39,7 @@ export type ClientRequest =
     }
   /** The client ends a watch, or no longer waits for an answer. */
   | { readonly kind: "stop"; readonly id: RequestId }
-  /** What has become of the call of an admission webhook. */
+  /** The outcome of the call of an admission webhook. */
   | {
       readonly kind: "reviewed";
       readonly server: ProcessId;
@@ -50,7 +50,7 @@ export type ClientRequest =
   /** Nothing happens; see `sameAsRecorded`. */
   | { readonly kind: "checkpoint"; readonly recorded: string; readonly reached: string };
 
-/** What they get. A watch gets several of these. */
+/** An answer to a client. A watch gets several. */
 export type ClientResponse =
   | { readonly kind: "answer"; readonly response: ApiResponse }
   | { readonly kind: "events"; readonly events: readonly WatchEvent[] }
@@ -107,8 +107,8 @@ const PING = "ping";
 const PING_US = 10_000_000;
 
 /**
- * All clients outside the simulation, with a load balancer between them and the API servers: each connection goes to one server. It
- * breaks when the server ends, or is silent for ten seconds.
+ * All clients outside the simulation, behind a load balancer: each connection goes to one API server. It breaks when
+ * the server ends, or is silent for ten seconds.
  */
 export const clientsMachine: Machine<ClientsTypes> = {
   boot(_durable, { servers }) {

@@ -37,10 +37,10 @@ type Happening = ServedEvent extends infer Event ? (Event extends unknown ? Omit
 /** The header in which the server says on which connection a request came. */
 export const CONNECTION_HEADER = "x-seatrial-connection";
 
-/** Who the clients are. They may do everything. */
+/** The user of all clients. It may do everything. */
 const USER = "kubernetes-admin";
 
-/** Who writes Events. */
+/** The user that writes Events. */
 const WRITER = "system:kube-controller-manager";
 
 /** After how many events a recording has another hash, so that a replay that differs says where. */
@@ -69,8 +69,8 @@ export interface Interceptor {
 }
 
 /**
- * A simulated cluster, and the clients outside that use its API. What they ask for happens at the cluster's present time. All of it is
- * recorded, so that a run of the recording does the same.
+ * The outside clients of a simulated cluster. Their requests arrive at the cluster's present time, and are recorded, so
+ * that a run of the recording does the same.
  */
 export class ServedCluster implements ApiBackend {
   readonly driver: Cluster;
@@ -85,7 +85,7 @@ export class ServedCluster implements ApiBackend {
   requests = 0;
   /** When a client was last at work, by its own clock. */
   busyAtUs: Micros = 0;
-  /** Trouble with the requests of clients. */
+  /** The active faults in the requests of clients. */
   meddlings: () => readonly Interceptor[] = () => [];
   /** Called when the kubectl of the simulation has an answer. */
   readonly whenCommanded: Cluster["onAnswer"];

@@ -5,7 +5,7 @@ import { controllerOf } from "../../../models/machinery/meta.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { changesAfter } from "./changes.ts";
 
-/** What a component says about an object. */
+/** A report of a component about an object. */
 interface Said {
   readonly about: Event["involvedObject"];
   readonly by: string;
@@ -23,8 +23,8 @@ const TELL: Readonly<Record<string, (now: KubeObject, before: KubeObject | null)
 };
 
 /**
- * Makes the Events that kubelets, the scheduler and controllers write, from what a client of the API can see. The models leave them
- * out, because nothing depends on them.
+ * Derives the Events that kubelets, the scheduler and controllers write from the changes in the API. The models leave
+ * them out, because nothing depends on them.
  */
 export class EventWriter {
   /** Several API servers tell of the same changes. */

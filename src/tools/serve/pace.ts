@@ -11,18 +11,18 @@ export type Speed = "ahead" | number;
 const SECOND_US = 1_000_000;
 /** After a change, more is expected to follow within this virtual time. */
 const FOLLOWS_US = 2 * SECOND_US;
-/** How far to look for what comes next: in a cluster at rest, and in one that is not. */
+/** How far the forecast looks: in a cluster that has converged, and in one that has not. */
 const SIGHT_AT_REST_US = 60 * SECOND_US;
 const SIGHT_US = 400 * SECOND_US;
-/** What a client has caused is over after this virtual time. Whatever goes on, such as a pod that crashes again and again, takes its time. */
+/** Time runs ahead for at most this long after a client's change. After that, a crash loop runs in real time. */
 const CAUSED_US = 900 * SECOND_US;
-/** How long clients have to react to what they see, by their clock, and the longest time that the cluster waits for them. */
+/** How long clients have to react to a change, by their clock, and the longest that the cluster waits for them. */
 const REACTION_US = 20_000;
 const REACTION_US_MAX = 250_000;
 /** How many events are handled at a time, so that requests need not wait. */
 const EVENTS = 60;
 const FORECAST_EVENTS = 120;
-/** How long it waits for the next request of a client that has just made one, in milliseconds, and how long it may do so. */
+/** How long to wait for the next request of a busy client, and for how long in a row. */
 const NEXT_REQUEST_MS = 1;
 const REQUESTS_US = 10_000;
 /** How often the clocks are compared, in milliseconds. */
@@ -31,7 +31,7 @@ const LOOK_MS = 50;
 /** Decides how the time of a cluster passes while clients use it. */
 export class ClockPacer {
   readonly #cluster: ServedCluster;
-  /** What clients ask for by Faults and Clocks. */
+  /** Carries out the Faults and Clocks of clients. */
   readonly control: FaultController;
   readonly #speedGiven: Speed;
   /** How time passes at present. */

@@ -23,7 +23,7 @@ import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 const Time = numberIn(0, 1e12);
 const at = { atMs: described(Time, "When it happened, in milliseconds of virtual time.") };
 
-/** What came to a cluster from outside while it was served. */
+/** An event from outside, in the recording of a served cluster. */
 const EventSchema = Schema.Union([
   described(
     Schema.Struct({ kind: Schema.Literal("clock"), ...at, time: Schema.String }),
@@ -70,15 +70,15 @@ export function servedScenario(system: object): ServedScenario {
   return decode(schema, { suite: "served", system, phases: { chaosMs: 0 } }, "a served cluster");
 }
 
-/** What can be in a namespace, besides the resources that every cluster of the simulation has. */
+/** The namespaced resources besides those that every simulated cluster has. */
 const OTHERS = BUILT_IN_RESOURCES.filter(
   ({ name, namespaced, verbs }) =>
     namespaced && verbs.includes("deletecollection") && !RESOURCES.some((known) => known.name === name),
 ).map(({ name }) => name);
 
 /**
- * A cluster whose namespaces have what clients expect in each, the default service account and the authority of the API, and are
- * deleted with all that clients have put into them.
+ * Gives each namespace what clients expect, the default service account and the authority of the API, and has it
+ * deleted with all that clients have put into it.
  */
 export function withNamespaceDefaults(system: ClusterOptions, authority: string): ClusterOptions {
   const { config } = system;

@@ -10,7 +10,7 @@ interface OpenWatch {
   readonly endsAtUs: Micros;
 }
 
-/** What a watch is told. */
+/** A message for a watch. */
 type Told = Extract<ClientResponse, { readonly kind: "events" | "end" | "broken" }>;
 
 /** The watches of clients outside, some of which may lag behind. */
@@ -18,7 +18,7 @@ export class ClientWatches {
   readonly #open = new Map<RequestId, OpenWatch>();
   /** Those that wait for their first message, which tells whether they are open, and what there is. */
   readonly #silent = new Set<RequestId>();
-  /** What watches that lag behind get later, in this order. */
+  /** The delayed messages of watches that lag, in order. */
   readonly #late: { readonly atUs: Micros; readonly id: RequestId; readonly told: Told }[] = [];
 
   has(id: RequestId): boolean {

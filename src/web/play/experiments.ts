@@ -2,14 +2,14 @@ import { BROKEN_REGISTRY } from "../../cluster/driver/images.ts";
 import type { Incident } from "./incidents.ts";
 import type { ClusterSummary } from "./protocol.ts";
 
-/** What people do on the page: type a line, or begin an incident. */
+/** An action on the page: typing a line, or beginning an incident. */
 export type UserAction = { readonly line: string } | { readonly incident: Incident };
 
 /** A question that the cluster answers. */
 export interface Experiment {
   readonly question: string;
   readonly speed: number;
-  /** What to do for it in this cluster; none: it has nothing to try it with. */
+  /** The actions that answer it in this cluster; none if the cluster has no target for them. */
   deedsIn(sight: ClusterSummary): readonly UserAction[];
 }
 

@@ -24,7 +24,7 @@ export type PageRequest =
   /** Asks for what was done so far, to look at it again. */
   | { readonly kind: "review" };
 
-/** What the cluster tells the page. */
+/** A message of the cluster to the page. */
 export type PageUpdate =
   | {
       readonly kind: "state";

@@ -4,17 +4,17 @@ import { runScenario } from "../../harness/run.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
 import { networkSuite } from "../../suites/network/suite.ts";
 
-/** What a run of a saved scenario comes to. */
+/** The result of a run of a saved scenario. */
 export interface SavedScenarioResult {
   /** The verdict, in a sentence. */
   readonly outcome: string;
   /** As `seatrial replay` prints it. */
   readonly hash: string;
-  /** The hash at the end of what people did, before everything is repaired. Null: a violation or a limit ended the run before. */
+  /** The hash after the user's last action, before the heal. Null: a violation or a limit ended the run earlier. */
   readonly hashThen: number | null;
 }
 
-/** What the trace says when the faults end. */
+/** The entry of the trace at which the faults end. */
 const HEAL = "heal";
 
 /** Runs a scenario as `seatrial replay` does. */

@@ -8,9 +8,9 @@ import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } 
 /** A change to one object: a strategic merge patch, or a new object. */
 export interface ManifestChange {
   readonly kind: "replicas" | "spread" | "budget" | "strategy" | "readiness" | "preStop" | "toleration" | "deadline";
-  /** What it does, in a few words. */
+  /** Its effect, in a few words. */
   readonly text: string;
-  /** What its author has to know before they take it; empty if there is nothing. */
+  /** A warning for the author of the manifests, or empty. */
   readonly caution: string;
   /** With apiVersion, kind, name and namespace of the object. */
   readonly patch: KubeObject;
@@ -242,7 +242,7 @@ function readiness(unit: FixTarget): ManifestChange | null {
   };
 }
 
-/** What tells that a program lives tells also that it answers. */
+/** Reuses the liveness probe: a program that passes it also answers. */
 function probeLike(liveness: Probe | undefined, port: number): Json {
   const { httpGet, tcpSocket, exec, grpc } = (liveness ?? {}) as Readonly<Record<string, Json>>;
   const [how = { tcpSocket: { port } }] = Object.entries({ httpGet, tcpSocket, exec, grpc })

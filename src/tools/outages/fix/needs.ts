@@ -11,7 +11,7 @@ export interface Shortfall {
   readonly subject: string;
   readonly incident: string;
   readonly figure: LimitedFigure | "blocked";
-  /** What would be good enough. */
+  /** The value that would be good enough. */
   readonly aim: number;
 }
 
@@ -25,14 +25,14 @@ export function includesIncident(incidents: readonly string[], incident: string)
 
 const START = "start";
 
-/** What a calm start says of deadlines, as if it were an incident. */
+/** Presents the missed deadlines of a start without faults as the result of an incident. */
 export function startupAsIncident({ findings }: Pick<SteadyState, "findings">): IncidentResult {
   const short = findings.filter(({ id }) => id === SHORT_DEADLINE);
   const blocked = short.map((finding) => ({ what: "rollout", by: displayName(finding), reason: finding.text }));
   return { incident: START, target: "", equalTargets: [], services: [], workloads: [], blocked, timeline: [] };
 }
 
-/** What should be better: what is worse than expected, or, if nothing is expected, whatever silences a service. */
+/** Finds the figures that are worse than expected or, without expectations, all downtime. */
 export function findShortfalls(
   incidents: readonly IncidentResult[],
   expectations: readonly Expectation[],
@@ -70,7 +70,7 @@ export function worstFigure({ subject, incident, figure }: Shortfall, results: r
   return peaksOf(same).find(({ service }) => service === subject)?.[figure] ?? 0;
 }
 
-/** What is left of a need, in seconds that nobody is served. */
+/** The rest of a shortfall, weighted as seconds of downtime. */
 export function shortfallSeconds({ figure, aim }: Shortfall, value: number): number {
   const excess = Math.min(Math.max(0, value - aim), FOR_EVER);
   return excess * { outageSeconds: 1, recoveredAfterSeconds: 0.1, failedShare: 10, blocked: FOR_EVER }[figure];
@@ -78,7 +78,7 @@ export function shortfallSeconds({ figure, aim }: Shortfall, value: number): num
 
 const FOR_EVER = 3600;
 
-/** How much a figure may differ between two runs, because something else was changed or a heartbeat came at another moment. */
+/** How much a figure may differ between two runs, because of other changes or the phase of heartbeats. */
 export function toleranceOf({ figure }: Shortfall, value: number): number {
   return figure === "failedShare" ? 0.05 : figure === "blocked" ? 0 : Math.max(10, value / 5);
 }

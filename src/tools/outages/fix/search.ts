@@ -21,18 +21,18 @@ import {
 import { applyChanges } from "./patches.ts";
 import { type FixTarget, fixTargetsOf } from "./unit.ts";
 
-/** What was tried for a workload, and what came of it. */
+/** The result of the search for one workload. */
 export interface FixOutcome {
   readonly unit: FixTarget;
   /** The changes that it takes; none: nothing that was tried helps. */
   readonly changes: readonly ManifestChange[];
-  /** What the changes do not bring to where it should be. */
+  /** The shortfalls that remain with the changes. */
   readonly left: readonly Shortfall[];
 }
 
 export interface FixSearchResult {
   readonly outcomes: readonly FixOutcome[];
-  /** The same incidents as before, with all changes; only what strikes a workload that was changed. */
+  /** The same incidents with all changes, for the targets that affect a changed workload. */
   readonly incidents: readonly IncidentResult[];
   /** Whether the time was up before each change had been left out once. */
   readonly wasCut: boolean;
@@ -40,13 +40,13 @@ export interface FixSearchResult {
 
 export interface FixSearchInput {
   readonly manifests: Manifests;
-  /** Those of `--nodes`; none: the nodes of the calm cluster. */
+  /** Those of `--nodes`; none: the nodes of the steady state. */
   readonly nodes: readonly Node[];
   readonly calm: SteadyState;
   readonly incidents: readonly Incident[];
   readonly results: readonly IncidentResult[];
   readonly expectations: readonly Expectation[];
-  /** Lets all incidents strike. */
+  /** Runs all incidents. */
   readonly tryAll: (
     calm: SteadyState,
     manifests: Manifests,
@@ -60,8 +60,8 @@ export interface FixSearchInput {
 type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
 
 /**
- * Looks for the smallest change that meets the needs. It begins with all changes that could help, and leaves out one after the
- * other, as long as nothing gets worse.
+ * Searches for the smallest change that removes the shortfalls. It begins with all changes that could help, and leaves
+ * out one after the other, as long as nothing gets worse.
  */
 export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
   const trials = new Trials(given);
@@ -215,7 +215,7 @@ class Trials {
     return missed;
   }
 
-  /** Runs all incidents with the smallest changes. A workload for which they are not enough after all gets the others back. */
+  /** Runs all incidents with the smallest changes. A workload for which they are not enough gets the others back. */
   async proven(smallest: Selection, selection: Selection, levels: ReadonlyMap<FixTarget, readonly number[]>) {
     const units = [...smallest.keys()].filter((unit) => smallest.get(unit)!.length > 0);
     const run = async (changes: Selection) => {
@@ -245,7 +245,7 @@ class Trials {
 
   readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);
 
-  /** One incident, wherever it strikes these workloads. The moment of a heartbeat counts only for the proof. */
+  /** Runs one incident wherever it affects these workloads. The phase of heartbeats counts only for the proof. */
   *#strikes(
     calm: SteadyState,
     manifests: Manifests,
@@ -281,7 +281,7 @@ function isSurelyNeeded({ wanted, needs }: FixTarget, { kind }: ManifestChange):
   return kind === "replicas" && wanted === 1 && needs.some(isFatal);
 }
 
-/** Other services were not struck everywhere, so their figures would be too good. */
+/** Other services did not get all their targets, so their figures would be too good. */
 function onlyAbout(subjects: ReadonlySet<string>, result: IncidentResult): IncidentResult {
   return { ...result, services: result.services.filter((service) => subjects.has(subjectName(service))) };
 }

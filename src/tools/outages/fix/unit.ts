@@ -23,7 +23,7 @@ export interface FixTarget {
   readonly services: readonly Service[];
   readonly budget: PodDisruptionBudget | null;
   readonly autoscaler: HorizontalPodAutoscaler | null;
-  /** What needs and problems call all of them: `shop/web`, `PodDisruptionBudget shop/web`, `Ingress shop/web`. */
+  /** Their names in shortfalls and problems: `shop/web`, `PodDisruptionBudget shop/web`, `Ingress shop/web`. */
   readonly subjects: readonly string[];
   readonly needs: readonly Shortfall[];
   /** Why it should not have more pods; empty if nothing speaks against it. */

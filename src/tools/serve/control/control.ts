@@ -18,7 +18,7 @@ import { ClockSpec, FaultSpec } from "./schemas.ts";
 
 const SECOND_US = 1_000_000;
 
-/** What the status of a Fault or a Clock says. */
+/** The status of a Fault or a Clock. */
 interface Told {
   readonly phase: "Active" | "Waiting" | "Over" | "Refused";
   readonly message: string;
@@ -28,7 +28,7 @@ interface Told {
 /** A Fault that is there. */
 interface Trouble {
   readonly metadata: KubeObject["metadata"];
-  /** What it asks for, as JSON. */
+  /** As JSON. */
   readonly spec: string;
   readonly injected: InjectedFault | null;
   readonly meddling: RequestInterceptor | null;

@@ -78,7 +78,7 @@ function definition(
   } as KubeObject;
 }
 
-/** With these, clients cause trouble and control time. */
+/** The definitions of the objects with which clients inject faults and control time. */
 export function controlCrds(): readonly KubeObject[] {
   return [
     definition("Fault", "faults", FaultSpec, "Trouble that lasts as long as this object is there.", [
@@ -95,7 +95,7 @@ export function controlCrds(): readonly KubeObject[] {
 
 const MISSING = { "no-controllers": "controller-manager-1", "no-scheduler": "scheduler-1" };
 
-/** Faults that leave little more than the API of a cluster, as envtest has it. Without one of them, its part is there again. */
+/** Faults that leave little more than the API, as envtest has it. Deleting one brings its component back. */
 export function bareFaults(): readonly KubeObject[] {
   return Object.entries(MISSING).map(([name, target]) => {
     const spec = { simulated: { kind: "kill", target, downMs: 0 } };

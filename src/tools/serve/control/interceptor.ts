@@ -11,7 +11,7 @@ const WRITTEN: readonly string[] = ["create", "write"];
 const STEP_US = 20;
 const WRITE_US = 20_000;
 
-/** Trouble with the requests of clients. */
+/** A fault in the requests or watches of clients. */
 export class RequestInterceptor implements Interceptor {
   times = 0;
   readonly #spec: FaultSpec;

@@ -60,7 +60,7 @@ export const FaultSpec = Schema.Struct({
   ),
 });
 
-/** What a Clock asks for: one change of how time passes. */
+/** The spec of a Clock object: one change of how time passes. */
 export const ClockSpec = Schema.Struct({
   paused: optional(described(Schema.Literal(true), "Time stands still, except for requests.")),
   speed: optional(described(numberIn(0.001, 1000), "How many times as fast as real time passes.")),

@@ -11,7 +11,7 @@ import {
   GeneralNames,
 } from "pkijs";
 
-/** What a server needs for TLS, in PEM. */
+/** The key and certificates of a server, in PEM. */
 export interface TlsIdentity {
   readonly key: string;
   readonly cert: string;
@@ -28,7 +28,7 @@ const BASIC_CONSTRAINTS = "2.5.29.19";
 const AUTHORITY_KEY_IDENTIFIER = "2.5.29.35";
 const EXTENDED_KEY_USAGE = "2.5.29.37";
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-/** What a key is for: bit 0 is the highest one. */
+/** Key usages. Bit 0 is the highest one. */
 const DIGITAL_SIGNATURE = new BitString({ valueHex: new Uint8Array([0b1000_0000]), unusedBits: 7 });
 const KEY_CERT_SIGN = new BitString({ valueHex: new Uint8Array([0b0000_0100]), unusedBits: 2 });
 

@@ -34,7 +34,7 @@ const OWNER_ONLY = 0o600;
 export class RecordingWriter {
   readonly #stream: WriteStream;
   #isEmpty = true;
-  /** What is not written yet. */
+  /** Text that is not written yet. */
   #text = "";
   #lastMs = 0;
 

@@ -14,7 +14,7 @@ const BODY_BYTES_MAX = 3 * 1024 * 1024;
 const KEEP_ALIVE_MS = 120_000;
 
 /**
- * The API of a cluster for whoever knows the token: from the header `Authorization`, or as the first part of the path, for browsers.
+ * Serves the API to clients with the token: in the header `Authorization` or, for browsers, first in the path.
  *
  * @param page answers what is asked of `/page`
  */
@@ -58,8 +58,8 @@ function refuse(response: ServerResponse, status: ReturnType<typeof unauthorized
 const TLS_HANDSHAKE = 22;
 
 /**
- * Serves on this machine only, with and without TLS on the same port. Clients of the API use TLS, because Go's sends no credentials
- * without it. Browsers open the page without, because they would warn of a certificate that they do not know.
+ * Serves on this machine only, with and without TLS on one port. Clients of the API use TLS, because Go's sends no
+ * credentials without it. Browsers open the page without, because they would warn of an unknown certificate.
  */
 export class LocalServer {
   readonly #sockets = new Set<Socket>();

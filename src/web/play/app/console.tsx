@@ -131,7 +131,7 @@ export function Console({ entries, workloads, completions, onType, onStop, onCom
   );
 }
 
-/** What all words begin with. */
+/** The common prefix of all words. */
 function sharedStart(words: readonly string[]): string {
   const [first = ""] = words;
   let length = first.length;

@@ -13,7 +13,7 @@ import { EventFeed } from "./feed.tsx";
 import { Nodes } from "./nodes.tsx";
 import { Services, Workloads } from "./services.tsx";
 
-/** What is needed of a Worker. */
+/** The part of a Worker that the page uses. */
 type Source = Pick<Worker, "onmessage"> & { postMessage(message: InitialScenario | PageRequest): unknown };
 
 /**
@@ -26,7 +26,7 @@ export function startPlay(opening: InitialScenario, worker: Source, isServed = f
   render(<App worker={worker} title={opening.title ?? ""} isServed={isServed} />, document.getElementById("app")!);
 }
 
-/** What the page has to remember between two reports. */
+/** The state of the page between two updates. */
 interface State {
   readonly nowMs: number;
   readonly sight: ClusterSummary | null;

@@ -59,7 +59,7 @@ interface IncidentsProperties extends Pick<Actions, "onToggle"> {
   readonly hosts: readonly string[];
 }
 
-/** What is broken now, and the links between hosts. */
+/** The active incidents, and the links between hosts. */
 function Incidents({ incidents, hosts, onToggle }: IncidentsProperties) {
   const [chosen, setOne] = useState<string | null>(null);
   const [chosenOther, setOther] = useState<string | null>(null);
