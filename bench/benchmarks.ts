@@ -1,7 +1,7 @@
 import { floorRate } from "./floor.ts";
 import type { SimulateFigures } from "./simulate.ts";
 
-/** One figure of a benchmark. `ratio` is its ratio to the floor measured in the same process; null if it is not a rate. */
+/** One figure of a benchmark. `ratio` compares it to the floor of the same process; null if it is not a rate. */
 export interface Figure {
   readonly name: string;
   readonly value: number;
@@ -139,7 +139,7 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       await bare.stop();
       const clock = (seconds: number) => `; ${seconds.toFixed(1)} s on the clock`;
       const second = "requests/s";
-      const own = "of the server's processor time";
+      const own = "of the server's CPU time";
       return [
         { name: "serve ready", value: ready.processorSeconds, unit: "s", note: `${own}${clock(ready.seconds)}` },
         { name: "serve memory", value: memoryMiB, unit: "MiB", note: "six nodes" },

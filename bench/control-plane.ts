@@ -24,11 +24,11 @@ const WORKLOADS = 20;
 const TROUBLE_MS = 600_000;
 
 /**
- * Runs generated scenarios on a cluster of 3 masters and 10 workers with 20 workloads, with all properties, up to a number of
- * events.
+ * Runs generated scenarios on a cluster of 3 masters and 10 workers with 20 workloads, with all properties, up to a
+ * number of events.
  *
- * The time includes the start of each cluster. At the real pace, all durations are those of a real cluster, and the faults and
- * operations of the quick profile are spread over ten minutes. At the short pace, everything takes about a fifth of that.
+ * The time includes the start of each cluster. At the real pace, all durations are those of a real cluster, and the
+ * faults and operations of the quick profile span ten minutes. At the short pace, all takes about a fifth of that.
  */
 export function controlPlaneSimulate(pace: Timings, events: number): SimulateFigures {
   const quick = controlPlaneSuite.profiles["quick"]!;

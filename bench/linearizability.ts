@@ -200,7 +200,7 @@ function timed(operations: number, clients: number, lossRate: number): Timed[] {
   });
 }
 
-/** Gives each call its operation, in the order in which they take effect, then numbers the events in the order of time. */
+/** Gives each call its operation, in the order of their effects, then numbers the events by time. */
 function historyOf<Op>(calls: readonly Timed[], opOf: (call: Timed) => Op): Call<Op>[] {
   const ops = new Map([...calls].sort((a, b) => a.effectAt - b.effectAt).map((call) => [call, opOf(call)]));
   const times = calls.flatMap(({ invokedAt, answeredAt }) => [invokedAt, answeredAt]);

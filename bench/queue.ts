@@ -13,8 +13,8 @@ const PROGRAM = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url
 const SECONDS = 60;
 
 /**
- * How many runs of Raft one worker and two workers make through a queue. Each worker is held to one core, as if that were its
- * machine: otherwise V8 would compile and collect on the other one. The command and Redis get no core of their own.
+ * Measures the runs of Raft through a queue with one worker and with two. Each is held to one core, as its machine:
+ * otherwise V8 would compile and collect on the other one. The command and Redis get no core of their own.
  */
 export async function queueFigures(): Promise<readonly Omit<Figure, "ratio">[]> {
   if (!HAS_REDIS || spawnSync("taskset", ["-c", "1", "true"]).status !== 0) {

@@ -18,11 +18,11 @@ const QUEUE_SIZE = 64;
 const COMMANDS = 256;
 
 /**
- * Measures how many entries a second three members commit on one core, without the simulator. All features of Raft are on.
+ * Measures the entries a second that three members commit on one core, without the simulator. All features are on.
  * Messages go through a queue, disks are instant, and the only timer that fires is the one that starts the election.
  *
- * Entries have 16 bytes and are proposed one at a time: the next one follows when the client has its answer and all members
- * have applied the entry.
+ * Entries have 16 bytes and are proposed one at a time: the next one follows when the client has its answer and all
+ * members have applied the entry.
  */
 export function raftCommit(entries: number): { entries: number; messages: number; seconds: number } {
   const cluster = new Cluster(raft(chain));

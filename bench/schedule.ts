@@ -16,7 +16,7 @@ export interface ScheduleFigures {
   readonly scored: number;
 }
 
-/** Places pods one after the other. A third are plain, a third spread over zones and hosts, a third avoid each other's hosts. */
+/** Places pods in turn. A third are plain, a third spread over zones and hosts, a third avoid each other's hosts. */
 export function schedulePods(nodes: number, existing: number, pods: number): ScheduleFigures {
   const profile = defaultProfile();
   const listers = listersOf([]);

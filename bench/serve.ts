@@ -14,7 +14,7 @@ const SEATRIAL = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.ur
 const CLIENTS = 16;
 const PODS = "/api/v1/namespaces/default/pods";
 
-/** A duration on the clock, and in processor time of the server. Linux tells the latter in steps of 10 ms. */
+/** A duration on the clock, and in CPU time of the server. Linux tells the latter in steps of 10 ms. */
 export interface Taken {
   readonly seconds: number;
   readonly processorSeconds: number;

@@ -20,7 +20,7 @@ export interface SimulateFigures {
 
 /** In bytes. */
 interface Memory {
-  /** What objects take after a full collection. */
+  /** The size of the heap after a full collection. */
   readonly live: number;
   /** This also depends on how long V8 puts off its collections. */
   readonly resident: number;

@@ -12,8 +12,8 @@ function written(name: string, text: string): string {
 }
 
 async function checked(text: string, ...args: string[]) {
-  const calm = args.includes("--incidents") ? [] : ["--incidents", "none"];
-  const options = ["--json", reports.at("out.json"), ...calm, ...args];
+  const withoutIncidents = args.includes("--incidents") ? [] : ["--incidents", "none"];
+  const options = ["--json", reports.at("out.json"), ...withoutIncidents, ...args];
   const { status, stdout, stderr } = await inProcess(["check", written("all.yaml", text), ...options], reports.path);
   const result = status === 2 ? null : reports.json<CheckResult>("out.json");
   return { status, stdout, stderr, result: result! };
@@ -37,7 +37,7 @@ spec: {selector: {app: ${name}}, ports: [{port: 80}]}
 ---
 `;
 
-describe("a calm cluster", () => {
+describe("the steady state", () => {
   test("runs what can run, and tells why the rest does not", async () => {
     const large = `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: board}\ndata: {a: "${"0123456789".repeat(30_000)}"}\n---\n`;
     const role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: a}\n---\n";
@@ -90,13 +90,13 @@ spec:
 
   test("starts nothing that lacks a ConfigMap or a key of one, and takes those of others to exist", async () => {
     const config = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: colours}\ndata: {sky: blue}\n---\n";
-    const flawed = config.replace("colours", "Flawed");
+    const invalid = config.replace("colours", "Flawed");
     const valueFrom = (name: string, key: string) =>
       `main, env: [{name: A, valueFrom: {configMapKeyRef: {name: ${name}, key: ${key}}}}]`;
     const needing = (name: string, from: string, key: string) =>
       deployment(name, "", 1).replace("main", valueFrom(from, key));
     const { result } = await checked(
-      config + flawed + needing("a", "colours", "sea") + needing("b", "Flawed", "sky") + needing("c", "others", "sky"),
+      config + invalid + needing("a", "colours", "sea") + needing("b", "Flawed", "sky") + needing("c", "others", "sky"),
     );
     expect(
       result.loaded.filter(({ kind }) => kind === "Deployment").map(({ state, reason }) => [state, reason]),
@@ -189,7 +189,7 @@ describe("incidents", () => {
       "spec.strategy.type: Recreate",
       "spec.strategy.type: Recreate",
     ]);
-    expect(stdout).toMatch(/Deployment default\/web +\d+ +for ever\n/);
+    expect(stdout).toMatch(/Deployment default\/web +\d+ +forever\n/);
   });
 
   test("a baseline leaves only what got worse", async () => {

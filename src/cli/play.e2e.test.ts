@@ -59,7 +59,7 @@ describe.skipIf(CHROMIUM === "")("the page of a living cluster", () => {
     const file = join(directory, "scenario.yaml");
     await download.saveAs(file);
     const status = await page.locator("[role=status]").textContent();
-    expect(status).toContain("goes through the same events, and everything that seatrial checks holds");
+    expect(status).toContain("goes through the same events, and all properties hold");
     const [tab] = await Promise.all([page.waitForEvent("popup"), page.getByText("Look back").click()]);
     await tab.getByText("faults: 1 × crash").waitFor();
     // As `seatrial replay` does it, without its worker.

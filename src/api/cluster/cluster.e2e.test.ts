@@ -194,8 +194,8 @@ test("a condition sees each change of the cluster's objects, also without a prog
 });
 
 test.each([
-  [{ nodes: "three" }, "cluster.nodes: Expected number"],
-  [{ node: { cpus: 4 } }, "cluster.node.cpus: Unknown field"],
+  [{ nodes: "three" }, "cluster.nodes: expected number"],
+  [{ node: { cpus: 4 } }, "cluster.node.cpus: unknown field"],
   [{ manifests: "no/such/directory" }, "no/such/directory: cannot be read: there is no such file"],
   [
     { objects: [{ apiVersion: "v1", kind: "Pod", metadata: { name: "p" } }] },

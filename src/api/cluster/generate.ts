@@ -33,7 +33,7 @@ export interface OperatorSetup {
 const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
 /** Faults begin when a program has just sent something, and last about as long as the timers of controllers. */
-const HABITS: FaultFreeRun = {
+const FAULT_POINTS: FaultFreeRun = {
   points: [
     { effect: "send", detail: "data" },
     { effect: "send", detail: "connect" },
@@ -42,8 +42,8 @@ const HABITS: FaultFreeRun = {
 };
 
 /** A cluster with people who use it, whose parts fail, and programs beside it that fail as well. */
-export function operatorScenario(profile: Profile, ground: OperatorSetup): Arbitrary<OperatorScenario> {
-  const { suite, options, spec, objects, ids, asked, faults, settleMs } = ground;
+export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitrary<OperatorScenario> {
+  const { suite, options, spec, objects, ids, asked, faults, settleMs } = setup;
   const flavour = {
     workloads: WORKLOAD_KINDS,
     episodes: EPISODE_KINDS,
@@ -65,8 +65,8 @@ export function operatorScenario(profile: Profile, ground: OperatorSetup): Arbit
       phases: { ...drawn.phases, settleMs, stayDown: stayDown.filter((name) => nodes.includes(name)) },
     };
     if (ids.length === 0) return fc.constant(scenario);
-    const struck = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: HABITS };
-    return requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, struck).map((more) => {
+    const targets = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: FAULT_POINTS };
+    return requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, targets).map((more) => {
       const { workload, faults } = more as Pick<OperatorScenario, "faults"> & { readonly workload: ClientRequest[] };
       return {
         ...scenario,

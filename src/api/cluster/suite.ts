@@ -56,8 +56,6 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes> exte
   readonly request?: (n: number) => HttpRequest;
   /** The hosts that clients ask. Left out: all that run the program. */
   readonly requestTo?: readonly ProcessId[];
-  /** Sent to every host that runs the program while the system settles. Properties find the answer in `state.seen`. */
-  readonly look?: HttpRequest;
   /** Kinds of fault to inject (`seatrial list` shows them). Left out: all that every system supports. */
   readonly faults?: readonly Fault["kind"][];
   /** How long faults, requests and people with kubectl go on at most, in milliseconds of virtual time [30,000]. */
@@ -71,7 +69,7 @@ export type OperatorScenario = Scenario<ClusterSpec, OperatorOperation>;
 export type OperatorSuite = Suite<OperatorTypes, ClusterSpec, OperatorOperation, OperatorScenario>;
 
 export function clusterSuite(name: string, simulation: ClusterSimulation): OperatorSuite {
-  const { cluster, program, nodes = 1, request, look, chaosMs = 30_000, settleMs = 120_000 } = simulation;
+  const { cluster, program, nodes = 1, request, look, faults, chaosMs = 30_000, settleMs = 120_000 } = simulation;
   const id = toKebabCase(name);
   const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
@@ -82,7 +80,7 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
   if (program !== undefined) checkPlatform();
   const bundle = program === undefined ? null : bundleProgram(program);
   const properties = simulation.properties.map(
-    (property): Property<OperatorTypes> => ({ ...property, monitor: (context) => watched(property, context) }),
+    (property): Property<OperatorTypes> => ({ ...property, monitor: (context) => clusterMonitor(property, context) }),
   );
   const configOf = (own: ProcessId, scenario: OperatorScenario): ProgramConfig => {
     const config = {
@@ -95,6 +93,7 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
     };
     return inClusterConfig(config, topologyOf(scenario.system).apiServers);
   };
+  const setup = { suite: id, options, spec, ids, asked, settleMs, ...(faults && { faults }) };
   const schema = Schema.Struct({
     ...clusterFields,
     suite: Schema.Literal(id),
@@ -112,17 +111,7 @@ export function clusterSuite(name: string, simulation: ClusterSimulation): Opera
     })),
     rules: [],
     settle: { pollMs: 1000, stayPolls: 10 },
-    arbitrary: (profile, given = own) =>
-      operatorScenario(profile, {
-        suite: id,
-        options,
-        spec,
-        objects: given,
-        ids,
-        asked,
-        settleMs,
-        ...kindsOf(simulation),
-      }),
+    arbitrary: (profile, given = own) => operatorScenario(profile, { ...setup, objects: given }),
     contradiction: (scenario) => findScenarioError(ofCluster(scenario), ids),
     system: (scenario) =>
       operatorSystem(
@@ -168,10 +157,6 @@ function objectsOf(
   return read;
 }
 
-function kindsOf({ faults }: ClusterSimulation): { readonly faults?: readonly Fault["kind"][] } {
-  return faults === undefined ? {} : { faults };
-}
-
 /** The scenario without the requests to programs. */
 function ofCluster(scenario: OperatorScenario): ClusterScenario {
   const isOfCluster = (operation: OperatorOperation): operation is ClusterOperation => operation.kind !== "request";
@@ -179,7 +164,10 @@ function ofCluster(scenario: OperatorScenario): ClusterScenario {
 }
 
 /** The monitor of a property whose condition sees the cluster. */
-function watched(property: Property<OperatorTypes>, context: MonitorContext<OperatorTypes>): Monitor<OperatorTypes> {
+function clusterMonitor(
+  property: Property<OperatorTypes>,
+  context: MonitorContext<OperatorTypes>,
+): Monitor<OperatorTypes> {
   // The ledger only looks at members of the store.
   const ledger = clusterLedgerOf(context as unknown as MonitorContext<ClusterTypes>);
   const programs = () =>
@@ -198,17 +186,8 @@ function profilesOf(chaosMsMax: number): ClusterSuite["profiles"] {
   const profile = (
     name: string,
     runs: number,
-    operationsMax: number,
-    faultsMax: number,
-    episodesMax: number,
-  ): Profile => ({
-    name,
-    runs,
-    chaosMsMax,
-    operationsMax,
-    faultsMax,
-    episodesMax,
-  });
+    ...[operationsMax, faultsMax, episodesMax]: [number, number, number]
+  ): Profile => ({ name, runs, chaosMsMax, operationsMax, faultsMax, episodesMax });
   return {
     smoke: profile("smoke", 30, 8, 4, 2),
     quick: profile("quick", 300, 8, 4, 2),

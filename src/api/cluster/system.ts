@@ -2,11 +2,12 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { strategyWithRules } from "../../cluster/http/validation-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import { apiServerWith, clusterSystem } from "../../cluster/system/system.ts";
+import { clusterWithGuests } from "../../cluster/system/guests.ts";
+import { apiServerWith } from "../../cluster/system/system.ts";
 import type { ProgramConfig, ProgramTypes } from "../../sandbox/node/machine.ts";
 import { connectionRefusal } from "../../sandbox/node/machine.ts";
 import { hashData } from "../../simulator/hash.ts";
-import type { ProcessSpec, ProcessView, System } from "../../simulator/system.ts";
+import type { System } from "../../simulator/system.ts";
 import { withHttpApi } from "./api-server.ts";
 import { type ContainerState, containerMachine, digestContainer } from "./container.ts";
 import type { ClusterView } from "./view.ts";
@@ -45,25 +46,17 @@ const SERVER = apiServerWith({ strategyFor: strategyWithRules });
 
 /** A cluster whose API servers also speak http, and programs on hosts of their own. */
 export function operatorSystem(spec: ClusterSpec, programs: readonly ProgramConfig[]): System<OperatorTypes> {
-  // The types of the cluster's own processes are among those of all.
-  const cluster = clusterSystem(spec) as unknown as System<OperatorTypes>;
   const ids = programs.map(({ id }) => id);
   const isOfProgram = new Set<ProcessId>(ids);
-  const served = (process: ProcessSpec<OperatorTypes>): ProcessSpec<OperatorTypes> => {
-    if ((process.config as ClusterTypes["config"]).kind !== "apiServer") return process;
-    const config = { ...process.config, webhooks: WEBHOOK_PROCESS } as OperatorTypes["config"];
-    return { ...process, config, machine: withHttpApi(SERVER, ids) as unknown as Machine<OperatorTypes> };
-  };
   const machine = containerMachine as unknown as Machine<OperatorTypes>;
+  const guests = programs.map((config) => ({ id: config.id, host: config.id, machine, config }));
+  const api = { machine: withHttpApi(SERVER, ids), webhooks: WEBHOOK_PROCESS };
+  const cluster = clusterWithGuests<OperatorTypes>(spec, api, guests);
   const fields = [...cluster.fields!, PROGRAM_FIELD];
   const programBit = 1 << (fields.length - 1);
   const isTcp = (from: ProcessId, to: ProcessId) => isOfProgram.has(from) || isOfProgram.has(to);
   return {
     ...cluster,
-    processes: [
-      ...cluster.processes.map(served),
-      ...programs.map((config) => ({ id: config.id, host: config.id, machine, config })),
-    ],
     connected: (from, to) => isTcp(from, to) || cluster.connected!(from, to),
     retransmits: isTcp,
     isDatagram: ({ kind }) => kind === "datagram",
@@ -75,11 +68,5 @@ export function operatorSystem(spec: ClusterSpec, programs: readonly ProgramConf
     fields,
     changed: (before, after) =>
       isProgram(after) ? (before === after ? 0 : programBit) : cluster.changed!(before, after),
-    survives: (lost, processes) =>
-      !ids.some((id) => lost.has(id)) && cluster.survives(lost, processes.filter(isOfCluster)),
   };
-}
-
-function isOfCluster({ config }: ProcessView<OperatorTypes>): boolean {
-  return "kind" in config;
 }

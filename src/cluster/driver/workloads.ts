@@ -5,7 +5,7 @@ import { isPodReady } from "../../../models/machinery/pods.ts";
 import { desiredPodCount } from "../manifests/index.ts";
 import { attachedDisks, diskOnOtherNode } from "./disks.ts";
 import type { ObjectName } from "./names.ts";
-import { displayName, objectNameOf } from "./names.ts";
+import { displayName, displayNameOf, objectNameOf } from "./names.ts";
 import type { ObjectSource } from "./reachability.ts";
 
 /** Kinds that should have pods all the time. */
@@ -23,7 +23,7 @@ export function podsByWorkload(
   pods = cluster.objects<Pod>("pods"),
 ): ReadonlyMap<string, readonly Pod[]> {
   const aboveSets = new Map(
-    cluster.objects<ReplicaSet>("replicasets").map((set) => [displayName(objectNameOf(set)), ownerOf(set)]),
+    cluster.objects<ReplicaSet>("replicasets").map((set) => [displayNameOf(set), ownerOf(set)]),
   );
   const byName = new Map<string, Pod[]>();
   for (const pod of pods) {

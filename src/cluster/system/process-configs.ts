@@ -24,16 +24,16 @@ const MI = 1024 * 1024;
 /** Creates the configuration of each process of a cluster. */
 export class ProcessConfigs {
   readonly #system: ClusterSpec;
-  readonly #cast: Topology;
+  readonly #topology: Topology;
 
-  constructor(system: ClusterSpec, cast: Topology) {
+  constructor(system: ClusterSpec, topology: Topology) {
     this.#system = system;
-    this.#cast = cast;
+    this.#topology = topology;
   }
 
   /** The settings of etcd; those of Raft come from the scenario. */
   member(id: ProcessId): MemberConfig {
-    const { members } = this.#cast;
+    const { members } = this.#topology;
     const initial: Configuration = { voters: members, votersOutgoing: [], learners: [], learnersNext: [] };
     const { store } = this.#system.config;
     return {
@@ -59,7 +59,7 @@ export class ProcessConfigs {
   }
 
   apiServer(id: ProcessId, index: number): ApiServerConfig {
-    return apiServerConfig(id, rotated(this.#cast.members, index), inMicros(this.#system.config.apiServer));
+    return apiServerConfig(id, rotated(this.#topology.members, index), inMicros(this.#system.config.apiServer));
   }
 
   controllerManager(id: ProcessId, index: number): ControllerManagerConfig {
@@ -96,7 +96,7 @@ export class ProcessConfigs {
   kubelet(id: ProcessId, index: number): KubeletConfig {
     const { config, node, nodeOverrides } = this.#system;
     const { evictionMemoryMi, systemMemoryMi, ...durations } = config.kubelet;
-    const name = this.#cast.nodes[index]!;
+    const name = this.#topology.nodes[index]!;
     const own = nodeOverrides.find((one) => one.name === name);
     const { cpu, memory, pods } = { ...node, ...own };
     // The API has quantities as text.
@@ -106,7 +106,7 @@ export class ProcessConfigs {
       id,
       node: name,
       api: { ...this.#api(id, `system:node:${name}`, index), informers: kubeletInformers(name) },
-      runtime: this.#cast.runtimes[index]!,
+      runtime: this.#topology.runtimes[index]!,
       capacity,
       allocatable: capacity,
       labels: this.#labels(name, index, own?.labels ?? {}, own?.zone),
@@ -143,13 +143,13 @@ export class ProcessConfigs {
 
   runtime(id: ProcessId, index: number): RuntimeConfig {
     const { config, runtime, liveRestore, images, nodeOverrides } = this.#system;
-    const node = this.#cast.nodes[index]!;
+    const node = this.#topology.nodes[index]!;
     return {
       ...RUNTIME_DEFAULTS,
       ...inMicros(config.runtime),
       id,
       node,
-      kubelet: this.#cast.kubelets[index]!,
+      kubelet: this.#topology.kubelets[index]!,
       runtime: nodeOverrides.find(({ name }) => name === node)?.runtime ?? runtime,
       liveRestore,
       podCIDR: this.#podCIDR(index),
@@ -171,7 +171,7 @@ export class ProcessConfigs {
 
   /** A process on a master first tries the API server of that master. Nodes are spread over all API servers. */
   #api(id: ProcessId, user: string, index: number): ApiConfig {
-    const servers = rotated(this.#cast.apiServers, index);
+    const servers = rotated(this.#topology.apiServers, index);
     return { id, user, servers, ...inMicros(this.#system.config.client), informers: [] };
   }
 
@@ -213,7 +213,7 @@ function behaviourOf({ memoryMi, ...image }: ImageSpec): Behaviour {
   return { memoryBytes: memoryMi * MI, ...inMicros(image) };
 }
 
-function rotated<T>(list: readonly T[], by: number): readonly T[] {
+export function rotated<T>(list: readonly T[], by: number): readonly T[] {
   const at = by % list.length;
   return [...list.slice(at), ...list.slice(0, at)];
 }

@@ -53,8 +53,8 @@ export const OUTSIDE_CLIENT = "client-outside";
 export const OUTSIDE_HOST = "outside";
 
 /** All processes, in the order of the simulated system. */
-export function processIdsOf(cast: Topology): readonly string[] {
-  const { members, apiServers, managers, schedulers, kubelets, runtimes, proxies, clients } = cast;
+export function processIdsOf(topology: Topology): readonly string[] {
+  const { members, apiServers, managers, schedulers, kubelets, runtimes, proxies, clients } = topology;
   const onNodes = kubelets.flatMap((kubelet, i) => [kubelet, runtimes[i]!]);
   const network = proxies.length === 0 ? [] : [...proxies, DNS, ...clients, OUTSIDE_CLIENT];
   return [...members, ...apiServers, ...managers, ...schedulers, ...onNodes, KUBECTL, ...network];

@@ -32,41 +32,43 @@ export function apiServerWith(rules: Partial<ApiRules>): Machine<ApiServerTypes>
   return apiServerOf({ ...API_RULES, ...STORED_OBJECTS, ...rules });
 }
 
-// These casts are safe: a process only gets its own messages, records and configuration. The types of the world are unions over
-// all kinds of process, which cannot express this.
+type Kind = ClusterTypes["config"]["kind"];
+
+// The cast is safe: a process only gets its own messages, records and configuration. The types of the world are
+// unions over all kinds of process, which cannot express this.
 const MACHINES = {
-  member: storeMember(raftRules, COMMANDS) as unknown as Machine<ClusterTypes>,
-  apiServer: apiServerWith({}) as unknown as Machine<ClusterTypes>,
-  controllerManager: controllerManager as unknown as Machine<ClusterTypes>,
-  scheduler: scheduler as unknown as Machine<ClusterTypes>,
-  kubelet: kubelet as unknown as Machine<ClusterTypes>,
-  runtime: runtime as unknown as Machine<ClusterTypes>,
-  kubectl: kubectl as unknown as Machine<ClusterTypes>,
-  proxy: proxy as unknown as Machine<ClusterTypes>,
-  dns: dnsServer as unknown as Machine<ClusterTypes>,
-  trafficClient: trafficClient as unknown as Machine<ClusterTypes>,
-} as const satisfies Record<ClusterTypes["config"]["kind"], Machine<ClusterTypes>>;
+  member: storeMember(raftRules, COMMANDS),
+  apiServer: apiServerWith({}),
+  controllerManager,
+  scheduler,
+  kubelet,
+  runtime,
+  kubectl,
+  proxy,
+  dns: dnsServer,
+  trafficClient,
+} satisfies Record<Kind, unknown> as unknown as Record<Kind, Machine<ClusterTypes>>;
 
 /** The processes of a cluster, and their properties for the simulator. */
 export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
-  const cast = topologyOf(spec);
-  const configs = new ProcessConfigs(spec, cast);
+  const topology = topologyOf(spec);
+  const configs = new ProcessConfigs(spec, topology);
   const processes: ProcessSpec<ClusterTypes>[] = [];
   const add = (host: string, id: string, config: ClusterTypes["config"]) =>
     processes.push({ id, host, machine: MACHINES[config.kind], config });
-  for (const [i, id] of cast.members.entries()) add(cast.memberHosts[i]!, id, configs.member(id));
-  for (const [i, id] of cast.apiServers.entries()) add(cast.masters[i]!, id, configs.apiServer(id, i));
-  for (const [i, id] of cast.managers.entries()) add(cast.masters[i]!, id, configs.controllerManager(id, i));
-  for (const [i, id] of cast.schedulers.entries()) add(cast.masters[i]!, id, configs.scheduler(id, i));
-  for (const [i, node] of cast.nodes.entries()) {
-    add(node, cast.kubelets[i]!, configs.kubelet(cast.kubelets[i]!, i));
-    add(node, cast.runtimes[i]!, configs.runtime(cast.runtimes[i]!, i));
+  for (const [i, id] of topology.members.entries()) add(topology.memberHosts[i]!, id, configs.member(id));
+  for (const [i, id] of topology.apiServers.entries()) add(topology.masters[i]!, id, configs.apiServer(id, i));
+  for (const [i, id] of topology.managers.entries()) add(topology.masters[i]!, id, configs.controllerManager(id, i));
+  for (const [i, id] of topology.schedulers.entries()) add(topology.masters[i]!, id, configs.scheduler(id, i));
+  for (const [i, node] of topology.nodes.entries()) {
+    add(node, topology.kubelets[i]!, configs.kubelet(topology.kubelets[i]!, i));
+    add(node, topology.runtimes[i]!, configs.runtime(topology.runtimes[i]!, i));
   }
   add(ADMIN_HOST, KUBECTL, configs.kubectl(KUBECTL));
-  const members = new Set(cast.members);
-  const apiServers = new Set(cast.apiServers);
-  const runtimes = new Set(cast.runtimes);
-  const kubelets = new Set(cast.kubelets);
+  const members = new Set(topology.members);
+  const apiServers = new Set(topology.apiServers);
+  const runtimes = new Set(topology.runtimes);
+  const kubelets = new Set(topology.kubelets);
   return {
     processes,
     // Members reconnect to each other on their own.

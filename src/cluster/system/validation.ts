@@ -16,18 +16,18 @@ export function findScenarioError(
   { system, workload, faults, phases }: ClusterScenario,
   others: readonly string[] = [],
 ): ScenarioError | null {
-  const cast = topologyOf(system);
-  const hosts = hostsOf(cast);
-  const all = new ClusterNames([...hosts, ...processIdsOf(cast), ...CLUSTER_ROLES, ...others]);
-  const inSystem = systemContradiction(system, cast);
+  const topology = topologyOf(system);
+  const hosts = hostsOf(topology);
+  const all = new ClusterNames([...hosts, ...processIdsOf(topology), ...CLUSTER_ROLES, ...others]);
+  const inSystem = systemContradiction(system, topology);
   if (inSystem !== null) return inSystem;
   for (const [index, operation] of workload.entries()) {
     const found =
-      operationContradiction(operation, index, cast, system) ??
+      operationContradiction(operation, index, topology, system) ??
       all.unknown(["workload", index, "on", "process"], operation.on?.process);
     if (found !== null) return found;
   }
-  return all.unknownInFaults(faults) ?? stayDownContradiction(phases.stayDown, cast, hosts);
+  return all.unknownInFaults(faults) ?? stayDownContradiction(phases.stayDown, topology, hosts);
 }
 
 /** Names of processes and hosts, roles, and `kubeletOf/namespace/pod`. */
@@ -40,10 +40,10 @@ class ClusterNames extends NameValidator {
 /** Only a whole node may stay down. If only its kubelet did, its containers would run forever. */
 function stayDownContradiction(
   list: readonly string[],
-  cast: Topology,
+  topology: Topology,
   hosts: readonly string[],
 ): ScenarioError | null {
-  const { members, apiServers, managers, schedulers } = cast;
+  const { members, apiServers, managers, schedulers } = topology;
   const known = new NameValidator([
     ...hosts.filter((host) => host !== "admin"),
     ...members,
@@ -54,7 +54,7 @@ function stayDownContradiction(
   return known.unknownInList(["phases", "stayDown"], list);
 }
 
-function systemContradiction(system: ClusterSpec, cast: Topology): ScenarioError | null {
+function systemContradiction(system: ClusterSpec, topology: Topology): ScenarioError | null {
   const { config, etcd, etcdMembers, nodeOverrides, objects, manifests } = system;
   const inRaft = raftConfigError(config.store);
   if (inRaft !== null) return { ...inRaft, path: ["system", "config", "store", ...inRaft.path.slice(2)] };
@@ -69,7 +69,7 @@ function systemContradiction(system: ClusterSpec, cast: Topology): ScenarioError
     return { path: [...election, "leaseDurationMs"], message: "Expected more than renewDeadlineMs" };
   if (renewDeadlineMs <= retryPeriodMs * 1.2)
     return { path: [...election, "renewDeadlineMs"], message: "Expected more than 1.2 times retryPeriodMs" };
-  const nodes = new NameValidator(cast.nodes);
+  const nodes = new NameValidator(topology.nodes);
   for (const [i, { name }] of nodeOverrides.entries()) {
     const found = nodes.unknown(["system", "nodeOverrides", i, "name"], name);
     if (found !== null) return found;
@@ -82,7 +82,7 @@ function systemContradiction(system: ClusterSpec, cast: Topology): ScenarioError
 function operationContradiction(
   operation: ClusterOperation,
   index: number,
-  cast: Topology,
+  topology: Topology,
   { config }: ClusterSpec,
 ): ScenarioError | null {
   const path = ["workload", index];
@@ -92,10 +92,10 @@ function operationContradiction(
       message: `Expected less than ${config.kubectl.sessions} (system.config.kubectl.sessions)`,
     };
   if ("resource" in operation) {
-    const message = resourceFlaw(operation.resource);
+    const message = resourceNameError(operation.resource);
     if (message !== null) return { path: [...path, "resource"], message };
   }
-  if ("node" in operation) return new NameValidator(cast.nodes).unknown([...path, "node"], operation.node);
+  if ("node" in operation) return new NameValidator(topology.nodes).unknown([...path, "node"], operation.node);
   if ("objects" in operation)
     return (
       manifestsContradiction(operation.objects, [...path, "objects"]) ??
@@ -106,7 +106,7 @@ function operationContradiction(
 }
 
 /** A resource has a plural name, and a custom one also its group: `widgets.example.com`. */
-function resourceFlaw(resource: string): string | null {
+function resourceNameError(resource: string): string | null {
   if (resource.includes(".") || KNOWN_RESOURCES.some(({ name }) => name === resource)) return null;
   const singular = resource.toLowerCase();
   const meant = KNOWN_RESOURCES.find(({ name, kind }) => kind.toLowerCase() === singular || name === singular);

@@ -12,6 +12,7 @@ import {
 import { PROXY_DEFAULTS, type ProxyConfig, proxy, proxyInformers } from "../../../models/proxy/index.ts";
 import type { ProcessSpec, System } from "../../simulator/system.ts";
 import { CLUSTER_CIDR } from "../scenario/network.ts";
+import { rotated } from "./process-configs.ts";
 import { DNS, DNS_HOST, OUTSIDE_CLIENT, OUTSIDE_HOST } from "./process-ids.ts";
 
 /** The addresses of clients on nodes: inside the cluster's range, but outside the blocks of all nodes. */
@@ -84,11 +85,6 @@ export function withNetwork(
   }
   client(OUTSIDE_CLIENT, OUTSIDE_HOST, "203.0.113.7", traffic.outside, networks);
   return { ...system, processes: [...system.processes, ...added] };
-}
-
-function rotated<T>(list: readonly T[], by: number): readonly T[] {
-  const at = by % list.length;
-  return [...list.slice(at), ...list.slice(0, at)];
 }
 
 /** The cast is needed because the types of the world are unions over all kinds of process. */

@@ -66,16 +66,16 @@ export async function checkManifests(
       incidents: INCIDENTS.map(({ name }) => name),
     }),
   ];
-  const calm = applyManifests(manifests, nodes);
-  const { loaded, findings } = calm;
-  onSteadyState(calm);
+  const steady = applyManifests(manifests, nodes);
+  const { loaded, findings } = steady;
+  onSteadyState(steady);
   const given = { manifests, nodes, incidents, isFilmed: html !== undefined };
-  const results = await runExperiments(calm, given, options.workers, tell);
+  const results = await runExperiments(steady, given, options.workers, tell);
   const problems = problemsIn({ loaded, incidents: results }, expectations, baseline);
-  const verdict = problems.length > 0 ? "violated" : hasWorkloads(calm, objects) ? "holds" : "unknown";
+  const verdict = problems.length > 0 ? "violated" : hasWorkloads(steady, objects) ? "holds" : "unknown";
   const looksForFix = options.fix === true || options.patches !== undefined;
   const fix = looksForFix
-    ? await findAndWriteFix({ manifests, calm, nodes, incidents, results, expectations, tell }, options)
+    ? await findAndWriteFix({ manifests, calm: steady, nodes, incidents, results, expectations, tell }, options)
     : undefined;
   const result: CheckResult = {
     verdict,
@@ -109,8 +109,8 @@ export async function findAndWriteFix(
   const end = Date.now() + SEARCH_MS;
   const found = await searchForFix({
     ...given,
-    tryAll: (calm, manifests, nodes) =>
-      runExperiments(calm, { manifests, nodes, incidents, isFilmed: false }, workers, (incident, target) =>
+    tryAll: (steady, manifests, nodes) =>
+      runExperiments(steady, { manifests, nodes, incidents, isFilmed: false }, workers, (incident, target) =>
         tell(`--fix: ${incident}`, target),
       ),
     isTimeUp: () => Date.now() > end,

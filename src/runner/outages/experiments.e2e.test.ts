@@ -19,6 +19,6 @@ spec:
   const pool = new WorkerPool({ workers: 1, suites: [] });
   const share = await pool.run("ordeals", { manifests, nodes: [], incidents, isFilmed: false, taken });
   await pool.close();
-  const ordeals = planExperiments(applyManifests(manifests, []), manifests, parseIncidentNames(incidents));
-  expect(share).toEqual(ordeals.map(({ tryOut }, i) => [i, tryOut()]).slice(1));
+  const experiments = planExperiments(applyManifests(manifests, []), manifests, parseIncidentNames(incidents));
+  expect(share).toEqual(experiments.map(({ tryOut }, i) => [i, tryOut()]).slice(1));
 });

@@ -7,7 +7,7 @@ import type { SteadyState } from "../../tools/outages/steady-state.ts";
 import { WorkerPool } from "../workers/pool.ts";
 
 /** Another thread needs some seconds to start, and then to reach the steady state. */
-const ORDEALS_A_THREAD = 12;
+const EXPERIMENTS_PER_THREAD = 12;
 
 /**
  * Runs each incident against each of its targets, and returns the results in that order. Each thread has a cluster of
@@ -17,7 +17,7 @@ const ORDEALS_A_THREAD = 12;
  * @param tell is called before each incident of this thread
  */
 export async function runExperiments(
-  calm: SteadyState,
+  steady: SteadyState,
   {
     manifests,
     nodes,
@@ -27,16 +27,16 @@ export async function runExperiments(
   workers = availableParallelism(),
   tell: (incident: string, target: string) => void = () => {},
 ): Promise<readonly IncidentResult[]> {
-  const ordeals = planExperiments(calm, manifests, incidents, isFilmed);
-  const helpers = Math.min(workers, Math.floor(ordeals.length / ORDEALS_A_THREAD)) - 1;
+  const experiments = planExperiments(steady, manifests, incidents, isFilmed);
+  const otherThreads = Math.min(workers, Math.floor(experiments.length / EXPERIMENTS_PER_THREAD)) - 1;
   const results = new Map<number, IncidentResult>();
   const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
-  const pool = helpers > 0 ? new WorkerPool({ workers: helpers, suites: [] }) : null;
+  const pool = otherThreads > 0 ? new WorkerPool({ workers: otherThreads, suites: [] }) : null;
   try {
     const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
-    // If a helper fails, what it has taken is done below.
-    const others = Array.from({ length: Math.max(0, helpers) }, () => pool!.run("ordeals", task).catch(() => []));
-    for (const [i, result] of runUnclaimedExperiments(ordeals, taken, tell)) {
+    // If a worker fails, what it has taken is done below.
+    const others = Array.from({ length: Math.max(0, otherThreads) }, () => pool!.run("ordeals", task).catch(() => []));
+    for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {
       results.set(i, result);
       // The pool can only hand out its tasks in between.
       await setImmediate();
@@ -45,5 +45,5 @@ export async function runExperiments(
   } finally {
     await pool?.close();
   }
-  return ordeals.map((ordeal, i) => results.get(i) ?? ordeal.tryOut());
+  return experiments.map((experiment, i) => results.get(i) ?? experiment.tryOut());
 }

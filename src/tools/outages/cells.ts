@@ -3,17 +3,17 @@ import type { ServiceFigures, WorkloadFigures } from "./result.ts";
 /** The downtime of a service in an incident, in a few characters. */
 export function serviceCell(figures: ServiceFigures): string {
   const { outageSeconds, failedShare, failedShareMax = failedShare, failingSeconds, recoveredAfterSeconds } = figures;
-  if (outageSeconds > 0) return recoveredAfterSeconds === null ? "for ever" : seconds(outageSeconds);
+  if (outageSeconds > 0) return recoveredAfterSeconds === null ? "forever" : seconds(outageSeconds);
   if (failedShare === 0) return "0";
   const share = `${Math.max(1, Math.round(failedShareMax * 100))} %`;
-  if (recoveredAfterSeconds === null) return `for ever (${share})`;
+  if (recoveredAfterSeconds === null) return `forever (${share})`;
   // Earlier results do not have the time.
   return failingSeconds === undefined ? share : `${seconds(failingSeconds)} (${share})`;
 }
 
 /** The time for which a workload lacks pods in an incident, in a few characters. */
 export function workloadCell({ belowWantedSeconds, recoveredAfterSeconds }: WorkloadFigures): string {
-  return recoveredAfterSeconds === null ? "for ever" : seconds(belowWantedSeconds);
+  return recoveredAfterSeconds === null ? "forever" : seconds(belowWantedSeconds);
 }
 
 /** The exact figures are in the result file. */

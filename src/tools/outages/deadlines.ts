@@ -1,7 +1,7 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
 import type { CheckFinding } from "../../cluster/driver/names.ts";
-import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import type { Trial } from "./trial.ts";
 
 export const SHORT_DEADLINE = "short-deadline";
@@ -18,7 +18,7 @@ export class ProgressDeadlines {
   observe(trial: Trial): void {
     const seconds = Math.round((trial.nowMs - this.#startMs) / 1000);
     for (const deployment of trial.objects<Deployment>("deployments")) {
-      const name = displayName(objectNameOf(deployment));
+      const name = displayNameOf(deployment);
       const { conditions, availableReplicas = 0 } = deployment.status ?? {};
       const missed = this.#missed.get(name);
       if (missed === undefined) {

@@ -1,6 +1,7 @@
 import type { Deployment, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import type { Incident } from "./incidents.ts";
+import { SILENT_NODES } from "./phases.ts";
 import type { WorkloadFigures } from "./result.ts";
 
 const TEMPLATE = "spec.template.spec";
@@ -15,7 +16,7 @@ export function decidingField(
   if (object.kind === "Pod") return "kind: Pod (nothing replaces it)";
   if (strikes === "workload") return name === "pod-killed" ? "" : decidingRollout(object);
   if (object.kind === "DaemonSet") return "";
-  const isLong = (name === "node-lost" || name === "zone-lost" || name === "node-cut-off") && belowWantedSeconds > 60;
+  const isLong = SILENT_NODES.includes(name) && belowWantedSeconds > 60;
   if (isLong && object.kind === "StatefulSet" && recoveredAfterSeconds === null)
     return "kind: StatefulSet (its pods are not replaced while the Node object is there)";
   const { volumes = [] } = podSpecOf(object) ?? {};
@@ -37,7 +38,7 @@ function decidingRollout(object: KubeObject): string {
   return `spec.strategy.rollingUpdate.maxUnavailable: ${rollingUpdate?.maxUnavailable ?? "25%"}`;
 }
 
-function isKeptApart(object: KubeObject): boolean {
+export function isKeptApart(object: KubeObject): boolean {
   const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
   return topologySpreadConstraints.length > 0 || affinity?.podAntiAffinity !== undefined;
 }

@@ -19,13 +19,13 @@ export type NumberedResult = readonly [number, IncidentResult];
 
 /** Tries what no other thread has taken, until nothing is left. */
 export function* runUnclaimedExperiments(
-  ordeals: readonly Experiment[],
+  experiments: readonly Experiment[],
   taken: SharedArrayBuffer,
   tell: (incident: string, target: string) => void,
 ): Generator<NumberedResult> {
   const counter = new Int32Array(taken);
-  for (let i = Atomics.add(counter, 0, 1); i < ordeals.length; i = Atomics.add(counter, 0, 1)) {
-    const { incident, target, tryOut } = ordeals[i]!;
+  for (let i = Atomics.add(counter, 0, 1); i < experiments.length; i = Atomics.add(counter, 0, 1)) {
+    const { incident, target, tryOut } = experiments[i]!;
     tell(incident, target);
     yield [i, tryOut()];
   }
@@ -39,6 +39,11 @@ export function performExperimentsTask({
   isFilmed,
   taken,
 }: ExperimentsTask): readonly NumberedResult[] {
-  const ordeals = planExperiments(applyManifests(manifests, nodes), manifests, parseIncidentNames(incidents), isFilmed);
-  return [...runUnclaimedExperiments(ordeals, taken, () => {})];
+  const experiments = planExperiments(
+    applyManifests(manifests, nodes),
+    manifests,
+    parseIncidentNames(incidents),
+    isFilmed,
+  );
+  return [...runUnclaimedExperiments(experiments, taken, () => {})];
 }

@@ -3,7 +3,7 @@ import { isPodReady } from "../../../models/machinery/pods.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { attachedDisks } from "../../cluster/driver/disks.ts";
 import { isIngress } from "../../cluster/driver/ingress.ts";
-import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { type EntryPoint, Reachability } from "../../cluster/driver/reachability.ts";
 import { podsOf, SERVING_KINDS, servicesWithPods, whyNotRunning } from "../../cluster/driver/workloads.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
@@ -19,7 +19,7 @@ import type { Trial } from "./trial.ts";
 /** The longest time between two looks at the cluster; changes are seen when they happen. */
 const STEP_MS = 1000;
 /** An incident is over when everything has been as before for this time. */
-const WELL_MS = 30_000;
+const RECOVERED_MS = 30_000;
 /** Nothing more is expected after this time without any change, besides tolerations. */
 const QUIET_MS = 60_000;
 const LIMIT_MS = 7_200_000;
@@ -27,7 +27,7 @@ const LIMIT_MS = 7_200_000;
 const LIMIT_A_NODE_MS = 300_000;
 const TOLERATION_SECONDS = 300;
 /** How much of the steady state before an incident its status history shows. */
-const CALM_SECONDS = 10;
+const BEFORE_SECONDS = 10;
 
 /** The services that answer and the workloads that run in the steady state. */
 export function subjectsToMeasure({ trial, loaded }: SteadyState, objects: readonly KubeObject[]): MeasuredSubjects {
@@ -35,10 +35,10 @@ export function subjectsToMeasure({ trial, loaded }: SteadyState, objects: reado
   const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
   return {
     services: [...servicesWithPods(trial), ...objects.filter(isIngress)].filter(
-      (front) => reach.answeredShare(front) > 0,
+      (entryPoint) => reach.answeredShare(entryPoint) > 0,
     ),
     workloads: objects
-      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayName(objectNameOf(object))))
+      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayNameOf(object)))
       .map((object) => {
         const name = objectNameOf(object);
         // It has as many as it wants, whoever says how many that is.
@@ -57,28 +57,28 @@ export interface ExperimentOptions {
 
 /** Runs an incident in a copy of the steady state, and measures until the cluster recovers or nothing changes. */
 export function runExperiment(
-  calm: Trial,
+  steady: Trial,
   incident: Incident,
   target: IncidentTarget,
   watched: MeasuredSubjects,
   { phaseMs, isFilmed }: ExperimentOptions,
 ): IncidentResult {
-  const trial = calm.copy();
+  const trial = steady.copy();
   trial.run(phaseMs);
   const start = trial.nowMs;
   const meter = new OutageMeter(watched, start);
   const timeline = new Timeline(start, trial.pods, trial.nodes, attachedDisks(trial));
   timeline.add(start, target.name, incident.name);
-  const camera = isFilmed ? new StatusRecorder() : null;
+  const recorder = isFilmed ? new StatusRecorder() : null;
   const allAnswered = watched.services.map(() => 1);
-  camera?.take(-CALM_SECONDS, sightsOf(trial, watched.services, allAnswered));
+  recorder?.take(-BEFORE_SECONDS, statusesOf(trial, watched.services, allAnswered));
   const blocked: BlockedOperation[] = [];
   meter.sample(trial, trial.pods);
   const course = incident.course(trial, target, blocked);
   const quietMs = QUIET_MS + (target.nodes.length === 0 ? 0 : 1000 * longestToleration(watched));
   const limitMs = LIMIT_MS + LIMIT_A_NODE_MS * target.nodes.length;
   let waiting = course.next();
-  let [wellSince, changedAt, before, seen] = [start, start, "", -1];
+  let [recoveredSince, changedAt, before, seen] = [start, start, "", -1];
   while (trial.nowMs - start < limitMs && trial.nowMs - changedAt < quietMs) {
     while (waiting.done !== true && waiting.value()) waiting = course.next();
     const { nowMs, changes } = trial;
@@ -87,14 +87,14 @@ export function runExperiment(
       const { pods, nodes } = trial;
       meter.sample(trial, pods);
       timeline.observe(nowMs, pods, nodes, attachedDisks(trial));
-      camera?.take((nowMs - start) / 1000, sightsOf(trial, watched.services, meter.shares));
+      recorder?.take((nowMs - start) / 1000, statusesOf(trial, watched.services, meter.shares));
       const state = JSON.stringify([timeline.moments.length, trial.lost.size, pods.length]);
       if (state !== before) changedAt = nowMs;
       before = state;
       seen = changes;
     }
-    if (!meter.isWhole || waiting.done !== true) wellSince = nowMs;
-    if (nowMs - wellSince >= WELL_MS) break;
+    if (!meter.isWhole || waiting.done !== true) recoveredSince = nowMs;
+    if (nowMs - recoveredSince >= RECOVERED_MS) break;
     trial.runToChange(STEP_MS);
   }
   if (waiting.done !== true) blocked.push(...whatBlocks(trial, target));
@@ -109,11 +109,11 @@ export function runExperiment(
     })),
     blocked,
     timeline: timeline.moments,
-    ...(camera === null ? {} : { film: camera.film((trial.nowMs - start) / 1000) }),
+    ...(recorder === null ? {} : { film: recorder.film((trial.nowMs - start) / 1000) }),
   };
 }
 
-function sightsOf(trial: Trial, services: readonly EntryPoint[], shares: readonly number[]): readonly Status[] {
+function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: readonly number[]): readonly Status[] {
   const reach = new Reachability(trial);
   const { lost } = trial;
   const slices = trial.objects<EndpointSlice>("endpointslices");
@@ -137,13 +137,8 @@ function whatBlocks(trial: Trial, { workload, nodes }: IncidentTarget): readonly
   if (workload !== null) {
     const object = { kind: workload.kind, metadata: workload } as unknown as KubeObject;
     const pending = podsOf(trial, workload).length > 0 ? whyNotRunning(trial, object) : null;
-    return [
-      {
-        what: `rollout of ${displayName(workload)}`,
-        by: displayName(workload),
-        reason: pending ?? "the new version never arrives",
-      },
-    ];
+    const by = displayName(workload);
+    return [{ what: `rollout of ${by}`, by, reason: pending ?? "the new version never arrives" }];
   }
   const there = trial.pods.filter(({ spec }) => nodes.includes(spec.nodeName ?? ""));
   return trial.objects<PodDisruptionBudget>("poddisruptionbudgets").flatMap((budget) => {
@@ -155,6 +150,6 @@ function whatBlocks(trial: Trial, { workload, nodes }: IncidentTarget): readonly
     if (held === undefined || (status?.disruptionsAllowed ?? 0) > 0) return [];
     const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
     const reason = `the budget needs ${desiredHealthy} healthy pods and has ${currentHealthy}, so that pod ${held.metadata.name} is never evicted`;
-    return [{ what: `drain of ${held.spec.nodeName}`, by: displayName(objectNameOf(budget)), reason }];
+    return [{ what: `drain of ${held.spec.nodeName}`, by: displayNameOf(budget), reason }];
   });
 }

@@ -36,6 +36,7 @@ export interface Incident {
   readonly course: (trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]) => IncidentScript;
 }
 
+const BROKEN_VERSION = `${BROKEN_REGISTRY}/new-version:2`;
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 
@@ -44,12 +45,12 @@ const after = (trial: Trial, ms: number) => {
   return () => trial.nowMs >= end;
 };
 
-function* lost(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
+function* lose(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   for (const node of nodes) trial.losePower(node);
   yield after(trial, SECOND_MS);
 }
 
-function* restarted(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
+function* restart(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   for (const node of nodes) trial.losePower(node);
   yield after(trial, 2 * MINUTE_MS);
   for (const node of nodes) trial.powerOn(node);
@@ -61,7 +62,7 @@ function* cutOff(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
 }
 
 /** kubectl drain --ignore-daemonsets --delete-emptydir-data. Without --force, it refuses pods without a controller. */
-function* drained(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
+function* drain(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of nodes) {
     const bare = trial.pods.find(
       ({ metadata, spec }) => spec.nodeName === node && controllerOf({ metadata } as Pod) === null,
@@ -78,17 +79,17 @@ function* drained(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOpera
   }
 }
 
-function* upgraded(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
+function* upgrade(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of target.nodes) {
     const one = { ...target, nodes: [node] };
-    yield* drained(trial, one, blocked);
-    yield* restarted(trial, one);
+    yield* drain(trial, one, blocked);
+    yield* restart(trial, one);
     trial.kubectl({ kind: "uncordon", node });
     yield () => trial.nodes.some((other) => other.metadata.name === node && isNodeReady(other));
   }
 }
 
-function* killed(trial: Trial, { workload }: IncidentTarget): IncidentScript {
+function* killPod(trial: Trial, { workload }: IncidentTarget): IncidentScript {
   const [pod] = podsOf(trial, workload!);
   if (pod === undefined) return;
   const { name, namespace = "default" } = pod.metadata;
@@ -96,23 +97,17 @@ function* killed(trial: Trial, { workload }: IncidentTarget): IncidentScript {
   yield after(trial, SECOND_MS);
 }
 
-function* rollout(trial: Trial, { workload }: IncidentTarget): IncidentScript {
-  yield* rolledOut(trial, workload!, NEW_VERSION);
-}
-
-function* brokenRollout(trial: Trial, { workload }: IncidentTarget): IncidentScript {
-  yield* rolledOut(trial, workload!, `${BROKEN_REGISTRY}/new-version:2`);
-}
-
-function* rolledOut(trial: Trial, workload: ObjectName, image: string): IncidentScript {
-  let answer: ReturnType<Trial["kubectl"]>;
-  // While a master is lost, a write may fail, and people try again.
-  do {
-    answer = trial.kubectl(newImage(workload, image));
-    yield () => answer() !== null;
-    yield after(trial, SECOND_MS);
-  } while (answer()?.kind === "failed");
-  yield () => hasArrived(trial, workload, image);
+function rollOut(image: string): Incident["course"] {
+  return function* (trial, { workload }) {
+    let answer: ReturnType<Trial["kubectl"]>;
+    // While a master is lost, a write may fail, and people try again.
+    do {
+      answer = trial.kubectl(newImage(workload!, image));
+      yield () => answer() !== null;
+      yield after(trial, SECOND_MS);
+    } while (answer()?.kind === "failed");
+    yield () => hasArrived(trial, workload!, image);
+  };
 }
 
 function newImage({ kind, namespace, name }: ObjectName, image: string): KubectlCommand {
@@ -132,34 +127,26 @@ function hasArrived(trial: Trial, { kind, namespace, name }: ObjectName, image: 
   return updatedReplicas >= (spec.replicas ?? 1) && replicas <= updatedReplicas;
 }
 
-/** All incidents, in the order in which results have them. */
-export const INCIDENTS: readonly Incident[] = [
-  { name: "node-lost", summary: "A node loses power and does not come back.", strikes: "node", course: lost },
-  { name: "node-cut-off", summary: "The network of a node is cut for ten minutes.", strikes: "node", course: cutOff },
-  {
-    name: "node-restarted",
-    summary: "A node loses power and comes back after two minutes.",
-    strikes: "node",
-    course: restarted,
-  },
-  { name: "node-drained", summary: "Somebody drains a node, as before maintenance.", strikes: "node", course: drained },
-  {
-    name: "nodes-upgraded",
-    summary: "All nodes are drained and restarted, one after the other.",
-    strikes: "cluster",
-    course: upgraded,
-  },
-  { name: "zone-lost", summary: "All nodes of a zone lose power.", strikes: "zone", course: lost },
-  { name: "master-lost", summary: "One of the masters loses power.", strikes: "master", course: lost },
-  { name: "pod-killed", summary: "A pod is deleted.", strikes: "workload", course: killed },
-  { name: "rollout", summary: "A new version is rolled out.", strikes: "workload", course: rollout },
-  {
-    name: "rollout-broken",
-    summary: "A new version is rolled out whose image cannot be pulled.",
-    strikes: "workload",
-    course: brokenRollout,
-  },
+const TABLE: readonly (readonly [name: string, Incident["strikes"], Incident["course"], summary: string])[] = [
+  ["node-lost", "node", lose, "A node loses power and does not come back."],
+  ["node-cut-off", "node", cutOff, "The network of a node is cut for ten minutes."],
+  ["node-restarted", "node", restart, "A node loses power and comes back after two minutes."],
+  ["node-drained", "node", drain, "Somebody drains a node, as before maintenance."],
+  ["nodes-upgraded", "cluster", upgrade, "All nodes are drained and restarted, one after the other."],
+  ["zone-lost", "zone", lose, "All nodes of a zone lose power."],
+  ["master-lost", "master", lose, "One of the masters loses power."],
+  ["pod-killed", "workload", killPod, "A pod is deleted."],
+  ["rollout", "workload", rollOut(NEW_VERSION), "A new version is rolled out."],
+  ["rollout-broken", "workload", rollOut(BROKEN_VERSION), "A new version is rolled out whose image cannot be pulled."],
 ];
+
+/** All incidents of `check`, in the order of its results. A new one is a row of the table above. */
+export const INCIDENTS: readonly Incident[] = TABLE.map(([name, strikes, course, summary]) => ({
+  name,
+  summary,
+  strikes,
+  course,
+}));
 
 /** Two incidents at the same time, such as a drain during a rollout. */
 export function combineIncidents(one: Incident, other: Incident): Incident {
@@ -185,11 +172,11 @@ export function combineIncidents(one: Incident, other: Incident): Incident {
 /** Pairs the targets of two incidents. A node goes with the workloads that have pods on it, a master with all. */
 function pairsOf(
   [one, other]: readonly [Incident, Incident],
-  calm: Trial,
+  steady: Trial,
   workloads: readonly ObjectName[],
 ): readonly IncidentTarget[] {
-  const others = targetsOf(other, calm, workloads);
-  return targetsOf(one, calm, workloads).flatMap((first) =>
+  const others = targetsOf(other, steady, workloads);
+  return targetsOf(one, steady, workloads).flatMap((first) =>
     others.flatMap((second) => {
       const workload = first.workload ?? second.workload;
       const nodes = [...new Set([...first.nodes, ...second.nodes])];
@@ -198,7 +185,7 @@ function pairsOf(
         nodes.length === 0 ||
         one.strikes === "master" ||
         other.strikes === "master" ||
-        podsOf(calm, workload).some(({ spec }) => nodes.includes(spec.nodeName ?? ""));
+        podsOf(steady, workload).some(({ spec }) => nodes.includes(spec.nodeName ?? ""));
       if (!meet) return [];
       return [{ name: `${first.name}, ${second.name}`, nodes, workload, equal: [], parts: [first, second] }];
     }),
@@ -210,13 +197,13 @@ const ROLLED: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 /** The targets of an incident that differ, as far as these workloads are concerned. */
 export function targetsOf(
   incident: Incident,
-  calm: Trial,
+  steady: Trial,
   workloads: readonly ObjectName[],
 ): readonly IncidentTarget[] {
   const { name, strikes, pair } = incident;
-  if (pair !== undefined) return pairsOf(pair, calm, workloads);
-  const pods = calm.pods;
-  const placed = workloads.map((workload) => podsOf(calm, workload, pods).map(({ spec }) => spec.nodeName ?? ""));
+  if (pair !== undefined) return pairsOf(pair, steady, workloads);
+  const pods = steady.pods;
+  const placed = workloads.map((workload) => podsOf(steady, workload, pods).map(({ spec }) => spec.nodeName ?? ""));
   /** Which workloads have how many pods on some nodes. */
   const loadOf = (nodes: readonly string[]) =>
     placed.map((places) => places.filter((node) => nodes.includes(node)).length).join();
@@ -232,20 +219,20 @@ export function targetsOf(
     const load = loadOf(nodes);
     if (/[1-9]/.test(load)) add({ name: title, nodes, workload: null }, load);
   };
-  const names = calm.nodes.map(({ metadata }) => metadata.name);
+  const names = steady.nodes.map(({ metadata }) => metadata.name);
   switch (strikes) {
     case "node":
       for (const node of names) onNodes(node, [node]);
       break;
     case "zone":
-      for (const [zone, nodes] of byZone(calm.nodes)) if (nodes.length < names.length) onNodes(zone, nodes);
+      for (const [zone, nodes] of byZone(steady.nodes)) if (nodes.length < names.length) onNodes(zone, nodes);
       break;
     case "cluster":
       onNodes("all nodes", names);
       break;
     case "master": {
       // A single master stands for one that a cloud looks after.
-      const masters = mastersOf(calm);
+      const masters = mastersOf(steady);
       if (masters.length > 1)
         for (const { name: title, hosts, leads } of masters)
           add({ name: title, nodes: hosts, workload: null }, `${leads} ${loadOf([title])}`);

@@ -3,7 +3,7 @@ import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts"
 import { attachedDisks } from "../../cluster/driver/disks.ts";
 import { isIngress } from "../../cluster/driver/ingress.ts";
 import type { CheckFinding } from "../../cluster/driver/names.ts";
-import { displayName, objectNameOf } from "../../cluster/driver/names.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { PODS_MAX, totalDesiredPods } from "../../cluster/driver/sizing.ts";
 import { podsOf } from "../../cluster/driver/workloads.ts";
 import { ignoredFieldsIn, type Manifests, podSpecOf } from "../../cluster/manifests/index.ts";
@@ -11,7 +11,7 @@ import { withoutSecrets } from "../../cluster/scenario/secrets.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { runExperiment, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "./incidents.ts";
-import { PHASES_MS, worstOfPhases } from "./phases.ts";
+import { PHASES_MS, SILENT_NODES, worstOfPhases } from "./phases.ts";
 import type { IncidentResult, LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 import type { Trial } from "./trial.ts";
@@ -23,12 +23,19 @@ export type * from "./result.ts";
 /** Applies manifests to a cluster without any fault, and says what became of each object. */
 export function applyManifests({ objects: read, flaws }: Manifests, nodes: readonly Node[]): SteadyState {
   const objects = read.map(({ object }) => withoutSecrets(object));
-  const idle = objects.flatMap(notSimulated);
-  const isIdle = new Set(idle.map(({ object }) => object));
-  const calm = reachSteadyState(
-    objects.filter((object) => !isIdle.has(object)),
+  // No model acts on these objects.
+  const ignored = objects.flatMap((object) => {
+    const why = ignoredHere(object).find(({ field }) => field === "")?.why;
+    return why === undefined ? [] : [{ object, why }];
+  });
+  const simulated = objects.filter((object) => !ignored.some((one) => one.object === object));
+  const steady = reachSteadyState(
+    simulated,
     nodes,
     flaws.flatMap(({ object }) => object ?? []),
+  );
+  const idle = ignored.map(
+    ({ object, why }): LoadedObject => ({ ...objectNameOf(object), state: "not simulated", reason: why }),
   );
   const refused = new Map<string, LoadedObject>();
   for (const { object, message } of flaws) {
@@ -38,9 +45,9 @@ export function applyManifests({ objects: read, flaws }: Manifests, nodes: reado
     refused.set(key, { ...object, state: "refused", reason });
   }
   return {
-    ...calm,
-    loaded: [...calm.loaded, ...idle.map(({ loaded }) => loaded), ...refused.values()],
-    findings: [...objects.filter((object) => !isIdle.has(object)).flatMap(ignoredFields), ...calm.findings],
+    ...steady,
+    loaded: [...steady.loaded, ...idle, ...refused.values()],
+    findings: [...simulated.flatMap(ignoredFields), ...steady.findings],
   };
 }
 
@@ -50,7 +57,6 @@ export function assertFewEnoughPods(objects: readonly KubeObject[]): void {
   if (pods > PODS_MAX) throw new UsageError(`the manifests ask for ${pods} pods: expected at most ${PODS_MAX}`);
 }
 
-const DEPENDS_ON_HEARTBEATS: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
 /** A disk can leave a node when the node has reported that it is unmounted, with its next status. */
 const MOVES_DISKS: readonly string[] = ["node-drained", "pod-killed", "rollout"];
 /** Larger clusters are tried in one phase only, because each takes long. */
@@ -70,24 +76,24 @@ export interface Experiment {
  * @param isFilmed whether to keep what happened to each service, node and pod
  */
 export function planExperiments(
-  calm: SteadyState,
+  steady: SteadyState,
   { objects }: Manifests,
   incidents: readonly Incident[],
   isFilmed = false,
 ): readonly Experiment[] {
   const watched = subjectsToMeasure(
-    calm,
+    steady,
     objects.map(({ object }) => object),
   );
   const workloads = watched.workloads.map(({ name }) => name);
   return incidents.flatMap((incident) =>
-    targetsOf(incident, calm.trial, workloads).map((target) => ({
+    targetsOf(incident, steady.trial, workloads).map((target) => ({
       incident: incident.name,
       target: target.name,
       tryOut: () =>
         worstOfPhases(
-          phasesFor(incident, target, calm.trial).map((phaseMs) =>
-            runExperiment(calm.trial, incident, target, watched, { phaseMs, isFilmed }),
+          phasesFor(incident, target, steady.trial).map((phaseMs) =>
+            runExperiment(steady.trial, incident, target, watched, { phaseMs, isFilmed }),
           ),
         ),
     })),
@@ -95,7 +101,7 @@ export function planExperiments(
 }
 
 function phasesFor({ name }: Incident, target: IncidentTarget, trial: Trial): readonly number[] {
-  const depends = DEPENDS_ON_HEARTBEATS.includes(name) || (MOVES_DISKS.includes(name) && hasDisks(trial, target));
+  const depends = SILENT_NODES.includes(name) || (MOVES_DISKS.includes(name) && hasDisks(trial, target));
   return depends && trial.nodes.length <= PHASED_NODES_MAX ? PHASES_MS : [0];
 }
 
@@ -118,14 +124,6 @@ export function steadyStateProblems(objects: readonly KubeObject[]): readonly st
   ];
 }
 
-/** An object that no model acts on. */
-function notSimulated(object: KubeObject): readonly { readonly object: KubeObject; readonly loaded: LoadedObject }[] {
-  const whole = ignoredHere(object).find(({ field }) => field === "");
-  return whole === undefined
-    ? []
-    : [{ object, loaded: { ...objectNameOf(object), state: "not simulated", reason: whole.why } }];
-}
-
 /** Only `check` has an ingress controller. */
 function ignoredHere(object: KubeObject) {
   return isIngress(object) ? [] : ignoredFieldsIn(object);
@@ -142,5 +140,5 @@ function ignoredFields(object: KubeObject): readonly CheckFinding[] {
 /** Whether anything ran that a verdict could be about. */
 export function hasWorkloads({ loaded }: Pick<SteadyState, "loaded">, objects: readonly KubeObject[]): boolean {
   const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
-  return objects.some((object) => podSpecOf(object) !== null && running.has(displayName(objectNameOf(object))));
+  return objects.some((object) => podSpecOf(object) !== null && running.has(displayNameOf(object)));
 }

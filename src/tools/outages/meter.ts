@@ -15,61 +15,38 @@ export interface MeasuredSubjects {
   readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
 }
 
-/** How long something was worse than before. A value holds until the next one. */
+/** The times for which a value was below its full value. A value holds until the next one. Times are in seconds. */
 class Series {
+  value: number;
+  lowest: number;
+  secondsBelow = 0;
+  secondsAtZero = 0;
   readonly #full: number;
-  #lowest: number;
-  #value: number;
   #at = 0;
-  #below = 0;
-  #none = 0;
   #missing = 0;
   #first = -1;
   #last = 0;
 
   constructor(full: number) {
-    this.#full = full;
-    this.#value = full;
-    this.#lowest = full;
+    this.#full = this.value = this.lowest = full;
   }
 
-  /** @param at the time since the beginning, in seconds */
-  add(value: number, at: number): void {
+  add(at: number, value = this.value): void {
     const seconds = at - this.#at;
-    if (this.#value < this.#full) {
-      this.#below += seconds;
-      if (this.#value === 0) this.#none += seconds;
-      this.#missing += (seconds * (this.#full - this.#value)) / this.#full;
+    if (!this.isFull) {
+      this.secondsBelow += seconds;
+      if (this.value === 0) this.secondsAtZero += seconds;
+      this.#missing += (seconds * (this.#full - this.value)) / this.#full;
       this.#last = at;
     }
     if (value < this.#full && this.#first < 0) this.#first = at;
-    this.#lowest = Math.min(this.#lowest, value);
-    this.#value = value;
+    this.lowest = Math.min(this.lowest, value);
+    this.value = value;
     this.#at = at;
   }
 
-  goOn(at: number): void {
-    this.add(this.#value, at);
-  }
-
-  get isWhole(): boolean {
-    return this.#value >= this.#full;
-  }
-
-  get lowest(): number {
-    return this.#lowest;
-  }
-
-  get value(): number {
-    return this.#value;
-  }
-
-  get belowSeconds(): number {
-    return rounded(this.#below);
-  }
-
-  get noneSeconds(): number {
-    return rounded(this.#none);
+  get isFull(): boolean {
+    return this.value >= this.#full;
   }
 
   /** The share that was missing from the first loss to the last. */
@@ -77,8 +54,8 @@ class Series {
     return this.#missing === 0 ? 0 : Math.round((1000 * this.#missing) / (this.#last - this.#first)) / 1000;
   }
 
-  get wholeAfterSeconds(): number | null {
-    return this.isWhole ? rounded(this.#last) : null;
+  get recoveredAfterSeconds(): number | null {
+    return this.isFull ? rounded(this.#last) : null;
   }
 }
 
@@ -92,7 +69,6 @@ export class OutageMeter {
   readonly #watched: MeasuredSubjects;
   readonly #services: readonly Series[];
   readonly #workloads: readonly Series[];
-
   readonly #startMs: number;
   readonly #balancers = new LoadBalancers();
   #reach: Reachability | null = null;
@@ -111,12 +87,12 @@ export class OutageMeter {
     this.#reach = reach;
     this.#balancers.changesAtMs = Number.POSITIVE_INFINITY;
     for (const [i, service] of this.#watched.services.entries())
-      this.#services[i]!.add(reach.answeredShare(service, this.#balancers), at);
+      this.#services[i]!.add(at, reach.answeredShare(service, this.#balancers));
     // Most changes are in the rules of a proxy.
     const isSame =
       reach.hasSamePrograms && pods.length === this.#pods.length && pods.every((pod, i) => pod === this.#pods[i]);
     this.#pods = pods;
-    if (isSame) for (const series of this.#workloads) series.goOn(at);
+    if (isSame) for (const series of this.#workloads) series.add(at);
     else this.#sampleWorkloads(trial, reach, at);
   }
 
@@ -125,8 +101,8 @@ export class OutageMeter {
     for (const [i, { name, wanted }] of this.#watched.workloads.entries()) {
       const working = (byWorkload.get(displayName(name)) ?? []).filter((pod) => reach.isWorking(pod)).length;
       // Nobody misses the pod of a DaemonSet on a node that is lost.
-      const excused = name.kind === "DaemonSet" ? trial.lost.size : 0;
-      this.#workloads[i]!.add(Math.min(wanted, working + excused), at);
+      const exempt = name.kind === "DaemonSet" ? trial.lost.size : 0;
+      this.#workloads[i]!.add(at, Math.min(wanted, working + exempt));
     }
   }
 
@@ -138,12 +114,12 @@ export class OutageMeter {
   /** Nothing has changed since the last sample. */
   goOn(nowMs: number): void {
     const at = (nowMs - this.#startMs) / 1000;
-    for (const series of [...this.#services, ...this.#workloads]) series.goOn(at);
+    for (const series of [...this.#services, ...this.#workloads]) series.add(at);
   }
 
   /** Whether everything is as before. */
   get isWhole(): boolean {
-    return [...this.#services, ...this.#workloads].every(({ isWhole }) => isWhole);
+    return [...this.#services, ...this.#workloads].every(({ isFull }) => isFull);
   }
 
   /** The share of requests to each service that were answered at the last sample. */
@@ -154,30 +130,24 @@ export class OutageMeter {
   get services(): readonly ServiceFigures[] {
     return this.#watched.services.map((service, i) => {
       const { namespace, name } = objectNameOf(service);
-      const { noneSeconds, belowSeconds, lowest, missingShare, wholeAfterSeconds } = this.#services[i]!;
+      const { secondsAtZero, secondsBelow, lowest, missingShare, recoveredAfterSeconds } = this.#services[i]!;
       return {
         ...(isIngress(service) ? ({ kind: "Ingress" } as const) : {}),
         namespace,
         name,
-        outageSeconds: noneSeconds,
+        outageSeconds: rounded(secondsAtZero),
         failedShare: missingShare,
-        failingSeconds: belowSeconds,
+        failingSeconds: rounded(secondsBelow),
         failedShareMax: Math.round((1 - lowest) * 1000) / 1000,
-        recoveredAfterSeconds: wholeAfterSeconds,
+        recoveredAfterSeconds,
       };
     });
   }
 
   get workloads(): readonly Omit<WorkloadFigures, "decidedBy">[] {
     return this.#watched.workloads.map(({ name, wanted }, i) => {
-      const { lowest, belowSeconds, wholeAfterSeconds } = this.#workloads[i]!;
-      return {
-        ...name,
-        wanted,
-        readyMin: lowest,
-        belowWantedSeconds: belowSeconds,
-        recoveredAfterSeconds: wholeAfterSeconds,
-      };
+      const { lowest, secondsBelow, recoveredAfterSeconds } = this.#workloads[i]!;
+      return { ...name, wanted, readyMin: lowest, belowWantedSeconds: rounded(secondsBelow), recoveredAfterSeconds };
     });
   }
 }

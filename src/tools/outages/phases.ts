@@ -1,6 +1,9 @@
 import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 import { totalDowntime } from "./worst.ts";
 
+/** The incidents in which the cluster learns only from missing heartbeats that a node is gone. */
+export const SILENT_NODES: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
+
 /** Nodes report every ten seconds, and the cost of a lost one depends on when it last did so. */
 export const PHASES_MS: readonly number[] = [0, 3300, 6700];
 

@@ -65,7 +65,7 @@ function subjectOf(service: string): string {
 
 function inWords(figure: LimitedFigure, value: number): string {
   if (figure === "failedShare") return `${amount(figure, value)} of the requests fail`;
-  if (value === Number.POSITIVE_INFINITY) return "requests fail for ever";
+  if (value === Number.POSITIVE_INFINITY) return "requests fail forever";
   return figure === "outageSeconds"
     ? `no answer for ${amount(figure, value)}`
     : `requests fail until ${amount(figure, value)} after the incident`;
@@ -73,7 +73,7 @@ function inWords(figure: LimitedFigure, value: number): string {
 
 function amount(figure: LimitedFigure, value: number): string {
   if (figure === "failedShare") return `${Math.round(value * 1000) / 10} %`;
-  return value === Number.POSITIVE_INFINITY ? "for ever" : `${value} s`;
+  return value === Number.POSITIVE_INFINITY ? "forever" : `${value} s`;
 }
 
 /** An expectation that was never compared with anything must not pass. */

@@ -16,12 +16,12 @@ export function renderSteadyState(
 ): string {
   const running = loaded.filter(({ state }) => state === "running");
   const lines = [
-    `Without any fault, ${running.length} of ${pluralize(loaded.length, "object")} ${running.length === 1 ? "is" : "are"} there and running.`,
-    ...alike(
+    `Without any fault, ${running.length} of ${pluralize(loaded.length, "object")} ${running.length === 1 ? "is" : "are"} ready.`,
+    ...notReadyLines(
       loaded.filter(({ state }) => state !== "running"),
       paint,
     ),
-    ...told(findings),
+    ...findingLines(findings),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -30,10 +30,10 @@ export function renderSteadyState(
 export function renderIncidents({ loaded, incidents, problems = [] }: CheckResult, paint: Colors = NO_COLORS): string {
   if (incidents.length === 0) return "";
   const lines = [
-    ...costs(incidents),
-    ...stories(incidents, paint),
-    ...blockades(incidents, paint),
-    ...decisions(incidents),
+    ...figureTables(incidents),
+    ...timelineLines(incidents, paint),
+    ...blockedLines(incidents, paint),
+    ...decidingFieldLines(incidents),
     ...failures(problems, loaded, paint),
     "",
     hangingIndent(ASSUMPTIONS),
@@ -44,18 +44,18 @@ export function renderIncidents({ loaded, incidents, problems = [] }: CheckResul
 const ASSUMPTIONS =
   "Assumed: images arrive and programs start within two seconds, programs take no new connections after SIGTERM, and nobody deletes the Node object of a lost node.";
 
-function costs(incidents: readonly IncidentResult[]): readonly string[] {
+function figureTables(incidents: readonly IncidentResult[]): readonly string[] {
   const names = [...new Set(incidents.map(({ incident }) => incident))];
   const services = worstFiguresOf(incidents, "services");
   return [
     ...(services.length === 0 ? [] : ["", ...serviceMatrix(names, services)]),
     "",
-    "Seconds with too few pods:",
+    "Time with too few pods (s):",
     ...matrix("WORKLOAD", names, worstFiguresOf(incidents, "workloads"), workloadCell),
   ];
 }
 
-export const SERVICE_CELLS = "Seconds without any answer; 20 (50 %): for 20 s, half of the requests fail:";
+export const SERVICE_CELLS = "Downtime (s); 20 (50 %): for 20 s, half of the requests fail:";
 
 /** The table of downtime by service and incident. */
 export function serviceMatrix(
@@ -98,7 +98,7 @@ function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[
 }
 
 /** How it comes to that, for the worst target of each incident. */
-function stories(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
+function timelineLines(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
   const worst = new Map<string, IncidentResult>();
   for (const result of incidents) {
     const known = worst.get(result.incident);
@@ -121,7 +121,7 @@ const MOMENTS_MAX = 8;
 /** Seconds with too few pods only count between incidents that do the same to services. */
 const lossOf = (result: IncidentResult) => totalDowntime(result, 1000);
 
-function blockades(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
+function blockedLines(incidents: readonly IncidentResult[], paint: Colors): readonly string[] {
   // That a broken version never arrives is no news.
   const all = incidents.flatMap(({ incident, blocked }) => (incident === "rollout-broken" ? [] : blocked));
   const lines = all.map(({ what, by, reason }) =>
@@ -146,7 +146,7 @@ function failures(
 }
 
 /** The fields that decide how bad it is, each with its workloads. */
-function decisions(incidents: readonly IncidentResult[]): readonly string[] {
+function decidingFieldLines(incidents: readonly IncidentResult[]): readonly string[] {
   const fields = new Map<string, Set<string>>();
   for (const { workloads } of incidents)
     for (const workload of workloads)
@@ -155,7 +155,7 @@ function decisions(incidents: readonly IncidentResult[]): readonly string[] {
   if (fields.size === 0) return [];
   return [
     "",
-    "What decides it:",
+    "Deciding fields:",
     ...[...fields].map(([field, names]) => hangingIndent(printable(`${field}: ${joinNames([...names], 8)}`))),
   ];
 }
@@ -166,7 +166,7 @@ export function hangingIndent(text: string): string {
 }
 
 /** Objects that are assumed to exist share one paragraph; each other finding has its own. */
-function told(findings: readonly CheckFinding[]): readonly string[] {
+function findingLines(findings: readonly CheckFinding[]): readonly string[] {
   const taken = findings.filter(({ id }) => id === "taken-to-exist");
   const others = findings.filter(({ id }) => id !== "taken-to-exist");
   const names = joinNames(taken.map(displayName), 12);
@@ -178,7 +178,7 @@ function told(findings: readonly CheckFinding[]): readonly string[] {
 }
 
 /** A paragraph for each object; those of one kind that are not simulated for the same reason share one. */
-function alike(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
+function notReadyLines(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
   const groups = new Map<string, LoadedObject[]>();
   for (const object of objects) {
     const key = object.state === "not simulated" ? `${object.kind} ${object.reason}` : displayName(object);

@@ -45,7 +45,7 @@ export function checkAsMarkdown(result: CheckResult, problems: readonly CheckPro
   const [head, ...rows] = matrixRows(incidents);
   const line = (cells: readonly string[]) => `| ${cells.map(markdownCell).join(" | ")} |`;
   return [
-    `### seatrial check: ${problems.length === 0 ? "nothing to object" : `${problems.length} to look at`}`,
+    `### seatrial check: ${problems.length === 0 ? "no problems" : `${problems.length} to look at`}`,
     "",
     ...problems.map(
       ({ subject, incident, text }) =>

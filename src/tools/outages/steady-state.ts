@@ -40,12 +40,12 @@ const QUIET_MS = 45_000;
 /**
  * Applies the objects to a cluster without any fault, and waits until they run or nothing changes any more.
  *
- * @param flawed objects that are not among them, because the API refuses them
+ * @param invalid objects that are not among them, because the API refuses them
  */
 export function reachSteadyState(
   objects: readonly KubeObject[],
   nodes: readonly Node[],
-  flawed: readonly ObjectName[] = [],
+  invalid: readonly ObjectName[] = [],
 ): SteadyState {
   const surroundings = prerequisitesOf(objects);
   const trial = new Trial(startClusterFor(objects, nodes));
@@ -53,12 +53,12 @@ export function reachSteadyState(
   for (const { metadata, spec } of nodes)
     if (spec?.unschedulable === true) trial.kubectl({ kind: "cordon", node: metadata.name });
   const others = objects.filter((object) => podSpecOf(object) === null);
-  const refusals = new Map(applied(trial, [...surroundings, ...others]));
-  const refused = [...flawed, ...[...refusals.keys()].map(objectNameOf)];
+  const refusals = new Map(applyObjects(trial, [...surroundings, ...others]));
+  const refused = [...invalid, ...[...refusals.keys()].map(objectNameOf)];
   // The kubelet does not look for ConfigMaps and Secrets here, so workloads that lack one are not even applied.
   const missing = new Map(objects.map((object) => [object, missingReferenceOf(object, objects, refused)]));
   const workloads = objects.filter((object) => podSpecOf(object) !== null && missing.get(object) === null);
-  for (const [object, reason] of applied(trial, workloads)) refusals.set(object, reason);
+  for (const [object, reason] of applyObjects(trial, workloads)) refusals.set(object, reason);
   const deadlines = new ProgressDeadlines(trial.nowMs);
   settle(trial, workloads, deadlines);
   const loaded = objects.map((object): LoadedObject => {
@@ -68,17 +68,17 @@ export function reachSteadyState(
     return { ...objectNameOf(object), state: reason === null ? "running" : "not started", reason: reason ?? "" };
   });
   const findings = [
-    ...surroundings.map(taken),
+    ...surroundings.map((object) => ({ ...objectNameOf(object), id: "taken-to-exist", text: ASSUMED_TO_EXIST })),
     ...externalReferences(objects, refused),
     ...deadlines.findings(trial),
     ...findingsIn(trial),
-    ...strayIngresses(trial, objects),
+    ...objects.filter(isIngress).flatMap((ingress) => ingressFindings(ingress, trial.objects<Service>("services"))),
   ];
   return { trial, loaded, findings };
 }
 
 /** Applies the objects one by one. Returns those that were refused, with the message of the API. */
-function applied(trial: Trial, objects: readonly KubeObject[]): ReadonlyMap<KubeObject, string> {
+function applyObjects(trial: Trial, objects: readonly KubeObject[]): ReadonlyMap<KubeObject, string> {
   const inOrder = inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
   const answers = inOrder.map((object) => ({
     object,
@@ -135,15 +135,6 @@ function slowestProbe(object: KubeObject): number {
   return Math.max(0, ...delays);
 }
 
-function taken(object: KubeObject): CheckFinding {
-  return { ...objectNameOf(object), id: "taken-to-exist", text: ASSUMED_TO_EXIST };
-}
-
-function strayIngresses(trial: Trial, objects: readonly KubeObject[]): readonly CheckFinding[] {
-  const services = trial.objects<Service>("services");
-  return objects.filter(isIngress).flatMap((ingress) => ingressFindings(ingress, services));
-}
-
 /** Finds Services without pods, and budgets that block every drain. */
 function findingsIn(trial: Trial): readonly CheckFinding[] {
   const reach = new Reachability(trial);
@@ -151,11 +142,8 @@ function findingsIn(trial: Trial): readonly CheckFinding[] {
     .filter((service) => reach.answeredShare(service) === 0)
     .map((service: Service) => {
       const labels = Object.entries(service.spec.selector ?? {}).map(([key, value]) => `${key}=${value}`);
-      return {
-        ...objectNameOf(service),
-        id: "no-pods-behind",
-        text: `answers nothing: no ready pod has ${labels.join(", ")}`,
-      };
+      const text = `answers nothing: no ready pod has ${labels.join(", ")}`;
+      return { ...objectNameOf(service), id: "no-pods-behind", text };
     });
   const blocking = trial
     .objects<PodDisruptionBudget>("poddisruptionbudgets")
@@ -168,11 +156,7 @@ function findingsIn(trial: Trial): readonly CheckFinding[] {
         expectedPods === 1
           ? "its only pod: no drain of that pod's node"
           : `its ${expectedPods} pods: no drain of their nodes`;
-      return {
-        ...objectNameOf(budget),
-        id: "no-drain",
-        text: `lets nobody evict ${what} ever ends`,
-      };
+      return { ...objectNameOf(budget), id: "no-drain", text: `lets nobody evict ${what} ever ends` };
     });
   return [...silent, ...blocking];
 }

@@ -1,30 +1,25 @@
 import { findCondition } from "../../../models/machinery/conditions.ts";
-import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isDeleting } from "../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import { type AttachedDisk, diskOnOtherNode } from "../../cluster/driver/disks.ts";
 import { joinNames } from "../../narration/text.ts";
 import type { TimelineEntry } from "./result.ts";
 
-interface Seen {
-  readonly ready: boolean;
-  readonly deleted: boolean;
-  readonly node: string;
-}
-
 /** Tells what the cluster notices and does during an incident, from what the API shows. */
 export class Timeline {
   readonly #start: number;
   readonly #moments: { readonly atSeconds: number; readonly subjects: string[]; readonly verb: string }[] = [];
-  #pods: ReadonlyMap<string, Seen & { readonly name: string }>;
-  #nodes: ReadonlyMap<string, string>;
+  #pods: ReadonlyMap<string | undefined, Pod>;
+  #nodes: ReadonlyMap<string | undefined, Node>;
   #disks: readonly AttachedDisk[];
   readonly #waiting = new Set<string>();
 
   constructor(startMs: number, pods: readonly Pod[], nodes: readonly Node[], disks: readonly AttachedDisk[]) {
     this.#start = startMs;
     this.#disks = disks;
-    this.#pods = podsSeen(pods);
-    this.#nodes = nodesSeen(nodes);
+    this.#pods = byUid(pods);
+    this.#nodes = byUid(nodes);
   }
 
   add(atMs: number, subject: string, verb: string): void {
@@ -35,23 +30,21 @@ export class Timeline {
   }
 
   observe(atMs: number, pods: readonly Pod[], nodes: readonly Node[], disks: readonly AttachedDisk[]): void {
-    const nodesNow = nodesSeen(nodes);
-    for (const [name, ready] of nodesNow)
-      if (this.#nodes.get(name) !== ready)
-        this.add(
-          atMs,
-          name,
-          ready === "True" ? "ready again" : ready === "False" ? "marked NotReady" : "marked Unknown",
-        );
-    const podsNow = podsSeen(pods);
-    for (const [uid, { name, ready, deleted, node }] of podsNow) {
-      const before = this.#pods.get(uid);
-      if (deleted && before?.deleted !== true) this.add(atMs, name, "deleted");
-      else if (!ready && before?.ready === true) this.add(atMs, name, "not ready, out of the endpoints");
-      else if (ready && before?.ready !== true) this.add(atMs, name, `ready on ${node}`);
+    for (const node of nodes) {
+      const before = this.#nodes.get(node.metadata.uid);
+      if (before === undefined || readinessOf(before) !== readinessOf(node))
+        this.add(atMs, node.metadata.name, readinessOf(node));
     }
-    this.#nodes = nodesNow;
-    this.#pods = podsNow;
+    for (const pod of pods) {
+      const { uid, name } = pod.metadata;
+      const before = this.#pods.get(uid);
+      const [isReady, wasReady] = [isPodReady(pod), before !== undefined && isPodReady(before)];
+      if (isDeleting(pod) && (before === undefined || !isDeleting(before))) this.add(atMs, name, "deleted");
+      else if (isReady !== wasReady)
+        this.add(atMs, name, isReady ? `ready on ${pod.spec.nodeName ?? ""}` : "not ready, out of the endpoints");
+    }
+    this.#nodes = byUid(nodes);
+    this.#pods = byUid(pods);
     this.#observeDisks(atMs, pods, disks);
   }
 
@@ -85,25 +78,11 @@ function diskOf({ claim }: AttachedDisk): string {
   return `disk ${claim.slice(claim.indexOf("/") + 1)}`;
 }
 
-function podsSeen(pods: readonly Pod[]): ReadonlyMap<string, Seen & { readonly name: string }> {
-  return new Map(
-    pods.map((pod) => [
-      pod.metadata.uid ?? "",
-      {
-        name: pod.metadata.name,
-        ready: isPodReady(pod),
-        deleted: pod.metadata.deletionTimestamp !== undefined,
-        node: pod.spec.nodeName ?? "",
-      },
-    ]),
-  );
+function byUid<O extends KubeObject>(objects: readonly O[]): ReadonlyMap<string | undefined, O> {
+  return new Map(objects.map((object) => [object.metadata.uid, object]));
 }
 
-function nodesSeen(nodes: readonly Node[]): ReadonlyMap<string, string> {
-  return new Map(
-    nodes.map(({ metadata, status }) => [
-      metadata.name,
-      findCondition(status?.conditions, "Ready")?.status ?? "Unknown",
-    ]),
-  );
+function readinessOf({ status }: Node): string {
+  const ready = findCondition(status?.conditions, "Ready")?.status;
+  return ready === "True" ? "ready again" : ready === "False" ? "marked NotReady" : "marked Unknown";
 }

@@ -12,11 +12,11 @@ import type { ProcessView } from "../../simulator/system.ts";
 export const CONTROL_API_GROUP = "seatrial.io";
 
 /** Resources that change all the time, or only tell of other changes. */
-const MURMUR: readonly string[] = ["leases", "events"];
+const NOISY_RESOURCES: readonly string[] = ["leases", "events"];
 
 /** Whether anybody but the components themselves cares about changes of this resource. */
 export function isClientVisible(resource: string): boolean {
-  return !MURMUR.includes(resource) && !resource.endsWith(`.${CONTROL_API_GROUP}`);
+  return !NOISY_RESOURCES.includes(resource) && !resource.endsWith(`.${CONTROL_API_GROUP}`);
 }
 
 export function isWriteRequest({ verb }: ApiRequest): boolean {

@@ -32,7 +32,7 @@ import { type ServedTypes, servedSystem } from "./system.ts";
 import { ClientWatches } from "./watches.ts";
 
 /** An event without its time, which is that of the moment at which it happens. */
-type Happening = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
+type UntimedEvent = ServedEvent extends infer Event ? (Event extends unknown ? Omit<Event, "atMs"> : never) : never;
 
 /** The header in which the server says on which connection a request came. */
 export const CONNECTION_HEADER = "x-seatrial-connection";
@@ -135,8 +135,8 @@ export class ServedCluster implements ApiBackend {
           if (process !== KUBECTL) this.#replies.push({ id, response: response as unknown as ClientResponse });
         },
       },
-      newsObserver((news) => {
-        if (news !== "nothing") this.changedAt = this.world.now;
+      activityObserver((activity) => {
+        if (activity !== "nothing") this.changedAt = this.world.now;
       }),
       {
         concerns: { changes: ["caches"] },
@@ -175,7 +175,7 @@ export class ServedCluster implements ApiBackend {
   }
 
   /** Something comes from outside. */
-  happen(event: Happening): RequestId {
+  happen(event: UntimedEvent): RequestId {
     const index = this.#events++;
     const atUs = this.world.act(() => applyServedEvent(this.world, { ...event, atMs: 0 } as ServedEvent, index));
     this.#record({ ...event, atMs: atUs / 1000 } as ServedEvent);
@@ -214,8 +214,8 @@ export class ServedCluster implements ApiBackend {
 
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void {
     this.requests++;
-    const meddlings = this.meddlings();
-    for (const meddling of meddlings) meddling.before(request);
+    const interceptors = this.meddlings();
+    for (const interceptor of interceptors) interceptor.before(request);
     const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
     const done = (response: ApiResponse | null) => {
       // Until then, the caches of the API servers have the object, too.
@@ -223,21 +223,21 @@ export class ServedCluster implements ApiBackend {
       if (isControl) this.whenControlled();
       answer(response);
     };
-    this.#call(String(http.headers[CONNECTION_HEADER]), request, done, meddlings);
+    this.#call(String(http.headers[CONNECTION_HEADER]), request, done, interceptors);
   }
 
   #call(
     connection: string,
     request: ApiRequest,
     answer: (response: ApiResponse | null) => void,
-    meddlings: readonly Interceptor[] = [],
+    interceptors: readonly Interceptor[] = [],
   ): void {
     const isWrite = isWriteRequest(request) && isClientVisible(request.resource);
     if (isWrite) this.busyAtUs = this.clockUs();
     const from = this.world.now;
     const id = this.#ask({ kind: "call", connection, user: USER, request });
     this.#calls.set(id, answer);
-    for (const meddling of meddlings) meddling.during(id, request);
+    for (const interceptor of interceptors) interceptor.during(id, request);
     while (this.#calls.has(id) && this.world.now < from + ANSWER_US) this.pass(this.world.now + ANSWER_STEP_US);
     // Nothing follows from such a change, so time would stand still before those who watch hear of it.
     if (isWriteRequest(request) && !isWrite) this.pass(this.world.now + KNOWN_US);
@@ -284,9 +284,9 @@ export class ServedCluster implements ApiBackend {
   }
 
   /** A cluster in the state of this one, to see what comes next. `tell` hears of it. */
-  forecast(tell: (news: ApiActivity) => void): World<ServedTypes> {
+  forecast(tell: (activity: ApiActivity) => void): World<ServedTypes> {
     const copy = this.driver.world.copy();
-    copy.observe([newsObserver(tell)]);
+    copy.observe([activityObserver(tell)]);
     return copy as unknown as World<ServedTypes>;
   }
 
@@ -341,7 +341,7 @@ export class ServedCluster implements ApiBackend {
   }
 }
 
-function newsObserver(tell: (news: ApiActivity) => void): Observer<ClusterTypes> {
+function activityObserver(tell: (activity: ApiActivity) => void): Observer<ClusterTypes> {
   return {
     concerns: { changes: ["caches"] },
     onStep(_process, before, after) {

@@ -6,7 +6,7 @@ import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { changesAfter } from "./changes.ts";
 
 /** A report of a component about an object. */
-interface Said {
+interface Report {
   readonly about: Event["involvedObject"];
   readonly by: string;
   readonly reason: string;
@@ -15,7 +15,7 @@ interface Said {
 }
 
 /** The resources about whose objects there are Events. */
-const TELL: Readonly<Record<string, (now: KubeObject, before: KubeObject | null) => readonly Said[]>> = {
+const REPORTERS: Readonly<Record<string, (now: KubeObject, before: KubeObject | null) => readonly Report[]>> = {
   pods: (now, before) => [...ofOwner(now, before), ...ofPod(now as Pod, before as Pod | null)],
   replicasets: (now, before) => ofReplicaSet(now as ReplicaSet, before as ReplicaSet | null),
   jobs: (now, before) => ofJob(now as Job, before as Job | null),
@@ -37,17 +37,17 @@ export class EventWriter {
     if (after.reflector.revision <= from) return [];
     this.#revision = after.reflector.revision;
     return after.caches.flatMap((cache, i) => {
-      const tell = TELL[cache.resource];
+      const tell = REPORTERS[cache.resource];
       if (tell === undefined || cache === before.caches[i]) return [];
       return [...changesAfter(from, cache)]
         .reverse()
         .filter(({ type }) => type !== "deleted")
         .flatMap(({ object, old }) => tell(object, old))
-        .map((said) => this.#eventOf(said, time));
+        .map((reports) => this.#eventOf(reports, time));
     });
   }
 
-  #eventOf({ about, by, reason, message, isWarning = false }: Said, time: Time): Event {
+  #eventOf({ about, by, reason, message, isWarning = false }: Report, time: Time): Event {
     const { namespace = "default", name = "" } = about;
     const suffix = (++this.#events).toString(16).padStart(16, "0");
     return {
@@ -80,7 +80,7 @@ const MAKERS: Readonly<Record<string, string>> = {
   StatefulSet: "statefulset-controller",
 };
 
-function ofOwner(pod: KubeObject, before: KubeObject | null): readonly Said[] {
+function ofOwner(pod: KubeObject, before: KubeObject | null): readonly Report[] {
   const owner = controllerOf(pod);
   const by = MAKERS[owner?.kind ?? ""];
   if (before !== null || owner === null || by === undefined) return [];
@@ -91,23 +91,23 @@ function ofOwner(pod: KubeObject, before: KubeObject | null): readonly Said[] {
   return [{ about, by, reason: "SuccessfulCreate", message }];
 }
 
-function ofPod(pod: Pod, before: Pod | null): readonly Said[] {
+function ofPod(pod: Pod, before: Pod | null): readonly Report[] {
   const about = referenceTo(pod);
   const { namespace, name, deletionTimestamp } = pod.metadata;
   const node = pod.spec.nodeName;
-  const said: Said[] = [];
+  const reports: Report[] = [];
   const by = pod.spec.schedulerName ?? "default-scheduler";
   if (before !== null && before.spec.nodeName === undefined && node !== undefined)
-    said.push({ about, by, reason: "Scheduled", message: `Successfully assigned ${namespace}/${name} to ${node}` });
+    reports.push({ about, by, reason: "Scheduled", message: `Successfully assigned ${namespace}/${name} to ${node}` });
   const scheduled = findCondition(pod.status?.conditions, "PodScheduled");
   const { message = "" } = scheduled ?? {};
   if (scheduled?.status === "False" && message !== findCondition(before?.status?.conditions, "PodScheduled")?.message)
-    said.push({ about, by, reason: "FailedScheduling", message, isWarning: true });
+    reports.push({ about, by, reason: "FailedScheduling", message, isWarning: true });
   const isEnding = deletionTimestamp !== undefined && before?.metadata.deletionTimestamp === undefined;
   for (const status of pod.status?.containerStatuses ?? []) {
     const old = before?.status?.containerStatuses?.find((one) => one.name === status.name);
     const say = (reason: string, text: string, isWarning = false) =>
-      said.push({
+      reports.push({
         about: referenceTo(pod, `spec.containers{${status.name}}`),
         by: "kubelet",
         reason,
@@ -125,10 +125,10 @@ function ofPod(pod: Pod, before: Pod | null): readonly Said[] {
       say(reason.startsWith("Err") ? "Failed" : "BackOff", waiting?.message ?? reason, true);
     if (isEnding && running !== undefined) say("Killing", `Stopping container ${status.name}`);
   }
-  return said;
+  return reports;
 }
 
-function ofReplicaSet(set: ReplicaSet, before: ReplicaSet | null): readonly Said[] {
+function ofReplicaSet(set: ReplicaSet, before: ReplicaSet | null): readonly Report[] {
   const owner = controllerOf(set);
   const [from, to] = [before?.spec.replicas ?? 0, set.spec.replicas ?? 0];
   if (owner?.kind !== "Deployment" || from === to) return [];
@@ -139,13 +139,13 @@ function ofReplicaSet(set: ReplicaSet, before: ReplicaSet | null): readonly Said
   return [{ about, by: "deployment-controller", reason: "ScalingReplicaSet", message }];
 }
 
-function ofJob(job: Job, before: Job | null): readonly Said[] {
+function ofJob(job: Job, before: Job | null): readonly Report[] {
   const isComplete = (one: Job | null) => isConditionTrue(one?.status?.conditions, "Complete");
   if (!isComplete(job) || isComplete(before)) return [];
   return [{ about: referenceTo(job), by: "job-controller", reason: "Completed", message: "Job completed" }];
 }
 
-function ofNode(node: Node, before: Node | null): readonly Said[] {
+function ofNode(node: Node, before: Node | null): readonly Report[] {
   const isReady = isNodeReady(node);
   if (isReady === (before !== null && isNodeReady(before))) return [];
   const reason = isReady ? "NodeReady" : "NodeNotReady";

@@ -12,8 +12,8 @@ const SECOND_US = 1_000_000;
 /** After a change, more is expected to follow within this virtual time. */
 const FOLLOWS_US = 2 * SECOND_US;
 /** How far the forecast looks: in a cluster that has converged, and in one that has not. */
-const SIGHT_AT_REST_US = 60 * SECOND_US;
-const SIGHT_US = 400 * SECOND_US;
+const HORIZON_CONVERGED_US = 60 * SECOND_US;
+const HORIZON_US = 400 * SECOND_US;
 /** Time runs ahead for at most this long after a client's change. After that, a crash loop runs in real time. */
 const CAUSED_US = 900 * SECOND_US;
 /** How long clients have to react to a change, by their clock, and the longest that the cluster waits for them. */
@@ -42,9 +42,9 @@ export class ClockPacer {
   #forecast: { readonly world: World<ServedTypes>; readonly untilUs: Micros; readonly sinceUs: Micros } | null = null;
   /** When the next change comes. */
   #nextUs: Micros | null = null;
-  /** Nothing changes by itself before this time, unless a client has changed something after `#calmSinceUs`. */
-  #calmUntilUs: Micros = 0;
-  #calmSinceUs: Micros = -1;
+  /** Nothing changes by itself before this time, unless a client has changed something after `#idleSinceUs`. */
+  #idleUntilUs: Micros = 0;
+  #idleSinceUs: Micros = -1;
   #waitsSinceUs: Micros | null = null;
   /** How many requests clients had made at the last step. */
   #requests = 0;
@@ -87,7 +87,7 @@ export class ClockPacer {
     if (now < cluster.changedAt + FOLLOWS_US) return this.#pass(cluster.changedAt + FOLLOWS_US);
     const waitMs = this.#reaction(ownUs);
     if (waitMs > 0) return waitMs;
-    if (this.#nextUs === null) return this.#isCalm() ? this.#follow(ownUs, 1) : this.#look();
+    if (this.#nextUs === null) return this.#isIdle() ? this.#follow(ownUs, 1) : this.#look();
     if (this.#advance(this.#nextUs)) this.#nextUs = null;
     return 0;
   }
@@ -119,12 +119,12 @@ export class ClockPacer {
     return Math.max(0, Math.ceil((until - ownUs) / 1000));
   }
 
-  #isCalm(): boolean {
+  #isIdle(): boolean {
     const { causedAt, changedAt, world } = this.#cluster;
-    const isKnown = Math.max(causedAt, changedAt) <= this.#calmSinceUs;
+    const isKnown = Math.max(causedAt, changedAt) <= this.#idleSinceUs;
     // A fault may have begun, or an API server may have ended, without a change.
-    if (this.control.dueUs <= this.#calmUntilUs) return false;
-    return world.now >= causedAt + CAUSED_US || (isKnown && world.now < this.#calmUntilUs) || world.points.any;
+    if (this.control.dueUs <= this.#idleUntilUs) return false;
+    return world.now >= causedAt + CAUSED_US || (isKnown && world.now < this.#idleUntilUs) || world.points.any;
   }
 
   /** Looks for the next change in a copy of the cluster. */
@@ -133,12 +133,12 @@ export class ClockPacer {
     const { now } = cluster.world;
     const last = Math.max(cluster.causedAt, cluster.changedAt);
     if (this.#forecast === null || this.#forecast.sinceUs < last) {
-      const sight = isSettled(cluster.processes) ? SIGHT_AT_REST_US : SIGHT_US;
+      const horizon = isSettled(cluster.processes) ? HORIZON_CONVERGED_US : HORIZON_US;
       const world = cluster.forecast((news) => {
         if (news === "change") this.#nextUs = world.now;
         if (news !== "nothing") world.stopped = true;
       });
-      const untilUs = Math.min(now + sight, cluster.causedAt + CAUSED_US, this.control.dueUs);
+      const untilUs = Math.min(now + horizon, cluster.causedAt + CAUSED_US, this.control.dueUs);
       this.#forecast = { world, untilUs, sinceUs: now };
     }
     const { world, untilUs, sinceUs } = this.#forecast;
@@ -148,8 +148,8 @@ export class ClockPacer {
     this.#forecast = null;
     // The end of a fault is a change as well.
     if (!world.stopped && untilUs === this.control.dueUs) this.#nextUs = untilUs;
-    this.#calmSinceUs = sinceUs;
-    this.#calmUntilUs = untilUs;
+    this.#idleSinceUs = sinceUs;
+    this.#idleUntilUs = untilUs;
     return 0;
   }
 }

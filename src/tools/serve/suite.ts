@@ -21,34 +21,23 @@ import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 
 /** A recording may be of any length. */
 const Time = numberIn(0, 1e12);
-const at = { atMs: described(Time, "When it happened, in milliseconds of virtual time.") };
+function event<const Kind extends string, Fields extends Schema.Struct.Fields>(
+  kind: Kind,
+  fields: Fields,
+  description: string,
+) {
+  const atMs = described(Time, "When it happened, in milliseconds of virtual time.");
+  return described(Schema.Struct({ kind: Schema.Literal(kind), atMs, ...fields }), description);
+}
 
 /** An event from outside, in the recording of a served cluster. */
 const EventSchema = Schema.Union([
-  described(
-    Schema.Struct({ kind: Schema.Literal("clock"), ...at, time: Schema.String }),
-    "The calendar clocks of all hosts are set.",
-  ),
-  described(
-    Schema.Struct({ kind: Schema.Literal("request"), ...at, body: Schema.Unknown }),
-    "A client outside asks for something.",
-  ),
-  described(
-    Schema.Struct({ kind: Schema.Literal("fault"), ...at, name: Schema.String, fault: FaultSchema }),
-    "A fault.",
-  ),
-  described(
-    Schema.Struct({ kind: Schema.Literal("heal"), ...at, name: Schema.String }),
-    "The fault of that name ends.",
-  ),
-  described(
-    Schema.Struct({ kind: Schema.Literal("command"), ...at, operation: OperationSchema }),
-    "Somebody gives the kubectl of the simulation a command, in the page.",
-  ),
-  described(
-    Schema.Struct({ kind: Schema.Literal("checkpoint"), ...at, hash: Schema.String }),
-    "The hash of everything that has happened until then.",
-  ),
+  event("clock", { time: Schema.String }, "The calendar clocks of all hosts are set."),
+  event("request", { body: Schema.Unknown }, "A client outside makes a request."),
+  event("fault", { name: Schema.String, fault: FaultSchema }, "A fault is injected."),
+  event("heal", { name: Schema.String }, "The fault of that name ends."),
+  event("command", { operation: OperationSchema }, "The page gives the kubectl of the simulation a command."),
+  event("checkpoint", { hash: Schema.String }, "The hash of everything that has happened until then."),
 ]);
 
 export type ServedEvent = typeof EventSchema.Type;

@@ -3,8 +3,10 @@ import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { hashPair } from "../../cluster/etcd/raft-members.ts";
 import { matchesCelCondition, strategyWithRules } from "../../cluster/http/validation-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
-import { apiServerWith, clusterSystem } from "../../cluster/system/system.ts";
-import type { ProcessSpec, ProcessView, System } from "../../simulator/system.ts";
+import { clusterWithGuests } from "../../cluster/system/guests.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { apiServerWith } from "../../cluster/system/system.ts";
+import type { System } from "../../simulator/system.ts";
 import { type ClientsConfig, type ClientsState, type ClientsTypes, clientsMachine } from "./clients.ts";
 
 /** The types of all processes of a cluster, and of the clients outside. */
@@ -21,37 +23,22 @@ export interface ServedTypes extends MachineTypes {
 /** The process that stands for all clients outside the simulation, and its host. */
 export const CLIENTS = "clients";
 
-const SERVER = apiServerWith({
-  strategyFor: strategyWithRules,
-  holds: matchesCelCondition,
-}) as unknown as Machine<ServedTypes>;
-
 /** API servers check all rules of custom resources, and have their admission webhooks called from outside. */
-function withWebhooks(process: ProcessSpec<ServedTypes>): ProcessSpec<ServedTypes> {
-  const { config } = process;
-  return config.kind === "apiServer"
-    ? { ...process, machine: SERVER, config: { ...config, webhooks: CLIENTS } }
-    : process;
-}
+const API = {
+  machine: apiServerWith({ strategyFor: strategyWithRules, holds: matchesCelCondition }),
+  webhooks: CLIENTS,
+};
 
 /** A cluster, and the clients outside. */
 export function servedSystem(spec: ClusterSpec): System<ServedTypes> {
-  // The types of the cluster's own processes are among those of all.
-  const cluster = clusterSystem(spec) as unknown as System<ServedTypes>;
-  const servers = cluster.processes.flatMap(({ id, config }) => (config.kind === "apiServer" ? [id] : []));
   const machine = clientsMachine as unknown as Machine<ServedTypes>;
-  const isOfCluster = ({ config }: ProcessView<ServedTypes>) => config.kind !== "clients";
+  const config = { kind: "clients", servers: topologyOf(spec).apiServers } as const;
+  const cluster = clusterWithGuests<ServedTypes>(spec, API, [{ id: CLIENTS, host: CLIENTS, machine, config }]);
   return {
     ...cluster,
-    processes: [
-      ...cluster.processes.map(withWebhooks),
-      { id: CLIENTS, host: CLIENTS, machine, config: { kind: "clients", servers } },
-    ],
     retransmits: (from, to) => from === CLIENTS || to === CLIENTS,
     digestState: (state) =>
       state.kind === "clients" ? hashPair(state.next, state.waiting.size) : cluster.digestState(state),
     changed: (before, after) => (after.kind === "clients" ? 0 : cluster.changed!(before, after)),
-    resolve: (role, processes) => cluster.resolve(role, processes.filter(isOfCluster)),
-    survives: (lost, processes) => !lost.has(CLIENTS) && cluster.survives(lost, processes.filter(isOfCluster)),
   };
 }

@@ -11,7 +11,7 @@ interface OpenWatch {
 }
 
 /** A message for a watch. */
-type Told = Extract<ClientResponse, { readonly kind: "events" | "end" | "broken" }>;
+type WatchMessage = Extract<ClientResponse, { readonly kind: "events" | "end" | "broken" }>;
 
 /** The watches of clients outside, some of which may lag behind. */
 export class ClientWatches {
@@ -19,7 +19,7 @@ export class ClientWatches {
   /** Those that wait for their first message, which tells whether they are open, and what there is. */
   readonly #silent = new Set<RequestId>();
   /** The delayed messages of watches that lag, in order. */
-  readonly #late: { readonly atUs: Micros; readonly id: RequestId; readonly told: Told }[] = [];
+  readonly #late: { readonly atUs: Micros; readonly id: RequestId; readonly told: WatchMessage }[] = [];
 
   has(id: RequestId): boolean {
     return this.#open.has(id);
@@ -55,7 +55,7 @@ export class ClientWatches {
    * @param lagUs how much later a watch of this resource learns of events
    * @returns whether a client has learned of events
    */
-  tell(id: RequestId, told: Told, nowUs: Micros, lagUs: (resource: ResourceName) => Micros): boolean {
+  tell(id: RequestId, told: WatchMessage, nowUs: Micros, lagUs: (resource: ResourceName) => Micros): boolean {
     const open = this.#open.get(id);
     if (open === undefined) return false;
     this.#silent.delete(id);

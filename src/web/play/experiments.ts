@@ -10,7 +10,7 @@ export interface Experiment {
   readonly question: string;
   readonly speed: number;
   /** The actions that answer it in this cluster; none if the cluster has no target for them. */
-  deedsIn(sight: ClusterSummary): readonly UserAction[];
+  deedsIn(summary: ClusterSummary): readonly UserAction[];
 }
 
 /** A node with pods that run, and one of them. */
@@ -23,13 +23,13 @@ function busyNode({ nodes }: ClusterSummary) {
 }
 
 /** Breaks something of the first busy node. */
-const onNode = (incidentOf: (host: string) => Incident) => (sight: ClusterSummary) => {
-  const busy = busyNode(sight);
+const onNode = (incidentOf: (host: string) => Incident) => (summary: ClusterSummary) => {
+  const busy = busyNode(summary);
   return busy === null ? [] : [{ incident: incidentOf(busy.node) }];
 };
 
-const processNamed = (sight: ClusterSummary, beginning: string) =>
-  sight.masters.filter(({ id, isUp }) => isUp && id.startsWith(beginning));
+const processNamed = (summary: ClusterSummary, beginning: string) =>
+  summary.masters.filter(({ id, isUp }) => isUp && id.startsWith(beginning));
 
 export const EXPERIMENTS: readonly Experiment[] = [
   {
@@ -55,15 +55,16 @@ export const EXPERIMENTS: readonly Experiment[] = [
   {
     question: "The API server stops. Do services still answer?",
     speed: 10,
-    deedsIn: (sight) => processNamed(sight, "api-").map(({ id }) => ({ incident: { kind: "process", process: id } })),
+    deedsIn: (summary) =>
+      processNamed(summary, "api-").map(({ id }) => ({ incident: { kind: "process", process: id } })),
   },
   {
     question: "A pod is deleted while no controller runs. Who replaces it?",
     speed: 10,
-    deedsIn(sight) {
-      const busy = busyNode(sight);
+    deedsIn(summary) {
+      const busy = busyNode(summary);
       if (busy === null) return [];
-      const managers = processNamed(sight, "controller-manager-");
+      const managers = processNamed(summary, "controller-manager-");
       return [
         ...managers.map(({ id }) => ({ incident: { kind: "process", process: id } }) as const),
         { line: `delete pod ${busy.pod.name} -n ${busy.pod.namespace} --wait=false` },

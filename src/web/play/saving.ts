@@ -26,7 +26,7 @@ export function replaySavedScenario(scenario: NetworkScenario): SavedScenarioRes
   const { verdict, hash } = runScenario(networkSuite, scenario, { trace: { tell } });
   const outcome =
     verdict.kind === "holds"
-      ? "everything that seatrial checks holds"
+      ? "all properties hold"
       : verdict.kind === "violated"
         ? `${verdict.violation.property} is violated: ${verdict.violation.explanation}`
         : `undecided: ${verdict.reason}`;

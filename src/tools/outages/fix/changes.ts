@@ -2,7 +2,8 @@ import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
 import type { Deployment, Json, KubeObject, Probe, Toleration } from "../../../../models/machinery/kinds/index.ts";
 import { ZONE } from "../../../cluster/driver/nodes.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { includesIncident, type Shortfall } from "./needs.ts";
+import { SILENT_NODES } from "../phases.ts";
+import { includesIncident, PLANNED, type Shortfall } from "./needs.ts";
 import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } from "./unit.ts";
 
 /** A change to one object: a strategic merge patch, or a new object. */
@@ -17,11 +18,9 @@ export interface ManifestChange {
   readonly isNew: boolean;
 }
 
-const SILENT_NODES: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
 const DRAINS: readonly string[] = ["node-drained", "nodes-upgraded"];
 const NODES: readonly string[] = [...SILENT_NODES, ...DRAINS, "node-restarted", "master-lost"];
 const ROLLOUTS: readonly string[] = ["rollout", "rollout-broken"];
-const PLANNED: readonly string[] = [...DRAINS, "pod-killed", "rollout"];
 
 /** The incidents in which a kind of change can make a difference. */
 const CONCERNS: Readonly<Record<ManifestChange["kind"], readonly string[]>> = {
@@ -55,10 +54,7 @@ export function candidateChanges(
     preStop(unit),
     readiness(unit),
     deadline(unit),
-  ].filter(
-    (change): change is ManifestChange =>
-      change !== null && unit.needs.some((need) => addressesShortfall(change, need)),
-  );
+  ].filter((one): one is ManifestChange => one !== null && unit.needs.some((need) => addressesShortfall(one, need)));
 }
 
 const TEMPLATE_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"];
@@ -73,6 +69,10 @@ function patchOf({ apiVersion, kind, metadata }: KubeObject, spec: unknown): Kub
   } as KubeObject;
 }
 
+function change(kind: ManifestChange["kind"], text: string, patch: KubeObject, caution = ""): ManifestChange {
+  return { kind, text, caution, patch, isNew: false };
+}
+
 function ofPods({ object }: FixTarget, spec: unknown): KubeObject {
   return patchOf(object, { template: { spec } });
 }
@@ -80,14 +80,10 @@ function ofPods({ object }: FixTarget, spec: unknown): KubeObject {
 function replicas({ object, wanted, autoscaler }: FixTarget, next: number): ManifestChange | null {
   if (next <= wanted) return null;
   const caution = "Only for a program that can run more than once at a time.";
-  const common = { kind: "replicas", caution, isNew: false } as const;
-  return autoscaler === null
-    ? { ...common, text: `${next} replicas instead of ${wanted}`, patch: patchOf(object, { replicas: next }) }
-    : {
-        ...common,
-        text: `at least ${next} replicas instead of ${wanted}`,
-        patch: patchOf(autoscaler, { minReplicas: next, maxReplicas: Math.max(next, autoscaler.spec.maxReplicas) }),
-      };
+  if (autoscaler === null)
+    return change("replicas", `${next} replicas instead of ${wanted}`, patchOf(object, { replicas: next }), caution);
+  const patch = patchOf(autoscaler, { minReplicas: next, maxReplicas: Math.max(next, autoscaler.spec.maxReplicas) });
+  return change("replicas", `at least ${next} replicas instead of ${wanted}`, patch, caution);
 }
 
 /** Keeps the pods of one version on different nodes and in different zones. */
@@ -110,28 +106,17 @@ function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
     // Otherwise, pods of the version before count as well, and the new ones end up together.
     ...(object.kind === "Deployment" ? { matchLabelKeys: ["pod-template-hash"] } : {}),
   }));
-  return {
-    kind: "spread",
-    text: "its pods on different nodes and in different zones",
-    caution: "",
-    patch: ofPods(unit, { topologySpreadConstraints: constraints }),
-    isNew: false,
-  };
+  const patch = ofPods(unit, { topologySpreadConstraints: constraints });
+  return change("spread", "its pods on different nodes and in different zones", patch);
 }
 
 /** Lets drains take one pod at a time. A budget that allows nothing is changed even if there is only one pod. */
 function budget({ object, budget: given, wanted: before }: FixTarget, wanted: number): ManifestChange | null {
-  const common = { kind: "budget", caution: "" } as const;
   if (given === null) {
     if (wanted < 2 || object.kind === "DaemonSet" || object.kind === "Pod") return null;
-    const { name, namespace } = object.metadata;
-    const patch = {
-      apiVersion: "policy/v1",
-      kind: "PodDisruptionBudget",
-      metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
-      spec: { maxUnavailable: 1, selector: selectorOfPods(object) },
-    } as KubeObject;
-    return { ...common, text: "a PodDisruptionBudget, so that drains take one pod at a time", patch, isNew: true };
+    const named = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: object.metadata };
+    const patch = patchOf(named, { maxUnavailable: 1, selector: selectorOfPods(object) });
+    return { ...change("budget", "a PodDisruptionBudget, so that drains take one pod at a time", patch), isNew: true };
   }
   const { minAvailable, maxUnavailable } = given.spec;
   const text = "a PodDisruptionBudget that lets drains take a pod";
@@ -139,9 +124,9 @@ function budget({ object, budget: given, wanted: before }: FixTarget, wanted: nu
   if (maxUnavailable !== undefined)
     return scaledValue(maxUnavailable, wanted, true) > 0
       ? null
-      : { ...common, caution, text, patch: patchOf(given, { maxUnavailable: 1 }), isNew: false };
+      : change("budget", text, patchOf(given, { maxUnavailable: 1 }), caution);
   if (scaledValue(minAvailable ?? 0, Math.max(before, wanted), true) < wanted) return null;
-  return { ...common, caution, text, patch: patchOf(given, { minAvailable: wanted - 1 }), isNew: false };
+  return change("budget", text, patchOf(given, { minAvailable: wanted - 1 }), caution);
 }
 
 /** Keeps all pods until their successors are ready, or takes one first where both do not fit. */
@@ -153,31 +138,19 @@ function strategy(
   if (object.kind !== "Deployment") return null;
   const { type = "RollingUpdate", rollingUpdate = {} } = (object as Deployment).spec.strategy ?? {};
   if (type === "Recreate") return null;
-  const common = { kind: "strategy", isNew: false } as const;
+  const rolling = (text: string, limits: object) =>
+    change("strategy", text, patchOf(object, { strategy: { type, rollingUpdate: limits } }));
   if (needs.some(({ figure, incident }) => figure === "blocked" && includesIncident(ROLLOUTS, incident))) {
-    const isLone = singleNodeClaimOf(object, objects) !== null;
-    return {
-      ...common,
-      text: isLone
-        ? "rollouts that stop the old pod first"
-        : "rollouts that stop one pod before they start its successor",
-      caution: isLone ? "Each rollout then silences the service until the new pod is ready." : "",
-      patch: patchOf(object, {
-        strategy: isLone
-          ? { type: "Recreate", rollingUpdate: null }
-          : { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1, maxSurge: 0 } },
-      }),
-    };
+    if (singleNodeClaimOf(object, objects) === null)
+      return rolling("rollouts that stop one pod before they start its successor", { maxUnavailable: 1, maxSurge: 0 });
+    const patch = patchOf(object, { strategy: { type: "Recreate", rollingUpdate: null } });
+    const caution = "Each rollout then silences the service until the new pod is ready.";
+    return change("strategy", "rollouts that stop the old pod first", patch, caution);
   }
   const { maxUnavailable = "25%", maxSurge = "25%" } = rollingUpdate as { maxUnavailable?: string; maxSurge?: string };
   if (scaledValue(maxUnavailable, wanted, false) === 0 || (single !== "" && wanted > 1)) return null;
   const surge = scaledValue(maxSurge, wanted, true) > 0 ? maxSurge : 1;
-  return {
-    ...common,
-    text: "rollouts that keep each pod until its successor is ready",
-    caution: "",
-    patch: patchOf(object, { strategy: { type, rollingUpdate: { maxUnavailable: 0, maxSurge: surge } } }),
-  };
+  return rolling("rollouts that keep each pod until its successor is ready", { maxUnavailable: 0, maxSurge: surge });
 }
 
 const TOLERATED = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
@@ -190,21 +163,10 @@ function toleration(unit: FixTarget): ManifestChange | null {
   if ((single === "" && wanted < 2) || object.kind !== "Deployment") return null;
   const given = podSpecOf(object)?.tolerations ?? [];
   const kept = given.filter(({ key }) => !TOLERATED.includes(key ?? ""));
-  const tolerations = TOLERATED.map(
-    (key): Toleration => ({
-      key,
-      operator: "Exists",
-      effect: "NoExecute",
-      tolerationSeconds: TOLERATION_SECONDS,
-    }),
-  );
-  return {
-    kind: "toleration",
-    text: `its pod is replaced ${TOLERATION_SECONDS} s after its node is marked as lost, not 300 s`,
-    caution: "A node that is cut off for longer than that loses the pod, too.",
-    patch: ofPods(unit, { tolerations: [...kept, ...tolerations] }),
-    isNew: false,
-  };
+  const short = { operator: "Exists", effect: "NoExecute", tolerationSeconds: TOLERATION_SECONDS } as const;
+  const patch = ofPods(unit, { tolerations: [...kept, ...TOLERATED.map((key): Toleration => ({ key, ...short }))] });
+  const text = `its pod is replaced ${TOLERATION_SECONDS} s after its node is marked as lost, not 300 s`;
+  return change("toleration", text, patch, "A node that is cut off for longer than that loses the pod, too.");
 }
 
 const SLEEP_SECONDS = 5;
@@ -218,13 +180,8 @@ function preStop(unit: FixTarget): ManifestChange | null {
   if (containers.length === 0 || !TEMPLATE_KINDS.includes(unit.object.kind)) return null;
   const { terminationGracePeriodSeconds: grace = GRACE_SECONDS } = podSpecOf(unit.object) ?? {};
   const longer = grace >= 2 * SLEEP_SECONDS ? {} : { terminationGracePeriodSeconds: grace + SLEEP_SECONDS };
-  return {
-    kind: "preStop",
-    text: `${SLEEP_SECONDS} s between the decision to stop a pod and SIGTERM`,
-    caution: "Needs Kubernetes 1.30 or later.",
-    patch: ofPods(unit, { ...longer, containers }),
-    isNew: false,
-  };
+  const text = `${SLEEP_SECONDS} s between the decision to stop a pod and SIGTERM`;
+  return change("preStop", text, ofPods(unit, { ...longer, containers }), "Needs Kubernetes 1.30 or later.");
 }
 
 /** Sends requests to a pod only when its program answers. */
@@ -233,13 +190,8 @@ function readiness(unit: FixTarget): ManifestChange | null {
     readinessProbe === undefined ? [{ name, readinessProbe: probeLike(livenessProbe, port) }] : [],
   );
   if (containers.length === 0 || !TEMPLATE_KINDS.includes(unit.object.kind)) return null;
-  return {
-    kind: "readiness",
-    text: "a readiness probe",
-    caution: "A page that says whether the program can serve is better than the bare port.",
-    patch: ofPods(unit, { containers }),
-    isNew: false,
-  };
+  const caution = "A page that says whether the program can serve is better than the bare port.";
+  return change("readiness", "a readiness probe", ofPods(unit, { containers }), caution);
 }
 
 /** Reuses the liveness probe: a program that passes it also answers. */
@@ -259,11 +211,5 @@ function deadline({ object }: FixTarget): ManifestChange | null {
   const { progressDeadlineSeconds: given = DEADLINE_SECONDS } = (object as Deployment).spec;
   const next = given < DEADLINE_SECONDS ? DEADLINE_SECONDS : 4 * given;
   const text = `${next} s to come up before it counts as failed, not ${given} s`;
-  return {
-    kind: "deadline",
-    text,
-    caution: "",
-    patch: patchOf(object, { progressDeadlineSeconds: next }),
-    isNew: false,
-  };
+  return change("deadline", text, patchOf(object, { progressDeadlineSeconds: next }));
 }

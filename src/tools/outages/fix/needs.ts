@@ -16,7 +16,7 @@ export interface Shortfall {
 }
 
 /** In these, nothing fails that could not have been prepared for, so no request has to fail. */
-const PLANNED: readonly string[] = ["node-drained", "nodes-upgraded", "pod-killed", "rollout"];
+export const PLANNED: readonly string[] = ["node-drained", "nodes-upgraded", "pod-killed", "rollout"];
 
 /** Whether one of the incidents is this one, or a pair with it. */
 export function includesIncident(incidents: readonly string[], incident: string): boolean {

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
-import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
+import { displayNameOf } from "../../../cluster/driver/names.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
 import type { ManifestChange } from "./changes.ts";
 
@@ -14,7 +14,7 @@ export interface Patches {
 export function patchesOf(changes: readonly ManifestChange[]): Patches {
   const patches = new Map<string, KubeObject>();
   for (const { patch } of changes.filter(({ isNew }) => !isNew)) {
-    const name = displayName(objectNameOf(patch));
+    const name = displayNameOf(patch);
     patches.set(name, joined("", patches.get(name) as never, patch as never) as never);
   }
   return { patches: [...patches.values()], resources: changes.filter(({ isNew }) => isNew).map(({ patch }) => patch) };
@@ -43,9 +43,9 @@ function isMapping(value: unknown): value is Readonly<Record<string, Json>> {
 /** The manifests as they are with the changes. */
 export function applyChanges(manifests: Manifests, changes: readonly ManifestChange[]): Manifests {
   const { patches, resources } = patchesOf(changes);
-  const patchFor = new Map(patches.map((patch) => [displayName(objectNameOf(patch)), patch]));
+  const patchFor = new Map(patches.map((patch) => [displayNameOf(patch), patch]));
   const objects = manifests.objects.map(({ object }) => {
-    const patch = patchFor.get(displayName(objectNameOf(object)));
+    const patch = patchFor.get(displayNameOf(object));
     const whole = patch === undefined ? object : strategicMergePatch(object as never, patch as never);
     return whole as never as KubeObject;
   });

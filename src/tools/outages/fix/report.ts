@@ -1,9 +1,9 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
-import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { joinNames, printable, printableLines } from "../../../narration/text.ts";
 import { markdownCell } from "../../../reporters/markdown.ts";
 import { type Colors, NO_COLORS } from "../../../reporters/text.ts";
+import { isKeptApart } from "../deciding-fields.ts";
 import { hangingIndent, serviceMatrix } from "../render.ts";
 import type { Fix, FixedWorkload, IncidentResult } from "../result.ts";
 import { worstFiguresOf } from "../worst.ts";
@@ -43,10 +43,8 @@ function withoutDefaultNamespace(object: KubeObject): KubeObject {
 function cautionsOf({ object }: FixTarget, changes: readonly ManifestChange[]): readonly string[] {
   const cautions = changes.map(({ caution }) => caution).filter((text) => text !== "");
   const has = (kind: ManifestChange["kind"]) => changes.some((change) => change.kind === kind);
-  const { affinity, topologySpreadConstraints = [] } = podSpecOf(object) ?? {};
-  const isApart = has("spread") || topologySpreadConstraints.length > 0 || affinity?.podAntiAffinity !== undefined;
   // Nobody should take the scheduler's preference for a promise.
-  if (has("replicas") && !isApart)
+  if (has("replicas") && !has("spread") && !isKeptApart(object))
     cautions.push("The scheduler chose different nodes by itself; only topologySpreadConstraints would demand it.");
   return [...new Set(cautions)];
 }
@@ -73,7 +71,7 @@ export function renderFix(
   paint: Colors = NO_COLORS,
 ): string {
   const { workloads, incidents, patches, resources, isSmallest } = fix;
-  if (workloads.length === 0) return "\nThere is nothing to mend.\n";
+  if (workloads.length === 0) return "\nThere is nothing to fix.\n";
   const helped = workloads.filter(({ changes }) => changes.length > 0);
   const lines = [
     "",
@@ -94,25 +92,15 @@ export function renderFix(
       hangingIndent(`Blocked before, and not with these changes: ${printable(joinNames([...unblocked], 8))}`),
     );
   const rest = workloads.filter(({ left, changes }) => left.length > 0 || changes.length === 0);
-  if (rest.length > 0) lines.push("", "What no change that was tried brings to zero, or to what is expected:");
+  if (rest.length > 0) lines.push("", "Still above zero or the expected limit with every change that was tried:");
   for (const one of rest) {
-    const { left, leftOut } = one;
-    const why = leftOut === "" ? "" : ` Not tried: ${leftOut}.`;
-    lines.push(
-      hangingIndent(
-        printable(
-          `${displayName(one)}: ${joinNames([...new Set(left.map((text) => text.split(":")[0]!))], 10)}.${why}`,
-        ),
-      ),
-    );
+    const names = joinNames([...new Set(one.left.map((text) => text.split(":")[0]!))], 10);
+    const why = one.leftOut === "" ? "" : ` Not tried: ${one.leftOut}.`;
+    lines.push(hangingIndent(printable(`${displayName(one)}: ${names}.${why}`)));
   }
+  const yaml = printedYaml([...patches, ...resources]);
   if (helped.length > 0 && folder === undefined)
-    lines.push(
-      "",
-      "As patches for kubectl patch or kustomize, and new objects:",
-      "",
-      printedYaml([...patches, ...resources]),
-    );
+    lines.push("", "As patches for kubectl patch or kustomize, and new objects:", "", yaml);
   if (helped.length > 0 && folder !== undefined)
     lines.push("", `A kustomization takes the changes with components: [${printable(folder)}]`);
   return `${lines.join("\n")}\n`;
@@ -136,7 +124,7 @@ function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonl
 /** Two rows for each service: as it is, and with the changes. */
 function comparison(before: readonly IncidentResult[], after: readonly IncidentResult[]): readonly string[] {
   const known = new Map(worstFiguresOf(before, "services").map((row) => [row.name, row]));
-  const struck = new Set(after.flatMap(({ incident }) => incident));
+  const names = new Set(after.map(({ incident }) => incident));
   const rows = worstFiguresOf(after, "services")
     .filter(({ byIncident }) => byIncident.length > 0)
     .flatMap((row) => {
@@ -148,7 +136,7 @@ function comparison(before: readonly IncidentResult[], after: readonly IncidentR
             { ...row, name: `${" ".repeat(row.name.length)} after` },
           ];
     });
-  return rows.length === 0 ? [] : ["", ...serviceMatrix([...struck], rows)];
+  return rows.length === 0 ? [] : ["", ...serviceMatrix([...names], rows)];
 }
 
 function differ(before: readonly (readonly [string, unknown])[], after: readonly (readonly [string, unknown])[]) {
@@ -158,7 +146,7 @@ function differ(before: readonly (readonly [string, unknown])[], after: readonly
 
 /** The changes for the comment of a pull request. */
 export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
-  const objects: readonly KubeObject[] = [...patches, ...resources] as readonly KubeObject[];
+  const objects: readonly KubeObject[] = [...patches, ...resources];
   if (objects.length === 0) return "";
   const helped = workloads.filter(({ changes }) => changes.length > 0);
   const lines = [...alike(helped)].map(

@@ -1,5 +1,5 @@
 import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
-import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
+import { displayName, displayNameOf } from "../../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../../cluster/driver/workloads.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
 import type { Expectation } from "../expectations.ts";
@@ -64,23 +64,23 @@ type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
  * out one after the other, as long as nothing gets worse.
  */
 export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
-  const trials = new Trials(given);
+  const experiments = new FixExperiments(given);
   const objects = given.manifests.objects.map(({ object }) => object);
   const results = [startupAsIncident(given.calm), ...given.results];
   const needs = findShortfalls(results, given.expectations);
   const units = fixTargetsOf(
     objects,
-    needs.filter((need) => trials.isForSearch(need)),
+    needs.filter((need) => experiments.isForSearch(need)),
   );
   let selection: Selection = new Map(units.map((unit) => [unit, candidateChanges(unit, objects, false)]));
-  let levels = trials.levelsWith(selection);
+  let levels = experiments.levelsWith(selection);
   const others = new Map(
     units
       .filter((unit) => unit.single === "" && unit.needs.some((need, i) => levels.get(unit)![i]! > need.aim))
       .map((unit) => [unit, otherChangesFor(unit, levels.get(unit)!, objects)]),
   );
   if (others.size > 0 && !given.isTimeUp()) {
-    const reached = trials.levelsWith(others);
+    const reached = experiments.levelsWith(others);
     const isBetter = (unit: FixTarget) => lossAt(unit, reached.get(unit)!) < MUCH * lossAt(unit, levels.get(unit)!);
     const better = [...others].filter(([unit]) => isBetter(unit));
     selection = new Map([...selection, ...better]);
@@ -91,9 +91,9 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
   selection = new Map(
     [...selection].filter(([unit]) => lossAt(unit, levels.get(unit)!) < MUCH * lossAt(unit, before.get(unit)!)),
   );
-  const smallest = trials.smallest(selection, levels);
+  const smallest = experiments.smallest(selection, levels);
   const wasCut = given.isTimeUp();
-  const { incidents, outcomes } = await trials.proven(smallest, selection, levels);
+  const { incidents, outcomes } = await experiments.proven(smallest, selection, levels);
   return {
     incidents,
     wasCut,
@@ -127,7 +127,7 @@ function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
 /** Short ones first: most changes that are needed show it there. */
 const BY_LENGTH = ["pod-killed", "node-drained", "rollout", "rollout-broken", "node-restarted", "nodes-upgraded"];
 
-class Trials {
+class FixExperiments {
   readonly #given: FixSearchInput;
   /** Those of the search, the short ones first. */
   readonly #incidents: readonly Incident[];
@@ -154,13 +154,13 @@ class Trials {
   /** The value of each need with the selected changes, or {@link NOT_UP}. */
   levelsWith(selection: Selection): ReadonlyMap<FixTarget, readonly number[]> {
     const { calm, manifests } = this.#start(selection);
-    const struck = this.#incidents.flatMap((incident) => {
+    const measured = this.#incidents.flatMap((incident) => {
       const touched = [...selection.keys()].filter(({ needs }) =>
         needs.some((need) => need.incident === incident.name),
       );
-      return touched.length === 0 ? [] : [...this.#strikes(calm, manifests, touched, incident)];
+      return touched.length === 0 ? [] : [...this.#experiments(calm, manifests, touched, incident)];
     });
-    const results = [startupAsIncident(calm), ...struck];
+    const results = [startupAsIncident(calm), ...measured];
     return new Map(
       [...selection.keys()].map((unit) => [
         unit,
@@ -203,7 +203,7 @@ class Trials {
         unit.needs.filter((need) => need.incident === incident.name && addressesShortfall(tried.get(unit)!, need));
       const open = () => [...tried.keys()].filter((unit) => !missed.has(unit) && needs(unit).length > 0);
       if (open().length === 0) continue;
-      for (const result of this.#strikes(calm, manifests, open(), incident)) {
+      for (const result of this.#experiments(calm, manifests, open(), incident)) {
         for (const unit of open())
           if (needs(unit).some((need) => isWorse(need, worstFigure(need, [result]), levels.get(unit)!, unit)))
             missed.add(unit);
@@ -238,7 +238,7 @@ class Trials {
   }
 
   #start(selection: Selection) {
-    this.#given.tell("--fix", "a calm start with other manifests");
+    this.#given.tell("--fix", "starting the changed manifests");
     const manifests = applyChanges(this.#given.manifests, [...selection.values()].flat());
     return { manifests, calm: applyManifests(manifests, this.#nodes) };
   }
@@ -246,7 +246,7 @@ class Trials {
   readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);
 
   /** Runs one incident wherever it affects these workloads. The phase of heartbeats counts only for the proof. */
-  *#strikes(
+  *#experiments(
     calm: SteadyState,
     manifests: Manifests,
     units: readonly FixTarget[],
@@ -266,10 +266,8 @@ class Trials {
 
 /** Without the other workloads. Services and the like stay, because they are measured. */
 function objectsOf({ objects }: Manifests, units: readonly FixTarget[]): Manifests["objects"] {
-  const names = new Set(units.map(({ object }) => displayName(objectNameOf(object))));
-  return objects.filter(
-    ({ object }) => !SERVING_KINDS.includes(object.kind) || names.has(displayName(objectNameOf(object))),
-  );
+  const names = new Set(units.map(({ object }) => displayNameOf(object)));
+  return objects.filter(({ object }) => !SERVING_KINDS.includes(object.kind) || names.has(displayNameOf(object)));
 }
 
 const POWER_FAILURES: readonly string[] = ["node-lost", "node-restarted", "zone-lost"];
@@ -292,5 +290,5 @@ function isWorse(need: Shortfall, value: number, levels: readonly number[], { ne
 }
 
 function isRunning({ loaded }: SteadyState, { object }: FixTarget): boolean {
-  return loaded.some((one) => one.state === "running" && displayName(one) === displayName(objectNameOf(object)));
+  return loaded.some((one) => one.state === "running" && displayName(one) === displayNameOf(object));
 }

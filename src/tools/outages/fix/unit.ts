@@ -11,7 +11,7 @@ import type {
 } from "../../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOf, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
 import { backendsOf, isIngress } from "../../../cluster/driver/ingress.ts";
-import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
+import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../../cluster/driver/workloads.ts";
 import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
 import type { Shortfall } from "./needs.ts";
@@ -56,7 +56,7 @@ export function fixTargetsOf(objects: readonly KubeObject[], needs: readonly Sho
       );
       const subjects = [
         ...services.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
-        ...[object, budget ?? [], ingresses].flat().map((one) => displayName(objectNameOf(one))),
+        ...[object, budget ?? [], ingresses].flat().map((one) => displayNameOf(one)),
       ];
       return {
         object,

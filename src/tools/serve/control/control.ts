@@ -9,6 +9,7 @@ import {
   UnknownTargetError,
 } from "../../../cluster/driver/faults.ts";
 import { renderPath, type Validated, validate } from "../../../harness/schema.ts";
+import { pluralize } from "../../../narration/numbers.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ServedCluster } from "../cluster.ts";
@@ -19,21 +20,21 @@ import { ClockSpec, FaultSpec } from "./schemas.ts";
 const SECOND_US = 1_000_000;
 
 /** The status of a Fault or a Clock. */
-interface Told {
+interface ControlStatus {
   readonly phase: "Active" | "Waiting" | "Over" | "Refused";
   readonly message: string;
   readonly struck?: readonly string[];
 }
 
-/** A Fault that is there. */
-interface Trouble {
+/** A Fault object that exists. */
+interface TrackedFault {
   readonly metadata: KubeObject["metadata"];
   /** As JSON. */
   readonly spec: string;
   readonly injected: InjectedFault | null;
-  readonly meddling: RequestInterceptor | null;
+  readonly interceptor: RequestInterceptor | null;
   readonly endsAtUs: Micros;
-  told: Told;
+  told: ControlStatus;
 }
 
 /** How time passes at the request of a client. */
@@ -47,38 +48,36 @@ export class FaultController {
   /** Null: as the command line says. */
   passing: ClockRequest | null = null;
   readonly #cluster: ServedCluster;
-  readonly #troubles = new Map<string, Trouble>();
+  readonly #tracked = new Map<string, TrackedFault>();
   /** API servers that start again. */
   readonly #restarts = new Map<InjectedFault, Micros>();
   /** When each Clock was first seen, in this order, and what it was told last. */
-  readonly #clocks = new Map<string, { readonly sinceUs: Micros; told: Told }>();
+  readonly #clocks = new Map<string, { readonly sinceUs: Micros; told: ControlStatus }>();
   /** When the status of an object may be written again, by the clock of the clients. */
   readonly #retriesAt = new Map<string, Micros>();
 
   constructor(cluster: ServedCluster) {
     this.#cluster = cluster;
-    cluster.meddlings = () => this.#meddlings();
+    cluster.meddlings = () => this.#interceptors();
     cluster.whenControlled = () => this.step();
   }
 
   /** When the next fault ends by itself. */
   get dueUs(): Micros {
-    const ends = [...this.#troubles.values()].map(({ endsAtUs, told }) =>
-      told.phase === "Over" ? Infinity : endsAtUs,
-    );
+    const ends = [...this.#tracked.values()].map(({ endsAtUs, told }) => (told.phase === "Over" ? Infinity : endsAtUs));
     return Math.min(Infinity, ...ends, ...this.#restarts.values());
   }
 
   /** All Faults, with their phases. */
   get faults(): readonly { readonly metadata: KubeObject["metadata"]; readonly phase: string }[] {
-    return [...this.#troubles.values()].map(({ metadata, told }) => ({ metadata, phase: told.phase }));
+    return [...this.#tracked.values()].map(({ metadata, told }) => ({ metadata, phase: told.phase }));
   }
 
   /** Ends the Fault of this name, even if no API server can delete it. */
   end(name: string): void {
-    for (const trouble of this.#troubles.values())
-      if (trouble.metadata.name === name && trouble.told.phase !== "Over")
-        this.#end(trouble, "it was ended in the page");
+    for (const tracked of this.#tracked.values())
+      if (tracked.metadata.name === name && tracked.told.phase !== "Over")
+        this.#end(tracked, "it was ended in the page");
   }
 
   /** Looks at the objects, and ends what is over. */
@@ -90,55 +89,55 @@ export class FaultController {
         this.#restarts.delete(crash);
         cluster.driver.heal(crash);
       }
-    for (const trouble of this.#troubles.values())
-      if (trouble.endsAtUs <= now) this.#end(trouble, "it has lasted as long as it should");
+    for (const tracked of this.#tracked.values())
+      if (tracked.endsAtUs <= now) this.#end(tracked, "it has lasted as long as it should");
     // Nobody can have deleted anything while there is no API server.
     if (!cluster.isReachable) return;
-    this.#lookAtFaults(cluster.objects(`faults.${CONTROL_API_GROUP}`));
-    this.#lookAtClocks(cluster.objects(`clocks.${CONTROL_API_GROUP}`));
+    this.#reconcileFaults(cluster.objects(`faults.${CONTROL_API_GROUP}`));
+    this.#reconcileClocks(cluster.objects(`clocks.${CONTROL_API_GROUP}`));
   }
 
-  #meddlings(): readonly RequestInterceptor[] {
-    return [...this.#troubles.values()].flatMap(({ meddling, told }) =>
-      meddling === null || told.phase === "Over" ? [] : [meddling],
+  #interceptors(): readonly RequestInterceptor[] {
+    return [...this.#tracked.values()].flatMap(({ interceptor, told }) =>
+      interceptor === null || told.phase === "Over" ? [] : [interceptor],
     );
   }
 
   // ---- Faults
 
-  #lookAtFaults(faults: readonly KubeObject[]): void {
-    if (faults.length === 0 && this.#troubles.size === 0) return;
+  #reconcileFaults(faults: readonly KubeObject[]): void {
+    if (faults.length === 0 && this.#tracked.size === 0) return;
     const uids = new Set(faults.map(({ metadata }) => metadata.uid!));
-    for (const [uid, trouble] of this.#troubles)
+    for (const [uid, tracked] of this.#tracked)
       if (!uids.has(uid)) {
-        this.#end(trouble, "");
-        this.#troubles.delete(uid);
+        this.#end(tracked, "");
+        this.#tracked.delete(uid);
       }
     for (const fault of faults) {
       const { uid = "" } = fault.metadata;
-      const known = this.#troubles.get(uid);
+      const known = this.#tracked.get(uid);
       if (known?.spec !== specText(fault)) {
         if (known !== undefined) this.#end(known, "");
-        this.#troubles.set(uid, this.#begin(fault));
+        this.#tracked.set(uid, this.#begin(fault));
       }
-      const trouble = this.#troubles.get(uid)!;
-      if (trouble.meddling !== null) this.#tellOfMeddling(trouble, trouble.meddling);
-      this.#tell("faults", fault, trouble.told);
+      const tracked = this.#tracked.get(uid)!;
+      if (tracked.interceptor !== null) this.#countIntercepted(tracked, tracked.interceptor);
+      this.#writeStatus("faults", fault, tracked.told);
     }
   }
 
-  #begin(fault: KubeObject): Trouble {
+  #begin(fault: KubeObject): TrackedFault {
     const cluster = this.#cluster;
     const { now } = cluster.world;
     cluster.causedAt = now;
-    const trouble = {
+    const tracked = {
       metadata: fault.metadata,
       spec: specText(fault),
       injected: null,
-      meddling: null,
+      interceptor: null,
       endsAtUs: Number.POSITIVE_INFINITY,
     };
-    const refused = (message: string): Trouble => ({ ...trouble, told: { phase: "Refused", message } });
+    const refused = (message: string): TrackedFault => ({ ...tracked, told: { phase: "Refused", message } });
     const read = specOf(FaultSpec, fault);
     if (typeof read === "string") return refused(read);
     try {
@@ -150,20 +149,20 @@ export class FaultController {
         const struck = injected.targets;
         const phase = struck.length > 0 ? "Active" : "Waiting";
         const message = struck.length > 0 ? "" : "it has found no target yet";
-        return { ...trouble, injected, endsAtUs, told: { phase, message, struck } };
+        return { ...tracked, injected, endsAtUs, told: { phase, message, struck } };
       }
-      const meddling = new RequestInterceptor(cluster, read, (server, after) => this.#crash(server, after));
-      return { ...trouble, meddling, endsAtUs, told: { phase: "Active", message: "" } };
+      const interceptor = new RequestInterceptor(cluster, read, (server, after) => this.#crash(server, after));
+      return { ...tracked, interceptor, endsAtUs, told: { phase: "Active", message: "" } };
     } catch (error) {
       if (error instanceof UnknownTargetError) return refused(error.message);
       throw error;
     }
   }
 
-  #end(trouble: Trouble, message: string): void {
-    if (trouble.told.phase === "Over") return;
-    if (trouble.injected !== null) this.#cluster.driver.heal(trouble.injected);
-    trouble.told = { ...trouble.told, phase: "Over", message };
+  #end(tracked: TrackedFault, message: string): void {
+    if (tracked.told.phase === "Over") return;
+    if (tracked.injected !== null) this.#cluster.driver.heal(tracked.injected);
+    tracked.told = { ...tracked.told, phase: "Over", message };
     this.#cluster.causedAt = this.#cluster.world.now;
   }
 
@@ -172,15 +171,15 @@ export class FaultController {
     this.#restarts.set(driver.inject("processDown", { process: server }), world.now + seconds * SECOND_US);
   }
 
-  #tellOfMeddling(trouble: Trouble, meddling: RequestInterceptor): void {
-    if (trouble.told.phase === "Over" || meddling.times === 0) return;
-    const message = `it has affected ${meddling.times} ${meddling.times === 1 ? "request" : "requests"}`;
-    trouble.told = { phase: meddling.isOver ? "Over" : "Active", message };
+  #countIntercepted(tracked: TrackedFault, interceptor: RequestInterceptor): void {
+    if (tracked.told.phase === "Over" || interceptor.times === 0) return;
+    const message = `it has affected ${pluralize(interceptor.times, "request")}`;
+    tracked.told = { phase: interceptor.isOver ? "Over" : "Active", message };
   }
 
   // ---- Time
 
-  #lookAtClocks(clocks: readonly KubeObject[]): void {
+  #reconcileClocks(clocks: readonly KubeObject[]): void {
     this.passing = null;
     const byUid = new Map(clocks.map((clock) => [clock.metadata.uid!, clock]));
     for (const uid of this.#clocks.keys()) if (!byUid.has(uid)) this.#clocks.delete(uid);
@@ -191,23 +190,23 @@ export class FaultController {
     const inOrder = [...this.#clocks.keys()].reverse().map((uid) => byUid.get(uid)!);
     for (const clock of inOrder) {
       const read = specOf(ClockSpec, clock);
-      if (typeof read === "string") this.#tell("clocks", clock, { phase: "Refused", message: read });
-      else if (read.pass !== undefined) this.#tell("clocks", clock, this.#letPass(clock, read.pass));
+      if (typeof read === "string") this.#writeStatus("clocks", clock, { phase: "Refused", message: read });
+      else if (read.pass !== undefined) this.#writeStatus("clocks", clock, this.#letPass(clock, read.pass));
       else {
         const isFirst = this.passing === null;
         if (isFirst)
           this.passing = read.speed === undefined ? { kind: "paused" } : { kind: "speed", speed: read.speed };
-        this.#tell("clocks", clock, {
+        this.#writeStatus("clocks", clock, {
           phase: isFirst ? "Active" : "Waiting",
           message: isFirst ? "" : "another one counts",
         });
       }
     }
-    // Trouble that clients feel themselves would be over before they notice.
+    // A fault that clients feel themselves would be over before they notice.
     if (this.passing === null && this.#isFelt()) this.passing = { kind: "speed", speed: 1 };
   }
 
-  #letPass(clock: KubeObject, { seconds, until }: NonNullable<ClockSpec["pass"]>): Told {
+  #letPass(clock: KubeObject, { seconds, until }: NonNullable<ClockSpec["pass"]>): ControlStatus {
     const { world } = this.#cluster;
     const pass = this.#clocks.get(clock.metadata.uid!)!;
     if (pass.told.phase === "Over") return pass.told;
@@ -223,12 +222,8 @@ export class FaultController {
     return pass.told;
   }
 
-  #hasCondition({
-    resource,
-    namespace,
-    name,
-    condition,
-  }: NonNullable<NonNullable<ClockSpec["pass"]>["until"]>): boolean {
+  #hasCondition(until: NonNullable<NonNullable<ClockSpec["pass"]>["until"]>): boolean {
+    const { resource, namespace, name, condition } = until;
     const found = this.#cluster
       .objects<KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } }>(resource)
       .find(({ metadata }) => metadata.name === name && (metadata.namespace ?? namespace) === namespace);
@@ -236,19 +231,19 @@ export class FaultController {
   }
 
   #isFelt(): boolean {
-    return [...this.#troubles.values()].some(
-      ({ told, meddling }) =>
-        told.phase === "Active" && (told.struck?.includes(CLIENTS) === true || (meddling?.lagUs("") ?? 0) > 0),
+    return [...this.#tracked.values()].some(
+      ({ told, interceptor }) =>
+        told.phase === "Active" && (told.struck?.includes(CLIENTS) === true || (interceptor?.lagUs("") ?? 0) > 0),
     );
   }
 
   /** Writes the status of an object, if it says something else. */
-  #tell(plural: string, object: KubeObject, told: Told): void {
-    const { status } = object as { readonly status?: Partial<Told> };
+  #writeStatus(plural: string, object: KubeObject, told: ControlStatus): void {
+    const { status } = object as { readonly status?: Partial<ControlStatus> };
     const { phase, message, struck = [] } = told;
-    const isTold =
+    const isCurrent =
       status?.phase === phase && status.message === message && (status.struck ?? []).join() === struck.join();
-    if (isTold) return;
+    if (isCurrent) return;
     const { uid = "", name } = object.metadata;
     if (this.#cluster.clockUs() < (this.#retriesAt.get(uid) ?? 0)) return;
     // Not again before there is an answer, or a while after a failure.

@@ -81,9 +81,9 @@ function definition(
 /** The definitions of the objects with which clients inject faults and control time. */
 export function controlCrds(): readonly KubeObject[] {
   return [
-    definition("Fault", "faults", FaultSpec, "Trouble that lasts as long as this object is there.", [
+    definition("Fault", "faults", FaultSpec, "A fault that lasts as long as this object exists.", [
       ["Phase", ".status.phase"],
-      ["Struck", ".status.struck"],
+      ["Targets", ".status.struck"],
       ["Message", ".status.message"],
     ]),
     definition("Clock", "clocks", ClockSpec, "How the cluster's time passes while this object is there.", [

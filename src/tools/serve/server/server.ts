@@ -72,7 +72,7 @@ export class LocalServer {
     this.#gate = createNetServer({ noDelay: true }, (socket) => {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
-      // A client that goes away before it says anything is no trouble.
+      // A client that goes away before it says anything is no error.
       socket.on("error", () => socket.destroy());
       const look = () => {
         const first = socket.read() as Buffer | null;

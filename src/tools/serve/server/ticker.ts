@@ -1,16 +1,16 @@
 /** Lets the cluster's time pass, again and again. */
 export class Ticker {
-  readonly #beat: () => number;
+  readonly #tick: () => number;
   #timer: NodeJS.Timeout | null = null;
   #isStopped = false;
   #end: { resolve(): void; reject(error: unknown): void } | null = null;
 
-  /** @param beat returns after how many milliseconds it wants to be called again */
-  constructor(beat: () => number) {
-    this.#beat = beat;
+  /** @param tick returns after how many milliseconds it wants to be called again */
+  constructor(tick: () => number) {
+    this.#tick = tick;
   }
 
-  /** Beats until it is stopped. */
+  /** Ticks until it is stopped. */
   beats(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#end = { resolve, reject };
@@ -37,7 +37,7 @@ export class Ticker {
       return;
     }
     try {
-      const ms = this.#beat();
+      const ms = this.#tick();
       if (ms === 0) setImmediate(() => this.#go());
       else
         this.#timer = setTimeout(() => {

@@ -19,7 +19,7 @@ export function callWebhook({ url, caBundle, timeoutSeconds }: ReviewCall, revie
   // envtest writes two slashes before the path (client-go cleans it, too: rest/request.go, NewRequest).
   to.pathname = posix.normalize(to.pathname);
   return new Promise((done) => {
-    // The bundle may have the certificate of the webhook itself, without that of its authority: envtest does so, and Go trusts it.
+    // The bundle may have only the webhook's own certificate, without its authority: envtest does so, and Go trusts it.
     const trust = { ca: Buffer.from(caBundle ?? "", "base64"), allowPartialTrustChain: true };
     const ca = caBundle === undefined ? {} : trust;
     const signal = AbortSignal.timeout(timeoutSeconds * 1000);

@@ -21,15 +21,15 @@ type Source = Pick<Worker, "onmessage"> & { postMessage(message: InitialScenario
  *
  * @param isServed whether other clients use it, too: then its time is not for the page to decide
  */
-export function startPlay(opening: InitialScenario, worker: Source, isServed = false): void {
-  worker.postMessage(opening);
-  render(<App worker={worker} title={opening.title ?? ""} isServed={isServed} />, document.getElementById("app")!);
+export function startPlay(initial: InitialScenario, worker: Source, isServed = false): void {
+  worker.postMessage(initial);
+  render(<App worker={worker} title={initial.title ?? ""} isServed={isServed} />, document.getElementById("app")!);
 }
 
 /** The state of the page between two updates. */
 interface State {
   readonly nowMs: number;
-  readonly sight: ClusterSummary | null;
+  readonly summary: ClusterSummary | null;
   readonly news: readonly FeedEvent[];
   readonly entries: readonly Entry[];
 }
@@ -47,7 +47,7 @@ interface Properties {
 }
 
 function App({ worker, title, isServed }: Properties) {
-  const [state, setState] = useState<State>({ nowMs: 0, sight: null, news: [], entries: [] });
+  const [state, setState] = useState<State>({ nowMs: 0, summary: null, news: [], entries: [] });
   const [speed, setSpeed] = useState(10);
   const [isPaused, setPaused] = useState(false);
   const [pace, setPace] = useState(0);
@@ -93,14 +93,14 @@ function App({ worker, title, isServed }: Properties) {
     send({ kind: "line", id, text });
   };
   const toggle = (incident: Incident) => send({ kind: "toggle", incident });
-  const tryOut = (deeds: readonly UserAction[], next: number) => {
-    for (const deed of deeds)
-      if ("line" in deed) type(deed.line);
-      else toggle(deed.incident);
+  const tryOut = (actions: readonly UserAction[], next: number) => {
+    for (const action of actions)
+      if ("line" in action) type(action.line);
+      else toggle(action.incident);
     setSpeed(next);
     setPaused(false);
   };
-  const { sight } = state;
+  const { summary } = state;
   return (
     <main class="play">
       <ControlBar
@@ -123,16 +123,16 @@ function App({ worker, title, isServed }: Properties) {
         </pre>
       )}
       <section class="cluster" aria-label="Cluster">
-        {sight === null ? (
+        {summary === null ? (
           <p class="facts">The cluster starts …</p>
         ) : (
-          <Nodes sight={sight} onToggle={toggle} onType={type} />
+          <Nodes summary={summary} onToggle={toggle} onType={type} />
         )}
       </section>
       <section class="load" aria-label="Services and workloads">
-        {sight !== null && <Experiments sight={sight} onTry={tryOut} />}
-        {sight !== null && <Services services={sight.services} nowMs={state.nowMs} />}
-        {sight !== null && <Workloads workloads={sight.workloads} onType={type} />}
+        {summary !== null && <Experiments summary={summary} onTry={tryOut} />}
+        {summary !== null && <Services services={summary.services} nowMs={state.nowMs} />}
+        {summary !== null && <Workloads workloads={summary.workloads} onType={type} />}
         <Editor
           onApply={(text) => {
             send({ kind: "edit", text });
@@ -142,7 +142,7 @@ function App({ worker, title, isServed }: Properties) {
       </section>
       <Console
         entries={state.entries}
-        workloads={sight?.workloads ?? []}
+        workloads={summary?.workloads ?? []}
         completions={completions}
         onType={type}
         onStop={(id) => send({ kind: "stop", id })}
@@ -156,7 +156,7 @@ function App({ worker, title, isServed }: Properties) {
 function after(before: State, { nowMs, sight, news, printed }: Extract<PageUpdate, { kind: "state" }>): State {
   return {
     nowMs,
-    sight: sight ?? before.sight,
+    summary: sight ?? before.summary,
     news: news.length === 0 ? before.news : [...before.news, ...news].slice(-NEWS_MAX),
     entries: printed.length === 0 ? before.entries : before.entries.map((entry) => withOutput(entry, printed)),
   };

@@ -9,12 +9,12 @@ interface Actions {
 }
 
 interface Properties extends Actions {
-  readonly sight: ClusterSummary;
+  readonly summary: ClusterSummary;
 }
 
 /** The hosts of the cluster with all that runs on them, and buttons that break them. */
-export function Nodes({ sight, onToggle, onType }: Properties) {
-  const { nodes, masters, waiting, incidents, faults = [] } = sight;
+export function Nodes({ summary, onToggle, onType }: Properties) {
+  const { nodes, masters, waiting, incidents, faults = [] } = summary;
   const hosts = [...new Set(masters.map(({ host }) => host))];
   const lasting = new Set(incidents.map(incidentText));
   const actions = { onToggle, onType };

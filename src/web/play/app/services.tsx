@@ -1,4 +1,4 @@
-import type { WorkloadSummary } from "../../../cluster/driver/health.ts";
+import { toneOfShare, type WorkloadSummary } from "../../../cluster/driver/health.ts";
 import { BROKEN_REGISTRY } from "../../../cluster/driver/images.ts";
 import type { AvailabilitySample, ServiceSummary } from "../protocol.ts";
 
@@ -25,15 +25,11 @@ export function Services({ services, nowMs }: ServicesProperties) {
             {name}
           </span>
           <History history={history} nowMs={nowMs} />
-          <b class={toneOf(share)}>{share >= 1 ? "all" : share > 0 ? `${Math.round(share * 100)} %` : "none"}</b>
+          <b class={toneOfShare(share)}>{share >= 1 ? "all" : share > 0 ? `${Math.round(share * 100)} %` : "none"}</b>
         </div>
       ))}
     </>
   );
-}
-
-function toneOf(share: number): string {
-  return share >= 1 ? "good" : share > 0 ? "part" : "bad";
 }
 
 function History({ history, nowMs }: { readonly history: readonly AvailabilitySample[]; readonly nowMs: number }) {
@@ -47,7 +43,9 @@ function History({ history, nowMs }: { readonly history: readonly AvailabilitySa
         const height = share === 0 ? 10 : share * 10;
         // What lasts a moment is seen, too.
         const width = Math.max(0.4, x(toMs) - x(fromMs));
-        return <rect key={fromMs} x={x(fromMs)} y={10 - height} width={width} height={height} class={toneOf(share)} />;
+        return (
+          <rect key={fromMs} x={x(fromMs)} y={10 - height} width={width} height={height} class={toneOfShare(share)} />
+        );
       })}
     </svg>
   );
