@@ -6,6 +6,7 @@ import { podCells } from "../http/tables/pods.ts";
 import type { LoadBalancers } from "./balancers.ts";
 import { isControlPlane, zoneOf } from "./nodes.ts";
 import { type ObjectSource, Reachability, type RoutedCluster } from "./reachability.ts";
+import type { Tone } from "./status.ts";
 import { servicesWithPods } from "./workloads.ts";
 
 const withoutAge = () => "";
@@ -27,10 +28,6 @@ export interface ClusterHealth extends ObservedStatus {
   /** Deployments, StatefulSets and DaemonSets, as their status says. */
   readonly workloads: readonly WorkloadSummary[];
   readonly masters: readonly ProcessSummary[];
-}
-
-export function toneOfShare(share: number): Tone {
-  return share >= 1 ? "good" : share > 0 ? "part" : "bad";
 }
 
 /** @param balancers what load balancers remember */
@@ -111,9 +108,6 @@ function leads(state: ClusterTypes["state"]): boolean {
   if (state.kind === "member") return state.raft.role === "leader";
   return (state.kind === "controllerManager" || state.kind === "scheduler") && state.election.leading;
 }
-
-/** A level of health. `part`: degraded; `leaving`: being deleted, or finished. */
-export type Tone = "good" | "part" | "bad" | "leaving";
 
 export interface PodSummary {
   readonly uid: string;

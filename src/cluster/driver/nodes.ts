@@ -1,8 +1,8 @@
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Node } from "../../../models/machinery/kinds/index.ts";
+import { CONTROL_PLANE_LABEL, MASTER_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 
-export const ZONE = "topology.kubernetes.io/zone";
-const MASTER_LABELS = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
+const MASTER_LABELS = [CONTROL_PLANE_LABEL, MASTER_LABEL];
 const CONTROL_PLANE = ["member", "apiServer", "controllerManager", "scheduler"];
 
 export function isNodeReady({ status }: Node): boolean {
@@ -11,7 +11,7 @@ export function isNodeReady({ status }: Node): boolean {
 
 /** Empty for a node without a zone. */
 export function zoneOf({ metadata }: Node): string {
-  return metadata.labels?.[ZONE] ?? "";
+  return metadata.labels?.[ZONE_LABEL] ?? "";
 }
 
 export function isMaster({ metadata: { labels = {} } }: Node): boolean {

@@ -3,6 +3,7 @@ import { type Micros, mapGet } from "../../../models/kernel/index.ts";
 import { ATTACHMENTS } from "../../../models/machinery/attachments.ts";
 import type { EndpointSlice, KubeObject, Pod, Service } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
+import { SERVICE_NAME_LABEL } from "../../../models/machinery/well-known.ts";
 import type { PortRule, Target } from "../../../models/proxy/index.ts";
 import { listenerAt } from "../../../models/runtime/packets.ts";
 import type { RuntimeConfig, RuntimeState } from "../../../models/runtime/types.ts";
@@ -181,11 +182,10 @@ export class Reachability {
 export function slicesOf({ metadata }: KubeObject, slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
   const { namespace = "default", name } = metadata;
   return slices.filter(
-    (slice) => slice.metadata.namespace === namespace && slice.metadata.labels?.[SERVICE_NAME] === name,
+    (slice) => slice.metadata.namespace === namespace && slice.metadata.labels?.[SERVICE_NAME_LABEL] === name,
   );
 }
 
-const SERVICE_NAME = "kubernetes.io/service-name";
 const PROXIES_MAX = 8;
 
 /** All proxies of a small cluster, some in each part of a large one. */

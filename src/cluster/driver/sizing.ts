@@ -2,6 +2,7 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ControllerSettings } from "../../../models/controllers/types.ts";
 import type { KubeObject, Node, Service } from "../../../models/machinery/kinds/index.ts";
 import { podRequests, requestOf } from "../../../models/machinery/pods.ts";
+import { NODE_TAINT_PREFIX, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ProcessSpec } from "../../simulator/system.ts";
 import { desiredPodCount, podSpecOf, topologyNeeded } from "../manifests/index.ts";
 import { scenarioWith } from "../scenario/scenario.ts";
@@ -10,7 +11,7 @@ import { type ClusterOptions, clusterSystem } from "../system/system.ts";
 import { withNetwork } from "../system/with-network.ts";
 import { Cluster, startWorld } from "./cluster.ts";
 import { IMAGES } from "./images.ts";
-import { isMaster, ZONE } from "./nodes.ts";
+import { isMaster } from "./nodes.ts";
 import { sampleProxies } from "./reachability.ts";
 
 /** The version whose behaviour the models have. */
@@ -129,10 +130,10 @@ function givenNodes(nodes: readonly Node[]): ClusterOptions {
         pods: Number(pods),
         resources,
         labels,
-        ...(labels[ZONE] === undefined ? {} : { zone: labels[ZONE] }),
+        ...(labels[ZONE_LABEL] === undefined ? {} : { zone: labels[ZONE_LABEL] }),
         // The cluster sets the taints of conditions by itself.
         taints: (spec?.taints ?? [])
-          .filter(({ key }) => !key.startsWith("node.kubernetes.io/"))
+          .filter(({ key }) => !key.startsWith(NODE_TAINT_PREFIX))
           .map(({ key, value, effect }) => ({ key, effect, ...(value === undefined ? {} : { value }) })),
       };
     }),

@@ -1,21 +1,15 @@
 import { findCondition, isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, Job, KubeObject, Pod, ReplicaSet, Service } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
-import { isPodReady } from "../../../models/machinery/pods.ts";
 import { desiredPodCount } from "../manifests/index.ts";
 import { attachedDisks, diskOnOtherNode } from "./disks.ts";
 import type { ObjectName } from "./names.ts";
 import { displayName, displayNameOf, objectNameOf } from "./names.ts";
 import type { ObjectSource } from "./reachability.ts";
+import { podHealth } from "./status.ts";
 
 /** Kinds that should have pods all the time. */
 export const SERVING_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Pod"];
-
-/** The one rule for the health of a pod. A pod that has succeeded is not ready, and yet nothing is wrong with it. */
-export function podHealth(pod: Pod): "ready" | "unready" | "succeeded" | "failed" {
-  const phase = pod.status?.phase;
-  return phase === "Succeeded" ? "succeeded" : phase === "Failed" ? "failed" : isPodReady(pod) ? "ready" : "unready";
-}
 
 /** The pods of all workloads, by their {@link displayName} names. A Deployment has those of its ReplicaSets. */
 export function podsByWorkload(

@@ -20,6 +20,7 @@ import { isPodTerminal, podRequests, requestOf } from "../../../models/machinery
 import { milliValue, value } from "../../../models/machinery/quantity.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
+import { NO_PROVISIONER } from "../../../models/machinery/well-known.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import { quorumExemption } from "../etcd/raft-members.ts";
 import { cachedObjects } from "./objects.ts";
@@ -113,7 +114,7 @@ function noVolume(processes: readonly View[]): string | null {
   );
   for (const { metadata, spec } of claims) {
     const provisioner = classes.find((one) => one.metadata.name === spec.storageClassName)?.provisioner;
-    if (spec.volumeName !== undefined || provisioner !== "kubernetes.io/no-provisioner") continue;
+    if (spec.volumeName !== undefined || provisioner !== NO_PROVISIONER) continue;
     if (!free.some((volume) => volume.spec.storageClassName === spec.storageClassName))
       return `a claim finds no free volume: ${metadata.namespace}/${metadata.name}`;
   }

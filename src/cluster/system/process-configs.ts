@@ -8,6 +8,7 @@ import type { KubeletConfig } from "../../../models/kubelet/types.ts";
 import type { ElectionConfig } from "../../../models/machinery/client/election.ts";
 import type { ApiConfig } from "../../../models/machinery/client/types.ts";
 import type { ResourceList } from "../../../models/machinery/kinds/index.ts";
+import * as keys from "../../../models/machinery/well-known.ts";
 import type { Configuration } from "../../../models/raft/index.ts";
 import { type Behaviour, RUNTIME_DEFAULTS, type RuntimeConfig } from "../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS, type SchedulerConfig } from "../../../models/scheduler/index.ts";
@@ -188,17 +189,17 @@ export class ProcessConfigs {
   #labels(name: string, index: number, own: Readonly<Record<string, string>>, ownZone?: string) {
     const zone = ownZone ?? `zone-${(index % this.#system.zones) + 1}`;
     return {
-      "kubernetes.io/hostname": name,
-      "kubernetes.io/os": "linux",
-      "beta.kubernetes.io/os": "linux",
-      "kubernetes.io/arch": "amd64",
-      "beta.kubernetes.io/arch": "amd64",
-      "node.kubernetes.io/instance-type": "standard",
-      "beta.kubernetes.io/instance-type": "standard",
-      "topology.kubernetes.io/region": "region-1",
-      "failure-domain.beta.kubernetes.io/region": "region-1",
-      "topology.kubernetes.io/zone": zone,
-      "failure-domain.beta.kubernetes.io/zone": zone,
+      [keys.HOSTNAME_LABEL]: name,
+      [keys.OS_LABEL]: "linux",
+      [keys.BETA_OS_LABEL]: "linux",
+      [keys.ARCH_LABEL]: "amd64",
+      [keys.BETA_ARCH_LABEL]: "amd64",
+      [keys.INSTANCE_TYPE_LABEL]: "standard",
+      [keys.BETA_INSTANCE_TYPE_LABEL]: "standard",
+      [keys.REGION_LABEL]: "region-1",
+      [keys.BETA_REGION_LABEL]: "region-1",
+      [keys.ZONE_LABEL]: zone,
+      [keys.BETA_ZONE_LABEL]: zone,
       ...own,
     };
   }

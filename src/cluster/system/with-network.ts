@@ -33,8 +33,8 @@ export interface NetworkSettings {
 }
 
 /**
- * Adds the network of its nodes to a cluster: a proxy (`proxy-1`, …) and a client (`client-1`, …) on each node, a DNS
- * server, and a client outside that uses one node after the other.
+ * Adds the network of its nodes to a cluster: a proxy (`proxy-1`, …) and a client (`client-1`, …) on each node,
+ * a DNS server, and a client outside that uses one node after the other.
  */
 export function withNetwork(
   system: System<ClusterTypes>,

@@ -1,4 +1,5 @@
 import type { Deployment, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import type { Incident } from "./incidents.ts";
 import { SILENT_NODES } from "./phases.ts";
@@ -44,6 +45,6 @@ export function isKeptApart(object: KubeObject): boolean {
 }
 
 function tolerated(object: KubeObject): number {
-  const own = podSpecOf(object)?.tolerations?.find(({ key }) => key === "node.kubernetes.io/unreachable");
+  const own = podSpecOf(object)?.tolerations?.find(({ key }) => key === UNREACHABLE_TAINT);
   return own?.tolerationSeconds ?? 300;
 }

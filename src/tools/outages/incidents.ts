@@ -1,4 +1,4 @@
-import type { Deployment, KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { Deployment, KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { BROKEN_REGISTRY, NEW_VERSION } from "../../cluster/driver/images.ts";
 import type { ObjectName } from "../../cluster/driver/names.ts";
@@ -9,6 +9,7 @@ import { podSpecOf } from "../../cluster/manifests/index.ts";
 import type { KubectlCommand } from "../../cluster/system/requests.ts";
 import { resolveClusterRole } from "../../cluster/system/roles.ts";
 import { UsageError } from "../../loader/usage-error.ts";
+import { groupBy } from "../../simulator/collections.ts";
 import type { BlockedOperation } from "./result.ts";
 import type { Trial } from "./trial.ts";
 
@@ -225,7 +226,12 @@ export function targetsOf(
       for (const node of names) onNodes(node, [node]);
       break;
     case "zone":
-      for (const [zone, nodes] of byZone(steady.nodes)) if (nodes.length < names.length) onNodes(zone, nodes);
+      for (const [zone, nodes] of groupBy(steady.nodes, zoneOf))
+        if (nodes.length < names.length)
+          onNodes(
+            zone,
+            nodes.map(({ metadata }) => metadata.name),
+          );
       break;
     case "cluster":
       onNodes("all nodes", names);
@@ -262,12 +268,6 @@ function mastersOf({ cluster: { world }, nodes }: Trial) {
 }
 
 const LEADERS = ["leader", "managerLeader", "schedulerLeader"];
-
-function byZone(nodes: readonly Node[]): ReadonlyMap<string, readonly string[]> {
-  const zones = new Map<string, string[]>();
-  for (const node of nodes) zones.set(zoneOf(node), [...(zones.get(zoneOf(node)) ?? []), node.metadata.name]);
-  return zones;
-}
 
 /** `node-lost`, or two that happen together: `node-drained+rollout`. */
 export function parseIncidentNames(names: readonly string[] | undefined): readonly Incident[] {

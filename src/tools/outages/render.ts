@@ -3,6 +3,7 @@ import { displayName } from "../../cluster/driver/names.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { formatTable, pluralize, wrapText } from "../../reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../reporters/text.ts";
+import { groupBy } from "../../simulator/collections.ts";
 import { serviceCell, workloadCell } from "./cells.ts";
 import type { CheckProblem, CheckResult, IncidentResult, LoadedObject, ServiceFigures } from "./result.ts";
 import { totalDowntime, type WorstFigures, worstFiguresOf } from "./worst.ts";
@@ -179,13 +180,11 @@ function findingLines(findings: readonly CheckFinding[]): readonly string[] {
 
 /** A paragraph for each object; those of one kind that are not simulated for the same reason share one. */
 function notReadyLines(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
-  const groups = new Map<string, LoadedObject[]>();
-  for (const object of objects) {
-    const key = object.state === "not simulated" ? `${object.kind} ${object.reason}` : displayName(object);
-    groups.set(key, [...(groups.get(key) ?? []), object]);
-  }
+  const groups = groupBy(objects, (one) =>
+    one.state === "not simulated" ? `${one.kind} ${one.reason}` : displayName(one),
+  );
   return [...groups.values()].map((group) => {
-    const [{ kind, state, reason }] = group as [LoadedObject];
+    const [{ kind, state, reason }] = group as readonly [LoadedObject];
     const names = group.map(({ namespace, name }) => (namespace === "" ? name : `${namespace}/${name}`));
     const painted = state === "not simulated" ? paint.doubtful(state) : paint.bad(state);
     const verb = group.length === 1 ? "is" : "are";

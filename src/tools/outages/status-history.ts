@@ -1,10 +1,9 @@
 import type { EndpointSlice, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { type Tone, toneOfShare } from "../../cluster/driver/health.ts";
 import { isIngress } from "../../cluster/driver/ingress.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import type { EntryPoint } from "../../cluster/driver/reachability.ts";
 import { slicesOf } from "../../cluster/driver/reachability.ts";
-import { podHealth } from "../../cluster/driver/workloads.ts";
+import { podHealth, type Tone, toneOfShare } from "../../cluster/driver/status.ts";
 
 /** `gone`: it no longer exists. */
 export type HealthLevel = Tone | "gone";

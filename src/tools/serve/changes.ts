@@ -4,7 +4,7 @@ import { at } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Namespace, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
-import { podHealth } from "../../cluster/driver/workloads.ts";
+import { podHealth } from "../../cluster/driver/status.ts";
 import { cachedObjects } from "../../cluster/system/objects.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 

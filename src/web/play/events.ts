@@ -1,5 +1,6 @@
-import type { NodeSummary, ObservedStatus, PodSummary, Tone } from "../../cluster/driver/health.ts";
-import { toneOfShare } from "../../cluster/driver/health.ts";
+import type { NodeSummary, ObservedStatus, PodSummary } from "../../cluster/driver/health.ts";
+import type { Tone } from "../../cluster/driver/status.ts";
+import { toneOfShare } from "../../cluster/driver/status.ts";
 import type { FeedEvent } from "./protocol.ts";
 
 interface Known {

@@ -1,5 +1,6 @@
 import type { ConsoleOutput } from "../../cluster/driver/command-runner.ts";
-import type { ClusterHealth, Tone } from "../../cluster/driver/health.ts";
+import type { ClusterHealth } from "../../cluster/driver/health.ts";
+import type { Tone } from "../../cluster/driver/status.ts";
 import type { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
 import type { PageData } from "../data.ts";
 import type { Incident } from "./incidents.ts";

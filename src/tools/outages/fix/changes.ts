@@ -1,6 +1,12 @@
 import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
 import type { Deployment, Json, KubeObject, Probe, Toleration } from "../../../../models/machinery/kinds/index.ts";
-import { ZONE } from "../../../cluster/driver/nodes.ts";
+import {
+  HOSTNAME_LABEL,
+  NOT_READY_TAINT,
+  POD_TEMPLATE_HASH_LABEL,
+  UNREACHABLE_TAINT,
+  ZONE_LABEL,
+} from "../../../../models/machinery/well-known.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { SILENT_NODES } from "../phases.ts";
 import { includesIncident, PLANNED, type Shortfall } from "./needs.ts";
@@ -96,15 +102,15 @@ function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
     (affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
       ({ topologyKey }) => topologyKey === key,
     );
-  const keys = ["kubernetes.io/hostname", ZONE].filter((key) => !isApart(key));
+  const keys = [HOSTNAME_LABEL, ZONE_LABEL].filter((key) => !isApart(key));
   if (keys.length === 0) return null;
   const constraints = keys.map((topologyKey) => ({
     topologyKey,
     maxSkew: 1,
-    whenUnsatisfiable: isStrict && topologyKey !== ZONE ? "DoNotSchedule" : "ScheduleAnyway",
+    whenUnsatisfiable: isStrict && topologyKey !== ZONE_LABEL ? "DoNotSchedule" : "ScheduleAnyway",
     labelSelector: selectorOfPods(object),
     // Otherwise, pods of the version before count as well, and the new ones end up together.
-    ...(object.kind === "Deployment" ? { matchLabelKeys: ["pod-template-hash"] } : {}),
+    ...(object.kind === "Deployment" ? { matchLabelKeys: [POD_TEMPLATE_HASH_LABEL] } : {}),
   }));
   const patch = ofPods(unit, { topologySpreadConstraints: constraints });
   return change("spread", "its pods on different nodes and in different zones", patch);
@@ -153,7 +159,7 @@ function strategy(
   return rolling("rollouts that keep each pod until its successor is ready", { maxUnavailable: 0, maxSurge: surge });
 }
 
-const TOLERATED = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+const TOLERATED = [NOT_READY_TAINT, UNREACHABLE_TAINT];
 const TOLERATION_SECONDS = 30;
 
 /** Replaces the pod of a lost node sooner. */

@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { isObject } from "../../../../models/machinery/apply/values.ts";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
@@ -30,14 +31,10 @@ function joined(field: string, one: Json | undefined, other: Json): Json {
     const added = other.filter((element) => one.every((each) => idOf(each) !== idOf(element)));
     return [...one.map((element) => joined("", element, same(element) ?? {})), ...added];
   }
-  if (!isMapping(one) || !isMapping(other)) return other;
+  if (!isObject(one) || !isObject(other)) return other;
   const result: Record<string, Json> = { ...one };
   for (const [key, value] of Object.entries(other)) result[key] = joined(key, one[key], value);
   return result;
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, Json>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** The manifests as they are with the changes. */

@@ -3,6 +3,7 @@ import { displayName, objectNameOf } from "../../../cluster/driver/names.ts";
 import { joinNames, printable, printableLines } from "../../../narration/text.ts";
 import { markdownCell } from "../../../reporters/markdown.ts";
 import { type Colors, NO_COLORS } from "../../../reporters/text.ts";
+import { groupBy } from "../../../simulator/collections.ts";
 import { isKeptApart } from "../deciding-fields.ts";
 import { hangingIndent, serviceMatrix } from "../render.ts";
 import type { Fix, FixedWorkload, IncidentResult } from "../result.ts";
@@ -113,12 +114,8 @@ function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
 
 /** The workloads that take the same changes. */
 function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonly string[]> {
-  const groups = new Map<string, string[]>();
-  for (const one of workloads) {
-    const key = one.changes.join("; ");
-    groups.set(key, [...(groups.get(key) ?? []), displayName(one)]);
-  }
-  return groups;
+  const groups = groupBy(workloads, ({ changes }) => changes.join("; "));
+  return new Map([...groups].map(([changes, group]) => [changes, group.map(displayName)]));
 }
 
 /** Two rows for each service: as it is, and with the changes. */

@@ -1,5 +1,6 @@
-import { toneOfShare, type WorkloadSummary } from "../../../cluster/driver/health.ts";
+import type { WorkloadSummary } from "../../../cluster/driver/health.ts";
 import { BROKEN_REGISTRY } from "../../../cluster/driver/images.ts";
+import { toneOfShare } from "../../../cluster/driver/status.ts";
 import type { AvailabilitySample, ServiceSummary } from "../protocol.ts";
 
 /** The last minutes that a service's line shows. */
