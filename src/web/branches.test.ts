@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { addBranch, type Branch, isMostlyViolated, nextBranch, steepestRise } from "./branches.ts";
 
 test("finds the event after which a violation is certain", () => {
-  const oddsAt = (event: number) => (event < 137 ? 1 : 10);
+  const violationsAfter = (event: number) => (event < 137 ? 1 : 10);
   let branches: readonly Branch[] = [];
   const tryAt = (afterEvent: number) => {
-    branches = addBranch(branches, { afterEvent, runs: 10, violated: oddsAt(afterEvent) });
+    branches = addBranch(branches, { afterEvent, runs: 10, violated: violationsAfter(afterEvent) });
   };
   tryAt(0);
   tryAt(1000);
