@@ -5,6 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+// It keeps the directory in which it is first loaded. That must not be a temporary one, which a test removes.
+import "esbuild";
 import { main } from "../src/cli/main.ts";
 import { scenarioOf } from "../src/harness/campaign.ts";
 import type { Scenario } from "../src/harness/scenario.ts";
@@ -47,12 +49,23 @@ export function seatrial(
   });
 }
 
+/** Settles when the latest command in this process has ended. */
+let latest: Promise<unknown> = Promise.resolve();
+
 /**
- * Runs seatrial in this process. That is faster than a child process, and mocks of the test apply.
+ * Runs seatrial in this process. That is faster than a child process, and mocks of the test apply. The current
+ * directory and the standard streams belong to the whole process, so a command waits for the one before it, even if
+ * the test of that one has timed out.
  *
  * @param directory the current directory, by default that of the fixtures
  */
-export async function inProcess(args: readonly string[], directory = FIXTURES): Promise<Finished> {
+export function inProcess(args: readonly string[], directory = FIXTURES): Promise<Finished> {
+  const finished = latest.then(() => captureCommand(args, directory));
+  latest = finished.catch(() => {});
+  return finished;
+}
+
+async function captureCommand(args: readonly string[], directory: string): Promise<Finished> {
   const before = process.cwd();
   process.chdir(directory);
   const text = { stdout: "", stderr: "" };

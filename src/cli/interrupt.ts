@@ -1,8 +1,10 @@
 import { setMaxListeners } from "node:events";
 import process from "node:process";
+import type { Session } from "../runner/campaign/suite-run.ts";
+import { OutputFiles } from "../runner/failure-files.ts";
+import { Progress } from "../runner/progress.ts";
 import { EXIT } from "./exit.ts";
 
-/** What a command says at the first interrupt. */
 export const INTERRUPTED = "Interrupted: finishing what has begun. Interrupt again to stop at once.";
 
 /**
@@ -26,4 +28,19 @@ export function catchInterrupts(onFirst: () => void): { readonly signal: AbortSi
     process.off("SIGTERM", onSignal);
   };
   return { signal: controller.signal, release };
+}
+
+/** Runs a command that shows its progress, and finishes what has begun after an interrupt. */
+export async function withSession<T>(
+  secondsMax: number | undefined,
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
+  const progress = new Progress(secondsMax);
+  const { signal, release } = catchInterrupts(() => progress.say(INTERRUPTED));
+  try {
+    return await work({ output: new OutputFiles(), progress, signal });
+  } finally {
+    progress.clear();
+    release();
+  }
 }

@@ -1,30 +1,37 @@
+import { tmpdir } from "node:os";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { FIXTURES } from "../../test/cli.ts";
+import { FIXTURES, inProcess } from "../../test/cli.ts";
+import { VERSION } from "../loader/project.ts";
 import { nearestName } from "../narration/nearest.ts";
 import { REPORTERS } from "../reporters/index.ts";
 import { loadCatalogue, patchedBug } from "../runner/bugs/catalogue.ts";
-import { main } from "./main.ts";
 import { durationOption, integerOption, shardOption } from "./options.ts";
 
-let output = "";
 const SUITES = ["--suites", `${FIXTURES}suites.ts`];
 
-beforeEach(() => {
-  output = "";
-  // Where CI is set, the seed has a default. These tests are about a terminal.
-  vi.stubEnv("CI", "");
-  const write = (text: string | Uint8Array) => {
-    output += String(text);
-    return true;
-  };
-  vi.spyOn(process.stdout, "write").mockImplementation(write);
-  vi.spyOn(process.stderr, "write").mockImplementation(write);
-});
+// Where CI is set, the seed has a default. These tests are about a terminal.
+beforeEach(() => void vi.stubEnv("CI", ""));
+afterEach(() => void vi.unstubAllEnvs());
 
-afterEach(() => {
-  vi.restoreAllMocks();
-  vi.unstubAllEnvs();
+/** The output of a command that ends with this status. */
+async function outputOf(args: readonly string[], status = 0): Promise<string> {
+  const finished = await inProcess(args);
+  expect(finished.status).toBe(status);
+  return finished.stdout + finished.stderr;
+}
+
+test("commands in one process leave its directory, its streams and their listeners as they were", async () => {
+  const state = () => [
+    process.cwd(),
+    ...[process.stdout, process.stderr].flatMap((stream) => [stream.write, stream.listenerCount("error")]),
+    ...["SIGINT", "SIGTERM"].map((signal) => process.listenerCount(signal)),
+  ];
+  await inProcess(["--version"]);
+  const before = state();
+  const [schema, version] = await Promise.all([inProcess(["schema", "bug"]), inProcess(["-V"], tmpdir())]);
+  expect([JSON.parse(schema.stdout).title, version.stdout]).toEqual(["seatrial: bug", `${VERSION}\n`]);
+  expect(state()).toEqual(before);
 });
 
 describe("wrong usage ends with status 2 and says what was expected", () => {
@@ -58,24 +65,21 @@ describe("wrong usage ends with status 2 and says what was expected", () => {
     [["report", "--reports", "/nowhere"], "there is no last run yet; start one with seatrial run"],
     [["schema", "scenari"], 'no schema "scenari" (did you mean scenario?)'],
   ])("%j", async (args, message) => {
-    expect(await main(args)).toBe(2);
-    expect(output).toContain(message);
+    expect(await outputOf(args, 2)).toContain(message);
   });
 });
 
 test("--help prints examples, and ends with status 0", async () => {
-  expect(await main(["run", "--help"])).toBe(0);
+  const output = await outputOf(["run", "--help"]);
   expect(output).toContain("seatrial run raft --shard 2/4 --seed 7");
   expect(output).toContain("Exit status:");
   for (const { name } of REPORTERS) expect(output).toContain(`--${name} <file>`);
 });
 
 test("list prints suites and kinds of fault, as text and as JSON", async () => {
-  expect(await main(["list", "counter", ...SUITES])).toBe(0);
+  const output = await outputOf(["list", "counter", ...SUITES]);
   expect(output).toContain("counter: Counters that are copied to each other");
-  expect(output).toContain("always: must hold at every step\n    counter/acknowledged-is-durable");
-  output = "";
-  expect(await main(["list", "--json", ...SUITES])).toBe(0);
+  expect(output).toContain("always: safety invariants, checked at every step\n    counter/acknowledged-is-durable");
   const suites = [
     { name: "raft" },
     { name: "store" },
@@ -84,13 +88,13 @@ test("list prints suites and kinds of fault, as text and as JSON", async () => {
     { name: "network" },
     { name: "counter" },
   ];
-  const listed = JSON.parse(output);
+  const listed = JSON.parse(await outputOf(["list", "--json", ...SUITES]));
   expect(listed).toMatchObject({ suites });
   expect(listed.faults).toHaveLength(17);
 });
 
 test.each(["scenario", "failure", "result", "bugs", "bug"])("schema %s is a JSON Schema", async (what) => {
-  expect(await main(["schema", what])).toBe(0);
+  const output = await outputOf(["schema", what]);
   expect(JSON.parse(output)).toMatchObject({ $schema: "https://json-schema.org/draft/2020-12/schema", type: "object" });
 });
 

@@ -65,6 +65,11 @@ const findingsOption = () =>
     "--findings <path...>",
     "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one",
   );
+const nodesOption = () =>
+  new Option(
+    "--nodes <file...>",
+    "the nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
+  );
 const reportsOption = () => new Option("--reports <dir>", "directory for results and failure files").default("reports");
 
 const scheduleOption = (description: string) =>
@@ -172,10 +177,7 @@ function addCheck(root: Command): Command {
     )
     .argument("<path...>", "manifests: files, folders, or - for standard input")
     .option("-n, --namespace <name>", "the namespace of objects that name none (default: default)")
-    .option(
-      "--nodes <file...>",
-      "the nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
-    )
+    .addOption(nodesOption())
     .addOption(
       new Option(
         "--incidents <names>",
@@ -207,10 +209,7 @@ function addServe(root: Command): Command {
     )
     .option("--kubeconfig <file>", "where to write the kubeconfig for clients", "kubeconfig")
     .option("--manifests <path...>", "its initial objects: files, or directories of files")
-    .option(
-      "--nodes <file...>",
-      "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
-    )
+    .addOption(nodesOption())
     .addOption(
       new Option(
         "--bare",
@@ -237,10 +236,7 @@ function addPlay(root: Command): Command {
       "Writes a page with a whole simulated cluster in it. Apply manifests, type commands of kubectl, take nodes away and cut links, at up to a thousand times real time, and save what you did as a scenario. The page needs no server and no network.",
     )
     .argument("[path...]", "manifests that the cluster begins with: files or folders (default: a small example)")
-    .option(
-      "--nodes <file...>",
-      "its nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
-    )
+    .addOption(nodesOption())
     .option("--masters <n>", "how many hosts its control plane has", integerOption(1, 5), 1)
     .option("--seed <n>", "seed of latencies and other random choices", seedOption, 1)
     .option("--html <file>", "where to write the page", "reports/play.html")
@@ -307,6 +303,8 @@ function addBugs(root: Command): Command {
     .addHelpText("after", HELP.bugs);
 }
 
+const MODELS = ["register", "cas-register", "kv", "mutex", "set", "queue", "txn", "etcd"];
+
 function addCheckHistory(root: Command): Command {
   return root
     .command("check-history")
@@ -315,18 +313,7 @@ function addCheckHistory(root: Command): Command {
       "Reads the calls that clients made to a real system, with their answers. Says whether some order explains every answer, if each call takes effect at one moment between its start and its answer.",
     )
     .argument("<file...>", "histories: Jepsen logs, EDN, JSON or CSV; the format is detected")
-    .addOption(
-      new Option("--model <name>", "how the recorded object should behave (required)").choices([
-        "register",
-        "cas-register",
-        "kv",
-        "mutex",
-        "set",
-        "queue",
-        "txn",
-        "etcd",
-      ]),
-    )
+    .addOption(new Option("--model <name>", "how the recorded object should behave (required)").choices(MODELS))
     .option("--initial <value>", "the first value of each register, in the notation of the file (default: nothing)")
     .addOption(
       new Option("--isolation <level>", "for transactions: the level that has to hold")

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import process from "node:process";
+import { basename, dirname, join, resolve } from "node:path";
 import { displayPath } from "../cluster/manifests/files.ts";
 import type { RunResult, Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
@@ -15,11 +14,12 @@ import {
   loadScenarioOrFailure,
 } from "./scenarios.ts";
 import { UsageError } from "./usage-error.ts";
+import { warn } from "./writing.ts";
 
 /** A file that is run before the generated scenarios. */
 export type CorpusEntry = LoadedScenario | LoadedFailure;
 
-/** The named scenarios of a suite, in the order of their names. Throws UsageError when one is flawed. */
+/** The named scenarios of a suite, in the order of their names. Throws UsageError when one is invalid. */
 export function namedScenarios(
   suites: readonly AnySuite[],
   suite: AnySuite,
@@ -55,9 +55,7 @@ export function savedFailures(
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       if (isOfOtherSuite(suites, file)) continue;
-      process.stderr.write(
-        `${error.lines.join("\n")}\nseatrial: this earlier failure is skipped: ${displayPath(file)}\n`,
-      );
+      warn(`${error.message}\nseatrial: this earlier failure is skipped: ${displayPath(file)}`);
       unreadable.push(displayPath(file));
     }
   }
@@ -93,10 +91,6 @@ export function filesAt(paths: readonly string[]): readonly string[] {
   });
 }
 
-function warn(line: string): void {
-  process.stderr.write(`${line}\n`);
-}
-
 /** The files of a directory whose names match, sorted by name. */
 export function filesIn(directory: string, name: RegExp): readonly string[] {
   if (!existsSync(directory) || !statSync(directory).isDirectory()) return [];
@@ -117,7 +111,7 @@ export function isSavedRegression(entry: LoadedScenario): boolean {
 
 /** The name of an entry: its file name without the extension. */
 export function entryName({ file }: CorpusEntry): string {
-  return (file.split(/[/\\]/).at(-1) ?? file).replace(/\.(ya?ml|json)$/, "");
+  return basename(file).replace(/\.(ya?ml|json)$/, "");
 }
 
 /** A way in which the run of a corpus file differs from what the file expects. */
@@ -126,7 +120,7 @@ export interface Mismatch {
   readonly explanation: string;
 }
 
-/** The violation of a corpus file that known findings may explain, or null: a violation that the file expects needs no explanation. */
+/** The violation of a corpus file that known findings may explain. One that the file expects needs no explanation. */
 export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): Violation | null {
   const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
   const isExpected = expect?.verdict === "violated" && expect.finding === undefined;
@@ -140,43 +134,34 @@ export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): 
  */
 export function mismatchOf(
   entry: CorpusEntry,
-  { verdict, reached, excuse }: RunResult,
+  { verdict, reached, excuse: exemption }: RunResult,
   findings?: readonly string[] | null,
 ): Mismatch | null {
   const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
   const wanted = expect?.verdict ?? "holds";
   const name = entryName(entry);
-  const property = `scenario/${name}`;
+  const mismatch = (explanation: string) => ({ property: `scenario/${name}`, explanation });
   if (verdict.kind === "unknown") return null;
   const guarded = expect?.regressionOf;
   if (guarded !== undefined && !entry.suite.properties.some(({ id }) => id === guarded))
-    return {
-      property,
-      explanation: `it is a regression test of ${guarded}, and the suite no longer has that property`,
-    };
+    return mismatch(`it is a regression test of ${guarded}, and the suite no longer has that property`);
   if (verdict.kind === "violated") {
-    const { violation } = verdict;
-    if (wanted === "holds" && findings) return null;
-    if (wanted === "holds") return { property: violation.property, explanation: `${name}: ${violation.explanation}` };
-    if (expect?.property !== undefined && expect.property !== violation.property)
-      return {
-        property,
-        explanation: `expected it to violate ${expect.property}; it violates ${violation.property}: ${violation.explanation}`,
-      };
+    const { property, explanation } = verdict.violation;
+    if (wanted === "holds") return findings ? null : { property, explanation: `${name}: ${explanation}` };
+    if (expect?.property !== undefined && expect.property !== property)
+      return mismatch(`expected it to violate ${expect.property}; it violates ${property}: ${explanation}`);
+    const instead = findings?.join(" and ") ?? "no known finding";
     if (expect?.finding !== undefined && findings !== undefined && !findings?.includes(expect.finding))
-      return {
-        property,
-        explanation: `expected the known finding ${expect.finding} to explain its violation; ${findings === null ? "no known finding does" : `${findings.join(" and ")} does`}`,
-      };
+      return mismatch(`expected the known finding ${expect.finding} to explain its violation; ${instead} does`);
   } else if (wanted === "violated")
-    return { property, explanation: `expected it to violate ${expect?.property ?? "a property"}; it holds` };
+    return mismatch(`expected it to violate ${expect?.property ?? "a property"}; it holds`);
   const missing = expect?.reached.filter((id) => !reached.includes(id)) ?? [];
-  if (missing.length > 0) return { property, explanation: `expected it to reach ${missing.join(", ")}; it does not` };
+  if (missing.length > 0) return mismatch(`expected it to reach ${missing.join(", ")}; it does not`);
   const unwanted = expect?.notReached.filter((id) => reached.includes(id)) ?? [];
-  if (unwanted.length > 0) return { property, explanation: `expected it not to reach ${unwanted.join(", ")}; it does` };
-  if (expect?.excused === true && excuse === null)
-    return { property, explanation: "expected its faults to keep the system from recovering; it recovers" };
-  if (expect?.excused === false && excuse !== null)
-    return { property, explanation: `expected the system to recover; its faults prevent that: ${excuse}` };
+  if (unwanted.length > 0) return mismatch(`expected it not to reach ${unwanted.join(", ")}; it does`);
+  if (expect?.excused === true && exemption === null)
+    return mismatch("expected its faults to keep the system from recovering; it recovers");
+  if (expect?.excused === false && exemption !== null)
+    return mismatch(`expected the system to recover; its faults prevent that: ${exemption}`);
   return null;
 }

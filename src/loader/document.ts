@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
+import type * as Schema from "effect/Schema";
 import { type Document, LineCounter, parseDocument } from "yaml";
 import { decodeFileText, describeFsError } from "../cluster/manifests/files.ts";
-import { renderPath, type ValidationError } from "../harness/schema.ts";
+import { renderPath, type ValidationError, validate } from "../harness/schema.ts";
 import { positionOfPath, type SourcePosition } from "../harness/source-positions.ts";
 import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
 import { rewordSchemaError } from "./schema-errors.ts";
@@ -25,12 +26,11 @@ export class SourceDocument {
     this.value = json ?? this.#yaml();
   }
 
-  /** `file:line:column: field: what was expected`, for each flaw, in the order of the lines. */
-  describe(flaws: readonly ValidationError[], under: readonly (string | number)[] = []): readonly string[] {
-    return flaws
-      .map((flaw) => ({ ...rewordSchemaError(flaw, valueAt(this.value, [...under, ...flaw.path])) }))
-      .map(({ path, message }) => ({ path: [...under, ...path], message }))
-      .map(({ path, message }) => ({ path, message, at: this.#placeOf(path) }))
+  /** `file:line:column: field: what was expected`, for each error, in the order of the lines. */
+  describe(errors: readonly ValidationError[], under: readonly (string | number)[] = []): readonly string[] {
+    return errors
+      .map((error) => rewordSchemaError(error, valueAt(this.value, [...under, ...error.path])))
+      .map(({ path, message }) => ({ path: [...under, ...path], message, at: this.#placeOf([...under, ...path]) }))
       .sort((a, b) => a.at.line - b.at.line || a.at.col - b.at.col)
       .map(({ path, message, at }) => {
         const field = path.length === 0 ? "" : `${renderPath(path)}: `;
@@ -43,9 +43,15 @@ export class SourceDocument {
     return this.#placeOf(path).line;
   }
 
-  /** @throws UsageError that describes the flaws */
-  reject(flaws: readonly ValidationError[], under: readonly (string | number)[] = []): never {
-    throw new UsageError(...this.describe(flaws, under));
+  /** The value at a path, with the defaults of its schema. Throws UsageError that describes all validation errors. */
+  decode<S extends Schema.ConstraintDecoder<unknown>>(schema: S, under: readonly (string | number)[] = []): S["Type"] {
+    const checked = validate(schema, valueAt(this.value, under));
+    return checked.kind === "flawed" ? this.reject(checked.flaws, under) : checked.value;
+  }
+
+  /** @throws UsageError that describes the errors */
+  reject(errors: readonly ValidationError[], under: readonly (string | number)[] = []): never {
+    throw new UsageError(...this.describe(errors, under));
   }
 
   #yaml(): unknown {
@@ -93,7 +99,7 @@ export function readDocument(file: string): SourceDocument {
   return new SourceDocument(file, text);
 }
 
-/** JSON has a parser of its own here, because the YAML parser is slow and failure files are large. Undefined: it is no JSON. */
+/** The YAML parser is slow, and failure files are large. Undefined: the text is no JSON. */
 function jsonIn(text: string): unknown {
   try {
     return JSON.parse(text);

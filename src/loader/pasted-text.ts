@@ -33,7 +33,7 @@ function withPlainSpaces(text: string): string {
   return result + plain.slice(result.length);
 }
 
-/** The first line of a malformed text that belongs to another language, and what to do about it; null if there is none. */
+/** The first line of a malformed text that belongs to another language, and what to do about it; or null. */
 export function foreignLineIn(text: string): { readonly line: number; readonly message: string } | null {
   for (const [i, line] of text.split("\n").entries()) {
     if (/^(```|~~~)/.test(line))

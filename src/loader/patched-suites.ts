@@ -39,10 +39,10 @@ export class PatchedSuites {
   async #loadEdited(name: string, patches: readonly Patch[]): Promise<AnySuite> {
     // The edited suite shares modules with the original, which has to be loaded first.
     await this.suite(name);
-    const edition = String(++this.#last);
-    await prepareEdition(edition, Object.fromEntries(await modulesWith(patches)));
-    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${edition}`), name);
-    const unused = await unusedEdits(edition);
+    const version = String(++this.#last);
+    await prepareEdition(version, Object.fromEntries(await modulesWith(patches)));
+    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${version}`), name);
+    const unused = await unusedEdits(version);
     if (unused.length === 0) return suite;
     throw new Error(
       `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${name} does not use: ${unused.join(", ")}`,
@@ -50,7 +50,7 @@ export class PatchedSuites {
   }
 }
 
-/** The code of the modules that patches edit, by the URL that they are loaded from: TypeScript, where they are not compiled. */
+/** The code of the modules that patches edit, by the URL that they are loaded from. In a checkout, it is TypeScript. */
 async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<string, string>> {
   const modules = new Map<string, string>();
   for (const [file, source] of patchedSources(patches)) {

@@ -1,14 +1,14 @@
+import { statSync } from "node:fs";
+import { isAbsolute, normalize } from "node:path";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../harness/failure.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { type ValidationError, validate } from "../harness/schema.ts";
+import { type Validated, type ValidationError, validate } from "../harness/schema.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { didYouMean } from "../narration/nearest.ts";
 import { readDocument, type SourceDocument } from "./document.ts";
-import { withValidFields } from "./fields.ts";
 import { withManifests } from "./manifests.ts";
 import { unknownSuite } from "./suites.ts";
 
-/** A scenario file and its suite. */
 export interface LoadedScenario {
   readonly kind: "scenario";
   readonly file: string;
@@ -16,7 +16,6 @@ export interface LoadedScenario {
   readonly scenario: Scenario;
 }
 
-/** A failure file and its suite. */
 export interface LoadedFailure {
   readonly kind: "failure";
   readonly file: string;
@@ -29,12 +28,12 @@ type Warn = (line: string) => void;
 
 const silent: Warn = () => {};
 
-/** Reads a scenario file. Throws UsageError that names file, line and field of each flaw. */
+/** Reads a scenario file. Throws UsageError that names file, line and field of each error. */
 export function loadScenario(suites: readonly AnySuite[], file: string): LoadedScenario {
   return scenarioIn(suites, readDocument(file), silent);
 }
 
-/** Reads a failure file. Throws UsageError that names file, line and field of each flaw. */
+/** Reads a failure file. Throws UsageError that names file, line and field of each error. */
 export function loadFailure(suites: readonly AnySuite[], file: string): LoadedFailure {
   return failureIn(suites, readDocument(file));
 }
@@ -49,6 +48,21 @@ export function loadScenarioOrFailure(
   return "format" in asObject(document.value) ? failureIn(suites, document) : scenarioIn(suites, document, warn);
 }
 
+/**
+ * The modules of suites that a failure or scenario file names. People pass such files around, so they can only name
+ * files below the current directory; any other module needs `--suites`.
+ */
+export function modulesNamedIn(file: string): readonly string[] {
+  const { module, modules } = asObject(readDocument(file).value);
+  return [module, modules].flat().filter(isProjectFile);
+}
+
+function isProjectFile(path: unknown): path is string {
+  if (typeof path !== "string" || path.includes("\0") || isAbsolute(path) || normalize(path).startsWith(".."))
+    return false;
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+}
+
 function scenarioIn(suites: readonly AnySuite[], document: SourceDocument, warn: Warn): LoadedScenario {
   const suite = suiteOf(suites, document);
   return { kind: "scenario", file: document.file, suite, scenario: checkScenario(suite, document, [], warn) };
@@ -56,28 +70,12 @@ function scenarioIn(suites: readonly AnySuite[], document: SourceDocument, warn:
 
 function failureIn(suites: readonly AnySuite[], document: SourceDocument): LoadedFailure {
   const { format } = asObject(document.value);
-  if (format !== FAILURE_FORMAT)
-    document.reject([
-      {
-        path: ["format"],
-        message: `expected ${FAILURE_FORMAT}, the format of this seatrial's failure files, not ${JSON.stringify(format)}`,
-      },
-    ]);
-  const checked = validate(FailureSchema, document.value);
-  if (checked.kind === "flawed") document.reject(checked.flaws);
+  const message = `expected ${FAILURE_FORMAT}, the format of this seatrial's failure files, not ${JSON.stringify(format)}`;
+  if (format !== FAILURE_FORMAT) document.reject([{ path: ["format"], message }]);
+  const content = document.decode(FailureSchema) as Failure;
   const suite = suiteOf(suites, document);
   const scenario = checkScenario(suite, document, ["scenario"], silent);
-  const { original } = checked.value;
-  return {
-    kind: "failure",
-    file: document.file,
-    suite,
-    failure: {
-      ...checked.value,
-      scenario,
-      original: original === null ? null : { ...original, scenario: original.scenario as Scenario },
-    },
-  };
+  return { kind: "failure", file: document.file, suite, failure: { ...content, scenario } };
 }
 
 /** The suite that a file names. */
@@ -86,35 +84,23 @@ function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuit
   if (typeof value !== "object" || value === null || Array.isArray(value))
     document.reject([{ path: [], message: "expected an object with the fields of a scenario or a failure" }]);
   const { suite: name } = asObject(value);
-  if (typeof name !== "string")
-    document.reject([
-      {
-        path: ["suite"],
-        message: `the name of the suite is missing: expected one of ${suites.map((suite) => suite.name).join(", ")}`,
-      },
-    ]);
-  const suite = suites.find((candidate) => candidate.name === name);
-  if (suite !== undefined) return suite;
-  const hint = "if it is a simulation of your own, add --suites FILE";
-  return document.reject([{ path: ["suite"], message: `${unknownSuite(suites, name)}; ${hint}` }]);
+  const message =
+    typeof name === "string"
+      ? `${unknownSuite(suites, name)}; if it is a simulation of your own, add --suites FILE`
+      : `the name of the suite is missing: expected one of ${suites.map((suite) => suite.name).join(", ")}`;
+  return suites.find((suite) => suite.name === name) ?? document.reject([{ path: ["suite"], message }]);
 }
 
 function checkScenario(suite: AnySuite, document: SourceDocument, under: readonly string[], warn: Warn): Scenario {
   const value = under.reduce((at, key) => asObject(at)[key], document.value);
-  const flaws = validateScenario(suite, withManifests(suite, document.file, value, warn));
-  return flaws.kind === "flawed" ? document.reject(flaws.flaws, under) : flaws.value;
+  const checked = validateScenario(suite, withManifests(suite, document.file, value, warn));
+  return checked.kind === "flawed" ? document.reject(checked.flaws, under) : checked.value;
 }
 
 /** Checks a scenario against the schema of its suite, and for contradictions between its fields. */
-export function validateScenario(
-  suite: AnySuite,
-  value: unknown,
-):
-  | { readonly kind: "fits"; readonly value: Scenario }
-  | { readonly kind: "flawed"; readonly flaws: readonly ValidationError[] } {
+export function validateScenario(suite: AnySuite, value: unknown): Validated<Scenario> {
   const checked = validate(suite.schema, value);
-  if (checked.kind === "flawed")
-    return { kind: "flawed", flaws: checked.flaws.map(withValidFields(suite.schema, value)) };
+  if (checked.kind === "flawed") return checked;
   const scenario = checked.value as Scenario;
   const contradiction =
     suite.contradiction(scenario) ??
@@ -159,16 +145,10 @@ function unknownExpectation(suite: AnySuite, { expect }: Scenario): ValidationEr
       hint === "" ? `: ${known.join(", ")}; not ${id}` : `, not ${id}${hint}; seatrial list ${suite.name} shows all`;
     return { path: ["expect", ...path], message: `expected the id of a property of ${suite.name}${which}` };
   };
-  if (expect.property !== undefined) {
-    const flaw = wrong(["property"], expect.property, ids);
-    if (flaw !== null) return flaw;
-  }
+  let error = expect.property === undefined ? null : wrong(["property"], expect.property, ids);
   for (const list of ["reached", "notReached"] as const)
-    for (const [i, id] of expect[list].entries()) {
-      const flaw = wrong([list, i], id, sometimes);
-      if (flaw !== null) return flaw;
-    }
-  return null;
+    for (const [i, id] of expect[list].entries()) error ??= wrong([list, i], id, sometimes);
+  return error;
 }
 
 function asObject(value: unknown): Record<string, unknown> {

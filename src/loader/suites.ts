@@ -43,11 +43,7 @@ export async function loadSuites(
 /** The built-in suites, in the order in which they run. Knowing their names does not need their code. */
 export const BUILT_IN_NAMES: readonly string[] = ["raft", "store", "control-plane", "scheduler", "network"];
 
-/**
- * Like {@link loadSuites}, but refuses an unknown name at once, without loading the built-in suites.
- *
- * @throws UsageError that lists all names
- */
+/** Like {@link loadSuites}, but refuses an unknown name with a UsageError before it loads the built-in suites. */
 export async function loadNamedSuites(
   modules: readonly string[],
   names: readonly string[],
@@ -56,14 +52,9 @@ export async function loadNamedSuites(
   const known = new Set(BUILT_IN_NAMES);
   for (const module of modules) for (const { name } of await suitesIn(module)) known.add(name);
   const unknown = names.find((name) => !known.has(name));
-  if (unknown !== undefined)
-    throw new UsageError(
-      unknownSuite(
-        [...known].map((name) => ({ name })),
-        unknown,
-      ),
-    );
-  return loadSuites(modules, names);
+  if (unknown === undefined) return loadSuites(modules, names);
+  const suites = [...known].map((name) => ({ name }));
+  throw new UsageError(unknownSuite(suites, unknown));
 }
 
 async function allBuiltIn(query: string): Promise<readonly AnySuite[]> {
@@ -85,7 +76,7 @@ async function builtInNamed(names: readonly string[], query: string): Promise<re
   return suites;
 }
 
-/** The simulations of each loaded module, by its URL. A module only defines them when it is loaded for the first time. */
+/** The simulations of each loaded module, by its URL. A module only defines them when it is first loaded. */
 const simulations = new Map<string, readonly AnySuite[]>();
 
 /** The suites of a module: those that it exports as `SUITES`, and those that it defines with `simulate`. */

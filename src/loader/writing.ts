@@ -1,4 +1,14 @@
-import { appendFileSync, lstatSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, resolve } from "node:path";
 import process from "node:process";
 import { describeFsError } from "../cluster/manifests/files.ts";
@@ -48,9 +58,65 @@ export function writeAtomically(file: string, text: string, options: { readonly 
   }
 }
 
+/** Characters that are written at a time. */
+export const CHUNK_LENGTH = 65_536;
+
+/** A file that is too large for memory. It is written piece by piece, and gets its name when it is complete. */
+export class StreamedFile {
+  readonly #file: string;
+  /** The file to write to until then; `#file` itself if that is a pipe or a terminal. */
+  readonly #part: string;
+  #descriptor = -1;
+  #chunk = "";
+  #error: string | null = null;
+
+  constructor(file: string) {
+    this.#file = file;
+    this.#part = isReplaceable(file) ? temporaryPathOf(file) : file;
+    this.#attempt(() => {
+      makeDirectory(dirname(file));
+      this.#descriptor = openSync(this.#part, "w");
+    });
+  }
+
+  write(text: string): void {
+    this.#chunk += text;
+    if (this.#chunk.length >= CHUNK_LENGTH) this.#flush();
+  }
+
+  /** Returns why the file could not be written, or null. */
+  close(): string | null {
+    this.#flush();
+    if (this.#descriptor < 0) return this.#error;
+    this.#attempt(() => closeSync(this.#descriptor));
+    if (this.#part === this.#file) return this.#error;
+    this.#attempt(() => renameSync(this.#part, this.#file));
+    rmSync(this.#part, { force: true });
+    return this.#error;
+  }
+
+  #flush(): void {
+    this.#attempt(() => writeFileSync(this.#descriptor, this.#chunk));
+    this.#chunk = "";
+  }
+
+  #attempt(action: () => void): void {
+    try {
+      if (this.#error === null) action();
+    } catch (error) {
+      this.#error = describeFsError(error);
+    }
+  }
+}
+
 function isJobSummary(file: string): boolean {
   const { GITHUB_STEP_SUMMARY: summary = "" } = process.env;
   return summary !== "" && resolve(summary) === resolve(file);
+}
+
+/** Prints a line on standard error. */
+export function warn(line: string): void {
+  process.stderr.write(`${line}\n`);
 }
 
 /** The temporary name of a file that is not yet complete. */

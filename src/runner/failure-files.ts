@@ -2,24 +2,30 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
 import { describeFsError, displayPath } from "../cluster/manifests/files.ts";
+import type { CampaignPlan, FoundViolation } from "../harness/campaign.ts";
 import { FAILURE_FORMAT, type Failure } from "../harness/failure.ts";
-import type { Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { NODE_VERSION, VERSION } from "../loader/project.ts";
 import { makeDirectory, writeAtomically } from "../loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
-/** A violation as it was found. */
-export interface FoundRun {
+/** A counterexample as it was found. */
+export interface FoundRun extends Omit<FoundViolation, "run"> {
   readonly suite: string;
   readonly bug: string | null;
   readonly origin: Failure["origin"];
-  readonly scenario: Scenario;
-  readonly violation: Violation;
-  readonly hash: string;
-  readonly events: number;
   /** The user's own modules of suites. */
   readonly modules?: readonly string[];
+}
+
+/** Adds its origin to the counterexample of a generated run. */
+export function foundRunOf(
+  campaign: { plan: CampaignPlan; modules: readonly string[] },
+  found: FoundViolation,
+): FoundRun {
+  const { suite, seed, profile } = campaign.plan;
+  const origin = { seed, profile: profile.name, run: found.run };
+  return { suite, bug: null, origin, modules: campaign.modules, ...found };
 }
 
 /**
@@ -29,8 +35,8 @@ export interface FoundRun {
  * @param replay the command that replays the file
  */
 export function failureOf(found: FoundRun, finished: FinishedViolation | null, replay: string): Failure {
-  const shown = finished ?? { ...found, eventHashes: "", shrinking: null };
-  const { scenario, violation, hash, events, eventHashes, shrinking } = shown;
+  const { scenario, violation, hash, events } = finished ?? found;
+  const { eventHashes = "", shrinking = null } = finished ?? {};
   const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
   const { modules = [] } = found;
   return {
@@ -49,15 +55,12 @@ export function failureOf(found: FoundRun, finished: FinishedViolation | null, r
     events,
     atUs: violation.atUs,
     eventHashes,
-    original:
-      shrinking === null
-        ? null
-        : {
-            scenario: found.scenario,
-            traceHash: found.hash,
-            events: found.events,
-            explanation: found.violation.explanation,
-          },
+    original: shrinking && {
+      scenario: found.scenario,
+      traceHash: found.hash,
+      events: found.events,
+      explanation: found.violation.explanation,
+    },
     shrinking,
     replay,
   };
@@ -100,11 +103,11 @@ export function shellQuote(path: string): string {
 
 /** Writes files. An error is printed and remembered but not thrown, so that a full disk does not end a campaign. */
 export class OutputFiles {
-  readonly #failed: string[] = [];
+  readonly #failed = new Set<string>();
 
   /** Whether everything could be written. */
   get complete(): boolean {
-    return this.#failed.length === 0;
+    return this.#failed.size === 0;
   }
 
   /** Creates a directory if necessary, and checks that files can be written to it. */
@@ -141,8 +144,8 @@ export class OutputFiles {
       return true;
     } catch (error) {
       const line = `${displayPath(what)}: cannot be written: ${describeFsError(error)}`;
-      if (!this.#failed.includes(line)) process.stderr.write(`seatrial: ${line}\n`);
-      this.#failed.push(line);
+      if (!this.#failed.has(line)) process.stderr.write(`seatrial: ${line}\n`);
+      this.#failed.add(line);
       return false;
     }
   }

@@ -1,9 +1,9 @@
 /** The options that decide the generated scenarios of a campaign. `run` and `replay` read them in the same way. */
-import process from "node:process";
 import type { CampaignPlan } from "../harness/campaign.ts";
 import type { AnySuite, Profile } from "../harness/suite.ts";
 import { loadManifests } from "../loader/manifests.ts";
 import { UsageError } from "../loader/usage-error.ts";
+import { warn } from "../loader/writing.ts";
 
 /** The schedule that each value of `--schedule` puts into every generated scenario. */
 export const SCHEDULES = {
@@ -18,12 +18,11 @@ export interface PlanOptions {
   readonly manifests?: string;
 }
 
-/** The part of a plan that, with a seed and a number, decides a scenario. Warnings about manifests go to standard error. */
+/** The part of a plan that, with a seed and a number, decides a scenario. */
 export function scenarioSettings(
   suite: AnySuite,
   { profile, schedule, manifests }: PlanOptions,
 ): Pick<CampaignPlan, "profile" | "focus" | "given"> {
-  const warn = (line: string) => process.stderr.write(`${line}\n`);
   return {
     profile: profileOf(suite, profile),
     ...(schedule !== undefined && { focus: { schedule: SCHEDULES[schedule] } }),

@@ -1,9 +1,9 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
+import type { BatchCollector } from "../harness/campaign.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { formatCount, formatSeconds, pluralize, shortNumber } from "../reporters/format.ts";
 
-/** The progress of a campaign. */
 export interface ProgressState {
   readonly done: number;
   /** The planned number of runs; null if only time limits them. */
@@ -14,20 +14,27 @@ export interface ProgressState {
   readonly faults: number;
 }
 
+export function progressOf({ sums, violationCount, faults }: BatchCollector, total: number | null): ProgressState {
+  const figures = { events: sums.events, virtualSeconds: sums.virtualUs / 1e6, violations: violationCount };
+  return { done: sums.runs + faults.length, total, ...figures, faults: faults.length };
+}
+
+/** @param started a value of `performance.now()` */
+export function secondsSince(started: number): number {
+  return (performance.now() - started) / 1000;
+}
+
 const LINE_LENGTH_MAX = 2000;
 const LINE_SECONDS = 10;
 const REDRAW_SECONDS = 0.1;
 
-/**
- * Shows progress on standard error: on a terminal one line that is redrawn, elsewhere a new line every ten seconds, so that
- * a log stays readable.
- */
+/** Shows progress on standard error: a terminal gets one line that is redrawn, a log a new line every ten seconds. */
 export class Progress {
   readonly #stream = process.stderr;
   readonly #secondsMax: number;
   #label = "";
   #started = performance.now();
-  #told = performance.now();
+  #shownAt = performance.now();
   #drawn = false;
 
   /** @param secondsMax the time limit of a campaign */
@@ -39,17 +46,15 @@ export class Progress {
   begin(label: string): void {
     this.#label = label;
     this.#started = performance.now();
-    this.#told = this.#started;
+    this.#shownAt = this.#started;
     if (this.#stream.isTTY) this.#draw(`${label} ...`);
   }
 
   /** Shows the state, unless it was shown a moment ago. */
   update(state: ProgressState): void {
-    const now = performance.now();
-    const seconds = this.#stream.isTTY ? REDRAW_SECONDS : LINE_SECONDS;
-    if ((now - this.#told) / 1000 < seconds) return;
-    this.#told = now;
-    const text = `${this.#label}: ${describe(state, (now - this.#started) / 1000, this.#secondsMax)}`;
+    if (secondsSince(this.#shownAt) < (this.#stream.isTTY ? REDRAW_SECONDS : LINE_SECONDS)) return;
+    this.#shownAt = performance.now();
+    const text = `${this.#label}: ${describe(state, secondsSince(this.#started), this.#secondsMax)}`;
     if (this.#stream.isTTY) this.#draw(text);
     else this.#stream.write(`${text}\n`);
   }

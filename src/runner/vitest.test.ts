@@ -7,6 +7,8 @@ import { simulate as define, type Simulation } from "../api/index.ts";
 import type { MonitorContext } from "../checkers/property.ts";
 import { scenarioOf } from "../harness/campaign.ts";
 import type { Failure } from "../harness/failure.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { assertHolds, runTest, type TestRun } from "./test-run.ts";
 import { always, eventually, mustHold, type RunningProcess, simulate, sometimes } from "./vitest.ts";
 
 const processes = {
@@ -15,6 +17,10 @@ const processes = {
 };
 const definition = { machine, processes, request: (n: number) => ({ kind: "begin" as const, transaction: `t${n}` }) };
 
+async function check(suite: AnySuite, run: TestRun): Promise<void> {
+  assertHolds(suite, await runTest(suite, run));
+}
+
 // This call defines a test.
 simulate<TwoPhaseCommit>("a simulation that holds", {
   ...definition,
@@ -22,7 +28,10 @@ simulate<TwoPhaseCommit>("a simulation that holds", {
   properties: [always("logs have transactions", (nodes) => nodes.every(({ state }) => state.log !== undefined))],
 });
 
-test("a failing simulation is shrunk, explained and saved, and runs first the next time", () => {
+test.each([
+  ["a test", check],
+  ["mustHold", async (suite: AnySuite, run: TestRun) => mustHold(suite, run)],
+])("in %s, a failing simulation is shrunk, explained and saved, and runs first the next time", async (_, check) => {
   const reports = new Reports();
   const suite = define<TwoPhaseCommit>("a simulation that fails", {
     ...definition,
@@ -36,20 +45,20 @@ test("a failing simulation is shrunk, explained and saved, and runs first the ne
   });
   const trial = { runs: 20, seed: 1, module: "my.test.ts", reports: reports.path };
   const story = /a simulation that fails[\s\S]*has committed[\s\S]*Replay: npx seatrial replay .* --suites my.test.ts/;
-  expect(() => mustHold(suite, trial)).toThrow(story);
+  await expect(check(suite, trial)).rejects.toThrow(story);
   const [file] = readdirSync(reports.at("failures"));
   expect(existsSync(reports.at(`failures/${file}`))).toBe(true);
   // Without generated runs, only the saved failure runs.
-  expect(() => mustHold(suite, { ...trial, runs: 0 })).toThrow(story);
+  await expect(check(suite, { ...trial, runs: 0 })).rejects.toThrow(story);
   reports.remove();
 });
 
 describe("a test", () => {
-  function trial(properties: Simulation<TwoPhaseCommit>["properties"], runs = 100) {
+  async function trial(properties: Simulation<TwoPhaseCommit>["properties"], runs = 100) {
     const reports = new Reports();
     const suite = define<TwoPhaseCommit>("trial", { ...definition, requestTo: ["coordinator"], properties });
     try {
-      mustHold(suite, { runs, seed: 1, module: "my.test.ts", reports: reports.path });
+      await check(suite, { runs, seed: 1, module: "my.test.ts", reports: reports.path });
     } finally {
       reports.remove();
     }
@@ -57,32 +66,32 @@ describe("a test", () => {
   const committed = (nodes: readonly RunningProcess<TwoPhaseCommit>[]) =>
     nodes.filter(({ state }) => Object.values(state.log).includes("committed")).length;
 
-  test("fails if a run is undecided", () => {
+  test("fails if a run is undecided", async () => {
     const monitor = ({ undecided }: MonitorContext<TwoPhaseCommit>) => ({ atEnd: () => undecided("too hard") });
-    expect(() => trial([{ id: "hard", kind: "always", source: "a test", monitor }], 2)).toThrow(
+    await expect(trial([{ id: "hard", kind: "always", source: "a test", monitor }], 2)).rejects.toThrow(
       /too hard[\s\S]*Replay: npx seatrial replay --suite trial --seed 1[\s\S]*Verdict: UNDECIDED/,
     );
   });
 
-  test("makes the runs that the command line makes by default", () => {
+  test("runs the scenarios that the command line runs by default", async () => {
     const reports = new Reports();
     const none = always<TwoPhaseCommit>("none", (nodes) => committed(nodes) === 0);
     const suite = define<TwoPhaseCommit>("same", { ...definition, requestTo: ["coordinator"], properties: [none] });
-    expect(() => mustHold(suite, { runs: 100, seed: 1, module: "my.test.ts", reports: reports.path })).toThrow();
+    await expect(check(suite, { runs: 100, seed: 1, module: "my.test.ts", reports: reports.path })).rejects.toThrow();
     const { origin, original } = reports.json<Failure>("failures", readdirSync(reports.at("failures"))[0]!);
     expect(original!.scenario).toEqual(scenarioOf(suite, { seed: 1, profile: suite.profiles["quick"]! }, origin!.run));
     reports.remove();
   });
 
-  test("fails without any run", () => {
-    expect(() => trial([always("true", () => true)], 0)).toThrow("no run was made");
+  test("fails without any run", async () => {
+    await expect(trial([always("true", () => true)], 0)).rejects.toThrow("no run was made");
   });
 
-  test("fails if no run reaches a situation", () => {
-    expect(() => trial([sometimes("three commit", (nodes) => committed(nodes) > 2)])).toThrow(
+  test("fails if no run reaches a situation", async () => {
+    await expect(trial([sometimes("three commit", (nodes) => committed(nodes) > 2)])).rejects.toThrow(
       "none of 100 runs reached trial/three-commit",
     );
-    trial([sometimes("two commit", (nodes) => committed(nodes) === 2)]);
+    await trial([sometimes("two commit", (nodes) => committed(nodes) === 2)]);
   });
 
   test.each([
@@ -92,23 +101,41 @@ describe("a test", () => {
       "expected 1 to be +0",
     ],
     ["assert", (nodes: readonly RunningProcess<TwoPhaseCommit>[]) => assert.equal(committed(nodes), 0), "1 == 0"],
-  ])("takes a failed %s for a violation, and shrinks it", (_name, check, message) => {
+  ])("takes a failed %s for a violation, and shrinks it", async (_name, check, message) => {
     for (const property of [always<TwoPhaseCommit>("none", check), eventually<TwoPhaseCommit>("none", check)]) {
-      expect(() => trial([property])).toThrow(
-        /VIOLATED trial\/none[\s\S]*Replay: npx seatrial replay --inline \S+ .*--check/,
+      await expect(trial([property])).rejects.toThrow(
+        /VIOLATED[\s\S]*✗ trial\/none[\s\S]*Replay: npx seatrial replay --inline \S+ .*--check/,
       );
-      if (property.kind === "always") expect(() => trial([property])).toThrow(message);
+      if (property.kind === "always") await expect(trial([property])).rejects.toThrow(message);
     }
   });
 
-  test.each([always, eventually, sometimes])("refuses a condition that is async or returns a promise", (kind) => {
+  test.each([always, eventually, sometimes])("refuses a condition that is async or returns a promise", async (kind) => {
     expect(() => kind("late", (async () => false) as never)).toThrow('the condition "late" is async');
     const late = kind<TwoPhaseCommit>("late", (() => Promise.reject(new Error("never seen"))) as never);
-    expect(() => trial([late])).toThrow(/A mistake in a condition[\s\S]*the condition "late" returns a promise/);
+    await expect(trial([late])).rejects.toThrow(
+      /A mistake in a condition[\s\S]*the condition "late" returns a promise/,
+    );
   });
 
-  test("names the line of a condition that throws", () => {
+  test("names the line of a condition that throws", async () => {
     const broken = always<TwoPhaseCommit>("broken", (nodes) => nodes[7]!.id === "a");
-    expect(() => trial([broken])).toThrow(/the condition "broken" throws TypeError.*vitest\.test\.ts:\d+/);
+    await expect(trial([broken])).rejects.toThrow(/the condition "broken" throws TypeError.*vitest\.test\.ts:\d+/);
   });
+});
+
+test.each([
+  [
+    "too hard",
+    {
+      id: "hard",
+      kind: "always",
+      source: "a test",
+      monitor: ({ undecided }: MonitorContext<TwoPhaseCommit>) => ({ atEnd: () => undecided("too hard") }),
+    } as const,
+  ],
+  ["throws TypeError", always<TwoPhaseCommit>("broken", (nodes) => nodes[7]!.id === "a")],
+])("mustHold throws at once if a run is undecided: %s", (message, property) => {
+  const suite = define<TwoPhaseCommit>("sync", { ...definition, properties: [property] });
+  expect(() => mustHold(suite, { runs: 2, seed: 1, module: "my.test.ts", reports: "nowhere" })).toThrow(message);
 });

@@ -45,7 +45,7 @@ test("what a build makes is found by its source, with routes and variables of al
   expect(text).toMatch(
     /request: \(n\) => \(\{ method: "PUT", path: `\/orders\/\$\{n % 3\}`, body: \{ value: n \} \}\)/,
   );
-  expect(text).toContain('look: { path: "/health" }');
+  expect(text).toContain('probe: { path: "/health" }');
 });
 
 test("a project with vitest gets a test, beside its other tests", async () => {

@@ -1,129 +1,19 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
 import process from "node:process";
-import { displayPath } from "../../cluster/manifests/files.ts";
-import { UsageError } from "../../loader/usage-error.ts";
-import {
-  type DetectedService,
-  detectServices,
-  inspectProgram,
-  type PackageJson,
-  type Route,
-} from "../../tools/init/service.ts";
+import { writeFirstSimulation } from "../../tools/init/simulation.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a first simulation for the project in the current directory. */
 export async function initCommand(given: string | undefined): Promise<ExitStatus> {
-  const manifest = manifestHere();
-  const [service, ...others] = given === undefined ? await detectServices(".", manifest) : [await serviceAt(given)];
-  if (service === undefined)
-    throw new UsageError(
-      "No file of this project seems to start a server.",
-      "  If one does, or if a program runs without: npx seatrial init FILE",
-      "  For a protocol that you write as a pure machine: node_modules/seatrial/docs/simulate.md",
-    );
-  const name = nameOf(given === undefined ? manifest : {}, service);
-  const packages = { ...manifest.dependencies, ...manifest.devDependencies };
-  const isTest = packages["vitest"] !== undefined;
-  const isTyped = /\.[cm]?ts$/.test(service.file) || packages["typescript"] !== undefined;
-  const folder = isTest ? (["test", "tests"].find((path) => existsSync(path)) ?? "") : "";
-  // It is an ES module, also in a project of CommonJS.
-  const extension = `${manifest.type === "module" ? "" : "m"}${isTyped ? "ts" : "js"}`;
-  const file = join(folder, `${name}.simulation${isTest ? ".test" : ""}.${extension}`);
-  if (existsSync(file)) throw new UsageError(`${file} exists, and is left as it is: npx seatrial run ${file}`);
-  writeFileSync(file, textOf(service, name, file, isTest));
-  const told = [
-    `Wrote ${file}: ${service.file} on three hosts, which crash and are cut off from each other.`,
-    ...(others.length === 0
-      ? []
-      : [`  Other programs: npx seatrial init ${others.map((other) => other.file).join(" | ")}`]),
+  const { file, isTest, program, others } = await writeFirstSimulation(given);
+  const lines = [
+    `Wrote ${file}: ${program} on three hosts, which crash and are cut off from each other.`,
+    ...(others.length === 0 ? [] : [`  Other programs: npx seatrial init ${others.join(" | ")}`]),
     "",
     "What next:",
     `  Run it: npx seatrial run ${file} --runs 100${isTest ? ", or npx vitest" : ""}`,
-    "  Then change in it what clients ask, and say what must hold of your service.",
+    "  Then change the clients' requests in it, and add the invariants of your service.",
     "  All options: node_modules/seatrial/docs/programs.md",
   ];
-  process.stdout.write(`${told.join("\n")}\n`);
+  process.stdout.write(`${lines.join("\n")}\n`);
   return EXIT.holds;
-}
-
-/** The name of the package without its scope, or that of the file. */
-function nameOf({ name = "" }: PackageJson, { file }: DetectedService): string {
-  const plain = /^(?:@[^/]*\/)?([\w.-]*[a-z0-9][\w.-]*)$/i.exec(name)?.[1];
-  return plain ?? basename(file).replace(/(?<=.)\..*$/, "");
-}
-
-function manifestHere(): PackageJson {
-  if (!existsSync("package.json"))
-    throw new UsageError(
-      `${process.cwd()} has no package.json: go to the folder of your project, or make one with npm init`,
-    );
-  try {
-    return JSON.parse(readFileSync("package.json", "utf8")) as PackageJson;
-  } catch (error) {
-    throw new UsageError(`package.json: ${(error as Error).message}`);
-  }
-}
-
-async function serviceAt(given: string): Promise<DetectedService> {
-  if (statSync(given, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new UsageError(`${given}: there is no such file`);
-  return inspectProgram(".", displayPath(given)).catch(({ message }: Error) => {
-    throw new UsageError(`${given}: cannot be read as a program: ${message}`);
-  });
-}
-
-// ---- The simulation
-
-function textOf(
-  { file: program, listens, routes, variables }: DetectedService,
-  name: string,
-  file: string,
-  isTest: boolean,
-): string {
-  const path = relative(dirname(file), program);
-  const url = path.startsWith(".") ? path : `./${path}`;
-  const reading = routes.find(({ method, path }) => method === "GET" && !path.includes(":")) ?? {
-    method: "GET",
-    path: "/",
-  };
-  const asked = routes.find(({ method }) => method !== "GET" && method !== "DELETE") ?? routes[0] ?? POST;
-  const clients = [
-    "  // What clients ask: the n-th request. Those that change something find more.",
-    `  request: ${requestOf(asked)},`,
-    "  // Every host is asked this when the faults are over. The answer is in `state.seen`.",
-    `  look: { path: ${JSON.stringify(reading.path)} },`,
-  ];
-  const property = [
-    '    eventually("every host answers", (hosts) =>',
-    '      hosts.every(({ state }) => state.seen !== null && "status" in state.seen && state.seen.status < 500),',
-    "    ),",
-  ];
-  const lines = [
-    `import { ${listens ? "eventually, " : ""}simulate } from "seatrial${isTest ? "/vitest" : ""}";`,
-    "",
-    `// npx seatrial run ${file}`,
-    `simulate(${JSON.stringify(name)}, {`,
-    `  program: new URL(${JSON.stringify(url)}, import.meta.url),`,
-    "  // They are called n1, n2 and n3. PEERS has all names, with commas between them.",
-    "  nodes: 3,",
-    ...(variables.length === 0 ? [] : [`  // It reads ${variables.join(", ")}.`, "  env: () => ({}),"]),
-    ...(listens ? clients : []),
-    "  // No host may end by itself. What else must hold? `state.exports` is what the main module exports. A condition returns",
-    "  // true, or a sentence that says what is wrong.",
-    ...(listens ? ["  properties: [", ...property, "  ],"] : ["  properties: [],"]),
-    "});",
-  ];
-  return `${lines.join("\n")}\n`;
-}
-
-/** Asked of a service that names no routes. */
-const POST: Route = { method: "POST", path: "/" };
-
-function requestOf({ method, path }: Route): string {
-  const filled = path.replace(/:\w+\??/g, "$${n % 3}");
-  const isSame = filled === path;
-  const text = isSame ? JSON.stringify(path) : `\`${filled}\``;
-  if (method === "GET") return `(${isSame ? "" : "n"}) => ({ path: ${text} })`;
-  return `(n) => ({ method: "${method}", path: ${text}, body: { value: n } })`;
 }

@@ -223,11 +223,11 @@ kind: StorageClass
 metadata: {name: local}
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
-${storage("v1", "small")}${claim("x")}${claim("y")}${using("x")}${using("y")}`,
+${storage("v1", "small")}${claim("x")}${claim("z")}${using("x")}${using("z")}`,
   );
-  const [x, y] = await resultsOf("--nodes", NODES, "--pods", file);
-  expect([x!.node, y!.node]).toEqual(["small", null]);
-  expect(y!.message).toContain("2 node(s) didn't find available persistent volumes to bind");
+  const [x, z] = await resultsOf("--nodes", NODES, "--pods", file);
+  expect([x!.node, z!.node]).toEqual(["small", null]);
+  expect(z!.message).toContain("2 node(s) didn't find available persistent volumes to bind");
 });
 
 test("treats fields that are null as missing", async () => {
@@ -320,8 +320,8 @@ describe("bad input", () => {
     [
       "a quantity of a node",
       "--nodes",
-      "apiVersion: v1\nkind: Node\nmetadata: {name: n}\nstatus: {allocatable: {cpu: 1z}}\n",
-      /:4:\d+: Node "n" is invalid: status\.allocatable\[cpu\]: /,
+      "apiVersion: v1\nkind: Node\nmetadata: {name: n1}\nstatus: {allocatable: {cpu: 1z}}\n",
+      /:4:\d+: Node "n1" is invalid: status\.allocatable\[cpu\]: /,
     ],
     ["not YAML", "--pods", "a: [", /:1:\d+: not well-formed/],
     ["no node", "--nodes", pod("p", asking("1")), /expected at least one Node/],

@@ -1,7 +1,7 @@
 /** The file of `bugs --record` and `bugs --recorded`: for each seeded bug, the number of a run that found it. */
 import * as Schema from "effect/Schema";
-import { integer, validate } from "../../harness/schema.ts";
-import { readDocument, type SourceDocument } from "../../loader/document.ts";
+import { integer } from "../../harness/schema.ts";
+import { readDocument } from "../../loader/document.ts";
 import { RUNS_UNBOUNDED } from "../campaign/batches.ts";
 
 /** The options that decide which scenario a run's number stands for. */
@@ -22,15 +22,14 @@ const RecordedRunsSchema = Schema.Struct({
 
 /** Throws UsageError when the file is invalid, or was recorded with another seed or profile. */
 export function readRecordedRuns(file: string, search: Search): RecordedRuns {
-  const document: SourceDocument = readDocument(file);
-  const checked = validate(RecordedRunsSchema, document.value);
-  if (checked.kind === "flawed") document.reject(checked.flaws);
+  const document = readDocument(file);
+  const content = document.decode(RecordedRunsSchema);
   for (const field of ["seed", "profile"] as const) {
-    const [recorded, asked] = [checked.value[field], search[field]].map((value) => JSON.stringify(value));
+    const [recorded, asked] = [content[field], search[field]].map((value) => JSON.stringify(value));
     const message = `these runs were recorded with --${field} ${recorded}, and this command has ${asked}`;
     if (recorded !== asked) document.reject([{ path: [field], message }]);
   }
-  return new Map(Object.entries(checked.value.runs));
+  return new Map(Object.entries(content.runs));
 }
 
 /** The text of the file, with one line for each bug in the order of the ids. */

@@ -15,7 +15,7 @@ afterEach(() => reports.remove());
 
 const FINDINGS = ["--findings", "findings.yaml"];
 
-/** A seed with which run 1, but neither run 0 nor run 2, shows the finding of the fixtures: a counter that exceeds three. */
+/** A seed with which run 1, but neither run 0 nor run 2, shows the fixtures' finding: a counter above three. */
 const SEED = seedWith("limited", 3, [1], (scenario) => runScenario(COUNTER, scenario).verdict.kind === "violated");
 const LIMITED = ["--profile", "limited", "--seed", String(SEED), "--runs", "3", "--no-corpus"];
 

@@ -4,7 +4,6 @@ import { displayPath } from "../../cluster/manifests/files.ts";
 import { type Finding, FindingSchema } from "../../harness/known-findings.ts";
 import type { KnownFindingRow } from "../../harness/result.ts";
 import type { Scenario } from "../../harness/scenario.ts";
-import { validate } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { filesAt, filesIn } from "../../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../../loader/document.ts";
@@ -28,7 +27,7 @@ const YAML_OR_JSON = /\.(ya?ml|json)$/;
  * the user replaces one of seatrial with the same id.
  *
  * @param paths files with one finding or a list of them, or directories of such files
- * @throws UsageError that names file, line and field when a file is flawed, or an edit does not apply
+ * @throws UsageError that names file, line and field when a file is invalid, or an edit does not apply
  */
 export function loadFindings(suites: readonly AnySuite[], paths: readonly string[] = []): readonly KnownFinding[] {
   const byId = new Map<string, KnownFinding>();
@@ -60,10 +59,7 @@ function findingIn(
   suites: readonly AnySuite[],
   isNamed: boolean,
 ): readonly KnownFinding[] {
-  const value = under.reduce<unknown>((at, i) => (at as readonly unknown[])[i], document.value);
-  const checked = validate(FindingSchema, value);
-  if (checked.kind === "flawed") return document.reject(checked.flaws, under);
-  const finding = checked.value;
+  const finding = document.decode(FindingSchema, under);
   const loaded = suites.filter(({ name }) => finding.suites.includes(name));
   const names = suites.map(({ name }) => name);
   const missing = finding.suites.findIndex((name) => !names.includes(name));

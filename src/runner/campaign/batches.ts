@@ -1,11 +1,11 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import { BatchCollector, type BatchResult, type CampaignPlan, runCount, runNumbersOf } from "../../harness/campaign.ts";
-import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
-import type { WorkerPool } from "../workers/pool.ts";
+import { secondsSince } from "../progress.ts";
+import type { FinishedViolation, FinishTask, TaskRunner } from "../tasks/tasks.ts";
 import { type BatchOptions, type BatchRunner, LocalBatchRunner } from "./batch-runner.ts";
 
-/** Why a campaign made fewer runs than planned. */
+/** Why a campaign has fewer runs than planned. */
 export type StopReason = "interrupt" | "time" | "bail";
 
 /** Options that stop a campaign or check its runs, but never change what a run does. */
@@ -23,16 +23,16 @@ export interface CampaignOutcome {
   readonly stoppedBy: StopReason | null;
 }
 
-/** Where the work of a command is done. */
+/** The place for generated runs and for shrinking: this process, or a queue. */
 export interface CampaignBackend {
-  /** Makes the runs of a plan. */
+  /** The most threads that have worked at once, if these are not the threads of this process. */
+  readonly threads?: number;
   campaign(plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome>;
   /** Shrinks a violation, and computes what its failure file needs. */
   finish(task: FinishTask): Promise<FinishedViolation>;
 }
 
-/** Work on the threads of this process. */
-export function localBackend(pool: WorkerPool): CampaignBackend {
+export function localBackend(pool: TaskRunner): CampaignBackend {
   return {
     campaign: (plan, options) => runCampaign(new LocalBatchRunner(pool, plan, options), plan, options),
     finish: (task) => pool.run("finish", task),
@@ -48,65 +48,56 @@ const BATCH_RUNS_MAX = 500;
 /** How long to wait for the current batches after an interrupt. */
 const GRACE_SECONDS = 3;
 
-/** Has a crew make the runs of a plan. */
-export function runCampaign(crew: BatchRunner, plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome> {
-  return new Campaign(crew, plan, options).execute();
-}
-
-class Campaign {
-  readonly #crew: BatchRunner;
-  readonly #plan: CampaignPlan;
-  readonly #options: CampaignOptions;
-  readonly #count: number;
-  readonly #started = performance.now();
-  #tally = new BatchCollector({ causesOnly: true });
+/** Divides the runs of a plan into batches, and collects their results. */
+export async function runCampaign(
+  runner: BatchRunner,
+  plan: CampaignPlan,
+  options: CampaignOptions,
+): Promise<CampaignOutcome> {
+  const { signal, bail, secondsMax, onBatch } = options;
+  const count = runCount(plan);
+  const started = performance.now();
+  const tally = new BatchCollector({ causesOnly: true });
   /** Kept only with `bail`, which may have to remove the runs after a violation. */
-  readonly #batches: BatchResult[] = [];
+  const batches: BatchResult[] = [];
+  let stoppedBy = null as StopReason | null;
   /** How many batches are under way. */
-  #lanes: number;
-  #next = 0;
-  #batchRuns = 1;
-  #stoppedBy: StopReason | null = null;
+  let lanes = runner.places;
+  let next = 0;
+  let batchRuns = 1;
 
-  constructor(crew: BatchRunner, plan: CampaignPlan, options: CampaignOptions) {
-    this.#crew = crew;
-    this.#lanes = crew.places;
-    this.#plan = plan;
-    this.#options = options;
-    this.#count = runCount(plan);
+  const giveUp = new AbortController();
+  // Each batch under way adds a listener, and Node.js would warn from the eleventh on.
+  setMaxListeners(0, giveUp.signal);
+  const onInterrupt = () => {
+    stoppedBy = "interrupt";
+    setTimeout(() => giveUp.abort("interrupted"), GRACE_SECONDS * 1000).unref();
+  };
+
+  function takeRuns(): readonly number[] {
+    const [first, left] = [next, count - next];
+    if (left > 0 && secondsSince(started) > secondsMax) stoppedBy ??= "time";
+    if (stoppedBy !== null) return [];
+    next += Math.min(left, runner.batchRuns ?? Math.min(batchRuns, Math.ceil(left / (2 * runner.places))));
+    return runNumbersOf(plan, first, next - first);
   }
 
-  async execute(): Promise<CampaignOutcome> {
-    const giveUp = new AbortController();
-    // Each batch under way adds a listener, and Node.js would warn from the eleventh on.
-    setMaxListeners(0, giveUp.signal);
-    const onInterrupt = () => {
-      this.#stoppedBy = "interrupt";
-      setTimeout(() => giveUp.abort("interrupted"), GRACE_SECONDS * 1000).unref();
-    };
-    const { signal } = this.#options;
-    if (signal.aborted) onInterrupt();
-    else signal.addEventListener("abort", onInterrupt, { once: true });
-    await Promise.all(Array.from({ length: this.#lanes }, () => this.#work(giveUp.signal)));
-    signal.removeEventListener("abort", onInterrupt);
-    if (this.#stoppedBy === "bail") this.#forgetLaterRuns();
-    return { tally: this.#tally, stoppedBy: this.#stoppedBy };
-  }
-
-  /** Gives one batch after the other to the crew, and more at once when it has grown. */
-  async #work(giveUp: AbortSignal): Promise<void> {
+  /** Executes one batch after the other, and starts another lane when the runner has grown. */
+  async function runLane(): Promise<void> {
     const more: Promise<void>[] = [];
-    for (let runs = this.#take(); runs.length > 0; runs = this.#take()) {
-      const started = performance.now();
-      const batch = await this.#crew.make(runs, giveUp);
+    for (let runs = takeRuns(); runs.length > 0; runs = takeRuns()) {
+      const batchStarted = performance.now();
+      const batch = await runner.make(runs, giveUp.signal);
       if (batch === null) continue;
-      this.#receive(batch);
-      const seconds = (performance.now() - started) / 1000;
-      const fitting = Math.round((runs.length * BATCH_SECONDS) / Math.max(seconds, 0.001));
-      this.#batchRuns = Math.max(1, Math.min(fitting, this.#batchRuns * 4, BATCH_RUNS_MAX));
-      if (this.#lanes >= this.#crew.places) continue;
-      this.#lanes++;
-      const lane = this.#work(giveUp);
+      tally.add(batch);
+      if (bail) batches.push(batch);
+      if (bail && batch.violations.length > 0) stoppedBy ??= "bail";
+      onBatch?.(batch, tally);
+      const fitting = Math.round((runs.length * BATCH_SECONDS) / Math.max(secondsSince(batchStarted), 0.001));
+      batchRuns = Math.max(1, Math.min(fitting, batchRuns * 4, BATCH_RUNS_MAX));
+      if (lanes >= runner.places) continue;
+      lanes++;
+      const lane = runLane();
       // Its error is thrown below.
       lane.catch(() => {});
       more.push(lane);
@@ -114,34 +105,15 @@ class Campaign {
     await Promise.all(more);
   }
 
-  #take(): readonly number[] {
-    if (this.#stoppedBy !== null) return [];
-    const left = this.#count - this.#next;
-    if (left > 0 && (performance.now() - this.#started) / 1000 > this.#options.secondsMax) {
-      this.#stoppedBy = "time";
-      return [];
-    }
-    const { batchRuns, places } = this.#crew;
-    const first = this.#next;
-    this.#next += Math.min(left, batchRuns ?? Math.min(this.#batchRuns, Math.ceil(left / (2 * places))));
-    return runNumbersOf(this.#plan, first, this.#next - first);
-  }
-
-  #receive(batch: BatchResult): void {
-    this.#tally.add(batch);
-    if (this.#options.bail) {
-      this.#batches.push(batch);
-      if (batch.violations.length > 0) this.#stoppedBy ??= "bail";
-    }
-    this.#options.onBatch?.(batch, this.#tally);
-  }
-
-  /** Only the runs up to the first violation count, so that the result does not depend on the number of workers. */
-  #forgetLaterRuns(): void {
-    const first = this.#tally.violations[0]!.run;
-    this.#tally = new BatchCollector({ causesOnly: true });
-    for (const batch of this.#batches) if (lowestRun(batch) <= first) this.#tally.add(batch);
-  }
+  if (signal.aborted) onInterrupt();
+  else signal.addEventListener("abort", onInterrupt, { once: true });
+  await Promise.all(Array.from({ length: lanes }, runLane));
+  signal.removeEventListener("abort", onInterrupt);
+  if (stoppedBy !== "bail") return { tally, stoppedBy };
+  // Only the runs up to the first violation count, so that the result does not depend on the number of workers.
+  const upToFirst = new BatchCollector({ causesOnly: true });
+  for (const batch of batches) if (lowestRun(batch) <= tally.violations[0]!.run) upToFirst.add(batch);
+  return { tally: upToFirst, stoppedBy };
 }
 
 function lowestRun({ hashes, faults }: BatchResult): number {

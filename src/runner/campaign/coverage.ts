@@ -1,6 +1,7 @@
 /** Line, branch and function coverage of `run --coverage`. */
 import { readFileSync } from "node:fs";
 import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
+import type { CampaignResult } from "../../harness/result.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { fillLayout, toCoverage } from "../coverage/hits.ts";
@@ -10,14 +11,31 @@ import { readCoverageSettings } from "../coverage/settings.ts";
 import { hashSource, locateSource, type SourceFile } from "../coverage/sources.ts";
 import type { WorkerPool } from "../workers/pool.ts";
 
-export { writeCoverageFiles } from "../coverage/formats.ts";
 export { readSource } from "../coverage/sources.ts";
 
+export type CoverageMeter = ReturnType<typeof createCoverageMeter>;
+
+/** @param takeRemote returns what workers on other machines have executed. The corpus always runs in the pool. */
+export function createCoverageMeter(
+  pool: WorkerPool,
+  modules: readonly string[],
+  takeRemote: (suite: string) => readonly FileCoverage[],
+) {
+  return {
+    reset: () => discardCoverage(pool),
+    take: async (suite: AnySuite) =>
+      mergeCodeCoverage([await collectCoverage(pool, suite, modules), takeRemote(suite.name)]),
+    listUnused: (suites: readonly AnySuite[], result: CampaignResult) => {
+      const measured = result.suites.flatMap(({ code = [] }) => code);
+      return unusedCode(suites, measured, modules);
+    },
+  };
+}
+
 /**
- * What the runs in a pool have executed since the last call, in the files that a suite tests: the models that a built-in suite
- * imports, or the files of the project that a user's suite imports or has loaded.
- *
- * Only runs of the corpus and of batches count. Shrinking does not, nor do runs with seeded bugs or fixes of known findings.
+ * The code that the runs in a pool have executed since the last call, in the files that a suite tests: the models that
+ * a built-in suite imports, or the files of the project that a user's suite imports or has loaded. Only the corpus and
+ * batches count, not shrinking, nor runs with seeded bugs or fixes of known findings.
  *
  * @param modules the user's own modules of suites
  * @throws SourceMismatchError when a file was edited during the runs, and workers have loaded both versions
@@ -74,8 +92,8 @@ function selectProjectFiles(
 }
 
 /**
- * Entries without hits for the code that a campaign has not measured: if a built-in suite ran, all other models; if a user's
- * suite ran, the files of its programs that were never loaded, and with c8's setting `all`, all other files of the project.
+ * Entries without hits for the code that a campaign has not measured. If a built-in suite ran: all other models. If a
+ * user's suite ran: the files of its programs that were never loaded, and with c8's `all`, the rest of the project.
  *
  * @param suites those that ran
  * @param measured the coverage of all of them

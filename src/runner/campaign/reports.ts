@@ -2,11 +2,10 @@
 import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
 import { describeFsError, displayPath } from "../../cluster/manifests/files.ts";
-import { type CampaignResult, CampaignResultSchema } from "../../harness/result.ts";
-import { validate } from "../../harness/schema.ts";
+import type { CampaignResult } from "../../harness/result.ts";
 import { decideVerdict } from "../../harness/verdict.ts";
-import { readDocument } from "../../loader/document.ts";
 import { UsageError } from "../../loader/usage-error.ts";
+import { isReplaceable, writeAtomically } from "../../loader/writing.ts";
 import { coverageFailures, parseThresholds, type Thresholds } from "../../reporters/coverage/gate.ts";
 import { renderCoverageMarkdown } from "../../reporters/coverage/markdown.ts";
 import { renderCoverageSummary } from "../../reporters/coverage/summary.ts";
@@ -17,20 +16,14 @@ import { renderCampaignPage } from "../../web/campaign/index.ts";
 import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
 import type { OutputFiles } from "../failure-files.ts";
+import { hasCodeCoverage, readResult } from "./results.ts";
 
-/** The options that `run` and `report` share. */
-export interface ReportingOptions {
+/** The options that `run` and `report` share. In `run`, each file format has an option that takes the file. */
+export interface ReportingOptions extends Readonly<Partial<Record<FileFormat, string>>> {
   readonly reports: string;
   readonly minCoverage?: string;
   readonly baseline?: string;
   readonly verbose?: boolean;
-}
-
-/** Reads a result that `run` has written. Throws UsageError that names file, line and field of each mistake. */
-export function readResult(path: string): CampaignResult {
-  const document = readDocument(path);
-  const checked = validate(CampaignResultSchema, document.value);
-  return checked.kind === "flawed" ? document.reject(checked.flaws) : checked.value;
 }
 
 /** Judges the coverage of a campaign, and renders its result. */
@@ -54,6 +47,11 @@ export class CampaignReports {
   /** Whether a threshold is about code, which only `--coverage` measures. */
   get needsCode(): boolean {
     return (["lines", "branches", "functions"] as const).some((measure) => this.#thresholds?.[measure] !== undefined);
+  }
+
+  /** The result files that options name. */
+  get paths(): readonly string[] {
+    return REPORTERS.flatMap(({ name }) => this.#options[name] ?? []);
   }
 
   /** The result with its final verdict. */
@@ -85,6 +83,22 @@ export class CampaignReports {
     return renderCampaignPage(result, { baseline: this.#baseline, sourceOf: readSource, linkTo });
   }
 
+  /** Writes an undecided result first: if the process is killed, an earlier result must not stand for this one. */
+  writeUnfinished(result: CampaignResult, output: OutputFiles): void {
+    for (const [format, file] of this.#files())
+      output.attempt(file, () => isReplaceable(file) && writeAtomically(file, this.file(format, result)));
+  }
+
+  writeFiles(result: CampaignResult, output: OutputFiles): void {
+    for (const [format, file] of this.#files()) output.write(file, this.file(format, result));
+  }
+
+  *#files(): Generator<[FileFormat, string]> {
+    yield ["json", join(this.#options.reports, "last-run.json")];
+    yield ["markdown", join(this.#options.reports, "last-run.md")];
+    for (const { name } of REPORTERS) if (this.#options[name] !== undefined) yield [name, this.#options[name]];
+  }
+
   /**
    * Writes the campaign page and, if code was measured, the files for other coverage tools.
    *
@@ -100,11 +114,6 @@ export class CampaignReports {
     const page = join(reports, "campaign.html");
     return output.write(page, this.page(result, page)) ? displayPath(page) : undefined;
   }
-}
-
-/** Whether a campaign has measured lines and branches. */
-export function hasCodeCoverage({ suites }: CampaignResult): boolean {
-  return suites.some(({ code }) => code !== undefined);
 }
 
 function thresholdsIn(option: string): Thresholds {

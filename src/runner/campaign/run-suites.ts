@@ -1,18 +1,63 @@
+/** The one runner: `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
+import type { CampaignPlan } from "../../harness/campaign.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import { totalsOf } from "../../harness/shards.ts";
+import type { AnySuite } from "../../harness/suite.ts";
 import { decideVerdict } from "../../harness/verdict.ts";
-import { NODE_VERSION, VERSION } from "../../loader/project.ts";
+import type { CorpusEntry } from "../../loader/corpus.ts";
+import { RESULT_HEADER } from "../../loader/project.ts";
+import { projectPath } from "../failure-files.ts";
+import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
-type Derived = "format" | "seatrial" | "node" | "reasons" | keyof ReturnType<typeof totalsOf>;
+/** One suite with its corpus and its generated runs. */
+export interface SuitePlan {
+  readonly suite: AnySuite;
+  readonly plan: CampaignPlan;
+  readonly corpus: readonly CorpusEntry[];
+  /** Failure files that cannot be read. They leave the suite undecided. */
+  readonly unreadable: readonly string[];
+}
 
-/** The result of a campaign that this process has made, with its totals and its verdict. */
-export function campaignResultOf(facts: Omit<CampaignResult, Derived>): CampaignResult {
+/** Runs suites one after the other, in the places that `context.pool` and `context.work` stand for. */
+export async function runSuites(plans: readonly SuitePlan[], context: RunContext): Promise<CampaignResult> {
+  const { pool, work, signal, coverage, replay } = context;
+  const outcomes: SuiteOutcome[] = [];
+  for (const { suite, plan, corpus, unreadable } of plans)
+    if (!signal.aborted && outcomes.at(-1)?.stoppedBy !== "bail")
+      outcomes.push(await runSuite(context, suite, plan, corpus, unreadable));
+  context.progress.clear();
+  const how = { ...replay, workers: work.threads ?? pool.workers, interrupted: signal.aborted };
+  const result = campaignResultOf(plans, outcomes, how);
+  if (coverage === undefined || outcomes.length === 0) return result;
+  const suites = plans.map(({ suite }) => suite);
+  return { ...result, unusedCode: await coverage.listUnused(suites, result) };
+}
+
+/** The result of the suites that have run, with its totals and its verdict. */
+export function campaignResultOf(
+  plans: readonly SuitePlan[],
+  outcomes: readonly SuiteOutcome[],
+  { workers, interrupted, schedule, manifests }: Pick<CampaignResult, "workers" | "interrupted"> & RunContext["replay"],
+): CampaignResult {
+  const { profile, seed, shard } = plans[0]!.plan;
+  const suites = outcomes.map(({ result }) => result);
+  const reasons = [interrupted && "interrupt", ...outcomes.map(({ stoppedBy }) => stoppedBy)];
   return decideVerdict({
-    format: 1,
-    seatrial: VERSION,
-    node: NODE_VERSION,
-    ...totalsOf(facts.suites),
-    ...facts,
+    ...RESULT_HEADER,
+    ...totalsOf(suites),
+    // A placeholder until it is decided.
+    verdict: "unknown",
+    profile: profile.name,
+    seed,
+    shard,
+    ...(schedule !== undefined && { schedule }),
+    ...(manifests !== undefined && { manifests: projectPath(manifests) }),
+    plannedSuites: plans.map(({ suite }) => suite.name),
+    workers,
+    interrupted,
+    stoppedBy: (["interrupt", "bail", "time"] as const).find((reason) => reasons.includes(reason)) ?? null,
+    suites,
+    faults: outcomes.flatMap(({ faults }) => faults),
     reasons: [],
   });
 }

@@ -1,37 +1,41 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { displayPath } from "../../cluster/manifests/files.ts";
-import {
-  addRun,
-  BatchCollector,
-  type CampaignPlan,
-  emptyTotals,
-  type FoundViolation,
-  runCount,
-} from "../../harness/campaign.ts";
+import { addRun, BatchCollector, type CampaignPlan, emptyTotals, runCount } from "../../harness/campaign.ts";
 import { runSeedOf } from "../../harness/fast-check.ts";
-import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "../../harness/result.ts";
-import type { RunResult } from "../../harness/run.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { suiteResultOf } from "../../harness/suite-result.ts";
 import { suiteVerdictOf } from "../../harness/verdict.ts";
 import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "../../loader/corpus.ts";
 import { unlessAborted } from "../abort.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
-import { type FoundRun, failureOf, fileReplayCommand, type OutputFiles } from "../failure-files.ts";
-import type { Progress } from "../progress.ts";
+import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles } from "../failure-files.ts";
+import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
-import type { WorkerPool } from "../workers/pool.ts";
-import { type CampaignBackend, RUNS_UNBOUNDED, type StopReason } from "./batches.ts";
+import type { TaskRunner } from "../tasks/tasks.ts";
+import {
+  type CampaignBackend,
+  type CampaignOptions,
+  type CampaignOutcome,
+  RUNS_UNBOUNDED,
+  type StopReason,
+} from "./batches.ts";
+import type { CoverageMeter } from "./coverage.ts";
 import { ViolationCollector } from "./violations.ts";
 
-/** Everything that the runs of all suites share. */
-export interface RunContext {
-  readonly pool: WorkerPool;
-  readonly work: CampaignBackend;
+/** The output of a command, and the signal that an interrupt aborts. */
+export interface Session {
   readonly output: OutputFiles;
   readonly progress: Progress;
   readonly signal: AbortSignal;
+}
+
+/** Everything that the runs of all suites share. */
+export interface RunContext extends Session {
+  /** Runs the corpus, and the replays for stories and pages. */
+  readonly pool: TaskRunner;
+  readonly work: CampaignBackend;
   /** The directory for results. */
   readonly reports: string;
   /** The directory for failure files. */
@@ -49,16 +53,7 @@ export interface RunContext {
   readonly runSecondsMax: number;
   /** The options of the command that a replay must repeat. */
   readonly replay?: Omit<ReplaySettings, "modules">;
-  /** Measures which code runs. */
-  readonly coverage?: CoverageMeter;
-}
-
-/** Counts the lines and branches that the runs of a suite execute. */
-export interface CoverageMeter {
-  /** Forgets what has run until now. */
-  reset(): Promise<void>;
-  /** What has run since then. */
-  take(suite: AnySuite): Promise<SuiteResult["code"]>;
+  readonly coverage?: CoverageMeter | undefined;
 }
 
 /** How many undecided runs and errors of a suite get a replay command. */
@@ -73,234 +68,157 @@ export interface SuiteOutcome {
 }
 
 /** Runs the corpus of a suite, then its generated scenarios, and then shrinks the violations. */
-export function runSuite(
-  setting: RunContext,
+export async function runSuite(
+  context: RunContext,
   suite: AnySuite,
   plan: CampaignPlan,
-  corpus: readonly CorpusEntry[],
+  entries: readonly CorpusEntry[],
   unreadable: readonly string[] = [],
 ): Promise<SuiteOutcome> {
-  return new SuiteRun(setting, suite, plan, corpus, unreadable).execute();
+  const { pool, progress, modules, coverage } = context;
+  const commands = new ReplayCommands(suite, { ...context.replay, modules });
+  const collector = new ViolationCollector(context, suite.name, commands);
+  const run: SuiteRun = { ...context, plan, commands, collector };
+  progress.begin(`${suite.name}: starting`);
+  await pool.load(suite.name);
+  coverage?.reset();
+  const started = performance.now();
+  const corpus = await runCorpus(run, entries);
+  const { tally, stoppedBy } =
+    plan.runs === 0 || corpus.stoppedBy !== null
+      ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
+      : await runGenerated(run);
+  const faults = [...corpus.faults];
+  for (const [i, { run: number, message }] of tally.faults.entries()) {
+    const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number) : null;
+    faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, message, replay });
+  }
+  const wallSeconds = secondsSince(started);
+  // Before shrinking, whose runs are no part of the campaign.
+  const code = await coverage?.take(suite);
+  let violations = await collector.finish(tally.causes(), (found) => foundRunOf(run, found));
+  if (context.html && violations.length > 0)
+    violations = await (await import("../replay/page.ts")).writeFailurePages(violations, suite, context);
+  const result = suiteResultOf(suite, plan, {
+    tally,
+    corpus: corpus.totals,
+    plannedRuns: plan.runs === RUNS_UNBOUNDED ? null : plan.runs,
+    violations,
+    wallSeconds,
+    mended: corpus.fixed,
+    unknown: [...unreadable.map((file) => ({ run: null, reason: `${file}: cannot be read` })), ...corpus.unknown],
+    knownFindings: context.findings.flatMap((finding) => findingRowOf(run, finding, tally, corpus.known) ?? []),
+    ...(stoppedBy === "interrupt" && { interrupted: true }),
+    ...(code !== undefined && { code }),
+  });
+  const unknown = await Promise.all(
+    result.unknown.map(async (row, i) =>
+      row.run === null || i >= COMMANDS_MAX ? row : { ...row, replay: await replayCommandOf(run, row.run) },
+    ),
+  );
+  const verdict = suiteVerdictOf(result, { faults, shard: plan.shard });
+  return { result: { ...result, unknown, verdict }, faults, stoppedBy };
 }
 
-class SuiteRun {
-  readonly #setting: RunContext;
-  readonly #suite: AnySuite;
-  readonly #plan: CampaignPlan;
-  readonly #corpus: readonly CorpusEntry[];
-  readonly #sums = emptyTotals();
-  readonly #violations: ViolationCollector;
-  readonly #commands: ReplayCommands;
-  readonly #unknown: SuiteResult["unknown"][number][] = [];
-  readonly #faults: FaultRow[] = [];
-  readonly #mended: string[] = [];
-  /** Known findings that corpus files have shown, by id: in how many files, and which properties these violate. */
-  readonly #knownFiles = new Map<string, { readonly files: number; readonly properties: readonly string[] }>();
-  #tally = new BatchCollector();
-  #stoppedBy: StopReason | null = null;
+interface SuiteRun extends RunContext {
+  readonly plan: CampaignPlan;
+  readonly commands: ReplayCommands;
+  readonly collector: ViolationCollector;
+}
 
-  constructor(
-    setting: RunContext,
-    suite: AnySuite,
-    plan: CampaignPlan,
-    corpus: readonly CorpusEntry[],
-    unreadable: readonly string[],
-  ) {
-    this.#setting = setting;
-    this.#suite = suite;
-    this.#plan = plan;
-    this.#corpus = corpus;
-    this.#commands = new ReplayCommands(suite, { ...setting.replay, modules: setting.modules });
-    this.#violations = new ViolationCollector(setting, suite.name, this.#commands);
-    for (const file of unreadable) this.#unknown.push({ run: null, reason: `${file}: cannot be read` });
-  }
+/** A corpus file whose violation known findings explain. */
+interface KnownFile {
+  readonly findings: readonly string[];
+  readonly property: string;
+}
 
-  async execute(): Promise<SuiteOutcome> {
-    this.#setting.progress.begin(`${this.#suite.name}: starting`);
-    await this.#setting.pool.load(this.#suite.name);
-    await this.#setting.coverage?.reset();
-    const started = performance.now();
-    await this.#tryCorpus();
-    await this.#makeRuns();
-    const seconds = (performance.now() - started) / 1000;
-    // Before shrinking, whose runs are no part of the campaign.
-    const code = await this.#setting.coverage?.take(this.#suite);
-    const rows = await this.#violations.finish(this.#tally.causes(), (found) => this.#foundBy(found));
-    const needsPages = this.#setting.html && rows.length > 0;
-    const violations = needsPages
-      ? await (await import("../replay/page.ts")).writeFailurePages(rows, this.#suite, this.#setting)
-      : rows;
-    const result = { ...(await this.#result(violations, seconds)), ...(code !== undefined && { code }) };
-    return { result, faults: this.#faults, stoppedBy: this.#stoppedBy };
-  }
-
-  // ---- The corpus
-
-  async #tryCorpus(): Promise<void> {
-    const { pool, progress, signal, selfCheck } = this.#setting;
-    if (this.#corpus.length === 0) return;
-    progress.begin(`${this.#suite.name}: the corpus`);
-    const run = async (entry: CorpusEntry) => {
-      const task = { suite: this.#suite.name, scenario: scenarioOfEntry(entry) };
-      const result = await pool.run("scenario", { ...task, selfCheck });
-      const violation = violationToExplain(entry, result);
-      return { result, findings: violation === null ? null : await pool.run("explain", { ...task, violation }) };
-    };
-    const ask = (entry: CorpusEntry) => unlessAborted(run(entry), signal).catch((error: Error) => error);
-    const answers = await Promise.all(this.#corpus.map(ask));
-    // Results are taken in the order of the files, so that they do not depend on the speed of the workers.
-    for (const [i, entry] of this.#corpus.entries()) {
-      const answer = answers[i]!;
-      if (answer === null) this.#stoppedBy = "interrupt";
-      else if (answer instanceof Error) this.#corpusFault(entry, answer);
-      else this.#takeCorpusResult(entry, answer.result, answer.findings);
+async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
+  const { pool, progress, signal, selfCheck, plan, commands, collector } = run;
+  if (entries.length > 0) progress.begin(`${plan.suite}: the corpus`);
+  const runEntry = async (entry: CorpusEntry) => {
+    const task = { suite: plan.suite, scenario: scenarioOfEntry(entry) };
+    const result = await pool.run("scenario", { ...task, selfCheck });
+    const violation = violationToExplain(entry, result);
+    return { result, findings: violation === null ? null : await pool.run("explain", { ...task, violation }) };
+  };
+  const answers = await Promise.all(
+    entries.map((entry) => unlessAborted(runEntry(entry), signal).catch((error: Error) => error)),
+  );
+  const totals = emptyTotals();
+  const unknown: SuiteResult["unknown"][number][] = [];
+  const faults: FaultRow[] = [];
+  const fixed: string[] = [];
+  const known: KnownFile[] = [];
+  // Results are taken in the order of the files, so that they do not depend on the speed of the workers.
+  for (const [i, entry] of entries.entries()) {
+    const answer = answers[i]!;
+    if (answer === null) continue;
+    if (answer instanceof Error) {
+      const message = `${entry.file}: ${answer.message}`;
+      const { seed } = scenarioOfEntry(entry);
+      // A recorded list of choices may not fit a model that has changed since. That is not an internal error.
+      if (answer.message.startsWith("ChoiceError")) unknown.push({ run: null, reason: message.split("\n")[0]! });
+      else faults.push({ suite: plan.suite, run: null, seed, message, replay: commands.forEntry(entry, undefined) });
+      continue;
     }
-    if (this.#setting.bail && this.#violations.isAnyOfFile) this.#stoppedBy ??= "bail";
-  }
-
-  #corpusFault(entry: CorpusEntry, error: Error): void {
-    // A recorded list of choices may not fit a model that has changed since. That is not an internal error.
-    if (error.message.startsWith("ChoiceError"))
-      this.#unknown.push({ run: null, reason: `${entry.file}: ${error.message.split("\n")[0]}` });
-    else
-      this.#faults.push({
-        suite: this.#suite.name,
-        run: null,
-        seed: scenarioOfEntry(entry).seed,
-        message: `${entry.file}: ${error.message}`,
-        replay: this.#commands.forEntry(entry, undefined),
-      });
-  }
-
-  /** @param findings the known findings that explain its violation, or null if none does */
-  #takeCorpusResult(entry: CorpusEntry, result: RunResult, findings: readonly string[] | null): void {
-    addRun(this.#sums, result);
-    if (result.verdict.kind === "unknown")
-      this.#unknown.push({
-        run: null,
-        reason: `${entry.file}: ${result.verdict.reason}`,
-        replay: this.#commands.forEntry(entry, result.hash),
-      });
+    const { result, findings } = answer;
+    const { verdict, hash } = result;
     const mismatch = mismatchOf(entry, result, findings);
-    if (mismatch === null) {
-      if (findings !== null && result.verdict.kind === "violated")
-        this.#addKnownFile(findings, result.verdict.violation.property);
-      if (entry.kind === "failure" && result.verdict.kind === "holds") this.#mended.push(entry.file);
-      return;
-    }
-    this.#setting.progress.say(`✗ ${mismatch.property}: ${mismatch.explanation}  (${entry.file})`);
-    this.#violations.addFile(entry, mismatch, result);
+    addRun(totals, result);
+    if (mismatch !== null) {
+      progress.say(`✗ ${mismatch.property}: ${mismatch.explanation}  (${entry.file})`);
+      collector.addFile(entry, mismatch, result);
+    } else if (verdict.kind === "unknown")
+      unknown.push({ run: null, reason: `${entry.file}: ${verdict.reason}`, replay: commands.forEntry(entry, hash) });
+    else if (verdict.kind === "violated")
+      known.push({ findings: findings ?? [], property: verdict.violation.property });
+    else if (entry.kind === "failure") fixed.push(entry.file);
   }
+  const bail = run.bail && collector.isAnyOfFile ? "bail" : null;
+  const stoppedBy: StopReason | null = answers.includes(null) ? "interrupt" : bail;
+  return { totals, unknown, faults, fixed, known, stoppedBy };
+}
 
-  #addKnownFile(findings: readonly string[], property: string): void {
-    for (const id of findings) {
-      const { files, properties } = this.#knownFiles.get(id) ?? { files: 0, properties: [] };
-      this.#knownFiles.set(id, { files: files + 1, properties: [...properties, property] });
-    }
-  }
+function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
+  const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = run;
+  const total = plan.runs === RUNS_UNBOUNDED ? null : runCount(plan);
+  let errors = 0;
+  const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
+    for (const found of batch.violations) run.collector.saveEarly(foundRunOf(run, found), found.run);
+    // One mistake can end every run with an error.
+    for (const { run: number, message } of batch.faults)
+      if (errors++ < COMMANDS_MAX)
+        progress.say(
+          `! error in run ${number}, scenario seed ${runSeedOf(plan.seed, number) >>> 0}: ${message.split("\n")[0]}`,
+        );
+    progress.update(progressOf(tally, total));
+  };
+  progress.begin(plan.suite);
+  const coverage = run.coverage !== undefined;
+  return work.campaign(plan, { bail, selfCheck, secondsMax, runSecondsMax, signal, coverage, onBatch });
+}
 
-  // ---- Generated runs
+/** The command that replays a generated run. A task generates its scenario, because that may be what fails. */
+async function replayCommandOf(
+  { pool, plan, commands, runSecondsMax, signal }: SuiteRun,
+  run: number,
+): Promise<string> {
+  const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
+  const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
+  return commands.forRun({ seed: plan.seed, profile: plan.profile.name, run }, scenario && { scenario });
+}
 
-  async #makeRuns(): Promise<void> {
-    if (this.#plan.runs === 0 || this.#stoppedBy !== null) return;
-    const { work, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = this.#setting;
-    const total = this.#plan.runs === RUNS_UNBOUNDED ? null : runCount(this.#plan);
-    progress.begin(this.#suite.name);
-    const { tally, stoppedBy } = await work.campaign(this.#plan, {
-      bail,
-      selfCheck,
-      secondsMax,
-      runSecondsMax,
-      signal,
-      ...(this.#setting.coverage !== undefined && { coverage: true }),
-      onBatch: (batch, { sums, violationCount, faults }) => {
-        for (const found of batch.violations) this.#violations.saveEarly(this.#foundBy(found), found.run);
-        // One mistake can end every run with an error.
-        for (const { run, message } of batch.faults.slice(
-          0,
-          Math.max(0, COMMANDS_MAX - faults.length + batch.faults.length),
-        ))
-          progress.say(`! error in run ${run}, scenario seed ${this.#seedOf(run)}: ${message.split("\n")[0]}`);
-        progress.update({
-          done: sums.runs + faults.length,
-          total,
-          events: sums.events,
-          virtualSeconds: sums.virtualUs / 1e6,
-          violations: violationCount,
-          faults: faults.length,
-        });
-      },
-    });
-    this.#tally = tally;
-    this.#stoppedBy = stoppedBy;
-    for (const [i, { run, message }] of tally.faults.entries()) {
-      const replay = i < COMMANDS_MAX ? await this.#replayOf(run) : null;
-      this.#faults.push({ suite: this.#suite.name, run, seed: this.#seedOf(run), message, replay });
-    }
-  }
-
-  /** The command that replays a generated run. A worker generates its scenario, because that may be what fails. */
-  async #replayOf(run: number): Promise<string> {
-    const { pool, runSecondsMax, signal } = this.#setting;
-    const plan = this.#plan;
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
-    const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
-    const origin = { seed: plan.seed, profile: plan.profile.name, run };
-    return this.#commands.forRun(origin, scenario === null ? null : { scenario });
-  }
-
-  #seedOf(run: number): number {
-    return runSeedOf(this.#plan.seed, run) >>> 0;
-  }
-
-  #foundBy(found: FoundViolation): FoundRun {
-    const origin = { seed: this.#plan.seed, profile: this.#plan.profile.name, run: found.run };
-    return { suite: this.#suite.name, bug: null, origin, modules: this.#setting.modules, ...found };
-  }
-
-  // ---- The result
-
-  async #result(violations: readonly ViolationRow[], wallSeconds: number): Promise<SuiteResult> {
-    const result = suiteResultOf(this.#suite, this.#plan, {
-      tally: this.#tally,
-      corpus: this.#sums,
-      plannedRuns: this.#plan.runs === RUNS_UNBOUNDED ? null : this.#plan.runs,
-      violations,
-      wallSeconds,
-      mended: this.#mended,
-      unknown: this.#unknown,
-      knownFindings: this.#knownFindings(),
-      ...(this.#stoppedBy === "interrupt" && { interrupted: true }),
-    });
-    const unknown = await Promise.all(
-      result.unknown.map(async (row, i) =>
-        row.run === null || i >= COMMANDS_MAX ? row : { ...row, replay: await this.#replayOf(row.run) },
-      ),
-    );
-    return { ...result, unknown, verdict: suiteVerdictOf(result, { faults: this.#faults, shard: this.#plan.shard }) };
-  }
-
-  /** The known findings that this run has shown. Saves an example of each one that a generated run has shown. */
-  #knownFindings(): readonly KnownFindingRow[] {
-    const { findings, modules } = this.#setting;
-    return findings.flatMap((finding) => {
-      const inRuns = this.#tally.known.get(finding.id);
-      const inFiles = this.#knownFiles.get(finding.id);
-      if (inRuns === undefined && inFiles === undefined) return [];
-      const properties = [...new Set([...(inRuns?.properties ?? []), ...(inFiles?.properties ?? [])])].sort();
-      const example = inRuns === undefined ? null : this.#saveExample(finding, inRuns.first);
-      const seen = { properties, runs: inRuns?.runs ?? 0, files: inFiles?.files ?? 0, example };
-      const row = findingRow(finding, seen, modules);
-      if (row.scenario !== null || inRuns === undefined) return [row];
-      return [{ ...row, replay: this.#commands.forRun(this.#foundBy(inRuns.first).origin!, inRuns.first) }];
-    });
-  }
-
-  /** Saves a run that shows a known finding, in a directory that later runs do not take for failures. */
-  #saveExample({ id }: KnownFinding, found: FoundViolation): string | null {
-    const { reports, output, modules } = this.#setting;
-    const file = join(reports, "findings", `${this.#suite.name}-${id}.json`);
-    const failure = failureOf(this.#foundBy(found), null, fileReplayCommand(file, modules));
-    return output.writeFailure(file, failure) ? displayPath(file) : null;
-  }
+/** The row of a known finding; null if no run has shown it. Saves the first generated run that has. */
+function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollector, files: readonly KnownFile[]) {
+  const inRuns = tally.known.get(finding.id);
+  const inFiles = files.filter(({ findings }) => findings.includes(finding.id)).map(({ property }) => property);
+  const properties = [...new Set([...(inRuns?.properties ?? []), ...inFiles])].sort();
+  const counts = { properties, runs: inRuns?.runs ?? 0, files: inFiles.length, example: null };
+  if (inRuns === undefined) return inFiles.length === 0 ? null : findingRow(finding, counts, run.modules);
+  const found = foundRunOf(run, inRuns.first);
+  // Later campaigns would take a file in `failures` for a failure.
+  const file = join(run.reports, "findings", `${run.plan.suite}-${finding.id}.json`);
+  const isSaved = run.output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, run.modules)));
+  const row = findingRow(finding, { ...counts, example: isSaved ? displayPath(file) : null }, run.modules);
+  return row.scenario === null ? { ...row, replay: run.commands.forRun(found.origin!, found) } : row;
 }

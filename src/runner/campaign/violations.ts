@@ -6,19 +6,20 @@ import type { ViolationRow } from "../../harness/result.ts";
 import type { RunResult, Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { type CorpusEntry, type Mismatch, scenarioOfEntry } from "../../loader/corpus.ts";
+import { pluralize } from "../../reporters/format.ts";
 import { unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import type { ReplayCommands } from "../replay/command.ts";
-import { STORY_FORMAT, storyLines } from "../replay/report.ts";
-import type { RunContext } from "./suite-run.ts";
+import { countActions, storyLines } from "../replay/report.ts";
+import { STORY_FORMAT } from "../tasks/replay.ts";
+import type { FinishedViolation } from "../tasks/tasks.ts";
+import type { RunContext, Session } from "./suite-run.ts";
 
-/** A scenario file with a violation that will be shrunk. */
+/** A corpus file whose run was not as expected, and how many files have the same cause. */
 interface FailingFile {
-  readonly found: FoundRun;
+  readonly entry: CorpusEntry;
   readonly mismatch: Mismatch;
-  readonly cause: string;
-  /** The command that replays the file itself. */
-  readonly replay: string;
+  readonly result: RunResult;
   occurrences: number;
 }
 
@@ -33,80 +34,39 @@ interface Finished {
 
 /** Collects the violations of a suite: one row of the result and one failure file for each cause. */
 export class ViolationCollector {
-  readonly #setting: RunContext;
+  readonly #context: RunContext;
   readonly #suite: string;
   readonly #commands: ReplayCommands | undefined;
   /** The lowest run of each cause so far, and its failure file. */
   readonly #early = new Map<string, { readonly property: string; readonly run: number; readonly file: string }>();
   /** The failure files of the final result. */
   readonly #written = new Set<string>();
-  /** Rows of corpus files that are not shrunk, with their causes. */
-  readonly #ofFiles: {
-    readonly cause: string;
-    readonly shape: null;
-    readonly scenario: Scenario;
-    row: ViolationRow;
-  }[] = [];
-  /** Scenario files with violations that will be shrunk. */
-  readonly #unshrunk: FailingFile[] = [];
+  /** By cause. */
+  readonly #files = new Map<string, FailingFile>();
 
   /** @param commands without it, rows name the failure file in their command */
-  constructor(setting: RunContext, suite: string, commands?: ReplayCommands) {
-    this.#setting = setting;
+  constructor(context: RunContext, suite: string, commands?: ReplayCommands) {
+    this.#context = context;
     this.#suite = suite;
     this.#commands = commands;
   }
 
   /** Whether a corpus file has a violation. */
   get isAnyOfFile(): boolean {
-    return this.#ofFiles.length + this.#unshrunk.length > 0;
+    return this.#files.size > 0;
   }
 
   /** Adds a corpus file whose run was not as expected. */
-  addFile(entry: CorpusEntry, mismatch: Mismatch, { verdict, hash, events }: RunResult): void {
-    const scenario = scenarioOfEntry(entry);
-    const violation = verdict.kind === "violated" ? verdict.violation : null;
-    const cause = causeKeyOf(violation ?? mismatch);
-    const same = [...this.#ofFiles, ...this.#unshrunk].find((other) => other.cause === cause);
-    if (same !== undefined && "row" in same) same.row = { ...same.row, occurrences: same.row.occurrences + 1 };
-    else if (same !== undefined) same.occurrences++;
-    else if (entry.kind === "scenario" && violation !== null && this.#setting.shrink) {
-      const found = { suite: this.#suite, bug: null, origin: null, scenario, violation, hash, events };
-      const replay = this.#commandFor(entry, hash, mismatch.property === violation.property);
-      this.#unshrunk.push({
-        found: { ...found, modules: this.#setting.modules },
-        mismatch,
-        cause,
-        occurrences: 1,
-        replay,
-      });
-    } else {
-      const original = entry.kind === "failure" ? entry.failure.original : null;
-      const row: ViolationRow = {
-        ...mismatch,
-        scenarioFile: entry.kind === "failure" ? entry.file : null,
-        run: null,
-        occurrences: 1,
-        traceHash: hash,
-        eventsBefore: original?.events ?? events,
-        eventsAfter: events,
-        actionsBefore: countActions(original?.scenario ?? scenario),
-        actionsAfter: countActions(scenario),
-        shrinkExecutions: 0,
-        shrinkSeconds: 0,
-        replay: this.#commandFor(entry, hash, false),
-      };
-      this.#ofFiles.push({ cause, shape: null, row, scenario });
-    }
-  }
-
-  #commandFor(entry: CorpusEntry, hash: string, shrink: boolean): string {
-    return this.#commands?.forEntry(entry, hash, shrink) ?? fileReplayCommand(entry.file, this.#setting.modules);
+  addFile(entry: CorpusEntry, mismatch: Mismatch, result: RunResult): void {
+    const cause = causeKeyOf(result.verdict.kind === "violated" ? result.verdict.violation : mismatch);
+    const same = this.#files.get(cause);
+    if (same === undefined) this.#files.set(cause, { entry, mismatch, result, occurrences: 1 });
+    else same.occurrences++;
   }
 
   /** Saves a generated run at once, if it is the lowest with its cause so far. */
   saveEarly(found: FoundRun, run: number): void {
-    const { output, progress, modules } = this.#setting;
+    const { output, progress, modules } = this.#context;
     const { property, explanation } = found.violation;
     const cause = causeKeyOf(found.violation);
     const before = this.#early.get(cause);
@@ -129,19 +89,19 @@ export class ViolationCollector {
     causes: readonly ViolationGroup[],
     foundBy: (found: FoundViolation) => FoundRun,
   ): Promise<readonly ViolationRow[]> {
-    const { shrink, progress, output } = this.#setting;
-    const number = causes.length + this.#unshrunk.length;
-    if (number > 0 && shrink)
-      progress.begin(`${this.#suite}: shrinking ${number === 1 ? "a violation" : `${number} violations`}`);
-    const ofFiles = this.#unshrunk.map(async ({ found, mismatch, cause, occurrences, replay }) => {
-      const { row, ...rest } = await this.#finish(found, null, occurrences);
-      return { cause, ...rest, row: { ...row, ...(mismatch.property !== row.property && mismatch), replay } };
-    });
-    const ofRuns = causes.map(async ({ first, occurrences }) => {
-      return { cause: causeKeyOf(first.violation), ...(await this.#finish(foundBy(first), first.run, occurrences)) };
-    });
+    const { shrink, progress, output } = this.#context;
+    const asTheyAre: Finished[] = [];
+    const shrinking = causes.map(({ first, occurrences }) => this.#finishRun(foundBy(first), first.run, occurrences));
+    for (const [cause, file] of this.#files) {
+      const { verdict } = file.result;
+      if (shrink && file.entry.kind === "scenario" && verdict.kind === "violated")
+        shrinking.push(this.#shrinkFile(file, verdict.violation));
+      else asTheyAre.push(this.#keepFile(file, cause));
+    }
+    if (shrink && shrinking.length > 0)
+      progress.begin(`${this.#suite}: shrinking ${pluralize(shrinking.length, "counterexample")}`);
     const finished: Finished[] = [];
-    for (const one of [...this.#ofFiles, ...(await Promise.all([...ofRuns, ...ofFiles]))]) {
+    for (const one of [...asTheyAre, ...(await Promise.all(shrinking))]) {
       // Two causes may turn out to be the same after shrinking.
       const i = finished.findIndex(
         ({ cause, shape }) => cause === one.cause || (shape !== null && shape === one.shape),
@@ -160,60 +120,102 @@ export class ViolationCollector {
   }
 
   async #storyOf(scenario: Scenario): Promise<Pick<ViolationRow, "story">> {
-    const { pool, signal, progress } = this.#setting;
+    const { pool, signal } = this.#context;
     if (signal.aborted) return {};
-    const task = { suite: this.#suite, scenario, recorded: "", format: STORY_FORMAT, tail: 0, file: null };
-    const retold = await unlessAborted(pool.run("retell", task), signal).catch((error: Error) => {
-      progress.say(`! the story of a violation could not be made: ${error.message}`);
-      return null;
-    });
-    const story = retold === null ? [] : storyLines(retold, STORY_FORMAT.width);
+    const replaying = pool.run("retell", { suite: this.#suite, scenario });
+    const replayed = await orNull(replaying, "the story of a violation could not be made", this.#context);
+    const story = replayed === null ? [] : storyLines(replayed, STORY_FORMAT.width);
     return story.length === 0 ? {} : { story };
   }
 
-  async #finish(found: FoundRun, run: number | null, occurrences: number): Promise<Omit<Finished, "cause">> {
-    const { work, signal, shrink, output, modules, progress } = this.#setting;
-    const task = { suite: this.#suite, scenario: found.scenario, shrink };
-    const finished = await unlessAborted(work.finish(task), signal).catch((error: Error) => {
-      progress.say(`! ${found.violation.property} could not be shrunk: ${error.message}`);
-      return null;
-    });
+  #keepFile({ entry, mismatch, result, occurrences }: FailingFile, cause: string): Finished {
+    const scenario = scenarioOfEntry(entry);
+    const run = { scenario, hash: result.hash, events: result.events };
+    const [scenarioFile, original] = entry.kind === "failure" ? [entry.file, entry.failure.original] : [null, null];
+    const replay = this.#commandFor(entry, result.hash, false);
+    const row = { ...mismatch, scenarioFile, run: null, occurrences, ...figuresOf(original ?? run, run), replay };
+    return { cause, shape: null, scenario, row };
+  }
+
+  async #shrinkFile({ entry, mismatch, result, occurrences }: FailingFile, violation: Violation): Promise<Finished> {
+    const run = { scenario: scenarioOfEntry(entry), violation, hash: result.hash, events: result.events };
+    const found = { suite: this.#suite, bug: null, origin: null, modules: this.#context.modules, ...run };
+    const { row, ...rest } = await this.#finishRun(found, null, occurrences);
+    const replay = this.#commandFor(entry, result.hash, mismatch.property === violation.property);
+    return { ...rest, row: { ...row, ...(mismatch.property !== row.property && mismatch), replay } };
+  }
+
+  #commandFor(entry: CorpusEntry, hash: string, shrink: boolean): string {
+    return this.#commands?.forEntry(entry, hash, shrink) ?? fileReplayCommand(entry.file, this.#context.modules);
+  }
+
+  async #finishRun(found: FoundRun, run: number | null, occurrences: number): Promise<Finished> {
+    const { work, shrink, modules } = this.#context;
     const file = this.#fileOf(found);
-    const replay = fileReplayCommand(file, modules);
     this.#written.add(file);
-    const saved = output.writeFailure(file, failureOf(found, finished, replay));
-    const { violation, scenario, hash, events } = finished ?? found;
-    const shape = finished?.shrinking ? shapeOf(scenario, violation) : null;
+    const shrinking = work.finish({ suite: this.#suite, scenario: found.scenario, shrink });
+    const { finished, saved } = await saveCounterexample(found, shrinking, file, this.#context);
+    const { violation, scenario } = finished ?? found;
     const row: ViolationRow = {
       property: violation.property,
       explanation: violation.explanation,
-      scenarioFile: saved ? displayPath(file) : null,
+      scenarioFile: saved,
       run,
       occurrences,
-      traceHash: hash,
-      eventsBefore: found.events,
-      eventsAfter: events,
-      actionsBefore: countActions(found.scenario),
-      actionsAfter: countActions(scenario),
-      shrinkExecutions: finished?.shrinking?.executions ?? 0,
-      shrinkSeconds: finished?.shrinking?.seconds ?? 0,
-      replay: this.#commands?.forViolation(found, finished) ?? (saved ? replay : null),
+      ...figuresOf(found, finished ?? found),
+      replay: this.#commands?.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules)),
     };
-    return { row, shape, scenario };
+    const shape = finished?.shrinking ? shapeOf(scenario, violation) : null;
+    return { cause: causeKeyOf(found.violation), shape, scenario, row };
   }
 
-  #fileOf({ violation, hash }: FoundRun): string {
-    return join(this.#setting.failures, failureFileName({ suite: this.#suite, violation, hash }));
+  #fileOf(found: FoundRun): string {
+    return join(this.#context.failures, failureFileName(found));
   }
+}
+
+/**
+ * Waits for the shrunk counterexample, and writes its failure file. After an interrupt or an error, writes it as found.
+ *
+ * @returns in `saved`, the path that reports show; null if the file cannot be written
+ */
+export async function saveCounterexample(
+  found: FoundRun,
+  shrinking: Promise<FinishedViolation>,
+  file: string,
+  context: Session & Pick<RunContext, "modules">,
+): Promise<{ readonly finished: FinishedViolation | null; readonly saved: string | null }> {
+  const finished = await orNull(shrinking, `${found.violation.property} could not be shrunk`, context);
+  const failure = failureOf(found, finished, fileReplayCommand(file, context.modules));
+  return { finished, saved: context.output.writeFailure(file, failure) ? displayPath(file) : null };
+}
+
+/** Waits for work that the verdict does not depend on. Returns null after an interrupt, or after printing its error. */
+function orNull<T>(work: Promise<T>, failure: string, { signal, progress }: Session): Promise<T | null> {
+  return unlessAborted(work, signal).catch((error: Error) => {
+    progress.say(`! ${failure}: ${error.message}`);
+    return null;
+  });
+}
+
+/** The size of a counterexample before and after shrinking. */
+function figuresOf(
+  before: Pick<FoundRun, "scenario" | "events">,
+  after: Pick<FoundRun, "scenario" | "events" | "hash"> & Partial<FinishedViolation>,
+) {
+  return {
+    traceHash: after.hash,
+    eventsBefore: before.events,
+    eventsAfter: after.events,
+    actionsBefore: countActions(before.scenario),
+    actionsAfter: countActions(after.scenario),
+    shrinkExecutions: after.shrinking?.executions ?? 0,
+    shrinkSeconds: after.shrinking?.seconds ?? 0,
+  };
 }
 
 /** The cause of a violation, with the kinds of faults and operations that it needs. */
 function shapeOf({ faults, workload }: Scenario, violation: Violation): string {
   const kinds = [...faults, ...workload].map(({ kind }) => kind).sort();
   return [causeKeyOf(violation), ...kinds].join("\n");
-}
-
-/** The number of faults and operations. */
-export function countActions({ faults, workload }: Scenario): number {
-  return faults.length + workload.length;
 }

@@ -25,17 +25,17 @@ import { UsageError } from "../../loader/usage-error.ts";
 import { pluralize } from "../../reporters/format.ts";
 import { packageRootOf } from "../../sandbox/node/bundle.ts";
 
-/** The user's own files, as they travel to other machines: those of their projects, and the packages that they import. */
+/** The user's own files, for other machines: those of their projects, and the packages that they import. */
 export interface Bundle {
   /** The folder that has all of them. */
   readonly base: string;
   readonly hash: string;
   readonly bytes: Buffer;
-  /** What is in it, for people. */
+  /** Describes its content for people. */
   readonly summary: string;
 }
 
-/** The content of a parcel, with paths from its base. */
+/** The content of a bundle, with paths from its base. */
 interface Content {
   readonly files: readonly (readonly [path: string, bytes: Buffer])[];
   /** Packages that npm or pnpm has linked. */
@@ -57,7 +57,7 @@ export function isSeatrialFile(file: string): boolean {
  * @param others single files that have to come along
  * @param results files and folders that change with each run
  * @returns null if everything is a part of seatrial
- * @throws UsageError when an import cannot be found, or the parcel would be too large
+ * @throws UsageError when an import cannot be found, or the bundle would be too large
  */
 export async function packBundle(
   entries: readonly string[],
@@ -92,7 +92,7 @@ export async function packBundle(
   return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
 }
 
-/** Unpacks a parcel, unless that was done before. Returns the folder that takes the place of its base. */
+/** Unpacks a bundle, unless that was done before. Returns the folder that takes the place of its base. */
 export function unpackBundle(hash: string, bytes: Buffer): string {
   const folder = join(tmpdir(), `seatrial-parcels-${userInfo().uid}`, hash);
   if (existsSync(folder)) return folder;
@@ -116,7 +116,7 @@ export function unpackBundle(hash: string, bytes: Buffer): string {
   return folder;
 }
 
-/** The user's own files that some modules import, and the packages, each with the folder of the file that imports it. */
+/** The user's own files that some modules import, and the packages, each with the folder of its importer. */
 async function importsOf(entries: readonly string[]): Promise<{
   readonly files: ReadonlySet<string>;
   readonly imports: readonly (readonly [name: string, from: string])[];
@@ -145,7 +145,7 @@ class Packages {
     return this.#folders.size;
   }
 
-  /** @param from the folder of who imports it */
+  /** @param from the folder of the importing file */
   add(name: string, from: string): void {
     const link = installed(name, from);
     if (link === null || name === "seatrial") return;

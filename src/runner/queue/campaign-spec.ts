@@ -23,16 +23,16 @@ export interface CoverageSpec {
   readonly settings: CoverageSettings;
   /** The top of seatrial. */
   readonly seatrial: string;
-  /** The base of the parcel; null: there is none. */
-  readonly parcel: string | null;
+  /** The base of the bundle; null: there is none. */
+  readonly bundle: string | null;
 }
 
-/** What a worker hands in for a batch. Hits travel with the runs, so a batch that was made twice still counts once. */
+/** A worker's answer. Hits travel with the runs, so a batch that ran twice still counts once. */
 export interface FinishedBatch extends BatchResult {
   readonly hits?: PackedHits;
 }
 
-/** A batch of an order: the number of its first run, and how many there are. */
+/** The number of the first run of a batch, and how many there are. */
 export interface Batch {
   readonly first: number;
   readonly count: number;

@@ -89,7 +89,7 @@ export function toUsageError(error: unknown, shown: string): unknown {
   return refusal === null ? error : new UsageError(`${shown}: cannot be used as a queue: ${refusal}`);
 }
 
-/** Waits for something that needs Redis, but only while Redis is there. For tidying up, which must not keep a process alive. */
+/** Waits for work only while Redis is there. For cleaning up, which must not keep a process alive. */
 export async function unlessDisconnected(redis: Redis, work: Promise<unknown>): Promise<void> {
   const away = new AbortController();
   const onClose = () => away.abort();

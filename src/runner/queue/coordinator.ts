@@ -17,6 +17,7 @@ import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCa
 import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
+import { secondsSince } from "../progress.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
 import type { WorkerPool } from "../workers/pool.ts";
@@ -48,27 +49,17 @@ import { requirementsOf, type WorkerRequirements } from "./requirements.ts";
 export class Coordinator implements CampaignBackend {
   readonly #connection: QueueConnection;
   readonly #channel: Channel;
-  readonly #pool: WorkerPool;
-  readonly #own: PackedUserCode;
-  readonly #parcel: Bundle | null;
-  readonly #say: (line: string) => void;
+  readonly #options: CoordinatorOptions;
   readonly #needs: WorkerRequirements;
   readonly #campaigns: string[] = [];
-  readonly #suites: readonly AnySuite[];
-  readonly #modules: readonly string[];
   readonly #coverage = new Map<string, readonly FileCoverage[]>();
   #threads = 0;
 
-  constructor(connection: QueueConnection, channel: Channel, setting: ForemanSetting) {
+  constructor(connection: QueueConnection, channel: Channel, options: CoordinatorOptions) {
     this.#connection = connection;
     this.#channel = channel;
-    this.#pool = setting.pool;
-    this.#own = setting.own;
-    this.#parcel = setting.parcel;
-    this.#say = setting.say;
-    this.#suites = setting.suites ?? [];
-    this.#modules = setting.modules ?? [];
-    this.#needs = requirementsOf(setting.own.modules.length > 0);
+    this.#options = options;
+    this.#needs = requirementsOf(options.own.modules.length > 0);
   }
 
   /** The most threads that have worked at once. */
@@ -76,82 +67,71 @@ export class Coordinator implements CampaignBackend {
     return this.#threads;
   }
 
-  /** If the queue cannot make the runs, the outcome has those that were made, and an undecided one that says why. */
-  async campaign(plan: CampaignPlan, options: CampaignOptions): Promise<CampaignOutcome> {
+  /** If the queue cannot execute the runs, the outcome has those that are done, and an undecided one that says why. */
+  async campaign(plan: CampaignPlan, given: CampaignOptions): Promise<CampaignOutcome> {
     const stop = new AbortController();
-    const signal = AbortSignal.any([options.signal, stop.signal]);
-    const outcome = await this.#campaign(plan, { ...options, signal }, (why) => stop.abort(why));
-    if (!stop.signal.aborted || options.signal.aborted) return outcome;
+    const options = { ...given, signal: AbortSignal.any([given.signal, stop.signal]) };
+    const outcome = await this.#campaign(plan, options, (why) => stop.abort(why));
+    if (!stop.signal.aborted || given.signal.aborted) return outcome;
+    const { tally } = outcome;
     const reason = String(stop.signal.reason);
-    this.#say(`! ${plan.suite}: ${reason}`);
-    outcome.tally.add({
-      ...joinBatches([]),
-      unknown: [{ run: runNumbersOf(plan, outcome.tally.sums.runs, 1)[0]!, reason }],
-    });
-    return { tally: outcome.tally, stoppedBy: null };
+    this.#options.say(`! ${plan.suite}: ${reason}`);
+    tally.add({ ...joinBatches([]), unknown: [{ run: runNumbersOf(plan, tally.sums.runs, 1)[0]!, reason }] });
+    return { tally, stoppedBy: null };
   }
 
-  /** What workers have executed for a suite since the last call. Each run counts once, even if its batch was made twice. */
+  /** The code that workers have executed for a suite since the last call. A batch that ran twice counts once. */
   takeCoverage(suite: string): readonly FileCoverage[] {
     const files = this.#coverage.get(suite) ?? [];
     this.#coverage.delete(suite);
     return files;
   }
 
-  /** @param giveUp aborts the signal of the options */
-  async #campaign(
-    plan: CampaignPlan,
-    options: CampaignOptions,
-    giveUp: (why: string) => void,
-  ): Promise<CampaignOutcome> {
+  async #campaign(plan: CampaignPlan, options: CampaignOptions, giveUp: GiveUp): Promise<CampaignOutcome> {
+    const { own, say } = this.#options;
     const { bail, selfCheck, runSecondsMax, secondsMax } = options;
-    const coverage = options.coverage === true ? this.#orderedCoverage() : undefined;
-    const restoreLayouts = coverage === undefined ? null : prepareLayouts();
-    const making = { bail, selfCheck, runSecondsMax, ...(coverage !== undefined && { coverage: true }) };
-    const campaign = contentHash({ plan, making, own: this.#own, needs: this.#needs, coverage });
-    const draft = { plan, making, own: this.#own, ...(coverage !== undefined && { coverage }) };
-    const order = await this.#place(campaign, draft, options, giveUp);
-    if (order === null) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
-    const crew = new RemoteBatchRunner(this.#connection, this.#channel, campaign, {
-      batchRuns: order.batchRuns,
-      keep: () => this.#keep(campaign, order),
+    const coverage = options.coverage === true ? this.#coverageSpec() : undefined;
+    const restoreLayouts = coverage && prepareLayouts();
+    const making = { bail, selfCheck, runSecondsMax, ...(coverage && { coverage: true }) };
+    const draft = { plan, making, own, ...(coverage && { coverage }) };
+    const campaign = contentHash({ ...draft, needs: this.#needs });
+    const spec = await this.#publish(campaign, draft, options, giveUp);
+    if (spec === null) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
+    const runner = new RemoteBatchRunner(this.#connection, this.#channel, campaign, {
+      batchRuns: spec.batchRuns,
+      keep: () => this.#keep(campaign, spec),
       needs: this.#needs,
-      say: this.#say,
+      say,
       secondsMax,
       bail,
       onGiveUp: giveUp,
     });
     const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
-      this.#threads = Math.max(this.#threads, crew.threads);
+      this.#threads = Math.max(this.#threads, runner.threads);
       options.onBatch?.(batch, tally);
     };
-    const outcome = await runCampaign(crew, plan, { ...options, onBatch }).finally(() => crew.dismiss());
-    if (restoreLayouts !== null) await this.#keepCoverage(plan.suite, restoreLayouts(crew.takeHits()));
+    const outcome = await runCampaign(runner, plan, { ...options, onBatch }).finally(() => runner.dismiss());
+    if (restoreLayouts) await this.#keepCoverage(plan.suite, restoreLayouts(runner.takeHits()));
     return outcome;
   }
 
-  /** Puts an order into the queue. Returns null after an interrupt, or after a call of `giveUp`. */
-  async #place(
-    campaign: string,
-    draft: Draft,
-    options: CampaignOptions,
-    giveUp: (why: string) => void,
-  ): Promise<CampaignSpec | null> {
+  /** Puts the spec of a campaign into the queue. Returns null after an interrupt, or after a call of `giveUp`. */
+  async #publish(campaign: string, draft: Draft, options: CampaignOptions, giveUp: GiveUp) {
     const { redis, shown } = this.#connection;
     const started = performance.now();
     // While Redis is away, its commands wait without a limit.
     const timer = setInterval(() => {
-      const isOver = (performance.now() - started) / 1000 > options.secondsMax;
+      const isOver = secondsSince(started) > options.secondsMax;
       if (isOver && redis.status !== "ready") giveUp(`the time is over, and ${shown} does not answer`);
     }, 1000);
-    const place = async () => {
-      const order = await this.#orderOf(campaign, draft, options);
+    const publish = async () => {
+      const spec = await this.#specOf(campaign, draft, options);
       this.#campaigns.push(campaign);
-      await this.#keep(campaign, order);
-      return order;
+      await this.#keep(campaign, spec);
+      return spec;
     };
     try {
-      return await unlessAborted(place(), options.signal);
+      return await unlessAborted(publish(), options.signal);
     } catch (error) {
       const refusal = describeRefusal(error);
       if (refusal === null) throw error;
@@ -162,30 +142,30 @@ export class Coordinator implements CampaignBackend {
     }
   }
 
-  #orderedCoverage(): CoverageSpec {
-    const settings = this.#pool.coverage ?? readCoverageSettings();
-    return { settings, seatrial: PROJECT_ROOT, parcel: this.#parcel?.base ?? null };
+  #coverageSpec(): CoverageSpec {
+    const settings = this.#options.pool.coverage ?? readCoverageSettings();
+    return { settings, seatrial: PROJECT_ROOT, bundle: this.#options.parcel?.base ?? null };
   }
 
   async #keepCoverage(name: string, hits: readonly FileHits[]): Promise<void> {
-    const suite = this.#suites.find((one) => one.name === name);
+    const suite = this.#options.suites?.find((one) => one.name === name);
     const hit = toCoverage(hits);
-    const files = suite === undefined ? hit : await coverageOfSuite(hit, suite, this.#modules);
+    const files = suite === undefined ? hit : await coverageOfSuite(hit, suite, this.#options.modules ?? []);
     this.#coverage.set(name, mergeCodeCoverage([this.takeCoverage(name), files]));
   }
 
-  /** Whoever finds the same violation again, in another campaign or after an interrupt, gets it shrunk. */
+  /** Caches the shrunk counterexample, for another campaign or a start after an interrupt. */
   async finish(task: FinishTask): Promise<FinishedViolation> {
     const { redis } = this.#connection;
-    const key = REDIS_KEYS.finished(contentHash({ task, own: this.#own, needs: this.#needs }));
+    const key = REDIS_KEYS.finished(contentHash({ task, own: this.#options.own, needs: this.#needs }));
     const known = redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
     if (known !== null) return decompress<FinishedViolation>(known);
-    const finished = await this.#pool.run("finish", task);
+    const finished = await this.#options.pool.run("finish", task);
     if (redis.status === "ready") await redis.set(key, compress(finished), "EX", KEY_TTL_SECONDS).catch(ignoreRefusal);
     return finished;
   }
 
-  /** @param isDone whether everything was reported. If not, the queue keeps what was made for the next start. */
+  /** @param isDone whether everything was reported. If not, the queue keeps the finished batches for the next start. */
   async close(isDone: boolean): Promise<void> {
     const { redis } = this.#connection;
     if (isDone && redis.status === "ready")
@@ -194,34 +174,34 @@ export class Coordinator implements CampaignBackend {
     redis.disconnect();
   }
 
-  /** The order of a campaign that has begun before, or a new one. */
-  async #orderOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<CampaignSpec> {
+  /** The spec of a campaign that has begun before, or a new one. */
+  async #specOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<CampaignSpec> {
     const { plan, making } = draft;
     const { redis } = this.#connection;
     const key = REDIS_KEYS.order(campaign);
     const known = await redis.get(key);
     if (known !== null) return JSON.parse(known) as CampaignSpec;
-    // Workers make the runs of the trial again, so its hits do not count.
-    const trial = await this.#pool.measure(() =>
-      fittingRuns(new LocalBatchRunner(this.#pool, plan, making), plan, options),
+    // Workers repeat the runs of the calibration, so its hits do not count.
+    const { pool } = this.#options;
+    const calibration = await pool.measure(() =>
+      calibrateBatchRuns(new LocalBatchRunner(pool, plan, making), plan, options),
     );
-    await redis.set(key, JSON.stringify({ ...draft, batchRuns: trial.value }), "EX", KEY_TTL_SECONDS, "NX");
+    await redis.set(key, JSON.stringify({ ...draft, batchRuns: calibration.value }), "EX", KEY_TTL_SECONDS, "NX");
     // Somebody else may have begun the same campaign at the same moment.
     return JSON.parse((await redis.get(key))!) as CampaignSpec;
   }
 
   /** Makes sure that Redis knows what workers need: it may have started without its data. */
-  async #keep(campaign: string, order: CampaignSpec): Promise<void> {
+  async #keep(campaign: string, spec: CampaignSpec): Promise<void> {
     const { redis } = this.#connection;
     if (redis.status !== "ready") return;
     await redis.zadd(REDIS_KEYS.campaigns, Date.now(), campaign);
-    const orderKey = REDIS_KEYS.order(campaign);
-    if ((await redis.expire(orderKey, KEY_TTL_SECONDS)) === 0)
-      await redis.set(orderKey, JSON.stringify(order), "EX", KEY_TTL_SECONDS);
-    if (this.#parcel === null) return;
-    const parcelKey = REDIS_KEYS.parcel(this.#parcel.hash);
-    if ((await redis.expire(parcelKey, KEY_TTL_SECONDS)) === 0)
-      await redis.set(parcelKey, this.#parcel.bytes, "EX", KEY_TTL_SECONDS);
+    const renew = async (key: string, value: () => string | Buffer) => {
+      if ((await redis.expire(key, KEY_TTL_SECONDS)) === 0) await redis.set(key, value(), "EX", KEY_TTL_SECONDS);
+    };
+    await renew(REDIS_KEYS.order(campaign), () => JSON.stringify(spec));
+    const { parcel: bundle } = this.#options;
+    if (bundle !== null) await renew(REDIS_KEYS.parcel(bundle.hash), () => bundle.bytes);
   }
 
   /** Removes campaigns that nobody has gone on with for a week. */
@@ -240,7 +220,7 @@ export class Coordinator implements CampaignBackend {
   }
 }
 
-interface ForemanSetting {
+interface CoordinatorOptions {
   readonly pool: WorkerPool;
   readonly own: PackedUserCode;
   readonly parcel: Bundle | null;
@@ -250,21 +230,23 @@ interface ForemanSetting {
   readonly modules?: readonly string[];
 }
 
-/** An order before the size of its batches is known. */
+/** Aborts the signal of a campaign. */
+type GiveUp = (why: string) => void;
+
+/** A spec before the size of its batches is known. */
 type Draft = Omit<CampaignSpec, "batchRuns">;
 
 /**
- * Connects to the queue at an address, and makes the user's own code ready to travel.
+ * Connects to the queue at an address, and packs the user's own code.
  *
  * @param pool calibrates and shrinks on this machine
- * @param parts what the campaigns will run
- * @param say tells people about workers, and what travels
+ * @param say prints news about workers and the bundle
  * @throws UsageError when the queue cannot be used
  */
 export async function openCoordinator(
   address: string,
   pool: WorkerPool,
-  parts: readonly { readonly suite: AnySuite; readonly plan: CampaignPlan }[],
+  plans: readonly { readonly suite: AnySuite; readonly plan: CampaignPlan }[],
   { modules, findings, results }: UserCode,
   say: (line: string) => void,
 ): Promise<Coordinator> {
@@ -273,16 +255,16 @@ export async function openCoordinator(
   try {
     channel = await Channel.open(connection.redis);
     // Some suites bundle their programs only for their first run.
-    if (modules.length > 0) for (const { suite, plan } of parts) programProcessesOf(suite, scenarioOf(suite, plan, 0));
+    if (modules.length > 0) for (const { suite, plan } of plans) programProcessesOf(suite, scenarioOf(suite, plan, 0));
     const { own, parcel } = await packUserCode({ modules, findings, results });
     if (parcel !== null) say(`Workers get ${parcel.summary}`);
-    const suites = parts.map(({ suite }) => suite);
-    const foreman = new Coordinator(connection, channel, { pool, own, parcel, say, suites, modules });
-    await foreman.forgetAbandoned();
+    const suites = plans.map(({ suite }) => suite);
+    const coordinator = new Coordinator(connection, channel, { pool, own, parcel, say, suites, modules });
+    await coordinator.forgetAbandoned();
     // A Redis that is full, or a replica, still answers PING.
     await connection.redis.set(REDIS_KEYS.probe, "", "EX", 1);
     await connection.redis.del(REDIS_KEYS.probe);
-    return foreman;
+    return coordinator;
   } catch (error) {
     channel?.close();
     connection.redis.disconnect();
@@ -290,19 +272,19 @@ export async function openCoordinator(
   }
 }
 
-/** A batch should take this part of all runs, within these limits: a lost batch costs little, and so does asking for one. */
+/** The share of all runs in a batch, and limits of its time: a lost batch costs little, and so does asking for one. */
 const SHARE = 1 / 200;
 const SECONDS_MIN = 0.5;
 const SECONDS_MAX = 5;
-/** Workers wait for the trial, so one of this length is always enough. */
-const TRIAL_SECONDS = 1;
+/** Workers wait for the calibration, so one of this length is always enough. */
+const CALIBRATION_SECONDS = 1;
 
 /**
- * How many runs a batch should have. Makes the first runs, more each time, until they take half as long as a batch should. A
- * shorter trial would measure code that V8 has not compiled yet, and batches would be ten times too small.
+ * How many runs a batch should have. Executes the first runs, more each time, until they take half as long as a batch
+ * should. Fewer would measure code that V8 has not compiled yet, and batches would be ten times too small.
  */
-async function fittingRuns(
-  crew: BatchRunner,
+async function calibrateBatchRuns(
+  runner: BatchRunner,
   plan: CampaignPlan,
   { secondsMax, signal }: CampaignOptions,
 ): Promise<number> {
@@ -310,10 +292,11 @@ async function fittingRuns(
   for (let runs = 1; ; runs *= 2) {
     const some = runNumbersOf(plan, 0, Math.min(runs, total));
     const started = performance.now();
-    if ((await crew.make(some, signal)) === null) return 1;
-    const seconds = (performance.now() - started) / 1000;
+    if ((await runner.make(some, signal)) === null) return 1;
+    const seconds = secondsSince(started);
     const each = seconds / some.length;
     const wanted = Math.min(Math.max(SECONDS_MIN, each * total * SHARE), SECONDS_MAX, secondsMax * SHARE * 4);
-    if (seconds >= Math.min(wanted / 2, TRIAL_SECONDS) || runs >= total) return Math.max(1, Math.round(wanted / each));
+    if (seconds >= Math.min(wanted / 2, CALIBRATION_SECONDS) || runs >= total)
+      return Math.max(1, Math.round(wanted / each));
   }
 }

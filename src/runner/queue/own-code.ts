@@ -11,7 +11,7 @@ export interface PackedUserCode {
   /** Modules of suites. */
   readonly modules: readonly string[];
   readonly findings: readonly PatchedFinding[];
-  /** The hash of the parcel with the user's files; null: there are none. */
+  /** The hash of the bundle with the user's files; null: there are none. */
   readonly parcel: string | null;
 }
 
@@ -24,12 +24,9 @@ export interface UserCode {
 }
 
 const OF_SEATRIAL = "seatrial:";
-const OF_PARCEL = "parcel:";
+const OF_BUNDLE = "parcel:";
 
-/**
- * Makes the user's own part of a campaign ready to travel. The suites must have been loaded: only then is it known which
- * programs they simulate.
- */
+/** The suites must have been loaded: only then is it known which programs they simulate. */
 export async function packUserCode({
   modules,
   findings,
@@ -39,23 +36,23 @@ export async function packUserCode({
   const edited = findings.flatMap(({ patch }) => patch.edits.map(({ file }) => fileURLToPath(file)));
   const others = edited.filter((file) => !isSeatrialFile(file));
   const entries = files.length === 0 ? [] : [...files, ...bundledPrograms()];
-  const parcel = await packBundle(
+  const bundle = await packBundle(
     entries,
     others,
     results.map((path) => resolve(path)),
   );
   const placed = (file: string) => {
-    const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_PARCEL, parcel!.base];
+    const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_BUNDLE, bundle!.base];
     return kind + relative(base, file).replaceAll("\\", "/");
   };
   const moved = findings.map((finding) => withFiles(finding, (file) => placed(fileURLToPath(file))));
-  return { own: { modules: files.map(placed), findings: moved, parcel: parcel?.hash ?? null }, parcel };
+  return { own: { modules: files.map(placed), findings: moved, parcel: bundle?.hash ?? null }, parcel: bundle };
 }
 
 /**
  * Modules and findings with the paths of this machine.
  *
- * @param folder where the parcel was unpacked
+ * @param folder where the bundle was unpacked
  */
 export function unpackUserCode(
   { modules, findings }: PackedUserCode,
@@ -64,7 +61,7 @@ export function unpackUserCode(
   const found = (place: string) =>
     place.startsWith(OF_SEATRIAL)
       ? join(PROJECT_ROOT, place.slice(OF_SEATRIAL.length))
-      : join(folder, place.slice(OF_PARCEL.length));
+      : join(folder, place.slice(OF_BUNDLE.length));
   return {
     suites: modules.map(found),
     findings: findings.map((finding) => withFiles(finding, (place) => pathToFileURL(found(place)).href)),

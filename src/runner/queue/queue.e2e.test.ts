@@ -32,7 +32,7 @@ beforeEach(() => {
 
 afterEach(() => reports.remove());
 
-/** What does not depend on the speed of machines. */
+/** The part of a result that does not depend on the speed of machines. */
 function resultOf(): SuiteResult {
   const suite = reports.json<CampaignResult>("last-run.json").suites[0]!;
   const violations = suite.violations.map((row) => ({ ...row, shrinkSeconds: 0 }));
@@ -179,12 +179,12 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
       const options = { bail: false, selfCheck: false, coverage: true, ...limits };
       const pool = new WorkerPool({ workers: 1, suites: modules, coverage: true });
       const own = { modules, findings: [], results: [] };
-      const foreman = await openCoordinator(redis.url, pool, [{ suite, plan }], own, () => {});
+      const coordinator = await openCoordinator(redis.url, pool, [{ suite, plan }], own, () => {});
       const client = new Redis(redis.url);
       onTestFinished(async () => {
         process.chdir(before);
         client.disconnect();
-        await foreman.close(true);
+        await coordinator.close(true);
         await pool.close();
       });
       await localBackend(pool).campaign(plan, options);
@@ -205,10 +205,10 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
       });
       onTestFinished(() => spy.mockRestore());
       await help(redis.url);
-      await foreman.campaign(plan, options);
+      await coordinator.campaign(plan, options);
       expect(attempts).toBe(2);
-      expect(foreman.takeCoverage(name)).toEqual(local);
-      expect([foreman.takeCoverage(name), pool.takeHits()]).toEqual([[], []]);
+      expect(coordinator.takeCoverage(name)).toEqual(local);
+      expect([coordinator.takeCoverage(name), pool.takeHits()]).toEqual([[], []]);
     },
   );
 

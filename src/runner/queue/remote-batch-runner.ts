@@ -7,6 +7,7 @@ import type { FileHits } from "../../sandbox/node/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type BatchRunner, internalErrorResult } from "../campaign/batch-runner.ts";
 import { HitLedger } from "../coverage/hits.ts";
+import { secondsSince } from "../progress.ts";
 import { type Batch, decompress, type FinishedBatch } from "./campaign-spec.ts";
 import type { Channel, Message } from "./channel.ts";
 import { describeRefusal, ignoreRefusal, KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
@@ -18,21 +19,21 @@ const CALLS_MISSED_MAX = 5;
 /** News may get lost, and so may the whole content of a Redis that is not persistent. */
 const RECHECK_MS = 2000;
 /** How many calls to wait before people are told that there is no worker. */
-const LONELY_CALLS = 3;
+const NO_WORKER_CALLS = 3;
 /** For how many calls Redis may refuse commands before the campaign gives up. A failover takes a few seconds. */
 const REFUSED_CALLS_MAX = 10;
 
 export interface RemoteRunnerOptions {
   readonly batchRuns: number;
   readonly needs: WorkerRequirements;
-  /** Is called every second, and makes sure that Redis still knows the order. */
+  /** Is called every second, and makes sure that Redis still knows the spec. */
   readonly keep: () => Promise<void>;
   readonly say: (line: string) => void;
   /** After this time, nobody waits for workers that are not there. */
   readonly secondsMax?: number;
   /** Whether the campaign stops at its first violation. */
   readonly bail?: boolean;
-  /** Is called once, when waiting has no use. The crew makes no more runs. */
+  /** Is called once, when waiting has no use. No more runs follow. */
   readonly onGiveUp?: (why: string) => void;
 }
 
@@ -42,70 +43,67 @@ export class RemoteBatchRunner implements BatchRunner {
   readonly #connection: QueueConnection;
   readonly #channel: Channel;
   readonly #campaign: string;
-  readonly #call: () => void;
-  readonly #say: (line: string) => void;
   readonly #queue: Queue<Batch, string>;
   readonly #events: QueueEvents;
-  /** Who waits for which batch. */
+  /** Wakes the lane that waits for a batch, by its id. */
   readonly #waiting = new Map<string, () => void>();
-  readonly #helpers = new Map<string, { readonly threads: number; readonly heardAt: number }>();
+  readonly #workers = new Map<string, { readonly threads: number; readonly heardAt: number }>();
   readonly #refusals = new Map<string, string>();
   readonly #timer: NodeJS.Timeout;
-  readonly #deafen: () => void;
-  readonly #setting: RemoteRunnerOptions;
+  readonly #stopListening: () => void;
+  readonly #options: RemoteRunnerOptions;
   readonly #started = performance.now();
   readonly #ledger = new HitLedger();
-  readonly #hopeless = new AbortController();
+  readonly #givenUp = new AbortController();
   /** The first and the last call during which Redis has refused commands without a longer pause. */
   #refused: { readonly since: number; readonly last: number } | null = null;
   #hadWorkers = false;
   #calls = 0;
-  #told = 0;
+  #reported = 0;
 
-  constructor(connection: QueueConnection, channel: Channel, campaign: string, setting: RemoteRunnerOptions) {
+  constructor(connection: QueueConnection, channel: Channel, campaign: string, options: RemoteRunnerOptions) {
     const { redis, bullmq } = connection;
     this.#connection = connection;
     this.#channel = channel;
     this.#campaign = campaign;
-    this.#say = setting.say;
-    this.#setting = setting;
-    setMaxListeners(0, this.#hopeless.signal);
-    this.batchRuns = setting.batchRuns;
-    const options = { connection: redis, prefix: KEY_PREFIX };
-    this.#queue = new bullmq.Queue(campaign, { ...options, streams: { events: { maxLen: 1000 } } });
-    this.#events = new bullmq.QueueEvents(campaign, options);
+    this.#options = options;
+    setMaxListeners(0, this.#givenUp.signal);
+    this.batchRuns = options.batchRuns;
+    const shared = { connection: redis, prefix: KEY_PREFIX };
+    this.#queue = new bullmq.Queue(campaign, { ...shared, streams: { events: { maxLen: 1000 } } });
+    this.#events = new bullmq.QueueEvents(campaign, shared);
     // The connection itself tells people when Redis is away.
     this.#queue.on("error", () => {});
     this.#events.on("error", () => {});
     for (const event of ["completed", "failed"] as const)
       this.#events.on(event, ({ jobId }: { readonly jobId: string }) => this.#waiting.get(jobId)?.());
-    this.#deafen = channel.listen((message) => this.#hear(message));
-    this.#call = () => {
+    this.#stopListening = channel.listen((message) => this.#receive(message));
+    const call = () => {
       this.#calls++;
-      setting.keep().catch((error) => this.#noteRefusal(error));
-      channel.say({ kind: "call", campaign, needs: setting.needs });
-      this.#tell();
+      options.keep().catch((error) => this.#noteRefusal(error));
+      channel.say({ kind: "call", campaign, needs: options.needs });
+      this.#reportWorkers();
       this.#checkTime();
     };
-    this.#timer = setInterval(this.#call, CALL_MS);
-    this.#call();
+    this.#timer = setInterval(call, CALL_MS);
+    call();
   }
 
   /** The worker threads that are there. */
   get threads(): number {
-    return [...this.#helpers.values()].reduce((sum, { threads }) => sum + threads, 0);
+    return [...this.#workers.values()].reduce((sum, { threads }) => sum + threads, 0);
   }
 
-  /** Whoever has made a batch finds the next one without waiting. */
+  /** A worker that has finished a batch finds the next one without waiting. */
   get places(): number {
     return 4 + 2 * this.threads;
   }
 
   async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     const batch = { firstRun: runs[0]!, isViolated: false };
-    const addHits = this.#ledger.begin(this.#setting.bail === true ? batch : null);
+    const addHits = this.#ledger.begin(this.#options.bail === true ? batch : null);
     // While Redis is away, its commands wait without a limit.
-    const finished = await unlessAborted(unlessAborted(this.#make(runs, giveUp), giveUp), this.#hopeless.signal);
+    const finished = await unlessAborted(unlessAborted(this.#make(runs, giveUp), giveUp), this.#givenUp.signal);
     if (finished === null) {
       addHits([]);
       return null;
@@ -124,7 +122,7 @@ export class RemoteBatchRunner implements BatchRunner {
   async #make(runs: readonly number[], giveUp: AbortSignal): Promise<FinishedBatch | null> {
     const [first, count] = [runs[0]!, runs.length];
     const id = `runs-${first}`;
-    while (!giveUp.aborted && !this.#hopeless.signal.aborted) {
+    while (!giveUp.aborted && !this.#givenUp.signal.aborted) {
       try {
         const job = await this.#queue.getJob(id);
         if (job === undefined) await this.#queue.add("runs", { first, count }, { jobId: id, attempts: 3 });
@@ -137,7 +135,7 @@ export class RemoteBatchRunner implements BatchRunner {
       } catch (error) {
         if (!this.#noteRefusal(error)) throw error;
       }
-      await this.#news(id, giveUp);
+      await this.#waitForChange(id, giveUp);
     }
     return null;
   }
@@ -150,16 +148,16 @@ export class RemoteBatchRunner implements BatchRunner {
     const before = this.#refused;
     const isNew = before === null || this.#calls - before.last > CALLS_MISSED_MAX;
     this.#refused = { since: isNew ? this.#calls : before.since, last: this.#calls };
-    if (isNew) this.#say(`! ${why}. Trying again for ${(REFUSED_CALLS_MAX * CALL_MS) / 1000} s.`);
+    if (isNew) this.#options.say(`! ${why}. Trying again for ${(REFUSED_CALLS_MAX * CALL_MS) / 1000} s.`);
     if (this.#calls - this.#refused.since >= REFUSED_CALLS_MAX) this.#giveUp(why);
     return true;
   }
 
   /** Gives up if the time is over, and nobody is there to finish the batches under way. */
   #checkTime(): void {
-    const { secondsMax = Number.POSITIVE_INFINITY } = this.#setting;
-    const isOver = (performance.now() - this.#started) / 1000 > secondsMax;
-    if (!isOver || this.#helpers.size > 0 || this.#calls <= CALLS_MISSED_MAX) return;
+    const { secondsMax = Number.POSITIVE_INFINITY } = this.#options;
+    const isOver = secondsSince(this.#started) > secondsMax;
+    if (!isOver || this.#workers.size > 0 || this.#calls <= CALLS_MISSED_MAX) return;
     const { redis, shown } = this.#connection;
     const [refusal] = this.#refusals.values();
     if (redis.status !== "ready") this.#giveUp(`the time is over, and ${shown} does not answer`);
@@ -169,15 +167,15 @@ export class RemoteBatchRunner implements BatchRunner {
   }
 
   #giveUp(why: string): void {
-    if (this.#hopeless.signal.aborted) return;
-    this.#setting.onGiveUp?.(why);
-    this.#hopeless.abort();
+    if (this.#givenUp.signal.aborted) return;
+    this.#options.onGiveUp?.(why);
+    this.#givenUp.abort();
   }
 
-  /** Lets the workers go. What they have made stays in the queue. */
+  /** Lets the workers go. Their finished batches stay in the queue. */
   async dismiss(): Promise<void> {
     clearInterval(this.#timer);
-    this.#deafen();
+    this.#stopListening();
     for (const wake of [...this.#waiting.values()]) wake();
     const { redis } = this.#connection;
     if (redis.status === "ready") await unlessDisconnected(redis, this.#queue.drain().catch(ignoreRefusal));
@@ -186,7 +184,7 @@ export class RemoteBatchRunner implements BatchRunner {
   }
 
   /** Waits until there may be something new about a batch. */
-  #news(id: string, giveUp: AbortSignal): Promise<void> {
+  #waitForChange(id: string, giveUp: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const done = () => {
         clearTimeout(timer);
@@ -200,25 +198,25 @@ export class RemoteBatchRunner implements BatchRunner {
     });
   }
 
-  #hear(message: Message): void {
+  #receive(message: Message): void {
     if (message.campaign !== this.#campaign) return;
-    if (message.kind === "here") this.#helpers.set(message.worker, { threads: message.threads, heardAt: this.#calls });
+    if (message.kind === "here") this.#workers.set(message.worker, { threads: message.threads, heardAt: this.#calls });
     if (message.kind !== "refusal" || this.#refusals.has(message.worker)) return;
     this.#refusals.set(message.worker, message.why);
-    this.#say(`! ${message.worker} cannot help: ${message.why}`);
+    this.#options.say(`! ${message.worker} cannot help: ${message.why}`);
   }
 
   /** Says how many workers there are, when that has changed. */
-  #tell(): void {
-    for (const [worker, { heardAt }] of this.#helpers)
-      if (this.#calls - heardAt > CALLS_MISSED_MAX) this.#helpers.delete(worker);
-    const { size } = this.#helpers;
+  #reportWorkers(): void {
+    for (const [worker, { heardAt }] of this.#workers)
+      if (this.#calls - heardAt > CALLS_MISSED_MAX) this.#workers.delete(worker);
+    const { size } = this.#workers;
     this.#hadWorkers ||= size > 0;
-    if (size === 0 && this.#calls === LONELY_CALLS)
-      this.#say(`There is no worker yet. On each machine: npx seatrial worker ${this.#connection.shown}`);
-    if (size === this.#told) return;
-    this.#told = size;
-    this.#say(
+    if (size === 0 && this.#calls === NO_WORKER_CALLS)
+      this.#options.say(`There is no worker yet. On each machine: npx seatrial worker ${this.#connection.shown}`);
+    if (size === this.#reported) return;
+    this.#reported = size;
+    this.#options.say(
       size === 0 ? "No worker is left" : `${pluralize(size, "worker")} with ${pluralize(this.threads, "thread")}`,
     );
   }

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../../loader/project.ts";
 
-/** What a worker must have, so that its runs are those of the command. */
+/** A worker must meet these, so that its runs are those of the command. */
 export interface WorkerRequirements {
   readonly seatrial: string;
   /** A hash of seatrial's sources: two checkouts may have the same version. */
@@ -17,7 +17,7 @@ export function requirementsOf(hasOwnCode: boolean): WorkerRequirements {
   return { seatrial: VERSION, sources: sourcesHash(), node: hasOwnCode ? NODE_VERSION : null };
 }
 
-/** Why this process cannot make the runs of a campaign, or null if it can. */
+/** Why this process cannot take part in a campaign, or null if it can. */
 export function unmetRequirement(needs: WorkerRequirements): string | null {
   const own = requirementsOf(needs.node !== null);
   if (own.seatrial !== needs.seatrial)

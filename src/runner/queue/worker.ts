@@ -31,31 +31,29 @@ const SECONDS_TO_FIND_ANOTHER = 3;
 const SILENCE_SECONDS = 15;
 
 /**
- * The batches of a worker that was killed go to others when their locks have expired. This is BullMQ's default: with a shorter
- * one, a busy machine or a slow network makes batches run twice.
+ * The batches of a killed worker go to others when their locks have expired. This is BullMQ's default: with a shorter
+ * one, a busy machine or a slow network lets batches run twice.
  */
 const LOCK_MS = 30_000;
 const STALLED_CHECK_MS = 1000;
 /** How many workers may disappear with a batch before it counts as an error. */
 const LOSSES_MAX = 10;
 
-/** Makes runs for campaigns on a queue, one campaign after the other. */
+/** Runs simulations for campaigns on a queue, one campaign after the other. */
 export class QueueWorker {
   readonly #connection: QueueConnection;
   readonly #channel: Channel;
   readonly #threads: number;
-  readonly #signal: AbortSignal;
-  readonly #say: (line: string) => void;
+  readonly #options: QueueWorkerOptions;
   readonly #name = `${hostname()}:${process.pid}`;
   /** Campaigns that this worker cannot help, and why. */
   readonly #refused = new Map<string, string>();
 
-  private constructor(connection: QueueConnection, channel: Channel, threads: number, setting: QueueWorkerOptions) {
+  private constructor(connection: QueueConnection, channel: Channel, threads: number, options: QueueWorkerOptions) {
     this.#connection = connection;
     this.#channel = channel;
     this.#threads = threads;
-    this.#signal = setting.signal;
-    this.#say = setting.say;
+    this.#options = options;
   }
 
   /**
@@ -63,11 +61,11 @@ export class QueueWorker {
    *
    * @throws UsageError when there are only campaigns that this worker cannot help
    */
-  static async work(connection: QueueConnection, threads: number, setting: QueueWorkerOptions): Promise<void> {
+  static async work(connection: QueueConnection, threads: number, options: QueueWorkerOptions): Promise<void> {
     const channel = await Channel.open(connection.redis);
     try {
-      const helper = new QueueWorker(connection, channel, threads, setting);
-      for (let next = await helper.#next(); next !== null; next = await helper.#next()) await helper.#help(next);
+      const worker = new QueueWorker(connection, channel, threads, options);
+      for (let next = await worker.#next(); next !== null; next = await worker.#next()) await worker.#join(next);
     } finally {
       channel.close();
     }
@@ -79,12 +77,12 @@ export class QueueWorker {
       let timer: NodeJS.Timeout | undefined;
       const end = (then: () => void) => {
         clearTimeout(timer);
-        deafen();
-        this.#signal.removeEventListener("abort", onAbort);
+        stopListening();
+        this.#options.signal.removeEventListener("abort", onAbort);
         then();
       };
       const onAbort = () => end(() => resolve(null));
-      const deafen = this.#channel.listen((message) => {
+      const stopListening = this.#channel.listen((message) => {
         if (message.kind !== "call") return;
         const { campaign, needs } = message;
         const why = this.#refused.get(campaign) ?? unmetRequirement(needs);
@@ -93,8 +91,8 @@ export class QueueWorker {
         const giveUp = () => end(() => reject(new UsageError(`This worker cannot help: ${why}`)));
         timer ??= setTimeout(giveUp, SECONDS_TO_FIND_ANOTHER * 1000);
       });
-      if (this.#signal.aborted) onAbort();
-      else this.#signal.addEventListener("abort", onAbort);
+      if (this.#options.signal.aborted) onAbort();
+      else this.#options.signal.addEventListener("abort", onAbort);
     });
   }
 
@@ -103,49 +101,49 @@ export class QueueWorker {
     this.#channel.say({ kind: "refusal", campaign, worker: this.#name, why });
   }
 
-  async #help(campaign: string): Promise<void> {
+  async #join(campaign: string): Promise<void> {
     const text = await this.#connection.redis.get(REDIS_KEYS.order(campaign));
     // It has ended in the meantime, or belongs to another database of this Redis.
     if (text === null) return;
-    const order = JSON.parse(text) as CampaignSpec;
+    const spec = JSON.parse(text) as CampaignSpec;
     let busy = 0;
     const whileBusy = async <T>(work: () => Promise<T>): Promise<T> => {
       busy++;
       return work().finally(() => void busy--);
     };
     // The command should know that somebody comes, even while the suite loads.
-    const attendance = this.#attend(campaign, () => busy > 0);
+    const presence = this.#announce(campaign, () => busy > 0);
     try {
-      const pool = await whileBusy(() => this.#poolFor(order));
-      const crew = new LocalBatchRunner(pool, order.plan, order.making);
-      const { index, of } = order.plan.shard;
+      const pool = await whileBusy(() => this.#poolFor(spec));
+      const runner = new LocalBatchRunner(pool, spec.plan, spec.making);
+      const { index, of } = spec.plan.shard;
       const left = new AbortController();
       setMaxListeners(0, left.signal);
       const make = ({ first, count }: Batch) =>
-        crew.make(runNumbersOf(order.plan, (first - index) / of, count), left.signal);
+        runner.make(runNumbersOf(spec.plan, (first - index) / of, count), left.signal);
       const worker = this.#workerOf(campaign, async (batch) => {
         const { value: made, hits } = await whileBusy(() => pool.measure(() => make(batch)));
         if (made === null) throw new Error("its worker has left");
         return compress({ ...made, ...(hits.length > 0 && { hits: packHits(hits) }) } satisfies FinishedBatch);
       });
-      const { suite, seed } = order.plan;
-      this.#say(`${suite}, seed ${seed}: helping with ${pluralize(this.#threads, "thread")}`);
-      await attendance.over;
-      // Without Redis, no batch can be handed in. Others make them when it is back.
+      const { suite, seed } = spec.plan;
+      this.#options.say(`${suite}, seed ${seed}: helping with ${pluralize(this.#threads, "thread")}`);
+      await presence.over;
+      // Without Redis, no batch can be handed in. Others run them when it is back.
       const { redis } = this.#connection;
       await unlessDisconnected(redis, worker.close(redis.status !== "ready"));
       left.abort();
       await pool.close();
-      this.#say(`${suite}: done`);
+      this.#options.say(`${suite}: done`);
     } catch (error) {
       const [why] = (error as Error).message.split("\n");
-      this.#refuse(campaign, `it cannot load the suite ${order.plan.suite}: ${why}`);
+      this.#refuse(campaign, `it cannot load the suite ${spec.plan.suite}: ${why}`);
     } finally {
-      attendance.end();
+      presence.end();
     }
   }
 
-  /** Threads that have loaded the suite of an order. */
+  /** Threads that have loaded the suite of a campaign. */
   async #poolFor({ own, plan, coverage }: CampaignSpec): Promise<WorkerPool> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
     const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
@@ -174,20 +172,20 @@ export class QueueWorker {
       stalledInterval: STALLED_CHECK_MS,
       maxStalledCount: LOSSES_MAX,
     });
-    const told = new Set<string>();
+    const reported = new Set<string>();
     worker.on("error", ({ message }) => {
       // The connection itself tells people when Redis is away.
       if (redis.status !== "ready") return;
       // Another worker has taken over, because Redis was away, or the campaign has ended.
-      if (/^(Missing (lock|key)|could not renew lock)/.test(message) || told.has(message)) return;
-      told.add(message);
-      this.#say(`! ${message}`);
+      if (/^(Missing (lock|key)|could not renew lock)/.test(message) || reported.has(message)) return;
+      reported.add(message);
+      this.#options.say(`! ${message}`);
     });
     return worker;
   }
 
-  /** Answers the calls of a campaign until it is over, or until its command has disappeared and there is nothing to do. */
-  #attend(campaign: string, isBusy: () => boolean): { readonly over: Promise<void>; end(): void } {
+  /** Answers the calls of a campaign until it is over, or its command has disappeared and there is nothing to do. */
+  #announce(campaign: string, isBusy: () => boolean): { readonly over: Promise<void>; end(): void } {
     let silence = 0;
     let end = () => {};
     const over = new Promise<void>((resolve) => {
@@ -195,7 +193,7 @@ export class QueueWorker {
         if (this.#connection.redis.status === "ready") silence++;
         if (silence > SILENCE_SECONDS && !isBusy()) end();
       }, 1000);
-      const deafen = this.#channel.listen((message) => {
+      const stopListening = this.#channel.listen((message) => {
         if (message.campaign !== campaign) return;
         if (message.kind === "over") end();
         if (message.kind !== "call") return;
@@ -204,21 +202,21 @@ export class QueueWorker {
       });
       end = () => {
         clearInterval(timer);
-        deafen();
-        this.#signal.removeEventListener("abort", end);
+        stopListening();
+        this.#options.signal.removeEventListener("abort", end);
         resolve();
       };
-      if (this.#signal.aborted) end();
-      else this.#signal.addEventListener("abort", end);
+      if (this.#options.signal.aborted) end();
+      else this.#options.signal.addEventListener("abort", end);
     });
     return { over, end };
   }
 }
 
-/** @param folder where the parcel was unpacked */
-function settingsOf({ settings, seatrial, parcel }: CoverageSpec, folder: string): CoverageSettings {
-  const ofParcel = parcel === null ? [] : [{ here: realpathSync(folder), there: parcel }];
-  return { ...settings, copies: [...ofParcel, { here: PROJECT_ROOT, there: seatrial }] };
+/** @param folder where the bundle was unpacked */
+function settingsOf({ settings, seatrial, bundle }: CoverageSpec, folder: string): CoverageSettings {
+  const ofBundle = bundle === null ? [] : [{ here: realpathSync(folder), there: bundle }];
+  return { ...settings, copies: [...ofBundle, { here: PROJECT_ROOT, there: seatrial }] };
 }
 
 export interface QueueWorkerOptions {

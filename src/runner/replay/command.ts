@@ -101,7 +101,7 @@ export class ReplayCommands {
   }
 }
 
-/** What `replay --check` verifies. */
+/** The value of `replay --check`. */
 export interface ReplayCheck {
   /** The digest of the scenario. */
   readonly scenario: string;

@@ -3,47 +3,48 @@ import { displayPath } from "../../cluster/manifests/files.ts";
 import type { Failure } from "../../harness/failure.ts";
 import type { ViolationRow } from "../../harness/result.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import type { RunContext } from "../campaign/suite-run.ts";
-import { pagePathOf } from "../failure-files.ts";
-import { renderRunPage } from "../pages/html.ts";
+import type { StoryLine } from "../../narration/story.ts";
+import { type OutputFiles, pagePathOf } from "../failure-files.ts";
+import { type RunPageInput, renderRunPage } from "../pages/html.ts";
+import type { Progress } from "../progress.ts";
+import type { TaskRunner } from "../tasks/tasks.ts";
 
 /** Writes a page beside the failure file of each row, and names it there. */
 export async function writeFailurePages(
   rows: readonly ViolationRow[],
   suite: AnySuite,
-  setting: Pick<RunContext, "pool" | "output" | "progress" | "modules">,
+  {
+    pool,
+    output,
+    progress,
+    modules,
+  }: { pool: TaskRunner; output: OutputFiles; progress: Progress; modules: readonly string[] },
 ): Promise<readonly ViolationRow[]> {
-  const result: ViolationRow[] = [];
-  for (const row of rows) result.push({ ...row, ...(await pageFor(row, suite, setting)) });
+  const result = [...rows];
+  for (const [i, { scenarioFile }] of rows.entries()) {
+    if (scenarioFile === null) continue;
+    const file = pagePathOf(scenarioFile);
+    try {
+      const failure = JSON.parse(readFileSync(scenarioFile, "utf8")) as Failure;
+      const run = { ...recordedRunOf(failure), title: scenarioFile, suite, modules, bug: null };
+      if (output.write(file, await renderReplayPage(pool, run))) result[i] = { ...rows[i]!, page: displayPath(file) };
+    } catch (error) {
+      progress.say(`! ${displayPath(file)} could not be made: ${(error as Error).message}`);
+    }
+  }
   return result;
 }
 
-async function pageFor(
-  { scenarioFile }: ViolationRow,
-  suite: AnySuite,
-  { pool, output, progress, modules }: Pick<RunContext, "pool" | "output" | "progress" | "modules">,
-): Promise<Pick<ViolationRow, "page">> {
-  if (scenarioFile === null) return {};
-  const file = pagePathOf(scenarioFile);
-  try {
-    const failure = JSON.parse(readFileSync(scenarioFile, "utf8")) as Failure;
-    const task = { suite: suite.name, scenario: failure.scenario };
-    const format = { json: false, all: false, width: 0 };
-    const page = await renderRunPage(
-      { ...recordedRunOf(failure), title: scenarioFile, suite, modules, bug: null },
-      {
-        record: () => pool.run("record", task),
-        story: async () => (await pool.run("retell", { ...task, recorded: "", format, tail: 0, file: null })).story,
-      },
-    );
-    return output.write(file, page) ? { page: displayPath(file) } : {};
-  } catch (error) {
-    progress.say(`! ${displayPath(file)} could not be made: ${(error as Error).message}`);
-    return {};
-  }
+/** @param story of the violation, if it is known already */
+export function renderReplayPage(pool: TaskRunner, run: RunPageInput, story?: readonly StoryLine[]): Promise<string> {
+  const task = { suite: run.suite.name, scenario: run.scenario, bug: run.bug ?? undefined };
+  return renderRunPage(run, {
+    record: () => pool.run("record", task),
+    story: async () => story ?? (await pool.run("retell", task)).story,
+  });
 }
 
-/** What a failure file says about its run. */
+/** The run of a failure file, as its page shows it. */
 export function recordedRunOf({ scenario, property, explanation, atUs, shrinking }: Failure) {
   const isShrunk = shrinking !== null && !shrinking.exhausted;
   return { scenario, isShrunk, violation: { property, explanation, atUs } };

@@ -21,7 +21,7 @@ function breakRule({ path }: Project, file: string, right: string, wrong: string
   return () => writeFileSync(join(path, file), source);
 }
 
-/** Runs both parts of a campaign as CI does, and keeps only the arguments of a replay command from the last job's log. */
+/** Runs both parts of a campaign as CI does, and keeps only the replay arguments from the last job's log. */
 function redBuild(project: Project, campaign: readonly string[]) {
   const parts = [1, 2].map((part) => {
     const json = `reports/part-${part}.json`;
@@ -38,7 +38,7 @@ function redBuild(project: Project, campaign: readonly string[]) {
   return split(line).slice(2);
 }
 
-/** Replays, saves and fixes a failure, and sees its scenario guard the fix. Returns the replay's output and the scenario. */
+/** Replays, saves and fixes a failure, and sees its scenario guard the fix. Returns output and scenario. */
 function keepAsRegression(project: Project, replay: readonly string[], guard: readonly string[], fix: () => void) {
   const replayed = project.seatrial([...replay, "--save"]);
   expect(replayed.status, replayed.stdout + replayed.stderr).toBe(1);

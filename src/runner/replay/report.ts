@@ -13,7 +13,7 @@ import { formatCount, formatSeconds, pluralize, wrapText } from "../../reporters
 import { nameOfFinding } from "../../reporters/known.ts";
 import type { Colors } from "../../reporters/text.ts";
 import { renderLine } from "../../simulator/trace.ts";
-import type { ReplayResult } from "../tasks/replay.ts";
+import { type ReplayResult, violationOf } from "../tasks/replay.ts";
 
 /** The scenario that is replayed, and where it comes from. */
 export interface ReplaySource {
@@ -26,7 +26,6 @@ export interface ReplaySource {
   readonly loaded: LoadedScenario | null;
 }
 
-/** The scenario, and the outcome of its run. */
 export interface ReplayedRun extends ReplaySource {
   readonly retold: ReplayResult;
   /** The known findings that explain its violation. */
@@ -75,15 +74,9 @@ function violationText(violation: Violation, { paint, width, known }: ReplayedRu
   return [
     `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${formatCount(event)}`,
     wrapText(printable(explanation), width, "  "),
-    ...known.map((finding) =>
-      paint.good(
-        wrapText(
-          printable(`Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`),
-          width,
-          "  ",
-        ),
-      ),
-    ),
+    ...known
+      .map((finding) => `Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`)
+      .map((text) => paint.good(wrapText(printable(text), width, "  "))),
   ];
 }
 
@@ -105,13 +98,10 @@ function storyText(retold: ReplayResult, width: number): string[] {
   return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
 }
 
-/** How a story is made for a report, whose reader's terminal is not known. */
-export const STORY_FORMAT = { json: false, all: false, width: 120 } as const;
-
 /** The lines of a story; none if the run has no violation. */
 export function storyLines({ story, outcome }: ReplayResult, width: number): string[] {
-  if (story.length === 0 || outcome.kind !== "ended" || outcome.result.verdict.kind !== "violated") return [];
-  const { atUs } = outcome.result.verdict.violation;
+  const atUs = violationOf(outcome)?.atUs;
+  if (story.length === 0 || atUs === undefined) return [];
   const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
   const columns = new ColumnFormatter(width, actors);
   const times = story.map((line) => relativeTimeText(atUs - line.atUs));
@@ -128,7 +118,7 @@ export function omittedLinesHint({ leftOut }: ReplayResult): string[] {
 
 /** The figures of the run, and whether it went as recorded or expected. */
 export function runSummaryLines(replayed: ReplayedRun): string[] {
-  const { retold, failure, loaded, known, paint, width } = replayed;
+  const { retold, failure, loaded, paint, width } = replayed;
   if (retold.outcome.kind === "fault") return [];
   const { result } = retold.outcome;
   const { hash, events, virtualUs, struck, reached, excuse } = result;
@@ -140,8 +130,7 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
   if (excuse !== null)
     text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
   if (failure !== null) text.push(...compare(failure, result, replayed));
-  const findings = known.length === 0 ? null : known.map(({ id }) => id);
-  const mismatch = loaded === null ? null : mismatchOf(loaded, result, findings);
+  const mismatch = mismatchIn(replayed, result);
   if (loaded?.scenario.expect !== undefined)
     text.push(
       mismatch === null
@@ -149,6 +138,16 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
         : paint.bad(`  Not as its file expects: ${printable(mismatch.explanation)}`),
     );
   return text;
+}
+
+/** Whether a run has a new violation, or does not end as its file expects. */
+export function isUnexpected(replayed: ReplayedRun, result: RunResult): boolean {
+  if (replayed.loaded !== null) return mismatchIn(replayed, result) !== null;
+  return result.verdict.kind === "violated" && replayed.known.length === 0;
+}
+
+function mismatchIn({ loaded, known }: ReplayedRun, result: RunResult) {
+  return loaded && mismatchOf(loaded, result, known.length === 0 ? null : known.map(({ id }) => id));
 }
 
 /** Whether the run is still the recorded one, and if not, which event differs first. */
@@ -161,10 +160,7 @@ function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint
     );
   else if (now !== failure.property)
     text.push(`  When the file was written, another property was violated: ${printable(failure.property)}`);
-  if (hash === failure.traceHash) {
-    text.push(paint.good("  The run is the same as the recorded one."));
-    return text;
-  }
+  if (hash === failure.traceHash) return [...text, paint.good("  The run is the same as the recorded one.")];
   text.push(
     paint.doubtful(`  The run differs from the recorded one, which has the hash ${printable(failure.traceHash)}.`),
   );
@@ -179,4 +175,9 @@ function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint
   if (failure.node !== NODE_VERSION)
     text.push(`  The file was written with Node.js ${printable(failure.node)}; this is ${NODE_VERSION}.`);
   return text;
+}
+
+/** The number of faults and operations. */
+export function countActions({ faults, workload }: Scenario): number {
+  return faults.length + workload.length;
 }

@@ -1,11 +1,12 @@
 /** Finds the scenario that the arguments of `replay` name, and verifies it. */
-import process from "node:process";
 import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { readDocument, SourceDocument } from "../../loader/document.ts";
-import { loadScenarioOrFailure, validateScenario } from "../../loader/scenarios.ts";
-import { suiteNamed } from "../../loader/suites.ts";
+import { loadScenarioOrFailure, modulesNamedIn, validateScenario } from "../../loader/scenarios.ts";
+import { loadSuites, suiteNamed } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
+import { warn } from "../../loader/writing.ts";
+import { isRecording, SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { ReplayCheck } from "./command.ts";
 import { scenarioDigest } from "./compact.ts";
@@ -14,6 +15,8 @@ import type { ReplaySource } from "./report.ts";
 
 /** The options of `replay` that say which scenario to run. */
 export interface ReplaySourceOptions extends PlanOptions {
+  readonly suites?: readonly string[];
+  readonly findings?: readonly string[];
   readonly suite?: string;
   readonly seed?: number;
   readonly run?: number;
@@ -21,8 +24,25 @@ export interface ReplaySourceOptions extends PlanOptions {
   readonly check?: ReplayCheck;
 }
 
-/** The name of the suite that the arguments need; undefined if they do not say, which {@link resolveReplaySource} reports. */
-export function suiteNameOf(what: string | undefined, { suite, inline }: ReplaySourceOptions): string | undefined {
+type Suites = readonly AnySuite[];
+
+/**
+ * Loads the scenario that the arguments name, and the suites that it needs.
+ *
+ * @throws UsageError if the arguments name no scenario, or another one than `--check` demands
+ */
+export async function loadReplaySource(what: string | undefined, options: ReplaySourceOptions) {
+  const isServed = what !== undefined && isRecording(what);
+  const named = what === undefined || isSeed(what) || isServed ? [] : modulesNamedIn(what);
+  const modules = [...(options.suites ?? named), ...(isServed ? [SERVED_SUITE_MODULE] : [])];
+  // Findings that the user names may be about any suite.
+  const name = options.findings !== undefined ? undefined : isServed ? "served" : suiteNameOf(what, options);
+  const suites = await loadSuites(modules, name === undefined ? [] : [name]);
+  return { source: resolveSource(what, suites, options), suites, modules, isServed };
+}
+
+/** The name of the suite that the arguments need; undefined if they do not say, which is reported later. */
+function suiteNameOf(what: string | undefined, { suite, inline }: ReplaySourceOptions): string | undefined {
   const isFile = what !== undefined && !isSeed(what);
   if (!isFile && inline === undefined) return suite;
   const value = inline === undefined ? readDocument(what!).value : decodeInline(inline);
@@ -30,45 +50,36 @@ export function suiteNameOf(what: string | undefined, { suite, inline }: ReplayS
   return typeof name === "string" ? name : undefined;
 }
 
-/** @throws UsageError if the arguments name no scenario, or another one than `--check` demands */
-export function resolveReplaySource(
-  what: string | undefined,
-  suites: readonly AnySuite[],
-  options: ReplaySourceOptions,
-): ReplaySource {
+function resolveSource(what: string | undefined, suites: Suites, options: ReplaySourceOptions): ReplaySource {
   const isBySeed = options.run !== undefined || options.seed !== undefined || (what !== undefined && isSeed(what));
   if (options.inline !== undefined && (isBySeed || what !== undefined))
     throw new UsageError("--inline is the whole scenario: leave out the file, --seed and --run");
   if (!isBySeed && (options.schedule ?? options.manifests) !== undefined)
     throw new UsageError("--schedule and --manifests belong to a run of a campaign: use them with --seed and --run");
-  const subject = isBySeed ? generatedRun(what, suites, options) : givenScenario(what, suites, options);
-  if (options.suite !== undefined && subject.suite.name !== options.suite)
-    throw new UsageError(`${subject.name}: is for the suite ${subject.suite.name}, not ${options.suite}`);
-  if (options.check !== undefined) verify(subject, options.check, isBySeed);
-  return subject;
+  const source = isBySeed ? generatedRun(what, suites, options) : givenScenario(what, suites, options);
+  if (options.suite !== undefined && source.suite.name !== options.suite)
+    throw new UsageError(`${source.name}: is for the suite ${source.suite.name}, not ${options.suite}`);
+  if (options.check !== undefined) verify(source, options.check, isBySeed);
+  return source;
 }
 
 /** Whether the argument of `replay` is a seed and not a file. */
-export function isSeed(what: string): boolean {
+function isSeed(what: string): boolean {
   return /^\d+$/.test(what);
 }
 
-function givenScenario(
-  what: string | undefined,
-  suites: readonly AnySuite[],
-  options: ReplaySourceOptions,
-): ReplaySource {
+function givenScenario(what: string | undefined, suites: Suites, options: ReplaySourceOptions): ReplaySource {
   if (options.inline !== undefined) return inlineScenario(options.inline, suites, options);
   if (what === undefined)
     throw new UsageError("expected a failure file, a scenario file, or --suite, --seed and --run");
-  const loaded = loadScenarioOrFailure(suites, what, (line) => process.stderr.write(`${line}\n`));
+  const loaded = loadScenarioOrFailure(suites, what, warn);
   if (loaded.kind === "scenario")
     return { name: what, suite: loaded.suite, scenario: loaded.scenario, failure: null, loaded };
   const { failure } = loaded;
   return { name: what, suite: loaded.suite, scenario: failure.scenario, failure, loaded: null };
 }
 
-function inlineScenario(inline: string, suites: readonly AnySuite[], options: ReplaySourceOptions): ReplaySource {
+function inlineScenario(inline: string, suites: Suites, options: ReplaySourceOptions): ReplaySource {
   const value = decodeInline(inline);
   const suite = suiteNamed(suites, suiteNameOf(undefined, options) ?? "");
   const checked = validateScenario(suite, value);
@@ -78,11 +89,7 @@ function inlineScenario(inline: string, suites: readonly AnySuite[], options: Re
   return { name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`, suite, scenario, failure: null, loaded };
 }
 
-function generatedRun(
-  what: string | undefined,
-  suites: readonly AnySuite[],
-  options: ReplaySourceOptions,
-): ReplaySource {
+function generatedRun(what: string | undefined, suites: Suites, options: ReplaySourceOptions): ReplaySource {
   if (what !== undefined && !isSeed(what))
     throw new UsageError(`${what}: give either a file, or --suite, --seed and --run`);
   const seed = what === undefined ? options.seed : Number(what);

@@ -21,7 +21,7 @@ export interface PatchedBug {
 }
 
 /**
- * The origin of a violation: something `new`, or `known` findings. In a hunt for a seeded bug, `new` means the bug, and
+ * The origin of a violation: something `new`, or `known` findings. In a search for a seeded bug, `new` means the bug, and
  * `withoutBug` anything that fails without it, too.
  */
 export type Attribution =
@@ -31,13 +31,18 @@ export type Attribution =
 
 /** Finds the origin of a violation: runs its scenario again without the seeded bug, or with fixes of known findings. */
 export class ViolationAttributor {
-  readonly #editions: PatchedSuites;
+  readonly #patched: Pick<PatchedSuites, "suite">;
   readonly #suite: string;
   readonly #findings: readonly PatchedFinding[];
   readonly #bug: PatchedBug | null;
 
-  constructor(editions: PatchedSuites, suite: string, findings: readonly PatchedFinding[], bug: PatchedBug | null) {
-    this.#editions = editions;
+  constructor(
+    patched: Pick<PatchedSuites, "suite">,
+    suite: string,
+    findings: readonly PatchedFinding[],
+    bug: PatchedBug | null,
+  ) {
+    this.#patched = patched;
     this.#suite = suite;
     this.#findings = findings.filter(({ suites }) => suites.includes(suite));
     this.#bug = bug;
@@ -94,7 +99,7 @@ export class ViolationAttributor {
   }
 
   async #with(patches: readonly Patch[]): Promise<AnySuite> {
-    return withOnlyProperties(await this.#editions.suite(this.#suite, patches), this.#bug?.properties ?? null);
+    return withOnlyProperties(await this.#patched.suite(this.#suite, patches), this.#bug?.properties ?? null);
   }
 
   async #isLiveness(property: string): Promise<boolean> {

@@ -12,7 +12,7 @@ export function programProcessesOf(suite: AnySuite, scenario: Scenario): readonl
 /** As JSON, the states of one process share nothing. Those of an API server would take hundreds of megabytes. */
 const STATES_LENGTH_MAX = 20_000_000;
 
-/** Runs a scenario, and keeps what its page shows, as plain data. Beside programs, the states of others would need too much room. */
+/** Runs a scenario, and keeps what its page shows. Beside programs, other processes' states would be too large. */
 export function recordForPage(suite: AnySuite, scenario: Scenario): PackedRecording {
   const programs = new Set(programProcessesOf(suite, scenario));
   const recording = recordRun(suite, scenario);

@@ -1,6 +1,7 @@
 import { SecretCollector } from "../../api/cluster-secrets.ts";
 import { secretValuesIn, withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import { runScenario, type Violation } from "../../harness/run.ts";
+import { type BatchResult, type CampaignPlan, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
+import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { Redactor } from "../../narration/redactor.ts";
@@ -8,25 +9,64 @@ import { isProgramConfig } from "../../sandbox/node/machine.ts";
 import type { PageData } from "../../web/data.ts";
 
 /**
- * Knows all values of Kubernetes Secrets in the run of a scenario. With programs beside a cluster, that takes a run of its own,
- * because a program may print a value before it writes the Secret.
+ * Knows all values of Kubernetes Secrets in the run of a scenario. With programs beside a cluster, that takes a run of
+ * its own, because a program may print a value before it writes the Secret.
  */
 export function redactorFor(suite: AnySuite, scenario: Scenario): Redactor {
   const redactor = new Redactor();
-  const { concealed, processes } = suite.system(scenario);
-  if (concealed === undefined) return redactor;
-  for (const bytes of secretValuesIn(scenario)) redactor.add(bytes);
-  if (!processes.some(({ config }) => isProgramConfig(config))) return redactor;
   try {
-    runScenario(suite, scenario, { trace: new SecretCollector((bytes) => redactor.add(bytes)) });
+    const { concealed, processes } = suite.system(scenario);
+    if (concealed === undefined) return redactor;
+    if (processes.some(({ config }) => isProgramConfig(config)))
+      runScenario(suite, scenario, { trace: new SecretCollector((bytes) => redactor.add(bytes)) });
   } catch {
     // The run that is shown ends with the same error at the same event, and reports it.
   }
+  for (const bytes of secretValuesIn(scenario)) redactor.add(bytes);
   return redactor;
 }
 
-/** A violation without the values of Secrets, which a user's own explanation may quote. */
-export function redactedViolation(violation: Violation, redactor: Redactor): Violation {
+/** Users' code words the explanation of a violation and the reason of an undecided run, and may quote a Secret. */
+export function redactResult(result: RunResult, redactor: Redactor): RunResult {
+  const { verdict } = result;
+  if (verdict.kind === "holds") return result;
+  if (verdict.kind === "unknown") return { ...result, verdict: { ...verdict, reason: redactor.text(verdict.reason) } };
+  return { ...result, verdict: { ...verdict, violation: redactViolation(verdict.violation, redactor) } };
+}
+
+export function redactError(error: unknown, redactor: Redactor): unknown {
+  if (!(error instanceof Error)) return redactor.text(String(error));
+  const { name, message, stack = "" } = error;
+  return Object.assign(new Error(redactor.text(message)), { name, stack: redactor.text(stack) });
+}
+
+export function redactBatch(suite: AnySuite, plan: CampaignPlan, batch: BatchResult): BatchResult {
+  const redact = (run: number, text: string) => {
+    try {
+      return redactorFor(suite, scenarioOf(suite, plan, run)).text(text);
+    } catch {
+      // The scenario could not be generated, so the run has seen no Secret.
+      return text;
+    }
+  };
+  return {
+    ...batch,
+    faults: batch.faults.map(({ run, message }) => ({ run, message: redact(run, message) })),
+    unknown: batch.unknown.map(({ run, reason }) => ({ run, reason: redact(run, reason) })),
+    violations: batch.violations.map((found) => redactCounterexample(suite, found)),
+    known: batch.known.map((found) => redactCounterexample(suite, found)),
+  };
+}
+
+/** The scenario keeps its values: a failure file needs them. */
+export function redactCounterexample<T extends Pick<FoundViolation, "scenario" | "violation">>(
+  suite: AnySuite,
+  found: T,
+): T {
+  return { ...found, violation: redactViolation(found.violation, redactorFor(suite, found.scenario)) };
+}
+
+function redactViolation(violation: Violation, redactor: Redactor): Violation {
   return {
     ...violation,
     explanation: redactor.text(violation.explanation),
@@ -34,7 +74,7 @@ export function redactedViolation(violation: Violation, redactor: Redactor): Vio
   };
 }
 
-/** The data of a page without the values of Secrets in its scenario and its violation. Story and recording have none already. */
+/** Redacts the scenario and the violation of a page. Its story and its recording are redacted already. */
 export function redactedPage<T extends Pick<PageData, "scenario" | "violation" | "recorded">>(data: T): T {
   const scenario = withoutSecretValues(data.scenario);
   if (data.violation === undefined) return { ...data, scenario };

@@ -42,7 +42,7 @@ describe("a story has every fault", () => {
     expect(faultsIn(Array.from({ length: 20 }, (_, i) => cut(100 * i)))).toHaveLength(20);
   });
 
-  test("and says why one does not strike", () => {
+  test("and says why one is not injected", () => {
     const on = { process: "m1", effect: "send", detail: "installSnapshot", nth: 2 };
     expect(
       faultsIn([
@@ -51,9 +51,9 @@ describe("a story has every fault", () => {
         { ...kill, atMs: 4000 },
       ]),
     ).toEqual([
-      "FAULT kill finds nothing to strike (meant for leader)",
-      'FAULT kill of whichever process gets there does not strike: it waits for number 2 of "send installSnapshot" by m1, which does not come',
-      expect.stringMatching(/^FAULT kill of leader does not strike: it is due .* later$/),
+      "FAULT kill finds no target (meant for leader)",
+      'FAULT kill of whichever process gets there is not injected: it waits for number 2 of "send installSnapshot" by m1, which does not come',
+      expect.stringMatching(/^FAULT kill of leader is not injected: it is due .* later$/),
     ]);
   });
 });

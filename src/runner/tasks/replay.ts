@@ -1,29 +1,30 @@
-import { closeSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
-import { dirname } from "node:path";
 import type { MessagePort } from "node:worker_threads";
-import { describeFsError } from "../../cluster/manifests/files.ts";
 import { describeError } from "../../harness/campaign.ts";
 import { DivergenceFinder } from "../../harness/failure.ts";
-import { type RunResult, runScenario } from "../../harness/run.ts";
+import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { isReplaceable, makeDirectory, temporaryPathOf } from "../../loader/writing.ts";
+import { CHUNK_LENGTH, StreamedFile } from "../../loader/writing.ts";
 import type { Redactor } from "../../narration/redactor.ts";
 import { Story, type StoryLine, withNote } from "../../narration/story.ts";
 import { truncateMiddle } from "../../narration/text.ts";
 import { createLineWriter, type LineFormat, narrationOf } from "../../narration/trace-lines.ts";
-import type { TraceEntry, TraceLine } from "../../simulator/trace.ts";
-import { redactedViolation, redactorFor } from "./redaction.ts";
+import type { TraceLine } from "../../simulator/trace.ts";
+import { redactorFor, redactResult } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 
-/** A scenario to run again, and what to keep of its trace. */
+/** The format of a story in a report, whose reader's terminal is not known. */
+export const STORY_FORMAT: LineFormat = { json: false, all: false, width: 120 };
+
+/** A scenario to run again, and what to keep of its trace. By default, that is only the story. */
 export interface ReplayTask extends ScenarioTask {
-  /** The recorded hashes of its events; empty if there are none. */
-  readonly recorded: string;
-  readonly format: LineFormat;
+  /** The recorded hashes of its events. */
+  readonly recorded?: string | undefined;
+  readonly format?: LineFormat;
   /** How many of the last lines to return. */
-  readonly tail: number;
-  /** The file for the whole trace; null for none. */
-  readonly file: string | null;
+  readonly tail?: number;
+  /** The file for the whole trace. */
+  readonly file?: string | null;
 }
 
 /** The result of a run, or the error that ended it. */
@@ -47,143 +48,61 @@ export interface ReplayResult {
 }
 
 /** Runs a scenario, and keeps only the requested parts of its trace. */
-export function replayScenario(suite: AnySuite, { scenario, recorded, format, tail, file }: ReplayTask): ReplayResult {
-  const change = new DivergenceFinder(recorded);
+export function replayScenario(suite: AnySuite, task: ReplayTask): ReplayResult {
+  const { scenario, recorded = "", format = STORY_FORMAT, tail = 0, file = null } = task;
+  const divergence = new DivergenceFinder(recorded);
   const story = new Story(scenario.faults);
-  const last = new Tail(tail);
   const redactor = redactorFor(suite, scenario);
   const concealed = redactor.after(suite.system(scenario).concealed);
-  const shown = createLineWriter(format, concealed, (line) => last.add(line));
-  const output = file === null ? null : new TraceFile(file);
+  let last: string[] = [];
+  const shown = createLineWriter(format, concealed, (line) => {
+    if (tail > 0 && last.push(line) >= 2 * tail + 1000) last = last.slice(-tail);
+  });
+  const output = file === null ? null : new StreamedFile(file);
   const whole =
-    output === null
-      ? null
-      : createLineWriter({ ...format, all: true, width: 0 }, concealed, (line) => output.write(line));
-  const narrate = narrationOf(suite.narrator?.(), redactor);
-  const trace = {
-    tell(entry: TraceEntry) {
-      change.tell(entry);
-      const told = narrate(entry);
-      story.take(entry, told);
-      shown.take(entry, told);
-      whole?.take(entry, told);
-    },
-  };
-  const outcome = redacted(
-    outcomeOf(() => runScenario(suite, scenario, { trace })),
-    redactor,
-  );
+    output && createLineWriter({ ...format, all: true, width: 0 }, concealed, (line) => output.write(`${line}\n`));
+  const outcome = runNarrated(suite, scenario, redactor, (entry, told) => {
+    divergence.tell(entry);
+    story.take(entry, told);
+    shown.take(entry, told);
+    whole?.take(entry, told);
+  });
   shown.end();
   whole?.end();
-  const violation =
-    outcome.kind === "ended" && outcome.result.verdict.kind === "violated" ? outcome.result.verdict.violation : null;
+  const violation = violationOf(outcome);
   return {
     outcome,
-    story: violation === null ? [] : story.of(violation).map(abridgedLine),
-    tail: last.lines(),
+    story: violation === null ? [] : story.of(violation).map(abridgeLine),
+    tail: last.slice(-tail),
     lines: shown.count,
     leftOut: shown.leftOut,
-    changed: redactor.data(change.end()),
+    changed: redactor.data(divergence.end()),
     fileFault: output?.close() ?? null,
   };
 }
 
-function outcomeOf(run: () => RunResult): RunOutcome {
+export function violationOf(outcome: RunOutcome): Violation | null {
+  return outcome.kind === "ended" && outcome.result.verdict.kind === "violated"
+    ? outcome.result.verdict.violation
+    : null;
+}
+
+/** Runs a scenario, and passes each entry of its trace with its narration to `take`. */
+function runNarrated(suite: AnySuite, scenario: Scenario, redactor: Redactor, take: Story["take"]): RunOutcome {
+  const narrate = narrationOf(suite.narrator?.(), redactor);
   try {
-    return { kind: "ended", result: run() };
+    const result = runScenario(suite, scenario, { trace: { tell: (entry) => take(entry, narrate(entry)) } });
+    return { kind: "ended", result: redactResult(result, redactor) };
   } catch (error) {
-    return { kind: "fault", message: describeError(error) };
+    return { kind: "fault", message: redactor.text(describeError(error)) };
   }
 }
 
 /** The length of a line of a story. A program may print whole documents. */
 const STORY_LINE_MAX = 800;
 
-function abridgedLine(line: StoryLine): StoryLine {
+function abridgeLine(line: StoryLine): StoryLine {
   return withNote({ ...line, what: truncateMiddle(line.what, STORY_LINE_MAX) });
-}
-
-/** An error, or the user's own explanation of a violation, may quote a secret. */
-function redacted(outcome: RunOutcome, redactor: Redactor): RunOutcome {
-  if (outcome.kind === "fault") return { ...outcome, message: redactor.text(outcome.message) };
-  const { result } = outcome;
-  if (result.verdict.kind !== "violated") return outcome;
-  const violation = redactedViolation(result.verdict.violation, redactor);
-  return { ...outcome, result: { ...result, verdict: { kind: "violated", violation } } };
-}
-
-/** Keeps the last lines of a long trace. */
-class Tail {
-  readonly #most: number;
-  #lines: string[] = [];
-
-  constructor(most: number) {
-    this.#most = most;
-  }
-
-  add(line: string): void {
-    if (this.#most === 0) return;
-    this.#lines.push(line);
-    if (this.#lines.length >= 2 * this.#most + 1000) this.#lines = this.#lines.slice(-this.#most);
-  }
-
-  lines(): readonly string[] {
-    return this.#most === 0 ? [] : this.#lines.slice(-this.#most);
-  }
-}
-
-/** Characters that are written or sent at a time. */
-const CHUNK = 65_536;
-
-/** A file that is written line by line, and gets its name when it is complete. */
-class TraceFile {
-  readonly #file: string;
-  /** The file to write to until then; `#file` itself if that is a pipe or a terminal. */
-  readonly #part: string;
-  #descriptor = -1;
-  #chunk = "";
-  #fault: string | null = null;
-
-  constructor(file: string) {
-    this.#file = file;
-    this.#part = isReplaceable(file) ? temporaryPathOf(file) : file;
-    this.#attempt(() => {
-      if (this.#part !== file) makeDirectory(dirname(file));
-      this.#descriptor = openSync(this.#part, "w");
-    });
-  }
-
-  write(line: string): void {
-    this.#chunk += `${line}\n`;
-    if (this.#chunk.length >= CHUNK) this.#flush();
-  }
-
-  /** Returns why the file could not be written, or null. */
-  close(): string | null {
-    this.#flush();
-    if (this.#descriptor >= 0) this.#attempt(() => closeSync(this.#descriptor));
-    if (this.#part !== this.#file)
-      if (this.#fault === null) this.#attempt(() => renameSync(this.#part, this.#file));
-      else rmSync(this.#part, { force: true });
-    return this.#fault;
-  }
-
-  #flush(): void {
-    const bytes = Buffer.from(this.#chunk);
-    this.#chunk = "";
-    this.#attempt(() => {
-      for (let from = 0; from < bytes.length; ) from += writeSync(this.#descriptor, bytes, from);
-    });
-  }
-
-  #attempt(action: () => void): void {
-    if (this.#fault !== null) return;
-    try {
-      action();
-    } catch (error) {
-      this.#fault = describeFsError(error);
-    }
-  }
 }
 
 /** A scenario to run again, while its trace is sent to a port. */
@@ -218,11 +137,9 @@ export function streamTrace(suite: AnySuite, { scenario, format, port, taken }: 
   const redactor = redactorFor(suite, scenario);
   const lines = createLineWriter(format, redactor.after(suite.system(scenario).concealed), (line) => {
     chunk += `${line}\n`;
-    if (chunk.length >= CHUNK) flush();
+    if (chunk.length >= CHUNK_LENGTH) flush();
   });
-  const narrate = narrationOf(suite.narrator?.(), redactor);
-  const trace = { tell: (entry: TraceEntry) => lines.take(entry, narrate(entry)) };
-  outcomeOf(() => runScenario(suite, scenario, { trace }));
+  runNarrated(suite, scenario, redactor, (entry, told) => lines.take(entry, told));
   lines.end();
   flush();
   port.close();

@@ -2,51 +2,42 @@ import { performance } from "node:perf_hooks";
 import {
   type BatchResult,
   type CampaignPlan,
+  describeError,
   type FoundViolation,
   joinBatches,
   type KnownRun,
   runBatch,
   scenarioOf,
 } from "../../harness/campaign.ts";
-import { eventHashes } from "../../harness/failure.ts";
-import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
+import { eventHashes, type Failure } from "../../harness/failure.ts";
+import { runScenario, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../simulator/trace.ts";
 import type { ExperimentsTask, NumberedResult } from "../../tools/outages/experiment-tasks.ts";
-import type { PackedRecording } from "../../web/recording.ts";
-import type { PatchedBug, ViolationAttributor } from "./judge.ts";
+import { type PatchedBug, ViolationAttributor } from "./judge.ts";
 import { recordForPage } from "./recorded.ts";
-import { redactedViolation, redactorFor } from "./redaction.ts";
-import {
-  type ReplayResult,
-  type ReplayTask,
-  replayScenario,
-  type StreamResult,
-  type StreamTask,
-  streamTrace,
-} from "./replay.ts";
+import { redactBatch, redactCounterexample, redactError, redactorFor, redactResult } from "./redaction.ts";
+import { replayScenario, streamTrace } from "./replay.ts";
 
 /** The part that all tasks share. */
 export interface SuiteTask {
   readonly suite: string;
-  /** The seeded bug to plant in the models. */
-  readonly bug?: PatchedBug;
+  /** The seeded bug to apply to the models. */
+  readonly bug?: PatchedBug | undefined;
 }
 
-/** Several runs of a campaign. */
 export interface BatchTask extends SuiteTask {
   readonly plan: CampaignPlan;
   readonly runs: readonly number[];
   readonly stopAtViolation: boolean;
-  /** Make each run twice, and report those that differ. */
+  /** Run each scenario twice, and report those that differ. */
   readonly selfCheck: boolean;
   /** A 32-bit number that the worker sets to the current run. */
   readonly progress: SharedArrayBuffer;
 }
 
-/** One scenario of a suite. */
 export interface ScenarioTask extends SuiteTask {
   readonly scenario: Scenario;
 }
@@ -66,84 +57,85 @@ export interface FinishedViolation {
   readonly events: number;
   readonly eventHashes: string;
   /** The cost of shrinking; null if the violation was not shrunk. */
-  readonly shrinking: {
-    readonly executions: number;
-    readonly events: number;
-    readonly seconds: number;
-    readonly exhausted: boolean;
-  } | null;
+  readonly shrinking: Failure["shrinking"];
 }
+
+/** Each task that needs a suite. No output has a value of a Secret: it goes into logs, reports and pages. */
+const PERFORMERS = {
+  load: (_suite: AnySuite, _task: SuiteTask) => null,
+  batch: async (suite: AnySuite, task: BatchTask, attributor: ViolationAttributor) =>
+    redactBatch(suite, task.plan, await runBatchTask(suite, task, attributor)),
+  /** With `selfCheck`, runs the scenario twice, and throws an error that names the first difference. */
+  scenario: (suite: AnySuite, { scenario, selfCheck }: ScenarioTask & { readonly selfCheck?: boolean }) => {
+    const result = runScenario(suite, scenario);
+    if (selfCheck && runScenario(suite, scenario).hash !== result.hash) throw new Error(difference(suite, scenario));
+    return result.verdict.kind === "holds" ? result : redactResult(result, redactorFor(suite, scenario));
+  },
+  /** Runs the scenario with fixes of known findings. Returns the ids of those that explain its violation, or null. */
+  explain: async (_suite: AnySuite, task: ScenarioTask & { violation: Violation }, attributor: ViolationAttributor) => {
+    const attribution = await attributor.judge(task.scenario, task.violation);
+    return attribution.kind === "known" ? attribution.findings : null;
+  },
+  generate: (suite: AnySuite, task: SuiteTask & { readonly plan: CampaignPlan; readonly run: number }) =>
+    scenarioOf(suite, task.plan, task.run),
+  retell: replayScenario,
+  stream: streamTrace,
+  record: (suite: AnySuite, { scenario }: ScenarioTask) => recordForPage(suite, scenario),
+  finish: async (suite: AnySuite, task: FinishTask, attributor: ViolationAttributor) =>
+    redactCounterexample(suite, await finish(suite, task, attributor)),
+};
+
+export type SuiteTasks = {
+  readonly [K in keyof typeof PERFORMERS]: {
+    readonly input: Parameters<(typeof PERFORMERS)[K]>[1];
+    readonly output: Awaited<ReturnType<(typeof PERFORMERS)[K]>>;
+  };
+};
 
 /** The tasks of a worker, with inputs and outputs. All of them survive a structured clone. */
 export interface Tasks extends SuiteTasks {
-  /** Takes a share of the incidents that strike manifests. */
+  /** Runs a share of the experiments of `check`. */
   readonly ordeals: { readonly input: ExperimentsTask; readonly output: readonly NumberedResult[] };
-}
-
-/** The tasks that need a suite. */
-export interface SuiteTasks {
-  /** Loads the suite. */
-  readonly load: { readonly input: SuiteTask; readonly output: null };
-  readonly batch: { readonly input: BatchTask; readonly output: BatchResult };
-  /** Runs a scenario. With `selfCheck`, runs it twice, and throws an error that names the first difference. */
-  readonly scenario: { readonly input: ScenarioTask & { readonly selfCheck: boolean }; readonly output: RunResult };
-  /** Runs a scenario again with fixes of known findings. Returns the ids of those that explain its violation, or null. */
-  readonly explain: {
-    readonly input: ScenarioTask & { readonly violation: Violation };
-    readonly output: readonly string[] | null;
-  };
-  /** Generates the scenario of one run of a campaign. */
-  readonly generate: {
-    readonly input: SuiteTask & { readonly plan: CampaignPlan; readonly run: number };
-    readonly output: Scenario;
-  };
-  /** Runs a scenario and describes what happened, up to the error if it ends with one. */
-  readonly retell: { readonly input: ReplayTask; readonly output: ReplayResult };
-  /** Runs a scenario and sends its trace while it runs. */
-  readonly stream: { readonly input: StreamTask; readonly output: StreamResult };
-  /** Runs a scenario, and keeps what its page shows. */
-  readonly record: { readonly input: ScenarioTask; readonly output: PackedRecording };
-  /** Shrinks a violation, and computes what its failure file needs. */
-  readonly finish: { readonly input: FinishTask; readonly output: FinishedViolation };
 }
 
 export type TaskKind = keyof Tasks;
 
+/** A place where tasks run: a pool of worker threads, or this thread. */
+export interface TaskRunner {
+  /** How many tasks run at once. */
+  readonly workers: number;
+  /** Waits until the suite is loaded everywhere. */
+  load(suite: string): Promise<void>;
+  /** @throws Error with the text of `describeError` if the task throws */
+  run<K extends keyof SuiteTasks>(kind: K, input: Tasks[K]["input"], signal?: AbortSignal): Promise<Tasks[K]["output"]>;
+}
+
+/** Runs the tasks of a suite that only this thread has. It cannot stop a task, nor load the fixes of known findings. */
+export function inThisThread(suite: AnySuite): TaskRunner {
+  const attributor = new ViolationAttributor({ suite: async () => suite }, suite.name, [], null);
+  return {
+    workers: 1,
+    load: async () => {},
+    run: (kind, input) =>
+      performTask(kind, attributor, input).catch((error) => Promise.reject(new Error(describeError(error)))),
+  };
+}
+
 /** Performs a task in this thread. */
 export async function performTask<K extends keyof SuiteTasks>(
   kind: K,
-  judge: ViolationAttributor,
+  attributor: ViolationAttributor,
   input: SuiteTasks[K]["input"],
 ): Promise<SuiteTasks[K]["output"]> {
-  const suite = await judge.suite();
-  const performers: {
-    [P in keyof SuiteTasks]: (
-      input: SuiteTasks[P]["input"],
-    ) => SuiteTasks[P]["output"] | Promise<SuiteTasks[P]["output"]>;
-  } = {
-    load: () => null,
-    batch: async (task) => redactedBatch(suite, task.plan, await batch(suite, judge, task)),
-    scenario: ({ scenario, selfCheck }) => {
-      const result = runScenario(suite, scenario);
-      if (selfCheck && runScenario(suite, scenario).hash !== result.hash) throw new Error(difference(suite, scenario));
-      const { verdict } = result;
-      if (verdict.kind !== "violated") return result;
-      return { ...result, verdict: { ...verdict, violation: redacted(suite, { ...verdict, scenario }).violation } };
-    },
-    explain: async ({ scenario, violation }) => {
-      const judgement = await judge.judge(scenario, violation);
-      return judgement.kind === "known" ? judgement.findings : null;
-    },
-    generate: ({ plan, run }) => scenarioOf(suite, plan, run),
-    retell: (task) => replayScenario(suite, task),
-    stream: (task) => streamTrace(suite, task),
-    record: ({ scenario }) => recordForPage(suite, scenario),
-    finish: async (task) => redacted(suite, await finish(suite, judge, task)),
-  };
-  return performers[kind](input);
+  const suite = await attributor.suite();
+  try {
+    return (await PERFORMERS[kind](suite, input as never, attributor)) as SuiteTasks[K]["output"];
+  } catch (error) {
+    throw "scenario" in input ? redactError(error, redactorFor(suite, input.scenario)) : error;
+  }
 }
 
-async function batch(suite: AnySuite, judge: ViolationAttributor, task: BatchTask): Promise<BatchResult> {
+async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: ViolationAttributor): Promise<BatchResult> {
   const { plan, runs, stopAtViolation, selfCheck, progress } = task;
   const current = new Int32Array(progress);
   const onRun = (run: number) => void Atomics.store(current, 0, run);
@@ -151,7 +143,7 @@ async function batch(suite: AnySuite, judge: ViolationAttributor, task: BatchTas
   for (let made = 0; made < runs.length; ) {
     const part = runBatch(suite, plan, runs.slice(made), { onRun, stopAtViolation });
     made += part.hashes.length + part.faults.length;
-    parts.push(await judged(part, judge, onRun));
+    parts.push(await attribute(part, attributor, onRun));
     // A known finding does not stop a campaign.
     if (stopAtViolation && parts.at(-1)!.violations.length > 0) break;
   }
@@ -166,41 +158,19 @@ async function batch(suite: AnySuite, judge: ViolationAttributor, task: BatchTas
   return { ...result, faults: [...result.faults, ...faults] };
 }
 
-/** Explanations and errors go into logs, reports and pages, so no value of a Secret leaves the worker in them. */
-function redactedBatch(suite: AnySuite, plan: CampaignPlan, result: BatchResult): BatchResult {
-  const faults = result.faults.map(({ run, message }) => {
-    try {
-      return { run, message: redactorFor(suite, scenarioOf(suite, plan, run)).text(message) };
-    } catch {
-      // The run failed before it began, and has seen no Secret.
-      return { run, message };
-    }
-  });
-  const violations = result.violations.map((found) => redacted(suite, found));
-  return { ...result, faults, violations, known: result.known.map((found) => redacted(suite, found)) };
-}
-
-function redacted<T extends { readonly scenario: Scenario; readonly violation: Violation }>(
-  suite: AnySuite,
-  found: T,
-): T {
-  return { ...found, violation: redactedViolation(found.violation, redactorFor(suite, found.scenario)) };
-}
-
 /** Separates new violations from known findings. */
-async function judged(
+async function attribute(
   batch: BatchResult,
-  judge: ViolationAttributor,
+  attributor: ViolationAttributor,
   onRun: (run: number) => void,
 ): Promise<BatchResult> {
-  if (batch.violations.length === 0) return batch;
   const violations: FoundViolation[] = [];
   const known: KnownRun[] = [];
   for (const found of batch.violations) {
     onRun(found.run);
-    const judgement = await judge.judge(found.scenario, found.violation);
-    if (judgement.kind === "new") violations.push(found);
-    if (judgement.kind === "known") known.push({ ...found, findings: judgement.findings });
+    const attribution = await attributor.judge(found.scenario, found.violation);
+    if (attribution.kind === "new") violations.push(found);
+    if (attribution.kind === "known") known.push({ ...found, findings: attribution.findings });
   }
   return { ...batch, violations, known };
 }
@@ -235,17 +205,13 @@ function linesOf(suite: AnySuite, scenario: Scenario): readonly TraceLine[] {
   return trace.lines;
 }
 
-async function finish(suite: AnySuite, judge: ViolationAttributor, input: FinishTask): Promise<FinishedViolation> {
-  if (!input.shrink) {
-    const { verdict, hash, events } = runScenario(suite, input.scenario);
-    if (verdict.kind !== "violated") throw new Error("the scenario violated a property, but not when it ran again");
-    const { scenario } = input;
-    const { violation } = verdict;
-    return { scenario, violation, hash, events, eventHashes: eventHashes(suite, scenario), shrinking: null };
-  }
-  const { verdict } = runScenario(suite, input.scenario);
-  const isSameCause = verdict.kind === "violated" ? await judge.isSameCause(verdict.violation) : undefined;
-  return shrinkViolation(suite, input.scenario, input.budget, isSameCause);
+async function finish(suite: AnySuite, task: FinishTask, attributor: ViolationAttributor): Promise<FinishedViolation> {
+  const { scenario } = task;
+  const { verdict, hash, events } = runScenario(suite, scenario);
+  if (verdict.kind !== "violated") throw new Error("the scenario violated a property, but not when it ran again");
+  const { violation } = verdict;
+  if (task.shrink) return shrinkViolation(suite, scenario, task.budget, await attributor.isSameCause(violation));
+  return { scenario, violation, hash, events, eventHashes: eventHashes(suite, scenario), shrinking: null };
 }
 
 /** Shrinks a scenario that violates a property. */

@@ -9,7 +9,7 @@ import { coverSources } from "../../sandbox/node/coverage.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
 import type { PatchedBug, PatchedFinding } from "../tasks/judge.ts";
-import type { BatchTask, TaskKind, Tasks } from "../tasks/tasks.ts";
+import type { BatchTask, TaskKind, TaskRunner, Tasks } from "../tasks/tasks.ts";
 import type { WorkerData } from "./worker.ts";
 
 /** A worker thread ended during a task: it exited, ran out of memory, or was stopped. */
@@ -23,15 +23,14 @@ export interface PoolOptions {
   readonly suites: readonly string[];
   /** Known findings: a violation that they explain does not count as one. */
   readonly findings?: readonly PatchedFinding[];
-  /** Whether workers count which code runs. With `true`, they follow the settings of the project in the current directory. */
+  /** Whether workers measure coverage. `true`: with the settings of the project in the current directory. */
   readonly coverage?: boolean | CoverageSettings;
 }
 
-/** What a worker returns for a task. */
 type Answer<Output> = { readonly output: Output; readonly hits?: readonly FileHits[] } | { readonly error: string };
 
 /** Worker threads that perform tasks. */
-export class WorkerPool {
+export class WorkerPool implements TaskRunner {
   readonly workers: number;
   /** Null: the workers do not measure coverage. */
   readonly coverage: CoverageSettings | null;
@@ -78,8 +77,7 @@ export class WorkerPool {
       answer = await this.#piscina.run({ kind, input }, options);
     } catch (error) {
       addHits([]);
-      if (signal?.aborted === true) throw new WorkerDeath(String(signal.reason));
-      throw new WorkerDeath((error as Error).message);
+      throw new WorkerDeath(signal?.aborted === true ? String(signal.reason) : (error as Error).message);
     }
     if ("error" in answer) {
       addHits([]);
@@ -104,8 +102,7 @@ export class WorkerPool {
 
   /** Waits until all workers have loaded a suite, with the seeded bug if one is given. Throws if one cannot load it. */
   async load(suite: string, bug?: PatchedBug): Promise<void> {
-    const task = { suite, ...(bug === undefined ? {} : { bug }) };
-    await Promise.all(Array.from({ length: this.workers }, () => this.run("load", task)));
+    await Promise.all(Array.from({ length: this.workers }, () => this.run("load", { suite, bug })));
   }
 
   /** Stops all workers at once, even during a task. */

@@ -4,27 +4,21 @@ import type { FileHits } from "../../sandbox/node/counters.ts";
 import type { ExperimentsTask } from "../../tools/outages/experiment-tasks.ts";
 import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
-import { type PatchedFinding, ViolationAttributor } from "../tasks/judge.ts";
+import { ViolationAttributor } from "../tasks/judge.ts";
 import { performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
+import type { PoolOptions } from "./pool.ts";
 
-export interface WorkerData {
-  /** The user's own modules of suites. */
-  readonly suites: readonly string[];
-  /** Known findings: a violation that they explain does not count as one. */
-  readonly findings: readonly PatchedFinding[];
-  /** Left out: coverage is not measured. */
-  readonly coverage?: CoverageSettings;
-}
+export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & { readonly coverage?: CoverageSettings };
 
 const { suites, findings } = workerData as WorkerData;
-const editions = new PatchedSuites(suites);
+const patchedSuites = new PatchedSuites(suites);
 
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
   if (kind === "ordeals")
     return (await import("../../tools/outages/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
   const task = input as SuiteTasks[typeof kind]["input"];
-  return performTask(kind, new ViolationAttributor(editions, task.suite, findings, task.bug ?? null), task);
+  return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
 
 /** Performs a task in a worker that measures coverage. Only runs of a campaign and of its corpus have hits. */
@@ -35,19 +29,19 @@ export async function performAndMeasure(
 ): Promise<{ readonly output: unknown; readonly hits?: readonly FileHits[] }> {
   if (kind === "ordeals") return { output: await performInWorker(kind, input) };
   const task = input as SuiteTasks[typeof kind]["input"];
-  await meter.begin(() => editions.suite(task.suite));
+  await meter.begin(() => patchedSuites.suite(task.suite));
   if ((kind !== "batch" && kind !== "scenario") || task.bug !== undefined)
     return { output: await performInWorker(kind, input) };
-  const output = await performTask<keyof SuiteTasks>(kind, new MeasuringJudge(task.suite, meter), task);
+  const output = await performTask<keyof SuiteTasks>(kind, new MeasuringAttributor(task.suite, meter), task);
   return { output, hits: meter.end() };
 }
 
-/** A judge whose own runs do not count: an edition with fixes shares most of its modules with the suite. */
-class MeasuringJudge extends ViolationAttributor {
+/** Its own runs must not count, although a suite with fixes shares most of its modules with the original. */
+class MeasuringAttributor extends ViolationAttributor {
   readonly #meter: ThreadCoverage;
 
   constructor(suite: string, meter: ThreadCoverage) {
-    super(editions, suite, findings, null);
+    super(patchedSuites, suite, findings, null);
     this.#meter = meter;
   }
 

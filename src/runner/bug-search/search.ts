@@ -1,0 +1,202 @@
+/** Searches for seeded bugs: one campaign for each, up to the first violation that needs the bug. */
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { performance } from "node:perf_hooks";
+import { type BatchCollector, type CampaignPlan, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
+import type { BugResult } from "../../harness/result.ts";
+import type { ShrinkBudget } from "../../harness/shrink.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { validateScenario } from "../../loader/scenarios.ts";
+import { loadSuites } from "../../loader/suites.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { pluralize } from "../../reporters/format.ts";
+import { unlessAborted } from "../abort.ts";
+import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
+import { loadFindings, propertiesBroken } from "../bugs/known-findings.ts";
+import { localBackend, RUNS_UNBOUNDED } from "../campaign/batches.ts";
+import type { Session } from "../campaign/suite-run.ts";
+import { saveCounterexample } from "../campaign/violations.ts";
+import { foundRunOf } from "../failure-files.ts";
+import { profileOf } from "../plan.ts";
+import { progressOf, secondsSince } from "../progress.ts";
+import { WorkerPool } from "../workers/pool.ts";
+import type { RecordedRuns } from "./recorded-runs.ts";
+
+/** The options of `bugs`. */
+export interface BugSearchOptions {
+  readonly suites?: readonly string[];
+  readonly seconds: number;
+  readonly runs?: number;
+  readonly seed: number;
+  readonly profile: string;
+  readonly shrink: boolean;
+  readonly record?: string;
+  readonly recorded?: string;
+  readonly workers?: number;
+  readonly reports: string;
+  readonly json?: string;
+}
+
+export type BugSearch = ReturnType<typeof planSearch>;
+
+export interface BugSearchResult {
+  readonly row: BugResult;
+  /** The number of the run that found the bug. */
+  readonly run: number | undefined;
+}
+
+interface SearchContext extends Session {
+  readonly options: BugSearchOptions;
+  /** The runs to try before a search. */
+  readonly recorded: RecordedRuns;
+  readonly onResult: (result: BugSearchResult) => void;
+}
+
+/** Plans all searches first, so that the user sees an edit that does not apply at once. Without ids: all bugs. */
+export async function planSearches(ids: readonly string[], options: BugSearchOptions): Promise<readonly BugSearch[]> {
+  const catalogue = loadCatalogue();
+  const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
+  if (picked.length === 0) throw new UsageError("there are no seeded bugs in scenarios/bugs");
+  const suites = await loadSuites(options.suites ?? [], [...new Set(picked.map(({ bug }) => bug.suite))]);
+  return picked.map((entry) => planSearch(entry, suites, options));
+}
+
+function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: BugSearchOptions) {
+  const { bug, document } = entry;
+  const suite =
+    suites.find(({ name }) => name === bug.suite) ??
+    document.reject([{ path: ["suite"], message: `expected one of ${suites.map(({ name }) => name).join(", ")}` }]);
+  if (bug.profile !== undefined && !Object.hasOwn(suite.profiles, bug.profile))
+    document.reject([{ path: ["profile"], message: `expected one of ${Object.keys(suite.profiles).join(", ")}` }]);
+  const plan: CampaignPlan = {
+    suite: suite.name,
+    profile: profileOf(suite, bug.profile ?? options.profile),
+    seed: options.seed,
+    runs: options.runs ?? RUNS_UNBOUNDED,
+    shard: { index: 0, of: 1 },
+    ...(bug.focus === undefined ? {} : { focus: bug.focus }),
+  };
+  const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
+  if (checked.kind === "flawed" && bug.focus !== undefined) document.reject(checked.flaws, ["focus"]);
+  for (const [i, id] of (bug.properties ?? []).entries())
+    if (!suite.properties.some((property) => property.id === id))
+      document.reject([{ path: ["properties", i], message: `expected a property of suite ${suite.name}, not ${id}` }]);
+  return { bug, suite, plan, patched: patchedBug(entry) };
+}
+
+/** Enough to see what a bug needs. With hundreds of bugs, shrinking one may only take a few seconds. */
+const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 300, eventsMax: 100_000 };
+
+/** Node.js never unloads a module. To free the memory of edited models, each pool ends after this many bugs. */
+const BUGS_PER_POOL = 100;
+
+/** Looks for several bugs at a time, each with one worker, or with more if there are fewer bugs than workers. */
+export async function searchBugs(
+  searches: readonly BugSearch[],
+  context: SearchContext,
+): Promise<readonly BugSearchResult[]> {
+  const { options, signal } = context;
+  const workers = options.workers ?? availableParallelism();
+  const lanes = Math.min(workers, searches.length);
+  const results = new Map<BugSearch, BugSearchResult>();
+  const waiting = [...searches];
+  const runLane = async (lane: number) => {
+    const share = Math.floor(workers / lanes) + (lane < workers % lanes ? 1 : 0);
+    while (waiting.length > 0 && !signal.aborted) {
+      const pool = new WorkerPool({ workers: share, suites: options.suites ?? [] });
+      try {
+        for (let tried = 0; tried < BUGS_PER_POOL && waiting.length > 0 && !signal.aborted; tried++) {
+          const search = waiting.shift()!;
+          const result = await searchBug(search, pool, context);
+          // An interrupted search does not show that the bug cannot be found.
+          if (signal.aborted && !result.row.found) return;
+          results.set(search, result);
+          context.onResult(result);
+        }
+      } finally {
+        await pool.close();
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: lanes }, (_, lane) => runLane(lane)));
+  return searches.flatMap((search) => results.get(search) ?? []);
+}
+
+async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchContext): Promise<BugSearchResult> {
+  const { options, progress, signal } = context;
+  const { bug, plan, patched } = search;
+  progress.begin(`${bug.id}: starting`);
+  await pool.load(plan.suite, patched);
+  progress.begin(bug.id);
+  const started = performance.now();
+  const limits = { bail: true, secondsMax: options.seconds, runSecondsMax: Math.max(60, options.seconds), signal };
+  const onBatch = (_: unknown, tally: BatchCollector) => progress.update(progressOf(tally, options.runs ?? null));
+  const campaign = (runs: CampaignPlan) =>
+    localBackend(pool).campaign(runs, { ...limits, selfCheck: false, bug: patched, onBatch });
+  const run = context.recorded.get(bug.id);
+  // This shard has only the recorded run.
+  const tried =
+    run === undefined ? null : await campaign({ ...plan, runs: run + 1, shard: { index: run, of: run + 1 } });
+  const isRecorded = tried !== null && tried.tally.violations.length > 0;
+  const { violations, faults, sums } = (isRecorded ? tried : await campaign(plan)).tally;
+  const [first] = violations;
+  if (faults[0] !== undefined)
+    progress.say(
+      `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message}`,
+    );
+  const row = {
+    id: bug.id,
+    title: bug.title,
+    suite: bug.suite,
+    runs: sums.runs + faults.length,
+    seconds: secondsSince(started),
+    found: first !== undefined,
+    ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, pool, context)),
+    ...(isRecorded && { recorded: true }),
+  };
+  return { row, run: first?.run };
+}
+
+const NO_COUNTEREXAMPLE = {
+  property: null,
+  faults: null,
+  operations: null,
+  shrinkExecutions: null,
+  failureFile: null,
+  replays: null,
+};
+
+async function saveAndReplay(
+  { bug, plan, patched }: BugSearch,
+  first: FoundViolation,
+  pool: WorkerPool,
+  context: SearchContext,
+) {
+  const { suites: modules = [], shrink, reports } = context.options;
+  context.progress.begin(`${bug.id}: shrinking`);
+  const task = { suite: plan.suite, bug: patched };
+  const shrinking = pool.run("finish", { ...task, scenario: first.scenario, shrink, budget: SHRINK_BUDGET });
+  const found = { ...foundRunOf({ plan, modules: [] }, first), bug: bug.id };
+  const file = join(reports, "bugs", `${bug.id}.json`);
+  const { finished, saved } = await saveCounterexample(found, shrinking, file, { ...context, modules });
+  const { scenario, hash } = shrink ? (finished ?? first) : first;
+  // Without shrinking, `finish` has already repeated the run that was found.
+  const again =
+    shrink && finished ? await unlessAborted(pool.run("scenario", { ...task, scenario }), context.signal) : finished;
+  return {
+    property: first.violation.property,
+    faults: scenario.faults.length,
+    operations: scenario.workload.length,
+    shrinkExecutions: finished?.shrinking?.executions ?? null,
+    failureFile: saved,
+    replays: again && again.hash === hash,
+  };
+}
+
+/** The properties that neither a bug nor a known finding has violated, so that nothing shows that they can fail. */
+export function unbrokenProperties(searches: readonly BugSearch[], rows: readonly BugResult[]): readonly string[] {
+  const suites = [...new Set(searches.map(({ suite }) => suite))];
+  const broken = new Set([...rows.map(({ property }) => property), ...propertiesBroken(loadFindings(suites))]);
+  const properties = suites.flatMap((suite) => suite.properties);
+  return properties.filter(({ id, kind }) => kind !== "sometimes" && !broken.has(id)).map(({ id }) => id);
+}

@@ -1,0 +1,62 @@
+/** Result files that `run` has written. */
+import { SourceMismatchError } from "../../harness/code-coverage.ts";
+import { type CampaignResult, CampaignResultSchema } from "../../harness/result.ts";
+import { mergeShards } from "../../harness/shards.ts";
+import { readDocument } from "../../loader/document.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+
+export function readResult(path: string): CampaignResult {
+  return readDocument(path).decode(CampaignResultSchema);
+}
+
+/** Whether a campaign has measured lines and branches. */
+export function hasCodeCoverage({ suites }: CampaignResult): boolean {
+  return suites.some(({ code }) => code !== undefined);
+}
+
+/** The result of a campaign whose parts are in several files. Throws UsageError if they do not belong together. */
+export function mergeResults(
+  parts: readonly { readonly file: string; readonly result: CampaignResult }[],
+): CampaignResult {
+  const seen = new Map<number, string>();
+  const expected = new Map<string, { readonly file: string; readonly value: string }>();
+  for (const { file, result } of parts) {
+    const { index, of } = result.shard;
+    if (of === 1 || result.suites.some(({ runHashes }) => runHashes === undefined))
+      throw new UsageError(
+        `${file}: expected the result of a part of a campaign, as run --shard ${index + 1}/4 writes it`,
+      );
+    for (const [name, value] of Object.entries(identityOf(result))) {
+      const first = expected.get(name) ?? { file, value };
+      if (value !== first.value)
+        throw new UsageError(`${file}: expected ${name} ${first.value}, as in ${first.file}, not ${value}`);
+      expected.set(name, first);
+    }
+    if (seen.has(index)) throw new UsageError(`${file}: has part ${index + 1}, and so has ${seen.get(index)}`);
+    seen.set(index, file);
+  }
+  try {
+    return mergeShards(parts.map(({ result }) => result));
+  } catch (error) {
+    throw error instanceof SourceMismatchError ? new UsageError(error.message) : error;
+  }
+}
+
+/** The settings that all parts of a campaign share. A part that ended early knows fewer of them. */
+function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
+  const { seatrial, profile, seed, shard, suites, plannedSuites, schedule = "none", manifests = "none" } = result;
+  const runs = suites.flatMap(({ suite, plannedRuns }) =>
+    plannedRuns === undefined ? [] : [[`the runs of ${suite}`, String(plannedRuns ?? "unlimited")]],
+  );
+  return {
+    "the version": seatrial,
+    profile,
+    seed: String(seed),
+    "the number of parts": String(shard.of),
+    "the suites": (plannedSuites ?? suites.map(({ suite }) => suite)).join(", "),
+    schedule,
+    manifests,
+    ...(suites.length > 0 && { "--coverage": hasCodeCoverage(result) ? "on" : "off" }),
+    ...Object.fromEntries(runs),
+  };
+}

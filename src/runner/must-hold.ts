@@ -1,0 +1,59 @@
+import { join } from "node:path";
+import { addRun, BatchCollector, emptyTotals, runBatch, runNumbersOf } from "../harness/campaign.ts";
+import { runSeedOf } from "../harness/fast-check.ts";
+import { runScenario } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { suiteResultOf } from "../harness/suite-result.ts";
+import { mismatchOf, scenarioOfEntry } from "../loader/corpus.ts";
+import { NO_COLORS } from "../reporters/text.ts";
+import { campaignResultOf } from "./campaign/run-suites.ts";
+import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles } from "./failure-files.ts";
+import { verdictLines } from "./replay/report.ts";
+import { redactBatch } from "./tasks/redaction.ts";
+import { replayScenario } from "./tasks/replay.ts";
+import { shrinkViolation } from "./tasks/tasks.ts";
+import { assertHolds, planTest, reportError, type TestRun } from "./test-run.ts";
+
+/**
+ * Throws unless the campaign of a test holds. Its callers do not await it, so it cannot call `runSuites`; it shares
+ * the plan and the verdict with that.
+ *
+ * @deprecated Use `simulate` of `seatrial/vitest`.
+ */
+export function mustHold(suite: AnySuite, test: TestRun): void {
+  const planned = planTest(suite, test);
+  const { plan } = planned;
+  const modules = [test.module];
+  const fail = (scenario: Scenario, file: string, name = suite.summary) => {
+    const replayed = { name, suite, scenario, retold: replayScenario(suite, { suite: suite.name, scenario }) };
+    const story = verdictLines({ ...replayed, failure: null, loaded: null, known: [], width: 110, paint: NO_COLORS });
+    throw reportError([...story, "", `  Replay: ${fileReplayCommand(file, modules)}`].join("\n"));
+  };
+  const corpus = emptyTotals();
+  for (const entry of planned.corpus) {
+    const result = runScenario(suite, scenarioOfEntry(entry));
+    addRun(corpus, result);
+    if (result.verdict.kind === "unknown" || mismatchOf(entry, result) !== null)
+      fail(scenarioOfEntry(entry), entry.file, `${suite.summary}: ${entry.file} does not end as it should`);
+  }
+  const tally = new BatchCollector();
+  tally.add(redactBatch(suite, plan, runBatch(suite, plan, runNumbersOf(plan), { stopAtViolation: true })));
+  if (tally.violations[0] !== undefined) {
+    const found = foundRunOf({ plan, modules }, tally.violations[0]);
+    const shrunk = shrinkViolation(suite, found.scenario);
+    const file = join(test.reports, "failures", failureFileName(found));
+    new OutputFiles().writeFailure(file, failureOf(found, shrunk, fileReplayCommand(file, modules)));
+    fail(shrunk.scenario, file);
+  }
+  const unknown = planned.unreadable.map((file) => ({ run: null, reason: `${file}: cannot be read` }));
+  const facts = { tally, corpus, unknown, plannedRuns: plan.runs, violations: [], wallSeconds: 0 };
+  const faults = tally.faults.map((fault) => ({
+    ...fault,
+    suite: suite.name,
+    seed: runSeedOf(plan.seed, fault.run) >>> 0,
+    replay: null,
+  }));
+  const outcome = { result: suiteResultOf(suite, plan, facts), faults, stoppedBy: null };
+  assertHolds(suite, campaignResultOf([planned], [outcome], { workers: 1, interrupted: false }));
+}

@@ -1,0 +1,130 @@
+/** The steps of `replay`. They run in a worker, so that the command can report a run that kills its thread. */
+import { EventEmitter, once } from "node:events";
+import { MessageChannel } from "node:worker_threads";
+import type { Violation } from "../../harness/run.ts";
+import { suitesIn } from "../../loader/suites.ts";
+import type { LineFormat } from "../../narration/trace-lines.ts";
+import { SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
+import { bugNamed, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
+import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts";
+import { Progress } from "../progress.ts";
+import { type ReplayResult, type ReplayTask, violationOf } from "../tasks/replay.ts";
+import type { ScenarioTask } from "../tasks/tasks.ts";
+import { WorkerDeath, WorkerPool } from "../workers/pool.ts";
+import { recordedRunOf, renderReplayPage } from "./page.ts";
+import type { Regression } from "./regression.ts";
+import type { ReplayedRun, ReplaySource } from "./report.ts";
+
+const WORKER_DIED = "the worker died: ";
+
+/** Whether a run has killed its worker, or was stopped. */
+export function hasDied({ outcome }: ReplayResult): boolean {
+  return outcome.kind === "fault" && outcome.message.startsWith(WORKER_DIED);
+}
+
+export class Replayer {
+  readonly #pool: WorkerPool;
+  readonly #modules: readonly string[];
+  readonly #findings: readonly KnownFinding[];
+  readonly #runSecondsMax: number;
+
+  constructor(modules: readonly string[], findings: readonly KnownFinding[], runSecondsMax = Number.POSITIVE_INFINITY) {
+    this.#pool = new WorkerPool({ workers: 1, suites: modules, findings: findingsForWorkers(findings) });
+    this.#modules = modules;
+    this.#findings = findings;
+    this.#runSecondsMax = runSecondsMax;
+  }
+
+  /** Shrinks a scenario that has a new violation. Returns null for any other. */
+  async shrink(source: ReplaySource) {
+    const task = taskOf(source);
+    // If the run ends with an error, the replay that follows reports it.
+    const before = await this.#pool.run("scenario", task, this.#timeout()).catch(() => null);
+    if (before?.verdict.kind !== "violated" || source.scenario.expect?.verdict === "violated") return null;
+    if ((await this.#explain(task, before.verdict.violation)).length > 0) return null;
+    const progress = new Progress();
+    progress.begin("shrinking");
+    const after = await this.#pool.run("finish", { ...task, shrink: true }).finally(() => progress.clear());
+    const { expect: _expect, title: _title, ...scenario } = after.scenario;
+    const failure = source.failure && { ...source.failure, traceHash: after.hash, eventHashes: after.eventHashes };
+    return { source: { ...source, scenario, loaded: null, failure }, before, after };
+  }
+
+  /** Runs a scenario, and finds the known findings that explain its violation. */
+  async run(source: ReplaySource, kept: Pick<ReplayTask, "format" | "tail" | "file">) {
+    const task = { ...taskOf(source), ...kept, recorded: source.failure?.eventHashes };
+    const retold = await this.#pool.run("retell", task, this.#timeout()).catch((error): ReplayResult => {
+      if (!(error instanceof WorkerDeath)) throw error;
+      const outcome = { kind: "fault", message: WORKER_DIED + error.message } as const;
+      return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
+    });
+    return { ...source, retold, known: await this.#explain(task, violationOf(retold.outcome)) };
+  }
+
+  /** Runs a scenario again, and writes its trace. A slow reader slows the run down, so that no lines pile up. */
+  async streamTrace(replayed: ReplayedRun, format: LineFormat, stream: NodeJS.WritableStream): Promise<void> {
+    const { port1, port2 } = new MessageChannel();
+    const taken = new SharedArrayBuffer(4);
+    const counter = new Int32Array(taken);
+    const arrived = new EventEmitter();
+    port1.on("message", async (chunk: string) => {
+      // The callback also comes if the reader has closed the pipe; the event `drain` does not.
+      await new Promise<void>((resolve) => {
+        if (stream.write(chunk, () => resolve())) resolve();
+      });
+      Atomics.add(counter, 0, 1);
+      Atomics.notify(counter, 0);
+      arrived.emit("chunk");
+    });
+    try {
+      const task = { ...taskOf(replayed), format, port: port2, taken };
+      const signal = hasDied(replayed.retold) ? this.#timeout() : undefined;
+      const { chunks } = await this.#pool.run("stream", task, signal, [port2]);
+      while (Atomics.load(counter, 0) < chunks) await once(arrived, "chunk");
+    } catch (error) {
+      // The first run has already reported this.
+      if (!(error instanceof WorkerDeath)) throw error;
+    } finally {
+      port1.close();
+    }
+  }
+
+  renderPage(replayed: ReplayedRun): Promise<string> {
+    const { name: title, suite, scenario, failure, retold } = replayed;
+    const violation = violationOf(retold.outcome);
+    const known = failure?.scenario === scenario ? recordedRunOf(failure) : violation && { violation };
+    const run = { title, suite, scenario, modules: this.#modules, bug: taskOf(replayed).bug ?? null, ...known };
+    return renderReplayPage(this.#pool, run, retold.story);
+  }
+
+  async regressionOf({ suite, scenario, retold, known, failure }: ReplayedRun): Promise<Regression> {
+    const verdict = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
+    let module: string | undefined;
+    for (const candidate of this.#modules)
+      if (candidate !== SERVED_SUITE_MODULE && (await suitesIn(candidate)).includes(suite)) module = candidate;
+    return { suite, scenario, verdict, finding: known[0]?.id, module, formerly: failure?.property };
+  }
+
+  close(): Promise<void> {
+    return this.#pool.close();
+  }
+
+  /** The known findings that explain a violation. None explains that of a seeded bug. */
+  async #explain(task: ScenarioTask, violation: Violation | null) {
+    const ids = violation === null || task.bug ? null : await this.#pool.run("explain", { ...task, violation });
+    return this.#findings.filter(({ id }) => ids?.includes(id)).map(({ finding }) => finding);
+  }
+
+  #timeout(): AbortSignal {
+    const controller = new AbortController();
+    const reason = `the run took longer than ${this.#runSecondsMax} s (--run-timeout)`;
+    setTimeout(() => controller.abort(reason), Math.min(this.#runSecondsMax * 1000, 2 ** 31 - 1)).unref();
+    return controller.signal;
+  }
+}
+
+/** The task that runs a scenario, with the seeded bug of its failure file. */
+function taskOf({ suite, scenario, failure }: ReplaySource): ScenarioTask {
+  const bug = failure?.bug ? patchedBug(bugNamed(loadCatalogue(), failure.bug)) : undefined;
+  return { suite: suite.name, scenario, bug };
+}

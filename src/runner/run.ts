@@ -1,0 +1,162 @@
+/** Plans a campaign from its options, and runs it on worker threads or on a queue. */
+import { statSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import type { CampaignPlan } from "../harness/campaign.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures } from "../loader/corpus.ts";
+import { modulesNamedIn } from "../loader/scenarios.ts";
+import { loadNamedSuites, pickSuites, suitesIn } from "../loader/suites.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { pluralize } from "../reporters/format.ts";
+import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
+import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";
+import type { CampaignReports, ReportingOptions } from "./campaign/reports.ts";
+import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suites.ts";
+import type { Session } from "./campaign/suite-run.ts";
+import { type PlanOptions, scenarioSettings } from "./plan.ts";
+import type { Coordinator } from "./queue/coordinator.ts";
+import { WorkerPool } from "./workers/pool.ts";
+
+/** The options of `run`. Durations are in seconds. */
+export interface RunOptions extends PlanOptions, ReportingOptions {
+  readonly suites?: readonly string[];
+  readonly runs?: number;
+  readonly seed?: number;
+  readonly workers?: number;
+  readonly shard?: CampaignPlan["shard"];
+  readonly queue?: string;
+  readonly time?: number;
+  readonly bail?: boolean;
+  readonly scenario?: readonly string[];
+  readonly findings?: readonly string[];
+  readonly corpus: boolean;
+  readonly shrink: boolean;
+  readonly selfCheck?: boolean;
+  readonly html?: boolean;
+  readonly coverage?: boolean;
+  readonly runTimeout: number;
+}
+
+export type PlannedCampaign = Awaited<ReturnType<typeof planCampaign>>;
+
+/**
+ * Loads the suites, known findings and corpus files of a campaign.
+ *
+ * @param given names of suites, and files that define suites; none for all suites
+ * @throws UsageError if an option or a file is invalid
+ */
+export async function planCampaign(given: readonly string[], seed: number, options: RunOptions) {
+  const files = given.filter((name) => statSync(name, { throwIfNoEntry: false })?.isFile());
+  const own = [...(options.suites ?? []), ...files];
+  const modules = [...new Set(own.length > 0 ? own : filesAt(options.scenario ?? []).flatMap(modulesNamedIn))];
+  const names: string[] = [];
+  for (const name of given)
+    names.push(...(files.includes(name) ? (await suitesIn(name)).map((suite) => suite.name) : [name]));
+  // Files that the user names may be about any suite.
+  const suites = await loadNamedSuites(modules, (options.scenario ?? options.findings) === undefined ? names : []);
+  const findings = loadFindings(suites, options.findings);
+  const mustTakeManifests = names.length === 0 && options.manifests !== undefined;
+  const picked = pickSuites(suites, names).filter((suite) => !mustTakeManifests || suite.manifests !== undefined);
+  const planOf = (suite: AnySuite): CampaignPlan => {
+    const settings = scenarioSettings(suite, options);
+    // With --time and without --runs, the time alone limits the runs.
+    const runs = options.runs ?? (options.time === undefined ? settings.profile.runs : RUNS_UNBOUNDED);
+    return { suite: suite.name, seed, runs, shard: options.shard ?? { index: 0, of: 1 }, ...settings };
+  };
+  const plans =
+    options.scenario === undefined
+      ? picked.map((suite) => withCorpus(suites, suite, planOf(suite), options))
+      : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
+  const tasks = plans.map(({ plan, corpus }) => Math.max(1, Math.ceil(plan.runs / plan.shard.of), corpus.length));
+  return { plans, modules, findings, workers: Math.min(options.workers ?? availableParallelism(), Math.max(...tasks)) };
+}
+
+/** Adds earlier failures and named scenarios to a plan. In a sharded campaign, only the first part has them. */
+function withCorpus(suites: readonly AnySuite[], suite: AnySuite, plan: CampaignPlan, options: RunOptions): SuitePlan {
+  const { runs, shard, profile } = plan;
+  if (runs > 0 && runs <= shard.index)
+    throw new UsageError(
+      `--shard ${shard.index + 1}/${shard.of}: ${suite.name} has only ${pluralize(runs, "run")}, none of them in this part`,
+    );
+  // The scenarios of the corpus have objects of their own, and would say nothing about the user's manifests.
+  if (!options.corpus || options.manifests !== undefined || shard.index > 0)
+    return { suite, plan, corpus: [], unreadable: [] };
+  const { entries, unreadable } = savedFailures(suites, suite, options.reports);
+  return { suite, plan, corpus: [...entries, ...namedScenarios(suites, suite, profile.regressionsOnly)], unreadable };
+}
+
+/** Plans for the files of `--scenario`, without generated runs. */
+function planFiles(
+  entries: readonly CorpusEntry[],
+  picked: readonly AnySuite[],
+  planOf: (suite: AnySuite) => CampaignPlan,
+): readonly SuitePlan[] {
+  const ofOthers = entries.filter((entry) => !picked.includes(entry.suite));
+  if (ofOthers.length > 0)
+    throw new UsageError(
+      ...ofOthers.map(({ file, suite }) => `${file}: is for the suite ${suite.name}, which you have not selected`),
+    );
+  const ofBug = entries.find((entry) => entry.kind === "failure" && entry.failure.bug !== null);
+  if (ofBug !== undefined)
+    throw new UsageError(`${ofBug.file}: only fails with a seeded bug; run it with seatrial replay`);
+  return picked.flatMap((suite) => {
+    const corpus = entries.filter((entry) => entry.suite === suite);
+    return corpus.length === 0 ? [] : { suite, plan: { ...planOf(suite), runs: 0 }, corpus, unreadable: [] };
+  });
+}
+
+/** Runs a campaign, and writes its reports. Returns its result, and the path of its page if that was written. */
+export async function runOnWorkers(
+  { plans, modules, findings, workers }: PlannedCampaign,
+  options: RunOptions,
+  reports: CampaignReports,
+  session: Session,
+) {
+  const { output, progress } = session;
+  const own = { modules, findings: findingsForWorkers(findings), results: [options.reports, ...reports.paths] };
+  const pool = new WorkerPool({
+    workers,
+    suites: modules,
+    findings: own.findings,
+    coverage: options.coverage === true,
+  });
+  let coordinator: Coordinator | undefined;
+  let isDone = false;
+  try {
+    if (options.queue !== undefined) {
+      const { openCoordinator } = await import("./queue/coordinator.ts");
+      coordinator = await openCoordinator(options.queue, pool, plans, own, (line) => progress.say(line));
+    }
+    const replay = { findings: options.findings, schedule: options.schedule, manifests: options.manifests };
+    reports.writeUnfinished(campaignResultOf(plans, [], { ...replay, workers, interrupted: true }), output);
+    // Its parser takes a while to load.
+    const coverage = options.coverage === true ? await import("./campaign/coverage.ts") : undefined;
+    const unjudged = await runSuites(plans, {
+      ...session,
+      pool,
+      work: coordinator ?? localBackend(pool),
+      reports: options.reports,
+      failures: join(options.reports, "failures"),
+      modules,
+      findings,
+      bail: options.bail ?? false,
+      shrink: options.shrink,
+      selfCheck: options.selfCheck ?? false,
+      html: options.html ?? false,
+      secondsMax: options.time ?? Number.POSITIVE_INFINITY,
+      runSecondsMax: options.runTimeout,
+      replay,
+      coverage: coverage?.createCoverageMeter(pool, modules, (suite) => coordinator?.takeCoverage(suite) ?? []),
+    });
+    const result = reports.judge(unjudged);
+    reports.writeFiles(result, output);
+    isDone = !result.interrupted;
+    if (coordinator !== undefined && !isDone)
+      progress.say(`The queue keeps these runs for a week: go on with --seed ${result.seed}`);
+    return { result, page: reports.writeArtifacts(result, output) };
+  } finally {
+    await coordinator?.close(isDone);
+    await pool.close();
+  }
+}

@@ -1,0 +1,54 @@
+import assert from "node:assert";
+import fc from "fast-check";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { COUNTER, Reports, scenariosOf } from "../../../test/cli.ts";
+import { canariesIn, secretWith } from "../../../test/fixtures/secrets.ts";
+import type { MonitorContext } from "../../checkers/property.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { runTest } from "../test-run.ts";
+import { inThisThread } from "./tasks.ts";
+
+const VALUE = "CANARY-value";
+const [base] = scenariosOf("quick", 1, 1);
+const scenario = {
+  ...base!,
+  system: { ...(base!.system as object), objects: [secretWith("s", { stringData: { a: VALUE } })] },
+};
+
+/** A suite whose scenarios have a Secret, and whose monitor ends each run in this way. */
+function suiteThat(end: (context: MonitorContext<never>) => unknown): AnySuite {
+  return {
+    ...COUNTER,
+    arbitrary: () => fc.constant(scenario),
+    system: (given) => ({ ...COUNTER.system(given), concealed: (_, value) => value }),
+    properties: [
+      {
+        id: "counter/quotes",
+        kind: "always",
+        source: "a test",
+        monitor: (context) => ({ atEnd: () => void end(context as never) }),
+      },
+    ],
+  };
+}
+
+describe.each([
+  ["the reason of an undecided run", suiteThat(({ undecided }) => undecided(`it read ${VALUE}`))],
+  ["an error", suiteThat(() => assert.fail(`it read ${VALUE}`))],
+])("%s has no value of a Secret", (_, suite) => {
+  const expectRedacted = (output: unknown) => {
+    expect(JSON.stringify(output)).toContain("it read ***");
+    expect(canariesIn(JSON.stringify(output))).toEqual([]);
+  };
+
+  test.each(["scenario", "retell"] as const)("in the task %s, which runs a file", async (kind) => {
+    const running = inThisThread(suite).run(kind, { suite: suite.name, scenario });
+    expectRedacted(await running.catch((error: Error) => [error.message, error.stack]));
+  });
+
+  test("in the result of a campaign", async () => {
+    const reports = new Reports();
+    onTestFinished(() => reports.remove());
+    expectRedacted(await runTest(suite, { runs: 1, seed: 1, module: "my.test.ts", reports: reports.path }));
+  });
+});

@@ -1,0 +1,77 @@
+/** The campaign of a test. It runs in the test's thread, because a suite that a test file defines lives there. */
+import { join } from "node:path";
+import type { CampaignResult } from "../harness/result.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { caveatsOf } from "../harness/verdict.ts";
+import { namedScenarios, savedFailures } from "../loader/corpus.ts";
+import type { LoadedScenario } from "../loader/scenarios.ts";
+import { warn } from "../loader/writing.ts";
+import { printable } from "../narration/text.ts";
+import { NO_COLORS, renderText } from "../reporters/text.ts";
+import { localBackend } from "./campaign/batches.ts";
+import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
+import { OutputFiles } from "./failure-files.ts";
+import { Progress } from "./progress.ts";
+import { inThisThread } from "./tasks/tasks.ts";
+
+export const TEST_RUNS = 100;
+
+export interface TestRun {
+  readonly runs: number;
+  readonly seed: number;
+  /** The file that defines the suite. */
+  readonly module: string;
+  /** The directory for results. */
+  readonly reports: string;
+}
+
+/** Runs the corpus and the generated scenarios of a suite, up to the first violation. */
+export function runTest(suite: AnySuite, test: TestRun): Promise<CampaignResult> {
+  const pool = inThisThread(suite);
+  return runSuites([planTest(suite, test)], {
+    pool,
+    work: localBackend(pool),
+    output: new OutputFiles(),
+    progress: new Progress(),
+    signal: new AbortController().signal,
+    reports: test.reports,
+    failures: join(test.reports, "failures"),
+    modules: [test.module],
+    findings: [],
+    bail: true,
+    shrink: true,
+    selfCheck: false,
+    html: false,
+    secondsMax: Number.POSITIVE_INFINITY,
+    runSecondsMax: 600,
+  });
+}
+
+export function planTest(suite: AnySuite, { runs, seed, reports }: TestRun): SuitePlan {
+  // The default profile of `seatrial run`, so that a seed gives the same runs in both.
+  const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: TEST_RUNS };
+  const { entries, unreadable } = savedFailures([suite], suite, reports);
+  const corpus = [...entries, ...namedScenarios([suite], suite).map(withoutExpectedFinding)];
+  return { suite, plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } }, corpus, unreadable };
+}
+
+/** This thread cannot load the fix of a finding. It checks the violation, but not which finding explains it. */
+function withoutExpectedFinding(entry: LoadedScenario): LoadedScenario {
+  if (entry.scenario.expect === undefined) return entry;
+  const { finding: _finding, ...expect } = entry.scenario.expect;
+  return { ...entry, scenario: { ...entry.scenario, expect } };
+}
+
+/** Throws the report of a campaign that is violated or undecided. Prints the limits of a verdict that holds. */
+export function assertHolds({ summary }: AnySuite, result: CampaignResult): void {
+  if (result.verdict !== "holds")
+    throw reportError(
+      `${printable(summary)}\n${renderText(result, NO_COLORS, { verbose: result.verdict === "violated" })}`,
+    );
+  for (const caveat of caveatsOf(result)) warn(printable(`${summary}: ${caveat}`));
+}
+
+/** An error without a stack, which would only show seatrial's own code. */
+export function reportError(report: string): Error {
+  return Object.assign(new Error(report), { stack: `Error: ${report}` });
+}
