@@ -1,0 +1,73 @@
+/** Generates docs/cli.md from the commander program. */
+import type { Argument, Command, Option } from "commander";
+import { EXIT } from "../../src/cli/exit.ts";
+import { renderBlock, renderCode, renderTable } from "./markdown.ts";
+
+/** A new exit status does not compile until it is explained here. */
+const EXIT_MEANINGS: Readonly<Record<(typeof EXIT)[keyof typeof EXIT], string>> = {
+  0: "The command succeeded, and every checked property holds.",
+  1: "A property is violated.",
+  2: "Wrong usage or invalid input. This includes a condition of yours that throws or returns a promise.",
+  3: "Nothing is violated, but the result is [undecided](running.md#verdicts).",
+  4: "Internal error: a bug in seatrial or in a model.",
+  130: "Interrupted. The violations found so far are saved.",
+};
+
+export function renderCliReference(program: Command): string {
+  const overview = program.commands.map((command) => [
+    `[\`${command.name()}\`](#seatrial-${command.name()})`,
+    command.summary() || command.description(),
+  ]);
+  const sections = [
+    "# CLI reference",
+    "<!-- Generated from src/cli. To rewrite it: UPDATE=1 npx vitest run test/docs/references.test.ts -->",
+    "Run `npx seatrial COMMAND` in the checkout, or in a project that has [installed the package](package.md). " +
+      "Every command accepts `--help`, and `npx seatrial --version` prints the version.",
+    renderTable(["command", "purpose"], overview),
+    "## Exit status",
+    "These apply to every command, unless its section says more.",
+    renderTable(
+      ["status", "meaning"],
+      Object.values(EXIT).map((status) => [String(status), EXIT_MEANINGS[status]]),
+    ),
+    ...program.commands.flatMap(renderCommand),
+  ];
+  return `${sections.join("\n\n")}\n`;
+}
+
+function renderCommand(command: Command): string[] {
+  const parameters = [
+    ...command.registeredArguments.map((argument) => row(argumentName(argument), argument)),
+    ...command.options.filter(({ hidden }) => !hidden).map((option) => row(option.flags, option)),
+  ];
+  const notes = helpAfterOptions(command);
+  return [
+    `## seatrial ${command.name()}`,
+    renderBlock("text", `seatrial ${command.name()} ${command.usage()}`),
+    command.description().replace(/^./, (first) => first.toUpperCase()),
+    ...(parameters.length === 0 ? [] : [renderTable(["argument or option", "description", "default"], parameters)]),
+    ...(notes === "" ? [] : [renderBlock("text", notes)]),
+  ];
+}
+
+function argumentName(argument: Argument): string {
+  const name = `${argument.name()}${argument.variadic ? "..." : ""}`;
+  return argument.required ? `<${name}>` : `[${name}]`;
+}
+
+/** A default that is no plain value stands in the description, as "(default: one per core)". */
+function row(name: string, parameter: Argument | Option): string[] {
+  const { description, argChoices, defaultValue, defaultValueDescription } = parameter;
+  const [, text = description, described] = /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
+  const choices = argChoices === undefined ? "" : `; one of ${argChoices.map(renderCode).join(", ")}`;
+  const value = defaultValue === undefined ? "" : renderCode(defaultValueDescription ?? String(defaultValue));
+  const isMandatory = "mandatory" in parameter && parameter.mandatory;
+  return [renderCode(name), `${text}${choices}`, isMandatory ? "required" : (described ?? value)];
+}
+
+/** The examples and notes of `addHelpText`, which commander only reveals by printing them. */
+function helpAfterOptions(command: Command): string {
+  let printed = "";
+  command.configureOutput({ writeOut: (text) => (printed += text) }).outputHelp();
+  return printed.slice(command.helpInformation().length).trim();
+}

@@ -1,0 +1,23 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { expect, test } from "vitest";
+import { createProgram } from "../../src/cli/program.ts";
+import { PROJECT_ROOT } from "../../src/loader/project.ts";
+import { entryPoints, renderApiReference } from "./api-reference.ts";
+import { renderCliReference } from "./cli-reference.ts";
+import { listExports, loadModule } from "./declarations.ts";
+
+test.each([
+  ["docs/cli.md", () => renderCliReference(createProgram())],
+  ["docs/api.md", () => renderApiReference(PROJECT_ROOT)],
+])("%s is up to date (UPDATE=1 rewrites it)", (file, render) => {
+  const path = join(PROJECT_ROOT, file);
+  if (process.env["UPDATE"] === "1") writeFileSync(path, render());
+  else expect(readFileSync(path, "utf8")).toBe(render());
+});
+
+test.each([...entryPoints(PROJECT_ROOT)])("the generator finds every value that %s exports", async (_name, path) => {
+  const found = listExports(loadModule(path)).map(({ name }) => name);
+  expect(found).toEqual(expect.arrayContaining(Object.keys(await import(path))));
+});

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { commandsOf, missingOutput } from "./shell-blocks.ts";
+
+test("a console block has commands with their status and output", () => {
+  const text = "$ cat > a <<EOF\n$ b\nEOF\n$ c && d    # exit status 3\nresult\n";
+  expect(commandsOf({ language: "console", text })).toEqual([
+    { text: "cat > a <<EOF\n$ b\nEOF", status: 0, output: "\n" },
+    { text: "c", status: 0, output: "" },
+    { text: "d", status: 3, output: "\nresult\n" },
+  ]);
+});
+
+test("a command counts even if its block has no language", () => {
+  expect(commandsOf({ language: "", text: "npx a \\\n  b\n" }).map(({ text }) => text)).toEqual(["npx a \\\n  b"]);
+  expect(commandsOf({ language: "yaml", text: "a: b\n" })).toEqual([]);
+});
+
+test("shown output must appear in order", () => {
+  expect(missingOutput("a  b …\nd", "a\nb c d")).toBeUndefined();
+  expect(missingOutput("d\na", "a b c d")).toBe("a");
+});
