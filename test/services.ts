@@ -9,17 +9,14 @@ import { FAULT_KINDS } from "../src/simulator/faults.ts";
 import { EVEN_NETWORK } from "../src/simulator/testing.ts";
 import { World } from "../src/simulator/world.ts";
 
-/** Runs a program beside a neighbour, which is called `db`, on a calm network. */
-export function startBeside(neighbour: Service, source: string, nodes = 1) {
+/** Runs a program beside a service, which is called `db`, on a network without faults. */
+export function startBeside(service: Service, source: string, nodes = 1) {
   // Below this project, so that it finds its packages.
   const directory = mkdtempSync(join(import.meta.dirname, "../node_modules/.beside-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const program = join(directory, "program.ts");
   writeFileSync(program, source);
-  const suite = createSuite(
-    "beside",
-    programDefinition({ program, nodes, neighbours: { db: neighbour }, properties: [] }),
-  );
+  const suite = createSuite("beside", programDefinition({ program, nodes, services: { db: service }, properties: [] }));
   const world = new World<ProgramTypes>(suite.system({ seed: 1 } as never), {
     seed: 1,
     network: EVEN_NETWORK,

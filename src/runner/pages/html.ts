@@ -142,7 +142,7 @@ const PLAIN = { style: "", workers: "", first: "" };
 /**
  * One file that needs nothing else, and may load nothing.
  *
- * @param more a style sheet that follows the common one, what the page may start, and its content before the script runs
+ * @param more a style sheet after the common one, what the page may start, and its content before the script runs
  */
 function documentOf(title: string, script: string, content: object, more: typeof PLAIN = PLAIN): string {
   const sheets = ["/style.css", "/run.css", more.style].filter(Boolean);

@@ -1,8 +1,9 @@
 /**
  * Adds probes to a bundle, so that a page can tell which functions and statements a step ran.
  *
- * It reads the output of esbuild, which has one statement a line and indents by two spaces. The source map tells code
- * from the content of template literals, and gives the file and line of each statement.
+ * It reads the output of esbuild, which has one statement a line and indents by two spaces: parsing the 4 MB, as the
+ * other instrumenters do, takes four times as long. The source map tells code from the content of template literals,
+ * and gives the file and line of each statement.
  */
 import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import type { SourceFile, SourceFunction } from "../../web/code/sources.ts";
@@ -94,9 +95,8 @@ export function instrumentForPage(
 }
 
 /**
- * The mapping of the start of a line; undefined for a line inside a template literal. esbuild maps a statement from the
- * first column, `else` not at all, and everything else from its first character. Any other line starts with a copy of
- * the last mapping.
+ * The mapping of a line's start; undefined inside a template literal. esbuild maps a statement from the first column,
+ * `else` not at all, and the rest from its first character. Any other line starts with a copy of the last mapping.
  */
 function startOf(
   line: string,

@@ -63,8 +63,8 @@ export interface ProgramBundle {
   readonly root: string;
 }
 
-/** The files of a bundle, with the times of their last changes. */
-type Inputs = Readonly<Record<string, number>>;
+/** A bundle, and its source files with the times of their last changes. */
+type CachedBundle = { readonly file: string; readonly inputs: Readonly<Record<string, number>> };
 
 const programs = new Set<string>();
 
@@ -91,16 +91,12 @@ export function bundleProgram(entry: string | URL, within?: string): ProgramBund
 }
 
 /** @param sources by path, what to bundle in the place of some files */
-function bundleOf(
-  main: string,
-  root: string,
-  sources: Readonly<Record<string, string>>,
-): { readonly file: string; readonly inputs: Inputs } {
+function bundleOf(main: string, root: string, sources: Readonly<Record<string, string>>): CachedBundle {
   const input = JSON.stringify(sources);
   const name = cachePathOf(input, main, root);
   const list = `${name}.json`;
-  const known = existsSync(list) ? (JSON.parse(readFileSync(list, "utf8")) as { file: string; inputs: Inputs }) : null;
-  if (known !== null && existsSync(known.file) && isCurrent(known.inputs)) return known;
+  const known = existsSync(list) ? (JSON.parse(readFileSync(list, "utf8")) as CachedBundle) : null;
+  if (known !== null && isCurrent(known)) return known;
   // The plugins of esbuild are asynchronous, so the bundler is a process of its own.
   const ownPackages = `require = require("node:module").createRequire(${JSON.stringify(FOLDER)});`;
   const bundler = compileScript("bundler", [ownPackages, ""]);
@@ -114,8 +110,8 @@ function bundleOf(
   return bundle;
 }
 
-function isCurrent(inputs: Inputs): boolean {
-  return Object.entries(inputs).every(([path, at]) => changedAt(path) === at);
+function isCurrent({ file, inputs }: CachedBundle): boolean {
+  return existsSync(file) && Object.entries(inputs).every(([path, at]) => changedAt(path) === at);
 }
 
 function changedAt(path: string): number {

@@ -65,14 +65,8 @@ function httpParser(): Record<string, unknown> {
   class Parser extends parserThatEnds(HTTPParser) {
     declare incoming?: { readonly complete: boolean } | null;
     #list: ConnectionsList | undefined;
-    override initialize(
-      type: number,
-      resource: object,
-      headerSizeMax: number,
-      leniency: number,
-      list?: ConnectionsList,
-    ) {
-      super.initialize(type, resource, headerSizeMax, leniency);
+    override initialize(type: number, resource: object, headersMax: number, leniency: number, list?: ConnectionsList) {
+      super.initialize(type, resource, headersMax, leniency);
       this.#list = list;
       list?.parsers.add(this);
     }
@@ -150,10 +144,6 @@ const PARAMETERS = "exports,require,module,process,internalBinding,primordials";
 const UNWANTED =
   /^internal\/(deps\/(?!undici|cjs|minimatch)|bootstrap|main|test|v8_prof|debugger|per_context\/(dom|mess))/;
 
-function isWanted([name, source]: readonly [string, unknown]): boolean {
-  return typeof source === "string" && !UNWANTED.test(name);
-}
-
 /**
  * All of Node's library as one script that makes the functions of its modules. It has to be one, and evaluated before
  * anything runs: whenever the evaluation of a script ends, Node settles the promises of its realm, which must not
@@ -161,7 +151,7 @@ function isWanted([name, source]: readonly [string, unknown]): boolean {
  */
 export const NODE_LIBRARY = new vm.Script(
   `({${Object.entries(takeBinding("natives"))
-    .filter(isWanted)
+    .filter(([name, source]) => typeof source === "string" && !UNWANTED.test(name))
     .map(([name, source]) => {
       const parameters = name.endsWith("/primordials")
         ? "exports,primordials,privateSymbols,perIsolateSymbols"
@@ -183,11 +173,13 @@ const SHARED = [
 let unhandled: { readonly reason: unknown; readonly promise: unknown }[] = [];
 let isListening = false;
 
-/** Rejections in a realm are told to the process that runs it. */
-function listenForRejections(): void {
-  if (isListening) return;
+/** Node reports the rejections of a realm to the real process, once its own ticks are done. This runs them now. */
+function unhandledRejections(): typeof unhandled {
+  if (!isListening) process.on("unhandledRejection", (reason, promise) => void unhandled.push({ reason, promise }));
   isListening = true;
-  process.on("unhandledRejection", (reason, promise) => void unhandled.push({ reason, promise }));
+  unhandled = [];
+  (process as unknown as { _tickCallback(): void })._tickCallback();
+  return unhandled;
 }
 
 const wasm = new Map<string, unknown>();
@@ -246,12 +238,6 @@ export const HOST_SERVICES = {
     freemem: () => 1e9,
     totalmem: () => 2e9,
   }),
-  /** Node reports rejections when it is done with its own ticks. They are run here, so that it reports them now. */
-  unhandledRejections(): readonly { readonly reason: unknown; readonly promise: unknown }[] {
-    listenForRejections();
-    unhandled = [];
-    (process as unknown as { _tickCallback(): void })._tickCallback();
-    return unhandled;
-  },
+  unhandledRejections,
   compileWasm,
 };

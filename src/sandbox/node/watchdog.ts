@@ -28,7 +28,7 @@ const SHORT_SEARCH_MS = 20;
 export interface Stall {
   /** From the outermost loop that keeps running, outwards. */
   readonly sites: readonly NodeJS.CallSite[];
-  /** The loop reads the clock. It may wait for a time that never comes here, because virtual time stands still during a step. */
+  /** The loop reads the clock. It may wait for a time that never comes: virtual time stands still during a step. */
   readonly readsClock: boolean;
 }
 

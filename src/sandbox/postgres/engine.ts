@@ -6,8 +6,8 @@ import process from "node:process";
 import { PGlite } from "@electric-sql/pglite";
 import { DataFiles, type FileSystem, type WalSink } from "./files.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: the types of Node have no WebAssembly that could be called
-type Foreign = any;
+/** The types of Node have no WebAssembly. */
+declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
 
 /** The services of a simulated process for its Postgres. */
 export interface EngineHost {
@@ -193,7 +193,7 @@ const { PGLITE = "", TEMPLATE = "" } = process.env;
 const bundle = readFileSync(`${PGLITE}/pglite.data`);
 const database = PGlite.create({
   noInitDb: true,
-  pgliteWasmModule: new (globalThis as Foreign).WebAssembly.Module(readFileSync(`${PGLITE}/pglite.wasm`)),
+  pgliteWasmModule: new WebAssembly.Module(readFileSync(`${PGLITE}/pglite.wasm`)),
   fsBundle: { arrayBuffer: async () => new Uint8Array(bundle).buffer } as Blob,
 });
 database.then((made) => {

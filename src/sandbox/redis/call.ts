@@ -1,5 +1,5 @@
 // The input of commands, and parsers for their arguments.
-import { ErrorReply, type Reply } from "./reply.ts";
+import { ErrorReply, OK, type Reply } from "./reply.ts";
 import type { Keyspace } from "./store.ts";
 
 /** One call of a command. */
@@ -13,11 +13,17 @@ export interface CommandCall {
   random(): number;
 }
 
-/**
- * How many arguments a command has, and what it does. A negative number stands for "at least".
- */
+/** The number of arguments of a command (negative: at least that many), and its implementation. */
 export type Command = readonly [arity: number, run: (call: CommandCall) => Reply | BlockedCommand];
 export type Commands = Readonly<Record<string, Command>>;
+
+/** A command that replies OK unless it throws. */
+export function replyingOk(run: (call: CommandCall) => unknown): Command[1] {
+  return (call) => {
+    run(call);
+    return OK;
+  };
+}
 
 /** A command that waits until one of its keys has something. */
 export class BlockedCommand {

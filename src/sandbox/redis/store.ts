@@ -77,6 +77,14 @@ export class Keyspace {
     return true;
   }
 
+  /** Removes members or fields from the value of a key. Returns how many it had. */
+  removeItems(key: string, type: "hash" | "set" | "zset", items: readonly string[]): number {
+    const data = this.read(key, type);
+    const count = items.filter((item) => data?.delete(item)).length;
+    if (count > 0) this.changed(key);
+    return count;
+  }
+
   keys(): string[] {
     return [...this.#entries.keys()].filter((key) => this.find(key) !== undefined);
   }

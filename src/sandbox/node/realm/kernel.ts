@@ -237,7 +237,8 @@ export function createKernel(host: Host) {
     if (above.length > 8 || above.includes(value)) return undefined;
     const inside = [...above, value];
     if (value instanceof Map) return [...value].map((entry) => plain(entry, inside));
-    if (Array.isArray(value) || value instanceof Set) return [...value].map((item) => plain(item, inside) ?? null);
+    if (Array.isArray(value) || value instanceof Set)
+      return [...value].map((item: unknown) => plain(item, inside) ?? null);
     if ("toJSON" in value && typeof value.toJSON === "function") return value.toJSON();
     const fields = Object.keys(value).map((key) => [key, plain((value as Members)[key], inside)]);
     return Object.fromEntries(fields.filter(([, field]) => field !== undefined));

@@ -1,5 +1,13 @@
-import { type CommandCall, type Commands, parseDouble, parseInteger, SYNTAX_ERROR, scanReply } from "../call.ts";
-import { ErrorReply, MapReply, OK, Pairs, type Reply } from "../reply.ts";
+import {
+  type CommandCall,
+  type Commands,
+  parseDouble,
+  parseInteger,
+  replyingOk,
+  SYNTAX_ERROR,
+  scanReply,
+} from "../call.ts";
+import { ErrorReply, MapReply, Pairs, type Reply } from "../reply.ts";
 import { formatDecimal } from "./strings.ts";
 
 const read = ({ args, store }: CommandCall) => store.read(args[0]!, "hash") ?? new Map<string, string>();
@@ -45,26 +53,12 @@ function randomField(call: CommandCall): Reply {
 
 export const HASH_COMMANDS: Commands = {
   HSET: [-3, (call) => put(call, "hset")],
-  HMSET: [
-    -3,
-    (call) => {
-      put(call, "hmset");
-      return OK;
-    },
-  ],
+  HMSET: [-3, replyingOk((call) => put(call, "hmset"))],
   HSETNX: [3, (call) => (read(call).has(call.args[1]!) ? 0 : put(call, "hsetnx"))],
   HGET: [2, (call) => read(call).get(call.args[1]!) ?? null],
   HMGET: [-2, (call) => call.args.slice(1).map((field) => read(call).get(field) ?? null)],
   HGETALL: [1, (call) => new MapReply(read(call))],
-  HDEL: [
-    -2,
-    (call) => {
-      const hash = read(call);
-      const count = call.args.slice(1).filter((field) => hash.delete(field)).length;
-      if (count > 0) call.store.changed(call.args[0]!);
-      return count;
-    },
-  ],
+  HDEL: [-2, ({ args, store }) => store.removeItems(args[0]!, "hash", args.slice(1))],
   HEXISTS: [2, (call) => Number(read(call).has(call.args[1]!))],
   HLEN: [1, (call) => read(call).size],
   HSTRLEN: [2, (call) => (read(call).get(call.args[1]!) ?? "").length],
@@ -74,13 +68,12 @@ export const HASH_COMMANDS: Commands = {
     3,
     (call) => {
       const by = parseInteger(call.args[2]);
-      return Number(
-        add(call, (before) => {
-          const sum = parseInteger(before, "ERR hash value is not an integer") + by;
-          if (!Number.isSafeInteger(sum)) throw new ErrorReply("ERR increment or decrement would overflow");
-          return String(sum);
-        }),
-      );
+      const increment = (before: string) => {
+        const sum = parseInteger(before, "ERR hash value is not an integer") + by;
+        if (!Number.isSafeInteger(sum)) throw new ErrorReply("ERR increment or decrement would overflow");
+        return String(sum);
+      };
+      return Number(add(call, increment));
     },
   ],
   HINCRBYFLOAT: [

@@ -4,6 +4,7 @@ import {
   matchesGlob,
   parseInteger,
   parseOptions,
+  replyingOk,
   SYNTAX_ERROR,
   scanReply,
 } from "../call.ts";
@@ -88,13 +89,7 @@ export const KEY_COMMANDS: Commands = {
       return keys[Math.floor(random() * keys.length)] ?? null;
     },
   ],
-  RENAME: [
-    2,
-    (call) => {
-      rename(call, false);
-      return OK;
-    },
-  ],
+  RENAME: [2, replyingOk((call) => rename(call, false))],
   RENAMENX: [2, (call) => Number(rename(call, true))],
   COPY: [-2, copy],
   EXPIRE: [-2, (call) => expire(call, "expire", 1000, false)],

@@ -59,16 +59,21 @@ export function parseTimeout(text: string | undefined): number {
   return seconds * 1000;
 }
 
-function waitForItem({ args, store }: CommandCall, side: Side): BlockedCommand {
+/** BLPOP and its like: the arguments are keys and a timeout. `pop` returns null for a key without items. */
+export function waitToPop({ args }: CommandCall, pop: (key: string) => readonly Reply[] | null): BlockedCommand {
   const keys = args.slice(0, -1);
   const attempt = () => {
     for (const key of keys) {
-      const item = pop(store, key, side);
-      if (item !== null) return [key, item];
+      const item = pop(key);
+      if (item !== null) return [key, ...item];
     }
     return null;
   };
   return new BlockedCommand(keys, parseTimeout(args.at(-1)), attempt, NULL_ARRAY);
+}
+
+function waitForItem(call: CommandCall, side: Side): BlockedCommand {
+  return waitToPop(call, (key) => (call.store.read(key, "list") ? [pop(call.store, key, side)] : null));
 }
 
 function waitToMove(call: CommandCall, sides: readonly [Side, Side], timeout: string | undefined): BlockedCommand {
@@ -77,10 +82,7 @@ function waitToMove(call: CommandCall, sides: readonly [Side, Side], timeout: st
 }
 
 /** Pops some items from the first key that has any. */
-function popFrom(
-  store: Keyspace,
-  given: readonly string[],
-): { readonly keys: readonly string[]; readonly attempt: () => Reply } {
+function popFrom(store: Keyspace, given: readonly string[]): Pick<BlockedCommand, "keys" | "attempt"> {
   const count = parseInteger(given[0], "ERR numkeys should be greater than 0");
   if (count <= 0) throw new ErrorReply("ERR numkeys should be greater than 0");
   const keys = given.slice(1, 1 + count);

@@ -13,13 +13,6 @@ function add({ store }: CommandCall, key: string, items: readonly string[]): num
   return set.size - before;
 }
 
-function remove({ store }: CommandCall, key: string, items: readonly string[]): number {
-  const set = store.read(key, "set");
-  const count = set === undefined ? 0 : items.filter((item) => set.delete(item)).length;
-  if (count > 0) store.changed(key);
-  return count;
-}
-
 const combine = {
   SINTER: (sets: readonly ReadonlySet<string>[]) => [...sets[0]!].filter((item) => sets.every((set) => set.has(item))),
   SUNION: (sets: readonly ReadonlySet<string>[]) => [...new Set(sets.flatMap((set) => [...set]))],
@@ -43,13 +36,13 @@ function take(call: CommandCall): Reply {
   const [key, given] = call.args as [string, string?];
   const count = parseCount(given ?? "1");
   const items = randomSample([...read(call, key)], count, call.random);
-  remove(call, key, items);
+  call.store.removeItems(key, "set", items);
   return given === undefined ? (items[0] ?? null) : new SetReply(items);
 }
 
 export const SET_COMMANDS: Commands = {
   SADD: [-2, (call) => add(call, call.args[0]!, call.args.slice(1))],
-  SREM: [-2, (call) => remove(call, call.args[0]!, call.args.slice(1))],
+  SREM: [-2, ({ args, store }) => store.removeItems(args[0]!, "set", args.slice(1))],
   SMEMBERS: [1, (call) => new SetReply(read(call, call.args[0]!))],
   SISMEMBER: [2, (call) => Number(read(call, call.args[0]!).has(call.args[1]!))],
   SMISMEMBER: [-2, (call) => call.args.slice(1).map((item) => Number(read(call, call.args[0]!).has(item)))],
@@ -68,7 +61,7 @@ export const SET_COMMANDS: Commands = {
     (call) => {
       const [from, to, item] = call.args as [string, string, string];
       read(call, to);
-      if (remove(call, from, [item]) === 0) return 0;
+      if (call.store.removeItems(from, "set", [item]) === 0) return 0;
       add(call, to, [item]);
       return 1;
     },

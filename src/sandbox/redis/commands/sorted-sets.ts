@@ -1,5 +1,4 @@
 import {
-  BlockedCommand,
   type CommandCall,
   type Commands,
   indexRange,
@@ -13,7 +12,7 @@ import {
 import { Double, ErrorReply, formatDouble, NULL_ARRAY, Pairs, type Reply } from "../reply.ts";
 import type { Keyspace } from "../store.ts";
 import { randomSample } from "./hashes.ts";
-import { parseTimeout } from "./lists.ts";
+import { waitToPop } from "./lists.ts";
 
 type Member = readonly [member: string, score: number];
 
@@ -21,15 +20,10 @@ const order = ([a, x]: Member, [b, y]: Member): number => x - y || (a < b ? -1 :
 const inOrder = (store: Keyspace, key: string): Member[] => [...(store.read(key, "zset") ?? [])].sort(order);
 const scored = (members: Iterable<Member>) =>
   new Pairs([...members].map(([member, score]) => [member, new Double(score)]));
+const namesOf = (members: readonly Member[]) => members.map(([member]) => member);
 const named = (members: readonly Member[], withScores: boolean): Reply =>
-  withScores ? scored(members) : members.map(([member]) => member);
-
-function remove(store: Keyspace, key: string, members: readonly string[]): number {
-  const set = store.read(key, "zset");
-  const count = set === undefined ? 0 : members.filter((member) => set.delete(member)).length;
-  if (count > 0) store.changed(key);
-  return count;
-}
+  withScores ? scored(members) : namesOf(members);
+const flatten = (members: readonly Member[]) => members.flatMap(([member, score]) => [member, new Double(score)]);
 
 const SUM_IS_NAN = "ERR resulting score is not a number (NaN)";
 
@@ -126,15 +120,8 @@ function rangeOf(
   const by = given.has("BYSCORE") ? "score" : given.has("BYLEX") ? "text" : "index";
   if (given.has("LIMIT") && by === "index")
     throw new ErrorReply("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
-  return {
-    key,
-    from,
-    to,
-    by,
-    isReversed: given.has("REV"),
-    limit: given.get("LIMIT"),
-    withScores: given.has("WITHSCORES"),
-  };
+  const [isReversed, withScores] = [given.has("REV"), given.has("WITHSCORES")];
+  return { key, from, to, by, isReversed, limit: given.get("LIMIT"), withScores };
 }
 
 /** The older commands, each of which has one kind of range. */
@@ -152,11 +139,7 @@ function removeRange(by: Range["by"]) {
   return ({ args, store }: CommandCall): number => {
     const [key, from, to] = args as [string, string, string];
     const members = membersIn(store, { key, from, to, by, isReversed: false, limit: undefined });
-    return remove(
-      store,
-      key,
-      members.map(([member]) => member),
-    );
+    return store.removeItems(key, "zset", namesOf(members));
   };
 }
 
@@ -173,28 +156,18 @@ function rank({ args, store }: CommandCall, isReversed: boolean): Reply {
 function pop(store: Keyspace, key: string, isHighest: boolean, count: number): readonly Member[] {
   const members = inOrder(store, key);
   const some = (isHighest ? members.reverse() : members).slice(0, count);
-  remove(
-    store,
-    key,
-    some.map(([member]) => member),
-  );
+  store.removeItems(key, "zset", namesOf(some));
   return some;
 }
 
 function popSome({ args, store }: CommandCall, isHighest: boolean): Reply {
   const count = parseCount(args[1] ?? "1");
   const some = pop(store, args[0]!, isHighest, count);
-  return args[1] === undefined ? some.flatMap(([member, score]) => [member, new Double(score)]) : scored(some);
+  return args[1] === undefined ? flatten(some) : scored(some);
 }
 
-function waitToPop({ args, store }: CommandCall, isHighest: boolean): BlockedCommand {
-  const keys = args.slice(0, -1);
-  const attempt = () => {
-    for (const key of keys)
-      for (const [member, score] of pop(store, key, isHighest, 1)) return [key, member, new Double(score)];
-    return null;
-  };
-  return new BlockedCommand(keys, parseTimeout(args.at(-1)), attempt, NULL_ARRAY);
+function waitForMember(call: CommandCall, isHighest: boolean) {
+  return waitToPop(call, (key) => (call.store.read(key, "zset") ? flatten(pop(call.store, key, isHighest, 1)) : null));
 }
 
 /** ZUNION, ZINTER and ZDIFF. Sets take part, too: each of their members has the score 1. */
@@ -225,12 +198,8 @@ function combined(
   const names = how.startsWith("union") ? new Set(inputs.flatMap((input) => [...input.keys()])) : first.keys();
   const members: Member[] = [];
   for (const name of names) {
-    if (
-      how.startsWith("diff")
-        ? rest.some((input) => input.has(name))
-        : how.startsWith("inter") && !inputs.every((input) => input.has(name))
-    )
-      continue;
+    if (how.startsWith("diff") && rest.some((input) => input.has(name))) continue;
+    if (how.startsWith("inter") && !inputs.every((input) => input.has(name))) continue;
     const scores = (how.startsWith("diff") ? [first] : inputs).flatMap((input) => input.get(name) ?? []);
     members.push([name, scores.reduce(join)]);
   }
@@ -265,14 +234,8 @@ const scoreOf = ({ args, store }: CommandCall, member: string): Reply => {
 
 export const SORTED_SET_COMMANDS: Commands = {
   ZADD: [-3, add],
-  ZINCRBY: [
-    3,
-    (call) => {
-      const [key, by, member] = call.args as [string, string, string];
-      return add({ ...call, args: [key, "INCR", by, member] });
-    },
-  ],
-  ZREM: [-2, ({ args, store }) => remove(store, args[0]!, args.slice(1))],
+  ZINCRBY: [3, (call) => add({ ...call, args: call.args.toSpliced(1, 0, "INCR") })],
+  ZREM: [-2, ({ args, store }) => store.removeItems(args[0]!, "zset", args.slice(1))],
   ZCARD: [1, ({ args, store }) => store.read(args[0]!, "zset")?.size ?? 0],
   ZSCORE: [2, (call) => scoreOf(call, call.args[1]!)],
   ZMSCORE: [-2, (call) => call.args.slice(1).map((member) => scoreOf(call, member))],
@@ -298,8 +261,8 @@ export const SORTED_SET_COMMANDS: Commands = {
   ZREVRANK: [-2, (call) => rank(call, true)],
   ZPOPMIN: [-1, (call) => popSome(call, false)],
   ZPOPMAX: [-1, (call) => popSome(call, true)],
-  BZPOPMIN: [-2, (call) => waitToPop(call, false)],
-  BZPOPMAX: [-2, (call) => waitToPop(call, true)],
+  BZPOPMIN: [-2, (call) => waitForMember(call, false)],
+  BZPOPMAX: [-2, (call) => waitForMember(call, true)],
   ...combining("union"),
   ...combining("inter"),
   ...combining("diff"),

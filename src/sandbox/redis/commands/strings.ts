@@ -2,10 +2,10 @@ import {
   type CommandCall,
   type Commands,
   indexRange,
-  NOT_AN_INTEGER,
   parseDouble,
   parseInteger,
   parseOptions,
+  replyingOk,
   SYNTAX_ERROR,
 } from "../call.ts";
 import { ErrorReply, formatDouble, OK, type Reply } from "../reply.ts";
@@ -88,14 +88,7 @@ function offset(text: string | undefined): number {
 export const STRING_COMMANDS: Commands = {
   GET: [1, ({ args, store }) => store.read(args[0]!, "string") ?? null],
   SET: [-2, set],
-  SETNX: [
-    2,
-    ({ args, store }) => {
-      if (store.find(args[0]!) !== undefined) return 0;
-      store.put(args[0]!, "string", args[1]!);
-      return 1;
-    },
-  ],
+  SETNX: [2, (call) => Number(setMany(call, "setnx", true))],
   SETEX: [3, (call) => setFor(call, "setex", 1000)],
   PSETEX: [3, (call) => setFor(call, "psetex", 1)],
   GETSET: [
@@ -134,13 +127,7 @@ export const STRING_COMMANDS: Commands = {
         return entry?.type === "string" ? (entry.data as string) : null;
       }),
   ],
-  MSET: [
-    -2,
-    (call) => {
-      setMany(call, "mset", false);
-      return OK;
-    },
-  ],
+  MSET: [-2, replyingOk((call) => setMany(call, "mset", false))],
   MSETNX: [-2, (call) => Number(setMany(call, "msetnx", true))],
   APPEND: [2, (call) => edit(call, call.args[0]!, (text) => text + call.args[1]!).length],
   STRLEN: [1, ({ args, store }) => (store.read(args[0]!, "string") ?? "").length],
@@ -199,7 +186,7 @@ export const STRING_COMMANDS: Commands = {
       const isByte = unit.toUpperCase() === "BYTE";
       const length = isByte ? text.length : text.length * 8;
       const bound = (value: string) => {
-        const at = parseInteger(value, NOT_AN_INTEGER);
+        const at = parseInteger(value);
         return at < 0 ? length + at : at;
       };
       const [from, to] = [Math.max(0, bound(start)), Math.min(length - 1, bound(end))];
