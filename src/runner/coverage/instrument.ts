@@ -2,7 +2,7 @@ import type { ParserPlugin } from "@babel/parser";
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../sandbox/node/counters.ts";
 import { applyInsertions, sourceMapComment } from "../../sandbox/node/instrument/insertions.ts";
-import { parseSyntax } from "../../sandbox/node/instrument/syntax.ts";
+import { parseSyntax, type SyntaxTree } from "../../sandbox/node/instrument/syntax.ts";
 import { type Probes, placeProbes } from "./probes.ts";
 import { sourceMapOf } from "./source-map.ts";
 import { hashSource, type SourceFile } from "./sources.ts";
@@ -62,7 +62,7 @@ function probesOf({ origin, path }: SourceFile, source: string): Probes {
 }
 
 /** The lines that comments such as `c8 ignore next` leave out of coverage. */
-function ignoredLinesOf(source: string, { comments, lastLine }: ReturnType<typeof parseSyntax>): ReadonlySet<number> {
+function ignoredLinesOf(source: string, { comments, lastLine }: SyntaxTree): ReadonlySet<number> {
   const ignoredLines = new Set<number>();
   const ignore = (first: number, last: number) => {
     for (let line = first; line <= Math.min(last, lastLine); line++) ignoredLines.add(line);

@@ -37,8 +37,14 @@ export const FUNCTIONS = new Set(
   ),
 );
 
+export interface SyntaxTree {
+  readonly program: SyntaxNode;
+  readonly comments: NonNullable<ReturnType<typeof parse>["comments"]>;
+  readonly lastLine: number;
+}
+
 /** Parses leniently: whoever runs the source decides what is allowed in it. Throws SyntaxError. */
-export function parseSyntax(source: string, options: ParserOptions = {}) {
+export function parseSyntax(source: string, options: ParserOptions = {}): SyntaxTree {
   const { program, comments, loc } = parse(source, { attachComment: false, errorRecovery: true, ...options });
   return { program: program as unknown as SyntaxNode, comments: comments ?? [], lastLine: loc!.end.line };
 }
