@@ -161,7 +161,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     await page.getByLabel("kill takes place").uncheck();
     await page.getByText("Run again").click();
     expect(await page.textContent("[role=status]")).toMatch(
-      /^Everything holds\. The first event that differs is number \d+, at 0\.020 s\.$/,
+      /^All properties hold\. The first event that differs is number \d+, at 0\.020 s\.$/,
     );
     expect(await page.textContent("h1")).toBe("Holds");
     expect(await page.locator(".outcome .old").allTextContents()).toEqual([
@@ -173,11 +173,11 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
 
   test("says how often a change helps", async () => {
     await page.getByText("100 runs from the start").click();
-    await page.locator(".odds p", { hasText: "violated in 0 of 100 runs" }).waitFor();
+    await page.locator(".violation-rate p", { hasText: "violated in 0 of 100 runs" }).waitFor();
     await page.getByLabel("kill takes place").check();
     await page.getByText("Find the moment").waitFor({ state: "detached" });
     await page.getByText("100 runs from the start").click();
-    await page.locator(".odds p", { hasText: "violated in 100 of 100 runs" }).waitFor();
+    await page.locator(".violation-rate p", { hasText: "violated in 100 of 100 runs" }).waitFor();
     await page.getByText("Find the moment").click();
     await page.getByText("Chance does not decide it").waitFor();
   });
@@ -277,7 +277,9 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
       "Deployment web ready 1/1 up-to-date 1 available 1",
       "ReplicaSet web desired 1 current 1 ready 1",
     ]);
-    expect(await page.textContent(".film")).toMatch(/0 s5 s10 s.*healthy.*1 other service, node or pod did not change/);
+    expect(await page.textContent(".status-history")).toMatch(
+      /0 s5 s10 s.*healthy.*1 other service, node or pod did not change/,
+    );
     await page.locator(".where button", { hasText: "decide.ts" }).click();
     await page.getByRole("button", { name: "↳ reconcileOld" }).click();
     expect((await texts(".excerpt .ran code")).join("\n")).toContain("maxUnavailableOf(deployment) - 1;");
@@ -348,12 +350,12 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     expect(statSync(path).size).toBeLessThan(300_000);
     await page.goto(`file://${path}`);
     expect(await page.locator(".table td").allTextContents()).toEqual(["40", "0"]);
-    expect(await page.textContent(".incident h2")).toBe("default/web when node-lost strikes node-1");
+    expect(await page.textContent(".incident h2")).toBe("default/web during node-lost of node-1");
     expect(await page.textContent(".now.bad")).toBe(HOSTILE);
     await page.getByRole("slider").fill("-5");
     expect(await page.textContent(".now.good")).toBe("all requests answered");
     await page.getByRole("button", { name: "0", exact: true }).click();
-    expect(await page.textContent(".incident h2")).toBe("default/web when rollout strikes node-1");
+    expect(await page.textContent(".incident h2")).toBe("default/web during rollout of node-1");
     expect(await texts(".tick")).toEqual(["0 s", "20 s", "40 s", "60 s"]);
 
     const patch = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: 2 } };
@@ -367,7 +369,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     await page.reload();
     expect(await page.textContent(".fix")).toMatch(/web: 2 replicas instead of 1.*spec:\s+replicas: 2/s);
     await page.locator(".table .fixed").getByRole("button", { name: "3" }).click();
-    expect(await page.textContent(".incident h2")).toBe("default/web when node-lost strikes node-1, with the fix");
+    expect(await page.textContent(".incident h2")).toBe("default/web during node-lost of node-1, with the fix");
   });
 
   test("shows the calls of a recorded history around a violation", async () => {

@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from "../../loader/project.ts";
 import type { StoryLine } from "../../narration/story.ts";
 import { escapeXml } from "../../reporters/junit.ts";
 import { type CheckData, describeProperties, type PageData } from "../../web/data.ts";
-import type { InitialScenario } from "../../web/play/journal.ts";
+import type { InitialScenario } from "../../web/play/protocol.ts";
 import type { PackedRecording } from "../../web/recording.ts";
 import type { PatchedBug } from "../tasks/judge.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
@@ -186,9 +186,9 @@ const PLAYING = `
   }`;
 
 const SERVED = `
-  import { Remote } from "${PROJECT_ROOT}/src/web/play/app/remote.ts";
+  import { RemoteWorker } from "${PROJECT_ROOT}/src/web/play/app/remote.ts";
   import { startPlay } from "${PROJECT_ROOT}/src/web/play/app/main.tsx";
-  startPlay(${DATA}, new Remote("page"), true);`;
+  startPlay(${DATA}, new RemoteWorker("page"), true);`;
 
 const ONLY_SHOWN = `
   import { startRunPage } from "${APP}/main.tsx";
@@ -199,9 +199,9 @@ function simulating(modules: readonly string[]): string {
   const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);
   return `
     ${own.join("\n")}
-    import { takeRegistered } from "${PROJECT_ROOT}/src/api/registry.ts";
+    import { takeSimulations } from "${PROJECT_ROOT}/src/api/registry.ts";
     import { SUITES } from "${PROJECT_ROOT}/src/suites/index.ts";
     import { startRunPage } from "${APP}/main.tsx";
-    const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeRegistered()];
+    const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeSimulations()];
     startRunPage([...own, ...SUITES], ${DATA}, ${PROBES_GLOBAL});`;
 }
