@@ -2,12 +2,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import type { Property } from "../src/checkers/property.ts";
-import { isSavedRegression, namedScenarios } from "../src/loader/corpus.ts";
+import { namedScenarios } from "../src/loader/corpus.ts";
 import { PROJECT_ROOT } from "../src/loader/project.ts";
 import type { LoadedScenario } from "../src/loader/scenarios.ts";
 import { loadCatalogue } from "../src/runner/bugs/catalogue.ts";
 import { loadFindings } from "../src/runner/bugs/known-findings.ts";
 import { SUITES } from "../src/suites/index.ts";
+import { isSavedRegression } from "./scenarios.ts";
 
 const bugs = loadCatalogue().map(({ bug }) => bug);
 const findings = loadFindings(SUITES).map(({ finding }) => finding);

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { runScenario } from "../src/harness/run.ts";
 import type { AnySuite } from "../src/harness/suite.ts";
-import { entryName, filesIn, isSavedRegression, mismatchOf } from "../src/loader/corpus.ts";
+import { entryName, filesIn, mismatchOf } from "../src/loader/corpus.ts";
 import { type LoadedScenario, loadScenario, validateScenario } from "../src/loader/scenarios.ts";
 
 /**
@@ -60,4 +60,9 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
   });
 
   return (name) => scenarios.find((entry) => entryName(entry) === name)!;
+}
+
+/** Whether `replay --save` wrote a scenario, to judge by its expectation or by the digest in its default name. */
+export function isSavedRegression(entry: LoadedScenario): boolean {
+  return entry.scenario.expect?.regressionOf !== undefined || /^regression-(.+-)?[0-9a-f]{6}$/.test(entryName(entry));
 }

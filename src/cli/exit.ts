@@ -3,7 +3,7 @@ import type { CampaignResult } from "../harness/result.ts";
 
 /** The exit status, with the same meaning for every command. */
 export const EXIT = {
-  /** Everything was done, and everything holds. */
+  /** Everything was done, and all properties hold. */
   holds: 0,
   /** A property is violated. */
   violated: 1,
@@ -19,7 +19,6 @@ export const EXIT = {
 
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
 
-/** The exit status for the result of a campaign. */
 export function exitStatusOf({ verdict, interrupted, faults }: CampaignResult): ExitStatus {
   if (interrupted) return EXIT.interrupted;
   if (verdict === "violated") return EXIT.violated;

@@ -104,11 +104,6 @@ export function scenarioOfEntry(entry: CorpusEntry): Scenario {
   return entry.kind === "failure" ? entry.failure.scenario : entry.scenario;
 }
 
-/** Whether `replay --save` wrote a scenario, to judge by its expectation or by the digest in its default name. */
-export function isSavedRegression(entry: LoadedScenario): boolean {
-  return entry.scenario.expect?.regressionOf !== undefined || /^regression-(.+-)?[0-9a-f]{6}$/.test(entryName(entry));
-}
-
 /** The name of an entry: its file name without the extension. */
 export function entryName({ file }: CorpusEntry): string {
   return basename(file).replace(/\.(ya?ml|json)$/, "");

@@ -25,18 +25,12 @@ export class PatchedSuites {
    */
   suite(name: string, patches: readonly Patch[] = []): Promise<AnySuite> {
     const key = JSON.stringify([name, ...patches.map((patch) => patch.name)]);
-    const known = this.#suites.get(key);
-    if (known !== undefined) return known;
-    const loading = patches.length === 0 ? this.#load(name) : this.#loadEdited(name, patches);
-    this.#suites.set(key, loading);
-    return loading;
+    if (!this.#suites.has(key)) this.#suites.set(key, this.#load(name, patches));
+    return this.#suites.get(key)!;
   }
 
-  async #load(name: string): Promise<AnySuite> {
-    return suiteNamed(await loadSuites(this.#modules, [name]), name);
-  }
-
-  async #loadEdited(name: string, patches: readonly Patch[]): Promise<AnySuite> {
+  async #load(name: string, patches: readonly Patch[]): Promise<AnySuite> {
+    if (patches.length === 0) return suiteNamed(await loadSuites(this.#modules, [name]), name);
     // The edited suite shares modules with the original, which has to be loaded first.
     await this.suite(name);
     const version = String(++this.#last);

@@ -30,7 +30,6 @@ export function sourceOfModule(module: string): string {
   return top + module.slice(`${top}dist/`.length).replace(/\.js$/, ".ts");
 }
 
-/** seatrial's own version. */
 export const VERSION: string = JSON.parse(readFileSync(resolve(PROJECT_ROOT, "package.json"), "utf8")).version;
 
 /** The version of Node.js, without its `v`. */

@@ -131,7 +131,6 @@ export function suiteNamed(suites: readonly AnySuite[], name: string): AnySuite 
   return suite;
 }
 
-/** The message for a suite that does not exist. */
 export function unknownSuite(suites: readonly Pick<AnySuite, "name">[], name: string): string {
   const names = suites.map((suite) => suite.name);
   return `no suite ${JSON.stringify(name)}${didYouMean(name, names)}: expected one of ${names.join(", ")}`;

@@ -135,7 +135,7 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
   for (const [option, file] of Object.entries(outputs)) {
     if (file === undefined) continue;
     try {
-      tryOut(file);
+      probeFile(file);
     } catch (error) {
       lines.push(`${option} ${file}: cannot be written: ${describeFsError(error)}`);
     }
@@ -143,7 +143,8 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
   if (lines.length > 0) throw new UsageError(...lines);
 }
 
-function tryOut(file: string): void {
+/** Creates the directory of a file, and throws if the file cannot be written. */
+export function probeFile(file: string): void {
   if (isDirectory(file)) throw new Error("it is a directory");
   if (!isReplaceable(file)) return;
   makeDirectory(dirname(file));

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
 import { describeFsError, displayPath } from "../cluster/manifests/files.ts";
@@ -6,7 +6,7 @@ import type { CampaignPlan, FoundViolation } from "../harness/campaign.ts";
 import { FAILURE_FORMAT, type Failure } from "../harness/failure.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { NODE_VERSION, VERSION } from "../loader/project.ts";
-import { makeDirectory, writeAtomically } from "../loader/writing.ts";
+import { probeFile, warn, writeAtomically } from "../loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
 /** A counterexample as it was found. */
@@ -76,12 +76,10 @@ export function propertySlug(suite: string, id: string): string {
   return (id.startsWith(`${suite}/`) ? id.slice(suite.length + 1) : id).replace(/[^A-Za-z0-9_-]+/g, "-");
 }
 
-/** The page of a failure file. */
 export function pagePathOf(file: string): string {
   return file.replace(/\.json$/, ".html");
 }
 
-/** The command that replays a file. */
 export function fileReplayCommand(file: string, suites: readonly string[]): string {
   return `npx seatrial replay ${shellQuote(displayPath(file))}${suitesOptions(suites)}`;
 }
@@ -96,7 +94,6 @@ export function projectPath(path: string): string {
   return relative(process.cwd(), path).replaceAll(sep, "/") || ".";
 }
 
-/** An argument for a shell. */
 export function shellQuote(path: string): string {
   return /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
@@ -112,12 +109,7 @@ export class OutputFiles {
 
   /** Creates a directory if necessary, and checks that files can be written to it. */
   prepare(directory: string): boolean {
-    const probe = join(directory, `.seatrial-${process.pid}`);
-    return this.attempt(directory, () => {
-      makeDirectory(directory);
-      writeFileSync(probe, "");
-      rmSync(probe);
-    });
+    return this.attempt(directory, () => probeFile(join(directory, ".seatrial")));
   }
 
   /** Writes a file as a whole or not at all. */
@@ -144,7 +136,7 @@ export class OutputFiles {
       return true;
     } catch (error) {
       const line = `${displayPath(what)}: cannot be written: ${describeFsError(error)}`;
-      if (!this.#failed.has(line)) process.stderr.write(`seatrial: ${line}\n`);
+      if (!this.#failed.has(line)) warn(`seatrial: ${line}`);
       this.#failed.add(line);
       return false;
     }

@@ -22,7 +22,6 @@ import { progressOf, secondsSince } from "../progress.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import type { RecordedRuns } from "./recorded-runs.ts";
 
-/** The options of `bugs`. */
 export interface BugSearchOptions {
   readonly suites?: readonly string[];
   readonly seconds: number;

@@ -14,7 +14,6 @@ import { fileReplayCommand } from "../failure-files.ts";
 import type { PatchedFinding } from "../tasks/judge.ts";
 import { patchOf } from "./catalogue.ts";
 
-/** A known finding and the file that describes it. */
 export interface KnownFinding extends PatchedFinding {
   readonly finding: Finding;
   readonly file: string;
@@ -48,17 +47,11 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
 /** @param isNamed whether the user named the file, and so wants it to apply to this run */
 function findingsIn(file: string, suites: readonly AnySuite[], isNamed: boolean): readonly KnownFinding[] {
   const document = readDocument(displayPath(file));
-  const { value } = document;
-  if (Array.isArray(value)) return value.flatMap((_, i) => findingIn(document, [i], suites, isNamed));
-  return findingIn(document, [], suites, isNamed);
+  const paths = Array.isArray(document.value) ? document.value.map((_, i) => [i]) : [[]];
+  return paths.flatMap((under) => findingIn(document, under, suites, isNamed));
 }
 
-function findingIn(
-  document: SourceDocument,
-  under: readonly number[],
-  suites: readonly AnySuite[],
-  isNamed: boolean,
-): readonly KnownFinding[] {
+function findingIn(document: SourceDocument, under: readonly number[], suites: readonly AnySuite[], isNamed: boolean) {
   const finding = document.decode(FindingSchema, under);
   const loaded = suites.filter(({ name }) => finding.suites.includes(name));
   const names = suites.map(({ name }) => name);
@@ -87,14 +80,8 @@ export function findingsForWorkers(findings: readonly KnownFinding[]): readonly 
   return findings.map(({ id, suites, properties, patch }) => ({ id, suites, properties, patch }));
 }
 
-/** How often the runs of a suite have shown a finding. */
-export interface FindingCounts {
-  readonly properties: readonly string[];
-  readonly runs: number;
-  readonly files: number;
-  /** A failure file of one such run. */
-  readonly example: string | null;
-}
+/** How often the runs of a suite have shown a finding. `example` is the failure file of one such run. */
+export type FindingCounts = Pick<KnownFindingRow, "properties" | "runs" | "files" | "example">;
 
 /** The row of a result for a finding that runs have shown. */
 export function findingRow(

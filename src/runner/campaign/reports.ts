@@ -99,11 +99,7 @@ export class CampaignReports {
     for (const { name } of REPORTERS) if (this.#options[name] !== undefined) yield [name, this.#options[name]];
   }
 
-  /**
-   * Writes the campaign page and, if code was measured, the files for other coverage tools.
-   *
-   * @returns the path of the page; undefined if it could not be written
-   */
+  /** Writes the campaign page, and files for other coverage tools. Returns the path of the page if it was written. */
   writeArtifacts(result: CampaignResult, output: OutputFiles): string | undefined {
     const { reports } = this.#options;
     if (hasCodeCoverage(result)) {

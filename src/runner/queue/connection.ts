@@ -6,7 +6,6 @@ import { unlessAborted } from "../abort.ts";
 /** The start of all keys in Redis. */
 export const KEY_PREFIX = "seatrial";
 
-/** A queue that was reached. */
 export interface QueueConnection {
   readonly redis: Redis;
   readonly bullmq: typeof import("bullmq");

@@ -49,11 +49,7 @@ export async function packUserCode({
   return { own: { modules: files.map(placed), findings: moved, parcel: bundle?.hash ?? null }, parcel: bundle };
 }
 
-/**
- * Modules and findings with the paths of this machine.
- *
- * @param folder where the bundle was unpacked
- */
+/** Modules and findings with the paths of this machine, on which the bundle was unpacked into `folder`. */
 export function unpackUserCode(
   { modules, findings }: PackedUserCode,
   folder: string,

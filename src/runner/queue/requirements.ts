@@ -30,8 +30,8 @@ export function unmetRequirement(needs: WorkerRequirements): string | null {
 }
 
 /** Files that only a checkout has, or that no run depends on. */
-const OTHERS =
-  /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|scheduling[\\/]tables|bench|node_modules)[\\/]|^packages[\\/]/;
+export const UNHASHED_FILES =
+  /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|schedule[\\/]tables|node_modules)[\\/]|^packages[\\/]/;
 
 let hash: string | null = null;
 
@@ -41,7 +41,7 @@ function sourcesHash(): string {
   for (const folder of ["models", "properties", "src", "examples"]) {
     const root = join(PROJECT_ROOT, folder);
     const names = existsSync(root) ? readdirSync(root, { recursive: true, encoding: "utf8" }) : [];
-    for (const name of names.filter((file) => /\.(tsx?|m?js)$/.test(file) && !OTHERS.test(file)).sort())
+    for (const name of names.filter((file) => /\.(tsx?|m?js)$/.test(file) && !UNHASHED_FILES.test(file)).sort())
       digest.update(`${folder}/${name.replaceAll("\\", "/")}\n`).update(readFileSync(join(root, name)));
   }
   hash = digest.digest("hex").slice(0, 12);

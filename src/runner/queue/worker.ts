@@ -7,6 +7,7 @@ import { runNumbersOf } from "../../harness/campaign.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { pluralize } from "../../reporters/format.ts";
+import { unlessAborted } from "../abort.ts";
 import { LocalBatchRunner } from "../campaign/batch-runner.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { WorkerPool } from "../workers/pool.ts";
@@ -73,26 +74,20 @@ export class QueueWorker {
 
   /** Waits for a campaign that this worker can help. */
   #next(): Promise<string | null> {
-    return new Promise((resolve, reject) => {
-      let timer: NodeJS.Timeout | undefined;
-      const end = (then: () => void) => {
-        clearTimeout(timer);
-        stopListening();
-        this.#options.signal.removeEventListener("abort", onAbort);
-        then();
-      };
-      const onAbort = () => end(() => resolve(null));
-      const stopListening = this.#channel.listen((message) => {
+    let timer: NodeJS.Timeout | undefined;
+    let stopListening = () => {};
+    const found = new Promise<string>((resolve, reject) => {
+      stopListening = this.#channel.listen((message) => {
         if (message.kind !== "call") return;
-        const { campaign, needs } = message;
-        const why = this.#refused.get(campaign) ?? unmetRequirement(needs);
-        if (why === null) return end(() => resolve(campaign));
-        if (!this.#refused.has(campaign)) this.#refuse(campaign, why);
-        const giveUp = () => end(() => reject(new UsageError(`This worker cannot help: ${why}`)));
-        timer ??= setTimeout(giveUp, SECONDS_TO_FIND_ANOTHER * 1000);
+        const why = this.#refused.get(message.campaign) ?? unmetRequirement(message.needs);
+        if (why === null) return resolve(message.campaign);
+        if (!this.#refused.has(message.campaign)) this.#refuse(message.campaign, why);
+        timer ??= setTimeout(reject, SECONDS_TO_FIND_ANOTHER * 1000, new UsageError(`This worker cannot help: ${why}`));
       });
-      if (this.#options.signal.aborted) onAbort();
-      else this.#options.signal.addEventListener("abort", onAbort);
+    });
+    return unlessAborted(found, this.#options.signal).finally(() => {
+      clearTimeout(timer);
+      stopListening();
     });
   }
 
@@ -185,29 +180,26 @@ export class QueueWorker {
   }
 
   /** Answers the calls of a campaign until it is over, or its command has disappeared and there is nothing to do. */
-  #announce(campaign: string, isBusy: () => boolean): { readonly over: Promise<void>; end(): void } {
+  #announce(campaign: string, isBusy: () => boolean) {
     let silence = 0;
     let end = () => {};
-    const over = new Promise<void>((resolve) => {
-      const timer = setInterval(() => {
-        if (this.#connection.redis.status === "ready") silence++;
-        if (silence > SILENCE_SECONDS && !isBusy()) end();
-      }, 1000);
-      const stopListening = this.#channel.listen((message) => {
-        if (message.campaign !== campaign) return;
-        if (message.kind === "over") end();
-        if (message.kind !== "call") return;
-        silence = 0;
-        this.#channel.say({ kind: "here", campaign, worker: this.#name, threads: this.#threads });
-      });
-      end = () => {
-        clearInterval(timer);
-        stopListening();
-        this.#options.signal.removeEventListener("abort", end);
-        resolve();
-      };
-      if (this.#options.signal.aborted) end();
-      else this.#options.signal.addEventListener("abort", end);
+    const ended = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    const timer = setInterval(() => {
+      if (this.#connection.redis.status === "ready") silence++;
+      if (silence > SILENCE_SECONDS && !isBusy()) end();
+    }, 1000);
+    const stopListening = this.#channel.listen((message) => {
+      if (message.campaign !== campaign) return;
+      if (message.kind === "over") end();
+      if (message.kind !== "call") return;
+      silence = 0;
+      this.#channel.say({ kind: "here", campaign, worker: this.#name, threads: this.#threads });
+    });
+    const over = unlessAborted(ended, this.#options.signal).finally(() => {
+      clearInterval(timer);
+      stopListening();
     });
     return { over, end };
   }

@@ -59,21 +59,15 @@ export class ReplayCommands {
   }
 
   /** @param run null if the scenario could not be generated, so that there is nothing to verify */
-  forRun(
-    { seed, profile, run: number }: NonNullable<FoundRun["origin"]>,
-    run: KnownRun | null,
-    shrink = false,
-  ): string {
+  forRun(origin: NonNullable<FoundRun["origin"]>, run: KnownRun | null, shrink = false): string {
     const { schedule, manifests } = this.#settings;
-    return this.#command(
-      [
-        `--suite ${shellQuote(this.#suite.name)} --seed ${seed} --profile ${shellQuote(profile)} --run ${number}`,
-        ...(schedule === undefined ? [] : [`--schedule ${schedule}`]),
-        ...(manifests === undefined ? [] : [`--manifests ${shellQuote(projectPath(manifests))}`]),
-      ].join(" "),
-      run,
-      shrink,
-    );
+    const words = [
+      `--suite ${shellQuote(this.#suite.name)} --seed ${origin.seed}`,
+      `--profile ${shellQuote(origin.profile)} --run ${origin.run}`,
+      ...(schedule === undefined ? [] : [`--schedule ${schedule}`]),
+      ...(manifests === undefined ? [] : [`--manifests ${shellQuote(projectPath(manifests))}`]),
+    ];
+    return this.#command(words.join(" "), run, shrink);
   }
 
   /** The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log. */

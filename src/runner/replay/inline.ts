@@ -9,11 +9,7 @@ export function encodeInline(scenario: unknown): string {
   return PREFIX + deflateSync(JSON.stringify(scenario), { level: 9 }).toString("base64url");
 }
 
-/**
- * The unchecked scenario.
- *
- * @throws UsageError if the text is cut off or changed, which the checksum of the compression shows
- */
+/** The unchecked scenario. Throws UsageError if the checksum of the compression shows that the text has changed. */
 export function decodeInline(text: string): unknown {
   // A terminal or a mail program may have broken the word into lines.
   const word = text.replace(/\s+/g, "");

@@ -9,7 +9,6 @@ import { wrapText } from "../../reporters/format.ts";
 import { projectPath, propertySlug } from "../failure-files.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 
-/** A scenario to keep, and what is known of it. */
 export interface Regression {
   readonly suite: AnySuite;
   readonly scenario: Scenario;

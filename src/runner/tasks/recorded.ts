@@ -22,10 +22,10 @@ export function recordForPage(suite: AnySuite, scenario: Scenario): PackedRecord
   return JSON.parse(JSON.stringify(packRecording(recording, hasState), concealed));
 }
 
-function fits(moments: readonly ProcessSnapshot[]): boolean {
+function fits(snapshots: readonly ProcessSnapshot[]): boolean {
   let length = 0;
-  for (const moment of moments) {
-    length += JSON.stringify(moment).length;
+  for (const snapshot of snapshots) {
+    length += JSON.stringify(snapshot).length;
     if (length > STATES_LENGTH_MAX) return false;
   }
   return true;

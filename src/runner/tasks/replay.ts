@@ -114,7 +114,6 @@ export interface StreamTask extends ScenarioTask {
 }
 
 export interface StreamResult {
-  /** How many chunks were sent. */
   readonly chunks: number;
 }
 

@@ -21,7 +21,6 @@ import { recordForPage } from "./recorded.ts";
 import { redactBatch, redactCounterexample, redactError, redactorFor, redactResult } from "./redaction.ts";
 import { replayScenario, streamTrace } from "./replay.ts";
 
-/** The part that all tasks share. */
 export interface SuiteTask {
   readonly suite: string;
   /** The seeded bug to apply to the models. */
@@ -121,7 +120,6 @@ export function inThisThread(suite: AnySuite): TaskRunner {
   };
 }
 
-/** Performs a task in this thread. */
 export async function performTask<K extends keyof SuiteTasks>(
   kind: K,
   attributor: ViolationAttributor,

@@ -15,9 +15,7 @@ export default async function run({ kind, input }) {
     // Before worker.ts, which imports models.
     if (workerData.coverage !== undefined)
       meter ??= new (await import("../coverage/meter.ts")).ThreadCoverage(workerData.coverage);
-    const { performInWorker, performAndMeasure } = await import("./worker.ts");
-    if (meter !== undefined) return await performAndMeasure(kind, input, meter);
-    return { output: await performInWorker(kind, input) };
+    return await (await import("./worker.ts")).performAndMeasure(kind, input, meter);
   } catch (error) {
     return { error: describe(error) };
   }

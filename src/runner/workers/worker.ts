@@ -1,6 +1,5 @@
 import { workerData } from "node:worker_threads";
 import { PatchedSuites } from "../../loader/patched-suites.ts";
-import type { FileHits } from "../../sandbox/node/counters.ts";
 import type { ExperimentsTask } from "../../tools/outages/experiment-tasks.ts";
 import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
@@ -21,19 +20,17 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
   return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
 
-/** Performs a task in a worker that measures coverage. Only runs of a campaign and of its corpus have hits. */
-export async function performAndMeasure(
-  kind: TaskKind,
-  input: Tasks[TaskKind]["input"],
-  meter: ThreadCoverage,
-): Promise<{ readonly output: unknown; readonly hits?: readonly FileHits[] }> {
-  if (kind === "ordeals") return { output: await performInWorker(kind, input) };
-  const task = input as SuiteTasks[typeof kind]["input"];
-  await meter.begin(() => patchedSuites.suite(task.suite));
-  if ((kind !== "batch" && kind !== "scenario") || task.bug !== undefined)
-    return { output: await performInWorker(kind, input) };
-  const output = await performTask<keyof SuiteTasks>(kind, new MeasuringAttributor(task.suite, meter), task);
-  return { output, hits: meter.end() };
+/** Performs a task, and adds its hits if there is a meter. Only the runs of a campaign and of its corpus have hits. */
+export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["input"], meter?: ThreadCoverage) {
+  if (meter !== undefined && kind !== "ordeals") {
+    const task = input as SuiteTasks[typeof kind]["input"];
+    await meter.begin(() => patchedSuites.suite(task.suite));
+    if ((kind === "batch" || kind === "scenario") && task.bug === undefined) {
+      const output = await performTask<keyof SuiteTasks>(kind, new MeasuringAttributor(task.suite, meter), task);
+      return { output, hits: meter.end() };
+    }
+  }
+  return { output: await performInWorker(kind, input) };
 }
 
 /** Its own runs must not count, although a suite with fixes shares most of its modules with the original. */
