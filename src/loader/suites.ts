@@ -109,7 +109,7 @@ let hasVitestHooks = false;
 /** A file of vitest may have other tests beside its simulations. The command line ignores them. */
 function acceptTestsIn(file: string): void {
   if (hasVitestHooks || !existsSync(file) || !/["']vitest["']/.test(readFileSync(file, "utf8"))) return;
-  registerHooks("./hooks/vitest-hooks.mjs");
+  registerHooks("./vitest-hooks.mjs");
   hasVitestHooks = true;
 }
 
