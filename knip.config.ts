@@ -1,0 +1,33 @@
+// Finds files, exports and dependencies that nothing uses.
+import type { KnipConfig } from "knip";
+import { RELEASED, renderReleasedModule } from "./src/loader/hooks/compat.mjs";
+
+/** Users may import every released name, so compat.json counts as a module that exports them. */
+function compileCompatMap(_text: string, file: string): string {
+  if (!file.endsWith("/compat.json")) return "";
+  const modules = [...RELEASED.keys()].map((path) => renderReleasedModule(path, (target) => `./${target}`, "d.ts"));
+  return modules
+    .join("")
+    .replaceAll(/ as \w+/g, "")
+    .replaceAll("export {", "import {");
+}
+
+export default {
+  entry: [
+    "compat.json",
+    "src/{index,cluster/index,runner/vitest,entries/*}.ts",
+    // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
+    "src/**/*.mjs",
+    "src/sandbox/node/realm/*",
+    "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
+    "bench/{bench.mjs,main.ts}",
+    "test/fixtures/*.ts",
+    "upstream/**/record.ts",
+  ],
+  project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
+  compilers: { json: compileCompatMap },
+  // The first is loaded with `require`, the second by programs that tests write.
+  ignoreDependencies: ["test-exclude", "postgres"],
+  ignoreBinaries: ["go", "taskset", "redis-server"],
+  ignoreExportsUsedInFile: { interface: true, type: true },
+} satisfies KnipConfig;
