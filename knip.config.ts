@@ -18,13 +18,14 @@ export default {
     "src/{index,cluster/index,runner/vitest,entries/*}.ts",
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
     "src/**/*.mjs",
-    "src/sandbox/node/realm/*",
+    "src/runner/coverage/hooks.ts",
+    "src/sandbox/node/{bundler.ts,realm/*}",
     "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
     "bench/{bench.mjs,main.ts}",
     "test/fixtures/*.ts",
     "upstream/**/record.ts",
   ],
-  project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
+  project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "*.json", "!**/testdata/**"],
   compilers: { json: compileCompatMap },
   // The first is loaded with `require`, the second by programs that tests write.
   ignoreDependencies: ["test-exclude", "postgres"],

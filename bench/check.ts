@@ -5,6 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "../models/machinery/kinds/index.ts";
+import { ZONE_LABEL } from "../models/machinery/well-known.ts";
 
 const ZONES = 3;
 
@@ -20,7 +21,7 @@ function nodesOfTeams(nodes: number): readonly KubeObject[] {
     kind: "Node",
     metadata: {
       name: `worker-${i + 1}`,
-      labels: { "topology.kubernetes.io/zone": `zone-${(i % ZONES) + 1}` },
+      labels: { [ZONE_LABEL]: `zone-${(i % ZONES) + 1}` },
     },
     status: { allocatable: { cpu: "4", memory: "16Gi", pods: "110" } },
   }));

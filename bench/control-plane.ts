@@ -12,7 +12,7 @@ import type { Scenario } from "../src/harness/scenario.ts";
 import { FAULT_KINDS } from "../src/simulator/faults.ts";
 import { World } from "../src/simulator/world.ts";
 import { controlPlaneSuite } from "../src/suites/control-plane/suite.ts";
-import { REAL_TIMINGS, type Timings } from "../src/suites/kubernetes/paces.ts";
+import { REAL_TIMINGS, type Timings } from "../src/suites/kubernetes/timings.ts";
 import { manifestsOf } from "../src/suites/kubernetes/workloads.ts";
 import { type SimulateFigures, simulate } from "./simulate.ts";
 

@@ -1,4 +1,5 @@
 import type { Node, Pod } from "../models/machinery/kinds/index.ts";
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../models/machinery/well-known.ts";
 import { schedulePod, USUAL } from "../models/scheduler/framework/cycle.ts";
 import { listersOf } from "../models/scheduler/framework/listers.ts";
 import { podInfoOf } from "../models/scheduler/framework/pod-info.ts";
@@ -51,7 +52,7 @@ function nodeOf(index: number): Node {
     kind: "Node",
     metadata: {
       name,
-      labels: { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": `zone-${index % ZONES}` },
+      labels: { [HOSTNAME_LABEL]: name, [ZONE_LABEL]: `zone-${index % ZONES}` },
     },
     status: { capacity: amounts, allocatable: amounts },
   };
@@ -71,14 +72,14 @@ function podOf(name: string, index: number, nodeName: string | null): Pod {
     {},
     {
       topologySpreadConstraints: [
-        { maxSkew: 5, topologyKey: "topology.kubernetes.io/zone", whenUnsatisfiable: "DoNotSchedule", labelSelector },
-        { maxSkew: 3, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway", labelSelector },
+        { maxSkew: 5, topologyKey: ZONE_LABEL, whenUnsatisfiable: "DoNotSchedule", labelSelector },
+        { maxSkew: 3, topologyKey: HOSTNAME_LABEL, whenUnsatisfiable: "ScheduleAnyway", labelSelector },
       ],
     },
     {
       affinity: {
         podAntiAffinity: {
-          requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "kubernetes.io/hostname", labelSelector }],
+          requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: HOSTNAME_LABEL, labelSelector }],
         },
       },
     },

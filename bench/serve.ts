@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { parse } from "yaml";
+import { parseValue } from "../src/cluster/manifests/documents.ts";
 
 const SEATRIAL = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
 /** How many requests are under way at the same time. */
@@ -32,7 +32,10 @@ export class ServedProcess {
   private constructor(child: ChildProcess, folder: string, seconds: number) {
     this.#child = child;
     this.#folder = folder;
-    const { clusters, users } = parse(readFileSync(join(folder, "kubeconfig"), "utf8"));
+    const { clusters, users } = parseValue(readFileSync(join(folder, "kubeconfig"), "utf8")) as {
+      clusters: [{ cluster: { server: string; "certificate-authority-data": string } }];
+      users: [{ user: { token: string } }];
+    };
     const { server, "certificate-authority-data": authority } = clusters[0].cluster;
     this.#server = server;
     this.#token = users[0].user.token;

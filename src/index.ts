@@ -43,6 +43,7 @@ export {
   simulate,
   sometimes,
 } from "./api/index.ts";
+export type { ProgramSettings } from "./api/program-settings.ts";
 // A property with a monitor of its own.
 export type { Evidence, Monitor, MonitorContext, Property } from "./checkers/property.ts";
 // A suite: scenarios, how they are generated, and how they are run.
@@ -66,6 +67,7 @@ export {
   withDefault,
 } from "./harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
+export type { HttpAnswer, HttpRequest, ProgramTypes } from "./sandbox/node/machine.ts";
 // Databases for programs.
 export { type PostgresOptions, postgres } from "./sandbox/postgres/index.ts";
 export { type RedisOptions, redis } from "./sandbox/redis/index.ts";

@@ -31,7 +31,7 @@ function properties(folder: string): string {
     ];
     return [`\`${id}\``, kind, summary, withoutQuotation(source), breakers.map((one) => one.id).join(", ")];
   });
-  return table(["property", "kind", "what must hold", "source", "broken by"], ...rows);
+  return table(["property", "kind", "statement", "source", "broken by"], ...rows);
 }
 
 /** The first of the sources, without the words that it is quoted with. */
@@ -70,7 +70,7 @@ function bugTable(): string {
     violates.map((property) => `\`${property}\``).join(", "),
     source,
   ]);
-  return table(["bug", "what is wrong", "violates", "source"], ...rows);
+  return table(["bug", "description", "violates", "source"], ...rows);
 }
 
 function findingTable(): string {
@@ -80,7 +80,7 @@ function findingTable(): string {
     ids.map((property) => `\`${property}\``).join(", "),
     reference,
   ]);
-  return table(["finding", "what is wrong", "may violate", "reference"], ...rows);
+  return table(["finding", "description", "may violate", "reference"], ...rows);
 }
 
 /** By file, and by the name after `generated:` in its text. */

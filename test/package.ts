@@ -79,7 +79,7 @@ export class InstalledProject {
 }
 
 /** The file that `npm pack` makes. The first caller builds it and the others wait, so tests without it need no build. */
-export async function packedTarball(): Promise<string> {
+async function packedTarball(): Promise<string> {
   const folder = sharedFolder();
   const [build, tarball, failure] = [join(folder, "build"), join(folder, "seatrial.tgz"), join(folder, "failure.txt")];
   if (claimFolder(build))

@@ -7,7 +7,7 @@ export const suite = simulate("stock", {
   services: {
     db: postgres({
       schema: new URL("./schema.sql", import.meta.url),
-      look: "SELECT count(*) AS sold FROM sales",
+      probe: "SELECT count(*) AS sold FROM sales",
     }),
   },
   request: () => ({ method: "POST", path: "/chair" }),

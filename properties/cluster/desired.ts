@@ -15,12 +15,21 @@ import type {
   Taint,
   Toleration,
 } from "../../models/machinery/kinds/index.ts";
+import {
+  DISK_PRESSURE_TAINT,
+  MEMORY_PRESSURE_TAINT,
+  NOT_READY_TAINT,
+  PID_PRESSURE_TAINT,
+  POD_TEMPLATE_HASH_LABEL,
+  UNREACHABLE_TAINT,
+  UNSCHEDULABLE_TAINT,
+} from "../../models/machinery/well-known.ts";
 import type { ClusterLedger, Stored } from "./ledger.ts";
 import { controllerOf, isDeleting, selects } from "./objects.ts";
 
 /** A template without the label by which a Deployment tells its ReplicaSets apart. */
 export function templateOf({ metadata = {}, ...rest }: PodTemplateSpec): object {
-  const { "pod-template-hash": _hash, ...labels } = metadata.labels ?? {};
+  const { [POD_TEMPLATE_HASH_LABEL]: _hash, ...labels } = metadata.labels ?? {};
   return { ...rest, metadata: { ...metadata, labels } };
 }
 
@@ -81,12 +90,12 @@ export function daemonNodes(ledger: ClusterLedger, { spec }: DaemonSet): readonl
 
 /** Taints that every daemon pod tolerates (daemon/util, AddOrUpdateDaemonPodTolerations). */
 const DAEMONS_TOLERATE: readonly string[] = [
-  "node.kubernetes.io/not-ready",
-  "node.kubernetes.io/unreachable",
-  "node.kubernetes.io/disk-pressure",
-  "node.kubernetes.io/memory-pressure",
-  "node.kubernetes.io/pid-pressure",
-  "node.kubernetes.io/unschedulable",
+  NOT_READY_TAINT,
+  UNREACHABLE_TAINT,
+  DISK_PRESSURE_TAINT,
+  MEMORY_PRESSURE_TAINT,
+  PID_PRESSURE_TAINT,
+  UNSCHEDULABLE_TAINT,
 ];
 
 function fits({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, { metadata }: Node): boolean {

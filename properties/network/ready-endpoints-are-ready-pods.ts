@@ -1,4 +1,5 @@
 import type { Endpoint, EndpointSlice, Pod, Service } from "../../models/machinery/kinds/index.ts";
+import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, namespaceOf } from "../cluster/objects.ts";
@@ -40,8 +41,8 @@ function nameOf({ addresses, targetRef }: Endpoint): string {
 
 /** The service of a slice, if the controller writes the slice. Others may use their slices as they like. */
 function serviceOf(ledger: ClusterLedger, key: string, { metadata }: EndpointSlice): Service | null {
-  if (metadata.labels?.["endpointslice.kubernetes.io/managed-by"] !== "endpointslice-controller.k8s.io") return null;
-  const name = metadata.labels["kubernetes.io/service-name"] ?? "";
+  if (metadata.labels?.[SLICE_MANAGED_BY_LABEL] !== "endpointslice-controller.k8s.io") return null;
+  const name = metadata.labels[SERVICE_NAME_LABEL] ?? "";
   return ledger.get<Service>("services", `${namespaceOf(key)}/${name}`)?.object ?? null;
 }
 

@@ -1,5 +1,6 @@
 import { mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { Endpoint, Node, Service } from "../../models/machinery/kinds/index.ts";
+import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
@@ -62,7 +63,7 @@ function wantedOf(slices: SliceLedger, service: string, portName: string, node: 
     const leaving = from.filter(({ conditions }) => conditions?.serving !== false && conditions?.terminating === true);
     return ips((ready.length > 0 ? near(ready) : leaving).map(({ addresses }) => ({ ip: addresses[0] ?? "" })));
   };
-  const zone = slices.ledger.get<Node>("nodes", node)?.object.metadata.labels?.["topology.kubernetes.io/zone"] ?? "";
+  const zone = slices.ledger.get<Node>("nodes", node)?.object.metadata.labels?.[ZONE_LABEL] ?? "";
   return { cluster: usable(endpoints, (ready) => nearest(ready, node, zone)), local: usable(own, (ready) => ready) };
 }
 

@@ -1,4 +1,5 @@
 import type { Endpoint, EndpointSlice } from "../../models/machinery/kinds/index.ts";
+import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, subMap } from "../cluster/ledger.ts";
 import { sharedByRun } from "../cluster/shared.ts";
@@ -44,7 +45,7 @@ export class SliceLedger {
 
 /** The service of a slice, `namespace/name`; empty: none. */
 export function serviceOfSlice(slice: EndpointSlice | null): string {
-  const name = slice?.metadata.labels?.["kubernetes.io/service-name"] ?? "";
+  const name = slice?.metadata.labels?.[SERVICE_NAME_LABEL] ?? "";
   return name === "" ? "" : `${slice?.metadata.namespace ?? ""}/${name}`;
 }
 

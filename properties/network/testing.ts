@@ -1,4 +1,5 @@
 import { mapSet, orderedMapFrom } from "../../models/kernel/index.ts";
+import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
 import { flowKey } from "../../models/proxy/index.ts";
 import type { Flow, PortRule } from "../../models/proxy/types.ts";
 import { type ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
@@ -18,8 +19,8 @@ export const slice = (...endpoints: readonly (readonly [address: string, state: 
   objectOf("EndpointSlice", "web-x", {
     metadata: {
       labels: {
-        "kubernetes.io/service-name": "web",
-        "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+        [SERVICE_NAME_LABEL]: "web",
+        [SLICE_MANAGED_BY_LABEL]: "endpointslice-controller.k8s.io",
       },
     },
     addressType: "IPv4",

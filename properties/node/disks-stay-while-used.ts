@@ -1,6 +1,7 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import { ATTACHMENTS, type VolumeAttachment } from "../../models/machinery/attachments.ts";
 import type { Node, PersistentVolume, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue, joinKey } from "../cluster/objects.ts";
@@ -57,6 +58,6 @@ export const disksStayWhileUsed: ClusterProperty = {
 };
 
 function mustBeAsked({ spec, status }: Node): boolean {
-  const isOut = spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service") === true;
+  const isOut = spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE_TAINT) === true;
   return isTrue(status?.conditions, "Ready") && !isOut;
 }

@@ -7,6 +7,7 @@ import type {
   Pod,
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
+import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, selects } from "../cluster/objects.ts";
 import { isAbout, type NaiveCluster, refusals } from "./naive/filter.ts";
@@ -113,8 +114,6 @@ export function storageOf(objects: <O>(resource: string) => readonly O[]): Stora
   };
 }
 
-const HOST = "kubernetes.io/hostname";
-
 /**
  * Nominated pods that may never get their room. A pod elsewhere in the zone keeps them away, and after it is preempted,
  * its replacement may go to another node of the zone ("cross node preemption" does not exist).
@@ -133,5 +132,5 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
 /** The required anti-affinity terms that reach beyond a single node. */
 function wideTerms({ spec }: Pod) {
   const terms = spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return terms.filter(({ topologyKey }) => topologyKey !== HOST);
+  return terms.filter(({ topologyKey }) => topologyKey !== HOSTNAME_LABEL);
 }

@@ -9,12 +9,10 @@ import type {
   StringMap,
   TopologySpreadConstraint,
 } from "../../models/machinery/kinds/index.ts";
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { SchedulerState } from "../../models/scheduler/types.ts";
 import { controllerOf, selects } from "../cluster/objects.ts";
 import { informed } from "./decisions.ts";
-
-const HOST = "kubernetes.io/hostname";
-const ZONE = "topology.kubernetes.io/zone";
 
 /**
  * Adds the default constraints to a pod that has none (podtopologyspread, systemDefaultConstraints): hosts and zones,
@@ -25,7 +23,11 @@ export function withDefaultSpread(state: SchedulerState, nodes: readonly Node[],
   if ((pod.spec.topologySpreadConstraints ?? []).length > 0) return pod;
   const labelSelector = ownSelector(state, pod);
   if (labelSelector === null) return pod;
-  if (!nodes.every(({ metadata }) => metadata.labels?.[HOST] !== undefined && metadata.labels[ZONE] !== undefined))
+  if (
+    !nodes.every(
+      ({ metadata }) => metadata.labels?.[HOSTNAME_LABEL] !== undefined && metadata.labels[ZONE_LABEL] !== undefined,
+    )
+  )
     return null;
   const constraint = (topologyKey: string, maxSkew: number): TopologySpreadConstraint => ({
     maxSkew,
@@ -33,7 +35,10 @@ export function withDefaultSpread(state: SchedulerState, nodes: readonly Node[],
     whenUnsatisfiable: "ScheduleAnyway",
     labelSelector,
   });
-  return { ...pod, spec: { ...pod.spec, topologySpreadConstraints: [constraint(HOST, 3), constraint(ZONE, 5)] } };
+  return {
+    ...pod,
+    spec: { ...pod.spec, topologySpreadConstraints: [constraint(HOSTNAME_LABEL, 3), constraint(ZONE_LABEL, 5)] },
+  };
 }
 
 /** The selector of the pod's services and owner; null if it has none (plugins/helper/spread.go, DefaultSelector). */

@@ -1,4 +1,5 @@
 import { orderedMapFrom } from "../../models/kernel/index.ts";
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import { podInfoOf } from "../../models/scheduler/framework/pod-info.ts";
 import { snapshotOf } from "../../models/scheduler/framework/snapshot.ts";
 import type { Loose } from "../cluster/testing.ts";
@@ -7,7 +8,7 @@ import { objectOf, podOf } from "../cluster/testing.ts";
 export function nodeOf(name: string, { zone = "a", cpu = "2", pods = "10", labels = {}, ...spec }: Loose = {}): Loose {
   return objectOf("Node", name, {
     metadata: {
-      labels: { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone, ...labels },
+      labels: { [HOSTNAME_LABEL]: name, [ZONE_LABEL]: zone, ...labels },
       resourceVersion: "1",
     },
     spec,

@@ -6,6 +6,11 @@ import type {
   Pod,
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
+import {
+  BIND_COMPLETED_ANNOTATION,
+  NO_PROVISIONER,
+  SELECTED_NODE_ANNOTATION,
+} from "../../models/machinery/well-known.ts";
 import { joinKey, quantityOf, selects } from "../cluster/objects.ts";
 import { matchesNode } from "./naive/filter.ts";
 
@@ -15,9 +20,6 @@ export interface Storage {
   readonly volumes: readonly PersistentVolume[];
   readonly classes: ReadonlyMap<string, StorageClass>;
 }
-
-const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
-const SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
 export function claimKeys({ spec, metadata }: Pod): readonly string[] {
   return (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
@@ -47,7 +49,7 @@ export function volumeRefusal(storage: Storage, pod: Pod, node: Node): string | 
 function delayedRefusal(storage: Storage, claims: readonly PersistentVolumeClaim[], node: Node): string | null {
   const taken = new Set<string>();
   for (const claim of claims.toSorted((one, two) => sizeOf(one) - sizeOf(two))) {
-    const selected = claim.metadata.annotations?.[SELECTED_NODE];
+    const selected = claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION];
     const { name } = claim.metadata;
     if (selected !== undefined && selected !== node.metadata.name) return `claim ${name} is assigned to ${selected}`;
     const volume = selected === undefined ? volumeFor(storage, claim, node, taken) : undefined;
@@ -89,7 +91,7 @@ function isUsable({ spec }: PersistentVolume, node: Node): boolean {
 
 export function isBound(claim: PersistentVolumeClaim): boolean {
   if ((claim.spec.volumeName ?? "") === "") return false;
-  return claim.metadata.annotations?.[BIND_COMPLETED] !== undefined || claim.status?.phase === "Bound";
+  return claim.metadata.annotations?.[BIND_COMPLETED_ANNOTATION] !== undefined || claim.status?.phase === "Bound";
 }
 
 function classOf({ classes }: Storage, { spec }: PersistentVolumeClaim): StorageClass | undefined {
@@ -103,7 +105,7 @@ function waitsForConsumer(storage: Storage, claim: PersistentVolumeClaim): boole
 
 function isMadeOnDemand(storage: Storage, claim: PersistentVolumeClaim): boolean {
   const provisioner = classOf(storage, claim)?.provisioner ?? "";
-  return provisioner !== "" && provisioner !== "kubernetes.io/no-provisioner";
+  return provisioner !== "" && provisioner !== NO_PROVISIONER;
 }
 
 function sizeOf({ spec }: PersistentVolumeClaim): number {

@@ -1,9 +1,8 @@
 import type { Job } from "../../models/machinery/kinds/index.ts";
+import { SCHEDULED_AT_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, keyOf } from "../cluster/objects.ts";
-
-const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
 /**
  * It does not matter who leads, or which answer was lost. A Job that is gone may be created again, because nothing is
@@ -19,10 +18,10 @@ export const cronRunsOnce: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     ledger.on<Job>("jobs", ({ before, after }) => {
       const owner = before !== null || after === null ? undefined : controllerOf(after);
-      const at = after?.metadata.annotations?.[SCHEDULED_AT];
+      const at = after?.metadata.annotations?.[SCHEDULED_AT_ANNOTATION];
       if (owner?.kind !== "CronJob" || at === undefined) return;
       for (const { object, key } of ledger.controlledBy<Job>(owner.uid, "jobs")) {
-        if (object === after || object.metadata.annotations?.[SCHEDULED_AT] !== at) continue;
+        if (object === after || object.metadata.annotations?.[SCHEDULED_AT_ANNOTATION] !== at) continue;
         context.violate(`CronJob ${owner.name} has two Jobs for ${at}: ${keyOf(after!)} and ${key}`);
         return;
       }

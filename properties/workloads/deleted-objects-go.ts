@@ -1,11 +1,12 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
 
 /** Finalizers that the cluster's own controllers remove. */
-const OWN: readonly string[] = ["orphan", "foregroundDeletion", "batch.kubernetes.io/job-tracking"];
+const OWN: readonly string[] = ["orphan", "foregroundDeletion", JOB_TRACKING_FINALIZER];
 
 /** Where Jobs come and go, some object is always just being deleted. */
 const GRACE_US: Micros = 10_000_000;

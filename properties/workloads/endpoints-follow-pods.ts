@@ -1,4 +1,5 @@
 import type { EndpointSlice, Pod, Service } from "../../models/machinery/kinds/index.ts";
+import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, namespaceOf, selects } from "../cluster/objects.ts";
@@ -57,7 +58,7 @@ function wantedIn(ledger: ClusterLedger): Map<string, Endpoints> {
 function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
   const told = new Map<string, Endpoints>();
   for (const { key, object } of ledger.all<EndpointSlice>("endpointslices").values()) {
-    const name = object.metadata.labels?.["kubernetes.io/service-name"];
+    const name = object.metadata.labels?.[SERVICE_NAME_LABEL];
     if (name === undefined || isDeleting(object)) continue;
     const service = `${namespaceOf(key)}/${name}`;
     const endpoints = told.get(service) ?? new Map();

@@ -1,5 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import { JOB_INDEX_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, subMap } from "../cluster/ledger.ts";
@@ -72,7 +73,7 @@ export const jobCountsOnce: ClusterProperty = {
         });
         return;
       }
-      const index = pod.metadata.annotations?.["batch.kubernetes.io/job-completion-index"];
+      const index = pod.metadata.annotations?.[JOB_INDEX_ANNOTATION];
       const { completedIndexes = "", failedIndexes = "" } = job.status ?? {};
       if (index !== undefined && hasIndex(`${completedIndexes},${failedIndexes}`, Number(index))) {
         context.violate(

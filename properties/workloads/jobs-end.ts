@@ -1,5 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isTrue } from "../cluster/objects.ts";
@@ -8,8 +9,6 @@ import { podsOf, whyNotReady } from "./converging.ts";
 
 /** A CronJob starts new Jobs all the time. Each has more time than six failures take. */
 const NEW_US: Micros = 20 * 60_000_000;
-
-const TRACKING = "batch.kubernetes.io/job-tracking";
 
 /**
  * A manager counts a Job's backoff from the end of its last failed pod, by the node's clock. If its own clock is behind
@@ -76,12 +75,12 @@ export const jobsEnd: ClusterProperty = {
 function keptFinalizer(ledger: ClusterLedger, now: Micros): string | null {
   for (const { key, object: pod, atUs } of ledger.all<Pod>("pods").values()) {
     const owner = controllerOf(pod);
-    if (owner?.kind !== "Job" || !(pod.metadata.finalizers ?? []).includes(TRACKING)) continue;
+    if (owner?.kind !== "Job" || !(pod.metadata.finalizers ?? []).includes(JOB_TRACKING_FINALIZER)) continue;
     const job = ledger.byUid(owner.uid)?.object as Job | undefined;
     const hasEnded =
       job === undefined || isTrue(job.status?.conditions, "Complete") || isTrue(job.status?.conditions, "Failed");
     if (hasEnded && now - atUs > KEPT_US)
-      return `pod ${key} still has the finalizer ${TRACKING}, but Job ${owner.name} ${job === undefined ? "is gone" : "has ended"}`;
+      return `pod ${key} still has the finalizer ${JOB_TRACKING_FINALIZER}, but Job ${owner.name} ${job === undefined ? "is gone" : "has ended"}`;
   }
   return null;
 }

@@ -1,6 +1,7 @@
 import { type Micros, mapEach } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Node, Pod, Taint } from "../../models/machinery/kinds/index.ts";
+import { REGION_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf, cachedObject } from "../cluster/informers.ts";
@@ -85,7 +86,7 @@ function checkRate(
   intervalUs: Micros,
   last: Map<string, { readonly node: string; readonly atUs: Micros }>,
 ): void {
-  const zone = `${metadata.labels?.["topology.kubernetes.io/region"] ?? ""}/${metadata.labels?.["topology.kubernetes.io/zone"] ?? ""}`;
+  const zone = `${metadata.labels?.[REGION_LABEL] ?? ""}/${metadata.labels?.[ZONE_LABEL] ?? ""}`;
   const key = `${process.id} ${process.incarnation} ${apiOf(process.state)?.bootedAt} ${zone}`;
   const before = last.get(key);
   const now = context.now();

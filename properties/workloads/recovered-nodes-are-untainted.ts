@@ -1,10 +1,11 @@
 import type { Node } from "../../models/machinery/kinds/index.ts";
+import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue } from "../cluster/objects.ts";
 
 /** The taints of nodes that are not ready, or are unknown. */
-export const LIFECYCLE_TAINTS: readonly string[] = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+export const LIFECYCLE_TAINTS: readonly string[] = [NOT_READY_TAINT, UNREACHABLE_TAINT];
 
 /** Pending evictions are cancelled together with the taints. If a late one takes a pod, its owner replaces it. */
 export const recoveredNodesAreUntainted: ClusterProperty = {

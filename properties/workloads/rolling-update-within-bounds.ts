@@ -2,6 +2,7 @@ import { type Micros, mapEach } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Deployment, ReplicaSet } from "../../models/machinery/kinds/index.ts";
 import { revisionOf } from "../../models/machinery/meta.ts";
+import { DESIRED_REPLICAS_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf, cachedObject } from "../cluster/informers.ts";
@@ -125,7 +126,7 @@ function boundsOf({ spec }: Deployment, replicas: number): { readonly surge: num
 
 /** Whether a set was last scaled for another size of its Deployment (deployment_controller.go, isScalingEvent). */
 function isMeantForOthers({ metadata, spec }: ReplicaSet, wanted: number): boolean {
-  const size = metadata.annotations?.["deployment.kubernetes.io/desired-replicas"];
+  const size = metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION];
   return (spec.replicas ?? 1) > 0 && size !== undefined && Number(size) !== wanted;
 }
 

@@ -1,11 +1,10 @@
 import type { Pod, StatefulSet } from "../../models/machinery/kinds/index.ts";
+import { REVISION_HASH_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, joinKey } from "../cluster/objects.ts";
 import { programsOf } from "../cluster/programs.ts";
 import { isObserved, podsOf, whyNotReady } from "./converging.ts";
-
-const REVISION = "controller-revision-hash";
 
 /** Pods below the partition of a rolling update may have an older revision. */
 export const statefulSetsConverge: ClusterProperty = {
@@ -61,7 +60,7 @@ function whyNotRight(ledger: ClusterLedger, set: StatefulSet, ordinal: number, p
   }
   if (spec.updateStrategy?.type === "OnDelete") return null;
   const partition = spec.updateStrategy?.rollingUpdate?.partition ?? 0;
-  const revision = pod.object.metadata.labels?.[REVISION];
+  const revision = pod.object.metadata.labels?.[REVISION_HASH_LABEL];
   if (ordinal >= partition && status?.updateRevision !== undefined && revision !== status.updateRevision)
     return `has pod ${pod.key} at revision ${revision}, where ${status.updateRevision} is wanted`;
   return null;

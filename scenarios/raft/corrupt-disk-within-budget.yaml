@@ -2,7 +2,7 @@
 # have forgotten a vote or an entry. One of three members may be lost so, and is replaced.
 #
 # Raft survives the loss of a minority and no more. So a fault that would take a second member, before the first is
-# replaced, does not strike: a scenario asks for no more than a correct system can do.
+# replaced, is not injected: a scenario asks for no more than a correct system can do.
 title: A disk rots for good, and its member is replaced
 suite: raft
 

@@ -13,10 +13,10 @@ import { checkPlatform } from "../sandbox/node/self-test.ts";
 import type { Service } from "../sandbox/service.ts";
 import type { Fault } from "../simulator/faults.ts";
 import type { World } from "../simulator/world.ts";
-import { guardProperties } from "./obstacles.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
 import type { ConditionContext } from "./properties.ts";
+import { guardProperties } from "./sandbox-limits.ts";
 import type { SuiteDefinition } from "./simulate.ts";
 
 /** An ordinary Node program on several hosts. Only `program`, `nodes` and `properties` are needed. */

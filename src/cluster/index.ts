@@ -1,3 +1,5 @@
+/** `seatrial/cluster`: a simulated Kubernetes cluster that your code drives. */
+
 import { Cluster } from "./driver/cluster.ts";
 import { ScenarioLog } from "./driver/events.ts";
 import { scenarioWith } from "./scenario/scenario.ts";

@@ -10,9 +10,8 @@ export type {
 } from "../checkers/history.ts";
 export { type CallFormat, type CallOutcome, HistoryRecorder } from "../checkers/history-recorder.ts";
 export { checkLinearizability, DEFAULT_BOUNDS } from "../checkers/linearizability.ts";
-export { type CasRegisterOp, casRegisterModel } from "../checkers/models/cas-register.ts";
 export { type KvOp, kvModel } from "../checkers/models/kv.ts";
-export { type RegisterOp, registerModel } from "../checkers/models/register.ts";
+export { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "../checkers/models/register.ts";
 export { type StoreOp, storeModel } from "../checkers/models/store.ts";
 export { type TransactionOp, transactionModel } from "../checkers/models/transactions.ts";
 // Queues and sets.

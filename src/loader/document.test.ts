@@ -42,6 +42,11 @@ test("a value keeps its no-break spaces and fences", () => {
   expect(new SourceDocument("a.yaml", `a: note:${NBSP}b`).value).toEqual({ a: `note:${NBSP}b` });
 });
 
+test("0644 is octal in a Kubernetes object, as for kubectl, and nowhere else", () => {
+  const { value } = new SourceDocument("a.yaml", "seed: 010\nsystem: { objects: [{ defaultMode: 0644 }] }");
+  expect(value).toEqual({ seed: 10, system: { objects: [{ defaultMode: 420 }] } });
+});
+
 test("messages have the lines of the file as it is", () => {
   const document = new SourceDocument("a.yaml", `\`\`\`yaml\n${YAML}\`\`\``.replaceAll("\n", "\r"));
   expect(document.lineOf(["title"])).toBe(4);

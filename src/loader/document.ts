@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type * as Schema from "effect/Schema";
 import { type Document, LineCounter, parseDocument } from "yaml";
+import { readOctalsInObjects } from "../cluster/manifests/embedded.ts";
 import { decodeFileText, describeFsError } from "../cluster/manifests/files.ts";
 import { renderPath, type ValidationError, validate } from "../harness/schema.ts";
 import { positionOfPath, type SourcePosition } from "../harness/source-positions.ts";
@@ -56,6 +57,7 @@ export class SourceDocument {
 
   #yaml(): unknown {
     const { document } = this.#parse();
+    readOctalsInObjects(document);
     try {
       return document.toJS({ maxAliasCount: 100 });
     } catch (error) {

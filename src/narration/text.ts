@@ -17,7 +17,7 @@ export function printableLines(text: string): string {
 }
 
 /** Cuts a text to a maximum length. `…` marks the cut. */
-export function truncate(text: string, length: number): string {
+export function truncate(text: string, length = 60): string {
   if (text.length <= length) return text;
   // Never cut a surrogate pair in half.
   const end = /[\ud800-\udbff]/.test(text.charAt(length - 2)) ? length - 2 : length - 1;

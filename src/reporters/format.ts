@@ -1,5 +1,3 @@
-export { formatCount, pluralize } from "../narration/numbers.ts";
-
 /** A large number, short: `950`, `12.3 k`, `4.5 M`. */
 export function shortNumber(value: number): string {
   if (value < 1000) return value < 10 && !Number.isInteger(value) ? value.toFixed(1) : String(Math.round(value));

@@ -1,6 +1,6 @@
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { caveatsOf, isLivenessUnchecked, type Problem, problemsOf } from "../harness/verdict.ts";
-import { describeFinding } from "./known.ts";
+import { describeFinding } from "./known-findings.ts";
 
 /**
  * JUnit XML for a CI server, with one test case per property. Anything that leaves the campaign undecided is an error.

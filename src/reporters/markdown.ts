@@ -4,7 +4,7 @@ import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { formatSeconds, shortNumber } from "./format.ts";
-import { describeOccurrences, nameOfFinding } from "./known.ts";
+import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
 

@@ -6,7 +6,7 @@ import { joinNames, printable, truncate } from "../narration/text.ts";
 import { compareText, sumBy } from "../simulator/collections.ts";
 import { formatSeconds, shortNumber, wrapText } from "./format.ts";
 import { invariantsOf } from "./invariants.ts";
-import { describeFinding } from "./known.ts";
+import { describeFinding } from "./known-findings.ts";
 
 /** Functions that highlight parts of a text, for example with colours. */
 export interface Colors {

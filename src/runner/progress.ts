@@ -1,8 +1,9 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { BatchCollector } from "../harness/campaign.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
-import { formatCount, formatSeconds, pluralize, shortNumber } from "../reporters/format.ts";
+import { formatSeconds, shortNumber } from "../reporters/format.ts";
 
 export interface ProgressState {
   readonly done: number;

@@ -8,7 +8,7 @@ import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures
 import { modulesNamedIn } from "../loader/scenarios.ts";
 import { loadNamedSuites, pickSuites, suitesIn } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { pluralize } from "../reporters/format.ts";
+import { pluralize } from "../narration/numbers.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";
 import type { CampaignReports, ReportingOptions } from "./campaign/reports.ts";

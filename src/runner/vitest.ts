@@ -12,8 +12,10 @@ export {
   always,
   type Condition,
   type ConditionResult,
+  type ConditionResult as Answer,
   eventually,
   type RunningProcess,
+  type RunningProcess as Running,
   sometimes,
 } from "../api/properties.ts";
 export { mustHold } from "./must-hold.ts";

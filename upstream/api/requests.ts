@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { parse } from "yaml";
+import { parseValue } from "../../src/cluster/manifests/documents.ts";
 
 /** One entry of `requests.yaml`. */
 export interface Listed {
@@ -30,7 +30,7 @@ export interface Answer {
   readonly body: string;
 }
 
-export const LISTED: readonly Listed[] = parse(readFileSync(new URL("requests.yaml", import.meta.url), "utf8"));
+export const LISTED = parseValue(readFileSync(new URL("requests.yaml", import.meta.url), "utf8")) as readonly Listed[];
 
 export function requestOf({ ask, accept = "application/json", type, body, text }: Listed): Request {
   const [method = "", path = ""] = ask.split(" ");

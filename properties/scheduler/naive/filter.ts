@@ -12,6 +12,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { podRequests, requestOf, requestsOfList } from "../../../models/machinery/pods.ts";
 import { matchesLabels, meets, selectorOf } from "../../../models/machinery/selectors.ts";
+import { UNSCHEDULABLE_TAINT } from "../../../models/machinery/well-known.ts";
 
 /** The whole cluster. Pods on nodes have `spec.nodeName`. */
 export interface NaiveCluster {
@@ -24,7 +25,7 @@ export interface NaiveCluster {
 /** The plugins that refuse the node; empty if the pod fits. */
 export function refusals(cluster: NaiveCluster, pod: Pod, node: Node): readonly string[] {
   const refused: string[] = [];
-  if (node.spec?.unschedulable && !tolerated({ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }, pod))
+  if (node.spec?.unschedulable && !tolerated({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" }, pod))
     refused.push("NodeUnschedulable");
   if (pod.spec.nodeName && pod.spec.nodeName !== node.metadata.name) refused.push("NodeName");
   if (hardTaints(node).some((taint) => !tolerated(taint, pod))) refused.push("TaintToleration");

@@ -6,6 +6,7 @@ import type {
   WeightedPodAffinityTerm,
 } from "../../../models/machinery/kinds/index.ts";
 import { podNonzeroRequests, podRequests, requestOf, requestsOfList } from "../../../models/machinery/pods.ts";
+import { HOSTNAME_LABEL } from "../../../models/machinery/well-known.ts";
 import {
   countedOn,
   includes,
@@ -17,8 +18,6 @@ import {
   together,
   tolerated,
 } from "./filter.ts";
-
-const HOSTNAME = "kubernetes.io/hostname";
 
 /** The weighted sum of scores for each node. Default spread constraints must be in the pod already. */
 export function naiveScores(cluster: NaiveCluster, pod: Pod, nodes: readonly Node[]): readonly number[] {
@@ -117,7 +116,7 @@ function spreadScores(cluster: NaiveCluster, pod: Pod, nodes: readonly Node[]): 
     Math.round(
       constraints.reduce((sum, one) => {
         const domains = new Set(scored.map(({ metadata }) => metadata.labels![one.topologyKey]));
-        const size = one.topologyKey === HOSTNAME ? scored.length : domains.size;
+        const size = one.topologyKey === HOSTNAME_LABEL ? scored.length : domains.size;
         return sum + spreadCount(cluster, pod, one, node, isComplete) * Math.log(size + 2) + (one.maxSkew - 1);
       }, 0),
     );
@@ -137,7 +136,7 @@ function spreadCount(
   node: Node,
   isComplete: (node: Node) => boolean,
 ): number {
-  if (constraint.topologyKey === HOSTNAME) return countedOn(cluster, pod, constraint, node);
+  if (constraint.topologyKey === HOSTNAME_LABEL) return countedOn(cluster, pod, constraint, node);
   const others = cluster.nodes.filter(
     (other) => together(constraint.topologyKey, node, other) && isComplete(other) && includes(pod, constraint, other),
   );

@@ -1,4 +1,5 @@
 import type { Lease, Node, PersistentVolumeClaim, Pod } from "../../../models/machinery/kinds/index.ts";
+import { SELECTED_NODE_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { conditionOf } from "../../cluster/objects.ts";
@@ -107,7 +108,7 @@ const SITUATIONS: readonly Situation[] = [
     changes: [
       "persistentvolumeclaims",
       ({ after }: Change<PersistentVolumeClaim>) =>
-        after?.metadata.annotations?.["volume.kubernetes.io/selected-node"] !== undefined,
+        after?.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined,
     ],
   },
   {

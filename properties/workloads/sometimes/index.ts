@@ -11,6 +11,7 @@ import type {
   ReplicaSet,
   Uid,
 } from "../../../models/machinery/kinds/index.ts";
+import { UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { keyOfRequest, uidAnswered } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { cachedObject } from "../../cluster/informers.ts";
@@ -19,7 +20,6 @@ import { conditionOf, controllerOf, isDeleting, quantityOf, same } from "../../c
 import { type Situation, sometimes } from "../../cluster/situation.ts";
 import { usersOf } from "../claims-in-use-stay.ts";
 
-const UNREACHABLE = "node.kubernetes.io/unreachable";
 const begins = ({ before, after }: Change) =>
   before !== null && after !== null && !isDeleting(before) && isDeleting(after);
 const storageOf = (claim: PersistentVolumeClaim | null) => claim?.spec.resources?.requests?.["storage"];
@@ -55,7 +55,7 @@ const SITUATIONS: readonly Situation[] = [
       ({ after }: Change<Pod>, ledger) => {
         if (after === null || !isDeleting(after) || controllerOf(after)?.kind !== "StatefulSet") return false;
         const node = ledger.get<Node>("nodes", after.spec.nodeName ?? "")?.object;
-        return node?.spec?.taints?.some(({ key }) => key === UNREACHABLE) ?? false;
+        return node?.spec?.taints?.some(({ key }) => key === UNREACHABLE_TAINT) ?? false;
       },
     ],
   },

@@ -1,5 +1,4 @@
 import { isObject } from "../plain-data.ts";
-import type { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import {
   formatValue,
@@ -9,6 +8,7 @@ import {
   isEventType,
   processNameOf,
 } from "./events.ts";
+import type { TimestampReader } from "./timestamps.ts";
 
 /** The names that fields of a record may have, in lower case and without underscores. */
 const NAMES = {

@@ -1,8 +1,8 @@
 import { type CsvError, parse } from "csv-parse/sync";
 import { eventsOfRecord, recordFields } from "./call-records.ts";
-import { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import { type EventStream, historyError } from "./events.ts";
+import { TimestampReader } from "./timestamps.ts";
 
 /** A file is parsed in pieces of about this many characters, so that a reader can stop early and hold little. */
 const PIECE_LENGTH = 65_536;

@@ -1,3 +1,4 @@
+import { truncate } from "../../narration/text.ts";
 import { type Edn, EdnReader, EdnSyntaxError, printEdn } from "./edn.ts";
 import {
   decodeEvent,
@@ -8,7 +9,6 @@ import {
   IndexOrderCheck,
   isHistoryError,
   TRUNCATED_LINE,
-  truncateTo,
   type WarningSink,
 } from "./events.ts";
 import { mixedFormatError } from "./lines.ts";
@@ -52,7 +52,7 @@ export function* readEdnHistory(text: string, warn: WarningSink): EventStream {
     if (map.kind === "map" && map.entries.some(([key]) => key.kind === "keyword")) yield* readMap(map, indexes);
     else {
       const other = mixedFormatError(lineText(form.line), "edn");
-      const message = other ?? `expected a map such as ${EXAMPLE}, not ${truncateTo(printEdn(form), 40)}`;
+      const message = other ?? `expected a map such as ${EXAMPLE}, not ${truncate(printEdn(form), 40)}`;
       yield { line: form.line, field: null, message };
       // Report one error for a line that is no map, not one for each form on it.
       if (form.kind !== "map" && form.kind !== "tagged") reader.skipToNextMap();

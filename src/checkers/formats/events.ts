@@ -1,3 +1,4 @@
+import { truncate } from "../../narration/text.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
 
 /** The start of a call (`invoke`), or its outcome. */
@@ -117,12 +118,7 @@ export function isNil(value: Edn | null): boolean {
 
 /** A value in a message: shortened, or `nothing` if it is left out. */
 export function formatValue(value: Edn | null, notation: Notation): string {
-  return value === null ? "nothing" : truncateTo(printEdn(value, notation));
-}
-
-/** The text, cut off if it is longer than this. */
-export function truncateTo(text: string, length = 60): string {
-  return text.length <= length ? text : `${text.slice(0, length - 3)}...`;
+  return value === null ? "nothing" : truncate(printEdn(value, notation));
 }
 
 /** The name of a type or an operation in the notation of the file. */

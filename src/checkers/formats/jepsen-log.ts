@@ -1,3 +1,4 @@
+import { truncate } from "../../narration/text.ts";
 import { type Edn, EdnReader, EdnSyntaxError } from "./edn.ts";
 import {
   type EventStream,
@@ -8,7 +9,6 @@ import {
   isEventType,
   isHistoryError,
   TRUNCATED_LINE,
-  truncateTo,
   type WarningSink,
 } from "./events.ts";
 import { JEPSEN_LOGGER, mixedFormatError } from "./lines.ts";
@@ -75,16 +75,16 @@ function readLine(content: string, line: number): HistoryEvent | HistoryError | 
       line,
       null,
       mixedFormatError(content, "jepsen-log") ??
-        `expected an operation such as ${EXAMPLE}, not ${JSON.stringify(truncateTo(content))}`,
+        `expected an operation such as ${EXAMPLE}, not ${JSON.stringify(truncate(content))}`,
     );
   const [, process = "", type = "", f = "", rest = ""] = match;
   if (process === ":nemesis") return null;
   const typeName = type.slice(1);
-  if (!isEventType(typeName)) return historyError(line, "type", `${eventTypeHint("edn")}, not ${truncateTo(type)}`);
+  if (!isEventType(typeName)) return historyError(line, "type", `${eventTypeHint("edn")}, not ${truncate(type)}`);
   if (!/^\d+$/.test(process))
-    return historyError(line, "process", `expected an integer or :nemesis, not ${truncateTo(process)}`);
+    return historyError(line, "process", `expected an integer or :nemesis, not ${truncate(process)}`);
   if (!/^:[^:]/.test(f))
-    return historyError(line, "f", `expected an operation such as :read, not ${f === "" ? "nothing" : truncateTo(f)}`);
+    return historyError(line, "f", `expected an operation such as :read, not ${f === "" ? "nothing" : truncate(f)}`);
   const reader = new EdnReader(rest, { line });
   let value: Edn | null;
   try {
@@ -97,7 +97,7 @@ function readLine(content: string, line: number): HistoryEvent | HistoryError | 
     return historyError(line, "value", `expected a value, such as in ${EXAMPLE}, not the end of the line`);
   const reason = reader.rest().trim();
   if (reason !== "" && (typeName === "invoke" || typeName === "ok"))
-    return historyError(line, "value", `expected one value and then the end of the line, not ${truncateTo(reason)}`);
+    return historyError(line, "value", `expected one value and then the end of the line, not ${truncate(reason)}`);
   return {
     line,
     process: String(BigInt(process)),

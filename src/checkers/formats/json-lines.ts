@@ -1,5 +1,5 @@
+import { truncate } from "../../narration/text.ts";
 import { eventsOfRecord, recordFields } from "./call-records.ts";
-import { TimestampReader } from "./clock.ts";
 import type { Edn } from "./edn.ts";
 import {
   decodeEvent,
@@ -8,12 +8,12 @@ import {
   IndexOrderCheck,
   isEventType,
   TRUNCATED_LINE,
-  truncateTo,
   type WarningSink,
 } from "./events.ts";
 import { type JsonObject, jsonObjects, LONG_NUMBER } from "./json-objects.ts";
 import { mixedFormatError } from "./lines.ts";
 import { unterminatedLine } from "./text.ts";
+import { TimestampReader } from "./timestamps.ts";
 
 const EXAMPLE = '{"process":"c1","type":"invoke","f":"read"}';
 const FIELDS = ["index", "process", "type", "f", "key", "value", "error"];
@@ -64,7 +64,7 @@ function notAnObject({ text, problem }: JsonObject): string {
   const because = problem === "" ? "" : ` (${(problem ?? "it has no end").replaceAll(LONG_NUMBER, "")})`;
   return (
     mixedFormatError(text, "json-lines") ??
-    `expected a JSON object such as ${EXAMPLE}, not ${JSON.stringify(truncateTo(text.trim()))}${because}`
+    `expected a JSON object such as ${EXAMPLE}, not ${JSON.stringify(truncate(text.trim()))}${because}`
   );
 }
 

@@ -1,5 +1,5 @@
 import type { SequentialModel } from "../history.ts";
-import { LOCK_HELD, type MultiRegisterOp, multiRegisterModel } from "../models/cells.ts";
+import { LOCK_HELD, type MultiRegisterOp, multiRegisterModel } from "../models/multi-register.ts";
 import type { RecordedCall } from "./calls.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
 import { formatName, formatValue, type HistoryError, isNil, unknownOperation } from "./events.ts";

@@ -1,8 +1,9 @@
+import { truncate } from "../../narration/text.ts";
 import { type CallCounts, joinCalls, type RecordedCall } from "./calls.ts";
 import { readCsv } from "./csv.ts";
 import type { Notation } from "./edn.ts";
 import { readEdnHistory } from "./edn-history.ts";
-import { type EventStream, type HistoryError, isHistoryError, truncateTo, type WarningSink } from "./events.ts";
+import { type EventStream, type HistoryError, isHistoryError, type WarningSink } from "./events.ts";
 import { hasIndependentKeys, withKeys } from "./independent.ts";
 import { readJepsenLog } from "./jepsen-log.ts";
 import { readJsonLines } from "./json-lines.ts";
@@ -131,7 +132,7 @@ function sourceOfText(text: string): Source | HistoryError {
     return {
       line: text.slice(0, first.index).split("\n").length,
       field: null,
-      message: `expected the first line of a history: of a Jepsen log ("0 :invoke :read nil"), in EDN ({:process 0, :type :invoke, …}) or in JSON ({"process":"c1","type":"invoke",…}), or a table with the columns client, op, key, value, start and end, not ${JSON.stringify(truncateTo(/.*/.exec(beginning)![0]))}`,
+      message: `expected the first line of a history: of a Jepsen log ("0 :invoke :read nil"), in EDN ({:process 0, :type :invoke, …}) or in JSON ({"process":"c1","type":"invoke",…}), or a table with the columns client, op, key, value, start and end, not ${JSON.stringify(truncate(/.*/.exec(beginning)![0]))}`,
     };
   const read = (warn: WarningSink) => READERS[format](text, warn);
   const isKeyed = hasIndependentKeys(read(() => undefined));

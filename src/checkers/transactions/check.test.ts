@@ -5,7 +5,7 @@ import { READING_OPTIONS, readCalls } from "../formats/source.ts";
 import { TransactionCalls } from "../formats/transactions.ts";
 import { checkLinearizability } from "../linearizability.ts";
 import { checkIsolation } from "./check.ts";
-import { explainAnomaly } from "./words.ts";
+import { explainAnomaly } from "./explain.ts";
 
 /** `0+ [[:w :x 1]]` calls, and `0 ok [[:w :x 1]]` answers. */
 function historyOf(lines: readonly string[]): Buffer {

@@ -8,8 +8,8 @@ import {
   type Workload,
 } from "../../../test/transactions.ts";
 import { checkIsolation } from "./check.ts";
+import { explainAnomaly } from "./explain.ts";
 import { ISOLATION_LEVELS, isAsStrong } from "./levels.ts";
-import { explainAnomaly } from "./words.ts";
 
 test.each([
   ["registers", false, ["no-snapshot-order", "no-serial-order"]],

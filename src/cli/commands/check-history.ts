@@ -4,8 +4,8 @@ import type { HistoriesResult, HistoryResult } from "../../harness/histories.ts"
 import { RESULT_HEADER } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { assertWritable, warn } from "../../loader/writing.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { printable } from "../../narration/text.ts";
-import { pluralize } from "../../reporters/format.ts";
 import { printableResult, renderHistory } from "../../reporters/histories.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import { renderHistoriesPage } from "../../runner/pages/html.ts";

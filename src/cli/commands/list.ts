@@ -1,6 +1,7 @@
 import process from "node:process";
 import type { Profile } from "../../harness/suite.ts";
-import { formatTable, pluralize, wrapText } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
+import { formatTable, wrapText } from "../../reporters/format.ts";
 import { type Inventory, loadInventory } from "../../runner/inventory.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 

@@ -3,8 +3,8 @@ import { displayPath } from "../../cluster/manifests/files.ts";
 import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
 import { isConditionError } from "../../harness/condition-error.ts";
 import { assertWritable, warn } from "../../loader/writing.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { printable } from "../../narration/text.ts";
-import { formatCount, pluralize } from "../../reporters/format.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import {

@@ -1,6 +1,7 @@
 import { LAST_APPLIED } from "../../../models/kubectl/index.ts";
 import type { KubeObject, Pod, Service, StringMap } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf, keyOf } from "../../../models/machinery/meta.ts";
+import { DEPLOYMENT_ANNOTATION_PREFIX } from "../../../models/machinery/well-known.ts";
 import { formatMicros, joinNames, quoteValue, truncate } from "../../narration/text.ts";
 import { redactSecret } from "../scenario/secrets.ts";
 
@@ -65,7 +66,7 @@ export function describeObjectChanges(before: KubeObject, after: KubeObject): re
 /** The annotations that differ, except those that only repeat other fields. */
 function changedNames(before: StringMap = {}, after: StringMap = {}): string[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  const isRelevant = (name: string) => name !== LAST_APPLIED && !name.startsWith("deployment.kubernetes.io/");
+  const isRelevant = (name: string) => name !== LAST_APPLIED && !name.startsWith(DEPLOYMENT_ANNOTATION_PREFIX);
   return names.filter((name) => before[name] !== after[name] && isRelevant(name));
 }
 

@@ -185,5 +185,3 @@ function tolerates({ spec: { tolerations = [] } }: Pod, taint: Taint): boolean {
       (operator === "Exists" || wanted === (taint.value ?? "")),
   );
 }
-
-export { cachedObjects };

@@ -1,8 +1,8 @@
 import seedrandom from "seedrandom";
 import { describe, expect, test } from "vitest";
+import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../test/sample-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { coverageFailures, parseThresholds } from "./gate.ts";
-import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "./sample.ts";
 
 describe("parseThresholds", () => {
   test.each([

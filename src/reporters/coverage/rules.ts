@@ -5,8 +5,6 @@ import { RAFT_NOTES } from "../../../models/raft/notes.ts";
 import type { SuiteResult } from "../../harness/result.ts";
 import { compareText } from "../../simulator/collections.ts";
 
-export { compareText, groupBy } from "../../simulator/collections.ts";
-
 /** A row of a suite's table of rules by fault. */
 export interface RuleRow {
   readonly name: string;

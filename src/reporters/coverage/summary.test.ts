@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
+import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../test/sample-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import { renderCoverage } from "../coverage.ts";
 import { NO_COLORS } from "../text.ts";
 import { coverageGrowthOf } from "./growth.ts";
 import { renderCoverageMarkdown } from "./markdown.ts";
 import { ruleRowsOf } from "./rules.ts";
-import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "./sample.ts";
 import { percent } from "./share.ts";
 import { renderCoverageSummary } from "./summary.ts";
 import { filesByComponent, suiteTotals } from "./totals.ts";

@@ -4,8 +4,6 @@ import { compareText, groupBy } from "../../simulator/collections.ts";
 import { isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
 import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";
 
-export { keyOfFile } from "../../harness/code-coverage.ts";
-
 /** The coverage of a suite, a component or a whole campaign. */
 export interface Totals extends Readonly<Record<Measure, Share>> {
   readonly name: string;

@@ -9,7 +9,7 @@ import type { AnySuite } from "../../harness/suite.ts";
 import { validateScenario } from "../../loader/scenarios.ts";
 import { loadSuites } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { pluralize } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
 import { loadFindings, propertiesBroken } from "../bugs/known-findings.ts";

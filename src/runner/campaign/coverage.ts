@@ -11,8 +11,6 @@ import { readCoverageSettings } from "../coverage/settings.ts";
 import { hashSource, locateSource, type SourceFile } from "../coverage/sources.ts";
 import type { WorkerPool } from "../workers/pool.ts";
 
-export { readSource } from "../coverage/sources.ts";
-
 export type CoverageMeter = ReturnType<typeof createCoverageMeter>;
 
 /** @param takeRemote returns what workers on other machines have executed. The corpus always runs in the pool. */

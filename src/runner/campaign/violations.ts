@@ -6,7 +6,7 @@ import type { ViolationRow } from "../../harness/result.ts";
 import type { RunResult, Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { type CorpusEntry, type Mismatch, scenarioOfEntry } from "../../loader/corpus.ts";
-import { pluralize } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import type { ReplayCommands } from "../replay/command.ts";

@@ -5,7 +5,7 @@ import type { AnySuite } from "../../harness/suite.ts";
 import { registerHooks } from "../../loader/hooks/typescript.mjs";
 import { SOURCE_EXTENSION } from "../../sandbox/node/bundle.ts";
 import { type FileHits, startCounting, takeHits } from "../../sandbox/node/counters.ts";
-import { clearAllCaches } from "../../simulator/remembered.ts";
+import { clearAllCaches } from "../../simulator/lru-cache.ts";
 import { HitSum } from "./hits.ts";
 import { instrumentForCoverage } from "./instrument.ts";
 import { FileSelection } from "./selection.ts";

@@ -7,8 +7,9 @@ import type { AnySuite } from "../../harness/suite.ts";
 import { loadSuites, suiteNamed } from "../../loader/suites.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
 import { localBackend } from "../campaign/batches.ts";
-import { collectCoverage, discardCoverage, readSource, unusedCode } from "../campaign/coverage.ts";
+import { collectCoverage, discardCoverage, unusedCode } from "../campaign/coverage.ts";
 import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
+import { readSource } from "./sources.ts";
 
 const MODULES = ["suites.ts"];
 const before = process.cwd();

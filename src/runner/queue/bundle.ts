@@ -22,7 +22,7 @@ import { displayPath } from "../../cluster/manifests/files.ts";
 import { followImports } from "../../loader/imports.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { pluralize } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { packageRootOf } from "../../sandbox/node/bundle.ts";
 
 /** The user's own files, for other machines: those of their projects, and the packages that they import. */

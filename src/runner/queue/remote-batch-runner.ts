@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import type { Queue, QueueEvents } from "bullmq";
 import type { BatchResult } from "../../harness/campaign.ts";
-import { pluralize } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import type { FileHits } from "../../sandbox/node/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type BatchRunner, internalErrorResult } from "../campaign/batch-runner.ts";

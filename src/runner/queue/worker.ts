@@ -6,7 +6,7 @@ import type { Worker } from "bullmq";
 import { runNumbersOf } from "../../harness/campaign.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
-import { pluralize } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import { LocalBatchRunner } from "../campaign/batch-runner.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";

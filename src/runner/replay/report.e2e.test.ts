@@ -40,7 +40,7 @@ describe("the story of a violation (UPDATE=1 rewrites the golden files)", () => 
     "scheduler/last-pod-of-its-kind-goes",
     "scheduler/one-of-two-kinds-to-avoid-goes",
   ])("%s", async (name) => {
-    const golden = fileURLToPath(new URL(`../../cli/golden/${name.replace("/", "-")}.txt`, import.meta.url));
+    const golden = fileURLToPath(new URL(`./golden/${name.replace("/", "-")}.txt`, import.meta.url));
     const written = await firstScreen(`scenarios/${name}.yaml`);
     if (process.env.UPDATE === "1") writeFileSync(golden, written);
     expect(written).toBe(readFileSync(golden, "utf8"));

@@ -50,7 +50,7 @@ export interface ProgramConfig {
 }
 
 /** A call that the sandbox lacks (a gap), or a step that does not return. The rest of the run proves nothing. */
-export type Blocker = {
+export type UnsupportedCallOrStall = {
   readonly host: ProcessId;
   /** The program's own frames, innermost first. */
   readonly stack: readonly string[];
@@ -60,10 +60,10 @@ export type Blocker = {
   | { readonly kind: "stall" | "busyWait" }
 );
 
-const blockers = new WeakMap<ProgramConfig, Blocker>();
+const blockers = new WeakMap<ProgramConfig, UnsupportedCallOrStall>();
 
 /** The first one that a process has met, in any of its starts; null: none. Each run has configs of its own. */
-export function firstBlockerOf(config: ProgramConfig): Blocker | null {
+export function firstUnsupportedCallOrStall(config: ProgramConfig): UnsupportedCallOrStall | null {
   return blockers.get(config) ?? null;
 }
 
@@ -277,7 +277,7 @@ export function digestProgram(state: ProgramTypes["state"]): number {
   return state[HIDDEN].digest;
 }
 
-export function createRealm(state: ProgramTypes["state"]): Realm {
+export function realmOfState(state: ProgramTypes["state"]): Realm {
   return state[HIDDEN].realm;
 }
 
@@ -290,7 +290,7 @@ export const nodeProgram: Machine<ProgramTypes> = {
   },
   step(state, input) {
     const { kind } = input;
-    const realm = createRealm(state);
+    const realm = realmOfState(state);
     // A program that has ended takes nothing any more.
     if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: [] };
     if (kind === "receive") return realm.take(kind, input, input.from, input.message);

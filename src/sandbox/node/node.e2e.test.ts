@@ -11,7 +11,7 @@ import { FAULT_KINDS } from "../../simulator/faults.ts";
 import { EVEN_NETWORK } from "../../simulator/testing.ts";
 import { World } from "../../simulator/world.ts";
 import { bundleProgram } from "./bundle.ts";
-import { createRealm, type ProgramTypes } from "./machine.ts";
+import { type ProgramTypes, realmOfState } from "./machine.ts";
 import { runStandalone } from "./standalone.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-host-"));
@@ -252,7 +252,7 @@ test.skipIf(inject("isCounting" as never))(
       import { createServer } from "node:http";
       createServer(() => console.log("asked")).listen(80);
     `);
-      const realm = new WeakRef(createRealm(world.process("n1").state));
+      const realm = new WeakRef(realmOfState(world.process("n1").state));
       world.request("n1", "q", {});
       world.run(100_000);
       world.kill("n1");

@@ -1,6 +1,6 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { bundleProgram } from "./bundle.ts";
-import { createRealm } from "./machine.ts";
+import { realmOfState } from "./machine.ts";
 import { runUntilIdle } from "./standalone.ts";
 
 /** A program that takes long to start, such as the engine of a database. */
@@ -31,7 +31,7 @@ export function loadResident(user: ProcessId, { program, env }: ResidentProgram)
   const config = { program: bundleProgram(program, "/").file, root: "/", env, stepLimitMs: Number.POSITIVE_INFINITY };
   const { printed, state } = runUntilIdle(config, 60_000);
   if (state.exitCode !== null) throw new Error(`${program.pathname} does not start: ${printed}`);
-  const made = createRealm(state).exports as Exports;
+  const made = realmOfState(state).exports as Exports;
   residents.set(key, made);
   return made;
 }

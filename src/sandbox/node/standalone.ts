@@ -1,6 +1,12 @@
 import type { Effect, Input, Micros, Step } from "../../../models/kernel/index.ts";
 import { bundleProgram } from "./bundle.ts";
-import { type Blocker, firstBlockerOf, nodeProgram, type ProgramConfig, type ProgramTypes } from "./machine.ts";
+import {
+  firstUnsupportedCallOrStall,
+  nodeProgram,
+  type ProgramConfig,
+  type ProgramTypes,
+  type UnsupportedCallOrStall,
+} from "./machine.ts";
 
 /** The calendar at the start of a program that runs alone: an afternoon in 2023, in microseconds. */
 const WALL_US = 1_700_000_000_000_000;
@@ -13,7 +19,7 @@ export interface StandaloneResult {
   /** Null if it was still running at the end. */
   readonly exitCode: number | null;
   /** The first gap of the simulator that it met, or a step that did not return. */
-  readonly obstacle: Blocker | null;
+  readonly obstacle: UnsupportedCallOrStall | null;
 }
 
 /** Runs one program, whose output should be what Node prints. See {@link runUntilIdle}. */
@@ -55,5 +61,5 @@ export function runUntilIdle(
     }
     step = nodeProgram.step(step.state, input);
   }
-  return { printed, state: step.state, obstacle: firstBlockerOf(config) };
+  return { printed, state: step.state, obstacle: firstUnsupportedCallOrStall(config) };
 }

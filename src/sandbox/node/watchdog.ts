@@ -4,7 +4,7 @@ import v8 from "node:v8";
 import { captureCallSites } from "./stack-frames.ts";
 
 /** The CPU time that one step of a program may take, unless a simulation has its own limit. */
-export const STEP_LIMIT_MS = 5000;
+const STEP_LIMIT_MS = 5000;
 /** The first step loads all modules. */
 const BOOT_FACTOR = 3;
 /** The heap that a step may fill within the default limit. An endless loop could otherwise end the worker. */

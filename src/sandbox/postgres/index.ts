@@ -14,6 +14,8 @@ export interface PostgresOptions extends Pick<Service, "mayFail"> {
   /** A file of SQL that makes the tables, and what is in them at the start of a run. */
   readonly schema?: string | URL;
   /** A query that is made after each commit. Properties find its rows in `state.exports.rows`. */
+  readonly probe?: string;
+  /** The earlier name of `probe`. */
   readonly look?: string;
 }
 
@@ -27,14 +29,14 @@ const TEMPLATE = fileURLToPath(new URL("./template.mjs", import.meta.url));
  *
  * It needs the package `@electric-sql/pglite`.
  */
-export function postgres({ schema, look, mayFail = true }: PostgresOptions = {}): Service {
+export function postgres({ schema, look, probe = look, mayFail = true }: PostgresOptions = {}): Service {
   const library = libraryOf();
   const file = schema === undefined ? null : schema instanceof URL ? fileURLToPath(schema) : resolve(schema);
   if (file !== null && !existsSync(file)) throw new Error(`${file}: there is no such schema`);
   let engine: ResidentProgram | null = null;
   return {
     program: new URL(`./server${SOURCE_EXTENSION}`, import.meta.url),
-    env: look === undefined ? {} : { LOOK: look },
+    env: probe === undefined ? {} : { LOOK: probe },
     mayFail,
     wording: formatPostgresMessage,
     resident() {

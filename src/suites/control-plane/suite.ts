@@ -4,7 +4,7 @@ import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { livenessExemption } from "../../cluster/system/exemptions.ts";
 import { withOptionalFeatures } from "../kubernetes/optional-features.ts";
 import { clusterScenario } from "../kubernetes/scenario.ts";
-import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-parts.ts";
+import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-base.ts";
 import { standardProfiles } from "../shared/profiles.ts";
 
 export const ControlPlaneScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("control-plane") });

@@ -17,7 +17,7 @@ import {
 } from "../shared/fault-arbitrary.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
 import { clusterOperation, type OperationKind } from "./operations.ts";
-import type { Timings } from "./paces.ts";
+import type { Timings } from "./timings.ts";
 
 /** The suite and the cluster of a scenario. */
 export interface ScenarioBase {

@@ -12,7 +12,7 @@ import { type ChaosPlan, withFaultsAndOperations } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisode, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
 import { OPERATION_KINDS } from "./operations.ts";
-import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./paces.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
 import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
 
 /** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */

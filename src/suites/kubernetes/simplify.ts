@@ -4,7 +4,7 @@ import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/sce
 import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
 import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Rename, renameBy, simplerConfigs, withOneDefault, withRenamed } from "../shared/simplify.ts";
-import { SHORT_TIMINGS } from "./paces.ts";
+import { SHORT_TIMINGS } from "./timings.ts";
 
 /** Simpler scenarios, large changes first: fewer hosts, fewer objects, settings at their defaults. */
 export function* simplerScenarios(scenario: ClusterScenario): Iterable<ClusterScenario> {

@@ -1,3 +1,4 @@
+import { NO_PROVISIONER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 
@@ -75,7 +76,7 @@ function volumesOf({ name, claims }: WorkloadPlan): readonly ManifestSpec[] {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
     metadata: { name: `local-${name}` },
-    provisioner: "kubernetes.io/no-provisioner",
+    provisioner: NO_PROVISIONER,
     volumeBindingMode: claims,
   };
   const volumes = Array.from({ length: VOLUMES }, (_, i) => ({
@@ -183,7 +184,7 @@ function templateOf(plan: WorkloadPlan, restartPolicy: string) {
       terminationGracePeriodSeconds: graceSeconds,
       ...(plan.kind === "DaemonSet"
         ? {}
-        : { tolerations: [toleration("node.kubernetes.io/not-ready"), toleration("node.kubernetes.io/unreachable")] }),
+        : { tolerations: [toleration(NOT_READY_TAINT), toleration(UNREACHABLE_TAINT)] }),
     },
   };
 }

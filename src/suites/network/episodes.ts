@@ -1,3 +1,4 @@
+import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
@@ -219,7 +220,7 @@ const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     const metadata = {
       name: `zz-${name}`,
       namespace: NAMESPACE,
-      labels: { "kubernetes.io/service-name": name, "endpointslice.kubernetes.io/managed-by": "somebody" },
+      labels: { [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: "somebody" },
     };
     const endpoints = Array.from({ length: last - 1 }, (_, i) => ({
       addresses: [`10.244.${block}.${i + 2}`],

@@ -11,7 +11,7 @@ import { livenessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
-import { CLUSTER_SUITE_BASE } from "../kubernetes/suite-parts.ts";
+import { CLUSTER_SUITE_BASE } from "../kubernetes/suite-base.ts";
 import { standardProfiles } from "../shared/profiles.ts";
 import { networkScenario } from "./arbitrary.ts";
 import { simplerNetworks } from "./simplify.ts";

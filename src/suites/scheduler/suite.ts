@@ -1,6 +1,6 @@
 import { schedulingProperties } from "../../../properties/scheduler/index.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
-import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-parts.ts";
+import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-base.ts";
 import { standardProfiles } from "../shared/profiles.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 

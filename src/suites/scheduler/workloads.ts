@@ -1,3 +1,10 @@
+import {
+  HOSTNAME_LABEL,
+  NO_PROVISIONER,
+  NOT_READY_TAINT,
+  UNREACHABLE_TAINT,
+  ZONE_LABEL,
+} from "../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { planOfManifest } from "../../cluster/scenario/workload-plan.ts";
@@ -7,9 +14,6 @@ import { weighted } from "../shared/arbitrary.ts";
 import { DEDICATED, DISK, GPU } from "./nodes.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
-
-const HOST = "kubernetes.io/hostname";
-const ZONE = "topology.kubernetes.io/zone";
 
 /** Priority classes. Pods of the class `patient` preempt no others. */
 export const PRIORITIES = { urgent: 10_000, high: 1000, low: -10, patient: 5000 } as const;
@@ -32,9 +36,9 @@ export const PROVISIONED_CLASS = "made";
 export const IMMEDIATE_CLASS = "instant";
 
 const storageClasses: readonly ManifestSpec[] = [
-  { name: ZONAL_CLASS, provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
+  { name: ZONAL_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" },
   { name: PROVISIONED_CLASS, provisioner: "example.com/disks", volumeBindingMode: "WaitForFirstConsumer" },
-  { name: IMMEDIATE_CLASS, provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "Immediate" },
+  { name: IMMEDIATE_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "Immediate" },
 ].map(({ name, ...rest }) => ({
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",
@@ -50,7 +54,7 @@ export function baseObjects(zones: number, volumes: number): readonly ManifestSp
 
 /** A volume that can only be used in a zone. */
 export function zonalVolume(name: string, zone: string, storageClassName = ZONAL_CLASS): ManifestSpec {
-  const matchExpressions = [{ key: ZONE, operator: "In", values: [zone] }];
+  const matchExpressions = [{ key: ZONE_LABEL, operator: "In", values: [zone] }];
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
@@ -124,8 +128,8 @@ export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
   ),
 });
 
-const TOLERATIONS = ["not-ready", "unreachable"].map((key) => ({
-  key: `node.kubernetes.io/${key}`,
+const TOLERATIONS = [NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({
+  key,
   operator: "Exists",
   effect: "NoExecute",
   tolerationSeconds: 5,
@@ -167,9 +171,9 @@ function spreadOf({ app, wishes }: PodPlan): readonly Fields[] {
     labelSelector: { matchLabels: { app } },
   });
   const found: Fields[] = [];
-  if (wishes.includes("spreadHosts")) found.push(spread(HOST, "DoNotSchedule", 1));
-  if (wishes.includes("spreadZones")) found.push(spread(ZONE, "DoNotSchedule", 1));
-  if (wishes.includes("softSpread")) found.push(spread(found.length === 0 ? ZONE : DISK, "ScheduleAnyway", 1));
+  if (wishes.includes("spreadHosts")) found.push(spread(HOSTNAME_LABEL, "DoNotSchedule", 1));
+  if (wishes.includes("spreadZones")) found.push(spread(ZONE_LABEL, "DoNotSchedule", 1));
+  if (wishes.includes("softSpread")) found.push(spread(found.length === 0 ? ZONE_LABEL : DISK, "ScheduleAnyway", 1));
   return found;
 }
 
@@ -188,14 +192,17 @@ function affinityOf({ app, friend, wishes }: PodPlan): Fields {
       ? { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 20, preference: disk("NotIn", ["ssd"]) }] }
       : {}),
   };
-  const apart = [...(has("apart") ? [term(app, HOST)] : []), ...(has("apartInZone") ? [term(friend, ZONE)] : [])];
+  const apart = [
+    ...(has("apart") ? [term(app, HOSTNAME_LABEL)] : []),
+    ...(has("apartInZone") ? [term(friend, ZONE_LABEL)] : []),
+  ];
   const anti = {
     ...(apart.length === 0 ? {} : { requiredDuringSchedulingIgnoredDuringExecution: apart }),
-    ...(has("softApart") ? { preferredDuringSchedulingIgnoredDuringExecution: [soft(app, HOST)] } : {}),
+    ...(has("softApart") ? { preferredDuringSchedulingIgnoredDuringExecution: [soft(app, HOSTNAME_LABEL)] } : {}),
   };
   const together = {
-    ...(has("together") ? { requiredDuringSchedulingIgnoredDuringExecution: [term(friend, ZONE)] } : {}),
-    ...(has("softTogether") ? { preferredDuringSchedulingIgnoredDuringExecution: [soft(friend, HOST)] } : {}),
+    ...(has("together") ? { requiredDuringSchedulingIgnoredDuringExecution: [term(friend, ZONE_LABEL)] } : {}),
+    ...(has("softTogether") ? { preferredDuringSchedulingIgnoredDuringExecution: [soft(friend, HOSTNAME_LABEL)] } : {}),
   };
   const filled = (name: string, value: Fields) => (Object.keys(value).length === 0 ? {} : { [name]: value });
   return { ...filled("nodeAffinity", node), ...filled("podAntiAffinity", anti), ...filled("podAffinity", together) };

@@ -1,15 +1,15 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { FAULT_KINDS, type Fault, type FaultPointSpec } from "../../simulator/faults.ts";
+import type { Fault, FaultPointSpec } from "../../simulator/faults.ts";
 import { merged, weighted } from "./arbitrary.ts";
 
 /** An effect of a process at which a fault may be injected. */
 export type EffectPoint = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
 
-/** Kinds of fault that not every system supports: they need connections, separate files, or voters. */
-const SPECIAL: ReadonlySet<Fault["kind"]> = new Set(["partial", "refuse", "hungDisk", "crashByFile"]);
-
-/** Kinds of fault that every system supports. */
-export const COMMON_FAULTS: readonly Fault["kind"][] = FAULT_KINDS.filter((kind) => !SPECIAL.has(kind));
+/** Kinds of fault that every system supports. The others need connections, separate files, or voters. */
+export const COMMON_FAULTS: readonly Fault["kind"][] = [
+  ...(["crash", "kill", "pause", "slow", "partition", "link", "clog", "storm"] as const),
+  ...(["slowDisk", "fullDisk", "corrupt", "clockRate", "clockJump"] as const),
+];
 
 /** Effects of a Raft member during which messages or writes are in flight. */
 export const RAFT_POINTS: readonly EffectPoint[] = [

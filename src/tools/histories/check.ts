@@ -11,11 +11,11 @@ import { type InvalidHistory, readCalls } from "../../checkers/formats/source.ts
 import { TransactionCalls } from "../../checkers/formats/transactions.ts";
 import type { Call, LinearizabilityEvidence, LinearizabilityVerdict, SearchBounds } from "../../checkers/history.ts";
 import { checkLinearizability } from "../../checkers/linearizability.ts";
-import { nameOfKey } from "../../checkers/models/cells.ts";
+import { nameOfKey } from "../../checkers/models/multi-register.ts";
 import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../checkers/transactions/check.ts";
+import { explainAnomaly } from "../../checkers/transactions/explain.ts";
 import { ANOMALIES, type IsolationLevel, isAsStrong } from "../../checkers/transactions/levels.ts";
 import type { TransactionLog } from "../../checkers/transactions/log.ts";
-import { explainAnomaly } from "../../checkers/transactions/words.ts";
 import type { HistoryEvidence, HistoryResult } from "../../harness/histories.ts";
 
 /** The verdict on a history, and what led to it. */

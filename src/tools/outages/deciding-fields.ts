@@ -1,5 +1,5 @@
 import type { Deployment, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import { OUT_OF_SERVICE_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import type { Incident } from "./incidents.ts";
 import { SILENT_NODES } from "./phases.ts";
@@ -22,11 +22,11 @@ export function decidingField(
     return "kind: StatefulSet (its pods are not replaced while the Node object is there)";
   const { volumes = [] } = podSpecOf(object) ?? {};
   if (isLong && recoveredAfterSeconds === null && volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim))
-    return `${TEMPLATE}.volumes (the lost node keeps the disk until its Node object is deleted, or has the taint node.kubernetes.io/out-of-service)`;
+    return `${TEMPLATE}.volumes (the lost node keeps the disk until its Node object is deleted, or has the taint ${OUT_OF_SERVICE_TAINT})`;
   if (readyMin === 0 && wanted === 1) return "spec.replicas: 1";
   if (readyMin === 0 && strikes === "node" && !isKeptApart(object))
     return `${TEMPLATE}.topologySpreadConstraints (nothing keeps its pods on different nodes)`;
-  if (isLong) return `${TEMPLATE}.tolerations (node.kubernetes.io/unreachable: ${tolerated(object)} s)`;
+  if (isLong) return `${TEMPLATE}.tolerations (${UNREACHABLE_TAINT}: ${tolerated(object)} s)`;
   return "";
 }
 

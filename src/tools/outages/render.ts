@@ -1,7 +1,8 @@
 import type { CheckFinding } from "../../cluster/driver/names.ts";
 import { displayName } from "../../cluster/driver/names.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
-import { formatTable, pluralize, wrapText } from "../../reporters/format.ts";
+import { formatTable, wrapText } from "../../reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../reporters/text.ts";
 import { groupBy } from "../../simulator/collections.ts";
 import { serviceCell, workloadCell } from "./cells.ts";

@@ -8,6 +8,7 @@ import type {
   StorageClass,
 } from "../../../models/machinery/kinds/index.ts";
 import { annotationOf } from "../../../models/machinery/meta.ts";
+import { BETA_STORAGE_CLASS_ANNOTATION } from "../../../models/machinery/well-known.ts";
 
 /** Adds what admission in an API server would add to objects from files. */
 export function applyAdmission(objects: readonly KubeObject[]): readonly KubeObject[] {
@@ -48,7 +49,7 @@ function withPriority(pod: Pod, classes: readonly PriorityClass[]): Pod {
  */
 function withClass(claim: PersistentVolumeClaim, { metadata }: StorageClass): PersistentVolumeClaim {
   const { storageClassName, volumeName = "" } = claim.spec;
-  const isOld = annotationOf(claim, "volume.beta.kubernetes.io/storage-class") !== null;
+  const isOld = annotationOf(claim, BETA_STORAGE_CLASS_ANNOTATION) !== null;
   if (storageClassName !== undefined || volumeName !== "" || isOld) return claim;
   return { ...claim, spec: { ...claim.spec, storageClassName: metadata.name } };
 }

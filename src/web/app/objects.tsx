@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { stringify } from "yaml";
+import { stringifyYaml } from "../../cluster/manifests/yaml.ts";
 import type { ObjectLine } from "../objects.ts";
 import { manifestLabel } from "../scenario-parts.ts";
 
@@ -27,7 +27,7 @@ function ObjectItem({ object, depth, isNamed, figures }: ObjectLine) {
             </span>
           ))}
         </summary>
-        {isOpen && <pre>{stringify(object, { lineWidth: 0 })}</pre>}
+        {isOpen && <pre>{stringifyYaml(object)}</pre>}
       </details>
     </li>
   );

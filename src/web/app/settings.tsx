@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { parse, stringify } from "yaml";
+import { parseValue } from "../../cluster/manifests/documents.ts";
+import { stringifyYaml } from "../../cluster/manifests/yaml.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { editablePartsOf, type Path } from "../scenario-parts.ts";
 
@@ -18,7 +19,7 @@ export function Settings({ scenario, onEdit }: Properties) {
   const onInput = (text: string) => {
     setTexts({ ...texts, [chosen]: text });
     try {
-      onEdit(part.path, parse(text));
+      onEdit(part.path, parseValue(text));
       setParseError(null);
     } catch (error) {
       setParseError((error as Error).message);
@@ -43,7 +44,7 @@ export function Settings({ scenario, onEdit }: Properties) {
         aria-label={part.title}
         spellcheck={false}
         rows={12}
-        value={texts[chosen] ?? stringify(part.value)}
+        value={texts[chosen] ?? stringifyYaml(part.value)}
         onInput={({ currentTarget }) => onInput(currentTarget.value)}
       />
       {parseError !== null && <pre class="violated">{parseError}</pre>}

@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { formatCount } from "../../reporters/format.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import { clusterAt, statusHistoryOf } from "../cluster.ts";
 import type { Site } from "../code/calls.ts";
 import type { CodeFinder } from "../code/rules.ts";

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { pluralize } from "../../reporters/format.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import type { StatusHistory, StatusSeries } from "../../tools/outages/status-history.ts";
 import { countUpTo } from "../recording.ts";
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { formatCount } from "../../reporters/format.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import { type Filter, isFiltering, NO_FILTER, objectNamesIn } from "../filter.ts";
 import type { Recording } from "../recording.ts";
 import { DETAIL_LEVELS, type Detail, type View } from "./view.ts";

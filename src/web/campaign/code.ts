@@ -1,8 +1,9 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
+import { keyOfFile } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import { type BaselineChange, changeOf } from "../../reporters/coverage/gaps.ts";
 import { codeShares, fraction, missedOf, percent, shareOf } from "../../reporters/coverage/share.ts";
-import { allFiles, compareGaps, filesByComponent, keyOfFile, type Totals } from "../../reporters/coverage/totals.ts";
+import { allFiles, compareGaps, filesByComponent, type Totals } from "../../reporters/coverage/totals.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderShare, type Section } from "./widgets.ts";
 

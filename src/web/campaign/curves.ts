@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import type { CoverageGrowth } from "../../reporters/coverage/growth.ts";
-import { formatCount } from "../../reporters/format.ts";
 import { html, type Markup } from "./html.ts";
 import type { Section } from "./widgets.ts";
 

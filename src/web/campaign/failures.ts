@@ -1,8 +1,8 @@
 import { causeKeyOf } from "../../harness/cause.ts";
 import type { CampaignResult } from "../../harness/result.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { findSuite } from "../../reporters/coverage/gaps.ts";
-import { groupBy } from "../../reporters/coverage/rules.ts";
-import { formatCount, pluralize } from "../../reporters/format.ts";
+import { groupBy } from "../../simulator/collections.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderCommand, renderFolded, type Section } from "./widgets.ts";
 

@@ -1,5 +1,5 @@
 import type { CampaignResult } from "../../harness/result.ts";
-import { formatCount, pluralize } from "../../reporters/format.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { FaultSchema } from "../../simulator/fault-kinds.ts";
 import { html } from "./html.ts";
 import type { Section } from "./widgets.ts";

@@ -1,8 +1,7 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import { type BaselineChange, changeOf } from "../../reporters/coverage/gaps.ts";
 import {
-  compareText,
-  groupBy,
   isRuleHit,
   MESSAGES_COMPONENT,
   mergeRuleRows,
@@ -12,7 +11,7 @@ import {
 } from "../../reporters/coverage/rules.ts";
 import { fraction, missedOf } from "../../reporters/coverage/share.ts";
 import { ruleShare } from "../../reporters/coverage/totals.ts";
-import { formatCount } from "../../reporters/format.ts";
+import { compareText, groupBy } from "../../simulator/collections.ts";
 import { describeFault } from "./faults.ts";
 import { type Content, html, Markup } from "./html.ts";
 import { renderBadge, renderBar, renderChange, type Section, toneOf } from "./widgets.ts";

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../../test/browser.ts";
-import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../reporters/coverage/sample.ts";
+import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../test/sample-coverage.ts";
 import { SAMPLE, SAMPLE_SUITE } from "../../reporters/sample.ts";
 import { renderCampaignPage } from "./index.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../test/sample-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
-import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../reporters/coverage/sample.ts";
 import { SAMPLE, SAMPLE_SUITE } from "../../reporters/sample.ts";
 import { type CampaignPageOptions, renderCampaignPage } from "./index.ts";
 

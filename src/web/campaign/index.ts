@@ -1,8 +1,9 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { coverageGrowthOf } from "../../reporters/coverage/growth.ts";
 import { allFiles, campaignTotals } from "../../reporters/coverage/totals.ts";
-import { formatSeconds, pluralize } from "../../reporters/format.ts";
+import { formatSeconds } from "../../reporters/format.ts";
 import { codeSection } from "./code.ts";
 import { growthSection } from "./curves.ts";
 import { errorsSection, failuresSection, undecidedSection } from "./failures.ts";

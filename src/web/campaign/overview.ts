@@ -1,10 +1,11 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { caveatsOf } from "../../harness/verdict.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { describeChanges, gapsOf } from "../../reporters/coverage/gaps.ts";
 import type { CoverageGrowth } from "../../reporters/coverage/growth.ts";
 import { percent, type Share } from "../../reporters/coverage/share.ts";
 import { suiteTotals, type Totals } from "../../reporters/coverage/totals.ts";
-import { formatCount, formatSeconds, pluralize, shortNumber } from "../../reporters/format.ts";
+import { formatSeconds, shortNumber } from "../../reporters/format.ts";
 import { renderSparkline } from "./curves.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";

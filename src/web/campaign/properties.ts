@@ -1,7 +1,7 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { isLivenessUnchecked } from "../../harness/verdict.ts";
-import { groupBy } from "../../reporters/coverage/rules.ts";
-import { describeOccurrences, nameOfFinding } from "../../reporters/known.ts";
+import { describeOccurrences, nameOfFinding } from "../../reporters/known-findings.ts";
+import { groupBy } from "../../simulator/collections.ts";
 import { html, type Markup } from "./html.ts";
 import { renderBadge, renderCommand, type Section, type Tone } from "./widgets.ts";
 

@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { changeOf, findSuite, isRequired } from "../../reporters/coverage/gaps.ts";
-import { formatCount, pluralize } from "../../reporters/format.ts";
 import { html } from "./html.ts";
 import { renderBadge, renderBar, renderChange, renderFolded, type Section } from "./widgets.ts";
 

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as after } from "node:timers/promises";
-import { parseAllDocuments } from "yaml";
 import type { VolumeAttachment } from "../../../models/machinery/attachments.ts";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, EndpointSlice, KubeObject, Lease, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
+import { parseDocuments } from "../../../src/cluster/manifests/documents.ts";
 import { ControlPlane, until } from "../../control-plane.ts";
 import { manifestsOf } from "../model.ts";
 import { HELP_AFTER_SECONDS, OUT_OF_SERVICE, PAIRS, type Pair } from "../pairs.ts";
@@ -59,7 +59,9 @@ try {
 
 /** The manifests of a pair, in a namespace and on nodes of its own. */
 function objectsOf(name: string, pair: Pair): readonly object[] {
-  const objects = parseAllDocuments(manifestsOf(pair)).map((document) => document.toJS());
+  const { documents, flaws } = parseDocuments(manifestsOf(pair));
+  if (flaws.length > 0) throw new Error(`${name}: ${flaws[0]!.message}`);
+  const objects = documents.map(({ value }) => JSON.parse(JSON.stringify(value)));
   for (const { metadata, spec } of objects) {
     metadata.namespace = name;
     if (spec.template !== undefined) spec.template.spec.nodeSelector = { [PAIR]: name };

@@ -1,9 +1,9 @@
-import { stringify } from "yaml";
 import { isObject } from "../../../../models/machinery/apply/values.ts";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import type { Manifests } from "../../../cluster/manifests/index.ts";
+import { stringifyYaml } from "../../../cluster/manifests/yaml.ts";
 import type { ManifestChange } from "./changes.ts";
 
 /** One strategic merge patch for each object, and the new objects. */
@@ -53,14 +53,14 @@ export function applyChanges(manifests: Manifests, changes: readonly ManifestCha
 
 /** YAML documents. */
 export function yamlOf(objects: readonly KubeObject[]): string {
-  return objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
+  return objects.map((object) => stringifyYaml(object)).join("---\n");
 }
 
 /** A component of kustomize: a folder that others name below `components`. */
 export function kustomizeComponent({ patches, resources }: Patches): Readonly<Record<string, string>> {
   const paths = patches.map(({ kind, metadata }) => `${kind.toLowerCase()}-${metadata.name}.yaml`);
   return {
-    "kustomization.yaml": stringify({
+    "kustomization.yaml": stringifyYaml({
       apiVersion: "kustomize.config.k8s.io/v1alpha1",
       kind: "Component",
       ...(resources.length === 0 ? {} : { resources: ["resources.yaml"] }),

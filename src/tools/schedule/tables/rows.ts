@@ -3,6 +3,7 @@
  * manifests do in `seatrial schedule`.
  */
 import { expect } from "vitest";
+import { HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { readConfiguration } from "../../../../models/scheduler/plugins/config.ts";
 import { defaultProfile } from "../../../../models/scheduler/plugins/index.ts";
 import { formatDiagnostics, readStoredObjects } from "../../../cluster/manifests/index.ts";
@@ -12,12 +13,10 @@ import { type PodResult, podResult } from "../result.ts";
 export type Fields = Readonly<Record<string, unknown>>;
 type Texts = Readonly<Record<string, string>>;
 
-const HOSTNAME = "kubernetes.io/hostname";
-
 /** For example `foo zone=z1 @node-a`: a label without a value, one with a value, and the host name. */
-export function labels(text: string): Texts {
+function labels(text: string): Texts {
   const entries = words(text).map((word) => {
-    if (word.startsWith("@")) return [HOSTNAME, word.slice(1)] as const;
+    if (word.startsWith("@")) return [HOSTNAME_LABEL, word.slice(1)] as const;
     const [key = "", value = ""] = word.split("=");
     return [key, value] as const;
   });

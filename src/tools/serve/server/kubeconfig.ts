@@ -1,5 +1,6 @@
 import { chmodSync, existsSync, readFileSync } from "node:fs";
-import { parse, stringify } from "yaml";
+import { parseValue } from "../../../cluster/manifests/documents.ts";
+import { stringifyYaml } from "../../../cluster/manifests/yaml.ts";
 import { UsageError } from "../../../loader/usage-error.ts";
 import { writeAtomically } from "../../../loader/writing.ts";
 
@@ -14,7 +15,7 @@ export function assertOwnKubeconfig(file: string): void {
   if (!existsSync(file)) return;
   let clusters: unknown;
   try {
-    clusters = (parse(readFileSync(file, "utf8")) as { readonly clusters?: unknown } | null)?.clusters ?? [];
+    clusters = (parseValue(readFileSync(file, "utf8")) as { readonly clusters?: unknown } | null)?.clusters ?? [];
   } catch {
     clusters = null;
   }
@@ -36,6 +37,6 @@ export function writeKubeconfig(file: string, port: number, ca: string, token: s
     contexts: [{ name: NAME, context: { cluster: NAME, user: NAME, namespace: "default" } }],
     "current-context": NAME,
   };
-  writeAtomically(file, stringify(config));
+  writeAtomically(file, stringifyYaml(config));
   chmodSync(file, 0o600);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TimestampReader } from "./clock.ts";
+import { TimestampReader } from "./timestamps.ts";
 
 test("dates count in nanoseconds, whatever their zone, month and year", () => {
   const dates = [

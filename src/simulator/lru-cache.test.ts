@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { LruCache } from "./remembered.ts";
+import { LruCache } from "./lru-cache.ts";
 
 /** Asks for a text; a new value is made where none is remembered. */
 function ask(values: LruCache<object>, text: string): object {

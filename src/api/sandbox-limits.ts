@@ -1,6 +1,6 @@
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
-import { type Blocker, firstBlockerOf, isProgramConfig } from "../sandbox/node/machine.ts";
+import { firstUnsupportedCallOrStall, isProgramConfig, type UnsupportedCallOrStall } from "../sandbox/node/machine.ts";
 
 /** Frames in an explanation. The evidence has all of them. */
 const FRAMES_SHOWN = 4;
@@ -75,16 +75,16 @@ function stepsReturn<T extends MachineTypes>(): Property<T> {
 }
 
 /** A function that gives the first blocker that it has seen in a run, or null. */
-function blockerFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => Blocker | null {
+function blockerFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => UnsupportedCallOrStall | null {
   const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
-  let found: Blocker | null = null;
+  let found: UnsupportedCallOrStall | null = null;
   return () => {
-    for (const config of configs) found ??= firstBlockerOf(config);
+    for (const config of configs) found ??= firstUnsupportedCallOrStall(config);
     return found;
   };
 }
 
-function explain(blocker: Blocker): string {
+function explain(blocker: UnsupportedCallOrStall): string {
   const { host, stack } = blocker;
   const place = stack.length === 0 ? "" : ` at ${stack.slice(0, FRAMES_SHOWN).join(", called from ")}`;
   switch (blocker.kind) {

@@ -1,1 +1,0 @@
-export { type CasRegisterOp, casRegisterModel } from "./register.ts";

@@ -1,1 +1,0 @@
-export { displayName } from "../../cluster/driver/names.ts";

@@ -1,1 +1,0 @@
-export type { ServedScenario } from "./suite.ts";

@@ -1,1 +1,0 @@
-export type { InitialScenario } from "./protocol.ts";
