@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { programDefinition } from "../src/api/program.ts";
+import { programSuiteDefinition } from "../src/api/program.ts";
 import { createSuite } from "../src/api/simulate.ts";
 import type { ProgramTypes } from "../src/sandbox/node/machine.ts";
 import type { Service } from "../src/sandbox/service.ts";
@@ -16,7 +16,10 @@ export function startBeside(service: Service, source: string, nodes = 1) {
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const program = join(directory, "program.ts");
   writeFileSync(program, source);
-  const suite = createSuite("beside", programDefinition({ program, nodes, services: { db: service }, properties: [] }));
+  const suite = createSuite(
+    "beside",
+    programSuiteDefinition({ program, nodes, services: { db: service }, properties: [] }),
+  );
   const world = new World<ProgramTypes>(suite.system({ seed: 1 } as never), {
     seed: 1,
     network: EVEN_NETWORK,

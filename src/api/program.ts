@@ -52,7 +52,7 @@ export interface ProgramSimulation extends ProgramSettings {
 }
 
 /** The definition of a suite that runs a program. */
-export function programDefinition(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
+export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
   const { program, nodes, mayExit = false, settleMs = 30_000, ...rest } = simulation;
   const probe = simulation.probe ?? simulation.look;
   const services = simulation.services ?? simulation.neighbours ?? {};

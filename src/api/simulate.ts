@@ -15,7 +15,7 @@ import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-p
 import { requestsAndFaults } from "./faults.ts";
 import { toKebabCase } from "./names.ts";
 import { checkOptions } from "./options.ts";
-import { type ProgramSimulation, programDefinition } from "./program.ts";
+import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
 import { registerSimulation } from "./registry.ts";
 import { type ClientRequest, requestSchema } from "./requests.ts";
 
@@ -114,7 +114,7 @@ function suiteFor(
 ): AnySuite {
   if ("cluster" in simulation)
     return clusterSuite(name, { ...simulation, ...(simulation.probe && { look: simulation.probe }) });
-  if ("program" in simulation) return createSuite(name, programDefinition(simulation));
+  if ("program" in simulation) return createSuite(name, programSuiteDefinition(simulation));
   const { processes, ...rest } = simulation;
   return createSuite(name, { ...rest, ids: Object.keys(processes), configOf: (id) => processes[id] });
 }

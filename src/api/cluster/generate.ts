@@ -6,7 +6,7 @@ import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { EPISODE_KINDS } from "../../suites/kubernetes/episodes.ts";
-import { type ClusterSize, clusterScenario } from "../../suites/kubernetes/scenario.ts";
+import { type ClusterShape, clusterScenario } from "../../suites/kubernetes/scenario.ts";
 import { SHORT_TIMINGS } from "../../suites/kubernetes/timings.ts";
 import { inTimeOrder, weighted } from "../../suites/shared/arbitrary.ts";
 import type { FaultFreeRun } from "../fault-points.ts";
@@ -78,12 +78,12 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
 }
 
 /** The size of a cluster, as far as the user has not decided it. */
-function sizesOf(options: ClusterSetup, spec: ClusterSpec): Arbitrary<ClusterSize> {
-  const or = <K extends Exclude<keyof ClusterSize, "snapshots">>(
+function sizesOf(options: ClusterSetup, spec: ClusterSpec): Arbitrary<ClusterShape> {
+  const or = <K extends Exclude<keyof ClusterShape, "snapshots">>(
     field: K,
-    drawn: Arbitrary<ClusterSize[K]>,
-  ): Arbitrary<ClusterSize[K]> =>
-    options[field] === undefined ? drawn : fc.constant((spec as unknown as ClusterSize)[field]);
+    drawn: Arbitrary<ClusterShape[K]>,
+  ): Arbitrary<ClusterShape[K]> =>
+    options[field] === undefined ? drawn : fc.constant((spec as unknown as ClusterShape)[field]);
   return fc.record({
     masters: or("masters", weighted([2, 1], [1, 3])),
     nodes: or("nodes", fc.constantFrom(1, 2, 3)),

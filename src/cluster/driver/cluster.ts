@@ -15,7 +15,7 @@ import type { KubectlCommand } from "../system/requests.ts";
 import { clusterSystem } from "../system/system.ts";
 import { findScenarioError } from "../system/validation.ts";
 import { LoadBalancers } from "./balancers.ts";
-import { ContradictionError, KubectlConsole } from "./console.ts";
+import { InvalidInputError, KubectlConsole } from "./console.ts";
 import { DirectInput, type InputChannel, namedFaultsOf, ScenarioLog } from "./events.ts";
 import { type ClusterFaults, simulatorFaultsOf } from "./faults.ts";
 import { type ClusterHealth, controlPlaneSummary, summarizeCluster, workloadsOf } from "./health.ts";
@@ -271,5 +271,5 @@ export function startWorld(
 
 function refuseContradictions(scenario: ClusterScenario): void {
   const found = findScenarioError(scenario);
-  if (found !== null) throw new ContradictionError(renderPath(found.path), found.message);
+  if (found !== null) throw new InvalidInputError(renderPath(found.path), found.message);
 }

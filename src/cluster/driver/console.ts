@@ -6,7 +6,7 @@ import type { Cluster } from "./cluster.ts";
 import { CommandRunner } from "./command-runner.ts";
 
 /** An option or a command names something that the cluster does not have, or contradicts another. */
-export class ContradictionError extends Error {
+export class InvalidInputError extends Error {
   readonly reason: string;
 
   constructor(path: string, reason: string) {
@@ -33,7 +33,7 @@ export class KubectlConsole extends CommandRunner {
       try {
         return { id: cluster.kubectl({ ...command, session: task % cluster.sessions }) };
       } catch (error) {
-        if (error instanceof ContradictionError) return { flaw: error.reason };
+        if (error instanceof InvalidInputError) return { flaw: error.reason };
         throw error;
       }
     });

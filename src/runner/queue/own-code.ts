@@ -50,7 +50,7 @@ export async function packUserCode({
 }
 
 /** Modules and findings with the paths of this machine, on which the bundle was unpacked into `folder`. */
-export function unpackUserCode(
+export function resolveUserCodePaths(
   { modules, findings }: PackedUserCode,
   folder: string,
 ): { readonly suites: readonly string[]; readonly findings: readonly PatchedFinding[] } {

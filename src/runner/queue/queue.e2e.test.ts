@@ -15,7 +15,7 @@ import { unpackBundle } from "./bundle.ts";
 import { Channel } from "./channel.ts";
 import { connectQueue, KEY_PREFIX, redactAddress } from "./connection.ts";
 import { openCoordinator } from "./coordinator.ts";
-import { packUserCode, unpackUserCode } from "./own-code.ts";
+import { packUserCode, resolveUserCodePaths } from "./own-code.ts";
 import { requirementsOf, unmetRequirement } from "./requirements.ts";
 import { HAS_REDIS, TestRedis } from "./testing.ts";
 import { QueueWorker } from "./worker.ts";
@@ -267,7 +267,7 @@ test("own simulations travel with the packages that they import", async () => {
   const own = { modules: [join(project, "simulation.js")], findings: [], results: [join(project, "reports")] };
   const { own: code, parcel } = await packUserCode(own);
   const folder = unpackBundle(parcel!.hash, parcel!.bytes);
-  const { suites } = unpackUserCode(code, folder);
+  const { suites } = resolveUserCodePaths(code, folder);
   expect(await suitesIn(suites[0]!)).toEqual([{ name: "own", limit: 3 }]);
   expect(readdirSync(folder)).not.toContain("reports");
   expect(readdirSync(join(folder, "node_modules")).sort()).toEqual(["deeper", "linked", "seatrial"]);

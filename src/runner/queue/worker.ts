@@ -23,7 +23,7 @@ import {
 } from "./campaign-spec.ts";
 import { Channel } from "./channel.ts";
 import { KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
-import { unpackUserCode } from "./own-code.ts";
+import { resolveUserCodePaths } from "./own-code.ts";
 import { unmetRequirement } from "./requirements.ts";
 
 /** How long to look for another campaign after one that this worker cannot help. */
@@ -144,7 +144,7 @@ export class QueueWorker {
     const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
     const pool = new WorkerPool({
       workers: this.#threads,
-      ...unpackUserCode(own, folder),
+      ...resolveUserCodePaths(own, folder),
       coverage: coverage !== undefined && settingsOf(coverage, folder),
     });
     try {

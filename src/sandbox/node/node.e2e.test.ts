@@ -5,7 +5,7 @@ import v8 from "node:v8";
 import vm from "node:vm";
 import { afterAll, describe, expect, inject, test, vi } from "vitest";
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import { programDefinition } from "../../api/program.ts";
+import { programSuiteDefinition } from "../../api/program.ts";
 import { createSuite } from "../../api/simulate.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import { EVEN_NETWORK } from "../../simulator/testing.ts";
@@ -22,7 +22,7 @@ let files = 0;
 function start(source: string, nodes = 1, seed = 1) {
   const program = join(directory, `program-${++files}.ts`);
   writeFileSync(program, source);
-  const suite = createSuite("host", programDefinition({ program, nodes, properties: [] }));
+  const suite = createSuite("host", programSuiteDefinition({ program, nodes, properties: [] }));
   const system = suite.system({ seed } as never);
   const world = new World<ProgramTypes>(system, {
     seed: 1,

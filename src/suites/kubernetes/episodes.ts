@@ -62,4 +62,4 @@ export type EpisodeKind = keyof typeof KINDS;
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
 /** Generates an episode of one of these kinds. */
-export const clusterEpisode = episodeGenerator(KINDS);
+export const clusterEpisodeArbitrary = episodeGenerator(KINDS);

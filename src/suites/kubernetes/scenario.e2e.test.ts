@@ -8,12 +8,12 @@ import { ControlPlaneScenarioSchema, controlPlaneSuite } from "../control-plane/
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
 import { withOptionalFeatures } from "./optional-features.ts";
-import { type ClusterSize, clusterScenario } from "./scenario.ts";
+import { type ClusterShape, clusterScenario } from "./scenario.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: whatever a manifest may have
 type Loose = any;
 
-const ONE_NODE: ClusterSize = {
+const ONE_NODE: ClusterShape = {
   masters: 1,
   nodes: 1,
   etcd: "stacked",

@@ -10,7 +10,7 @@ import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { type ChaosPlan, withFaultsAndOperations } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
-import { clusterEpisode, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
+import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
 import { OPERATION_KINDS } from "./operations.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
 import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
@@ -18,11 +18,11 @@ import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
 /** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly EpisodeKind[];
-  readonly size: ClusterSize;
+  readonly size: ClusterShape;
 }
 
 /** The size and the kind of a cluster. */
-export interface ClusterSize {
+export interface ClusterShape {
   readonly masters: number;
   readonly nodes: number;
   readonly etcd: "stacked" | "external";
@@ -37,7 +37,7 @@ export interface ClusterSize {
 export interface GeneratorConfig {
   readonly workloads: readonly WorkloadKind[];
   readonly episodes: readonly EpisodeKind[];
-  readonly sizes: Arbitrary<ClusterSize>;
+  readonly sizes: Arbitrary<ClusterShape>;
   /** Left out: all that every system supports. */
   readonly faults?: readonly Fault["kind"][];
   /** Left out: mostly the short one. */
@@ -58,7 +58,7 @@ export function clusterScenario(
   return swarm(profile, own, config).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
-const sizes: Arbitrary<ClusterSize> = fc.record({
+const sizes: Arbitrary<ClusterShape> = fc.record({
   masters: weighted([5, 1], [2, 2], [5, 3]),
   nodes: weighted([2, 1], [3, 2], [5, 3], [3, 4], [2, 6], [1, 10]),
   etcd: weighted<"stacked" | "external">([3, "stacked"], [2, "external"]),
@@ -160,6 +160,6 @@ const LARGE_NODE = { cpu: "64", memory: "256Gi", pods: 250 };
 
 function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<ClusterScenario> {
   const base = { suite: "control-plane", system: systemOf(drawn, own) };
-  const episodeIn = (context: ClusterEpisodeContext) => clusterEpisode(drawn.episodes, context);
+  const episodeIn = (context: ClusterEpisodeContext) => clusterEpisodeArbitrary(drawn.episodes, context);
   return withFaultsAndOperations(base, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
 }

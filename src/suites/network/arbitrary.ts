@@ -11,27 +11,27 @@ import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { decode } from "../../harness/schema.ts";
 import type { Profile } from "../../harness/suite.ts";
-import { type ClusterSize, clusterScenario, type GeneratorConfig } from "../kubernetes/scenario.ts";
+import { type ClusterShape, clusterScenario, type GeneratorConfig } from "../kubernetes/scenario.ts";
 import { resourceOf } from "../kubernetes/workloads.ts";
 import { inTimeOrder, weighted } from "../shared/arbitrary.ts";
 import { NETWORK_EPISODE_KINDS, networkEpisode, USER_SERVICE_EPISODES } from "./episodes.ts";
 import {
   type Backend,
+  externalTrafficPlans,
+  nodeTrafficPlans,
   type ServicePlan,
   serviceManifest,
   servicePlansFor,
   type TrafficShape,
-  trafficFromNodes,
-  trafficFromOutside,
   trafficShape,
-  trafficToUserServices,
+  userServiceTrafficPlans,
 } from "./services.ts";
 
 /** Limits for the plans of clients. More of them would cost events and find nothing more. */
 const ON_NODES_MAX = 3;
 const OUTSIDE_MAX = 2;
 
-const sizes: Arbitrary<ClusterSize> = fc.record({
+const sizes: Arbitrary<ClusterShape> = fc.record({
   masters: weighted([6, 1], [2, 2], [2, 3]),
   nodes: weighted([1, 1], [4, 2], [4, 3], [1, 4]),
   etcd: weighted<"stacked" | "external">([3, "stacked"], [2, "external"]),
@@ -120,16 +120,16 @@ function withServices(
   workload: NetworkScenario["workload"],
 ): NetworkScenario {
   const { chaosMs } = base.phases;
-  const plans = (of: typeof trafficFromNodes) =>
+  const plans = (of: typeof nodeTrafficPlans) =>
     services.flatMap((service, i) => of(service, shapes[i % shapes.length]!));
-  const onNodes = services.length === 0 ? trafficToUserServices(base.system.objects) : plans(trafficFromNodes);
+  const onNodes = services.length === 0 ? userServiceTrafficPlans(base.system.objects) : plans(nodeTrafficPlans);
   const system: NetworkSystem = {
     ...base.system,
     objects: [...base.system.objects, ...services.map(serviceManifest)],
     proxy: DEFAULTS.proxy,
     traffic: {
       onNodes: onNodes.slice(0, ON_NODES_MAX),
-      outside: plans(trafficFromOutside).slice(0, OUTSIDE_MAX),
+      outside: plans(externalTrafficPlans).slice(0, OUTSIDE_MAX),
       timeoutMs: DEFAULTS.traffic.timeoutMs,
     },
   };

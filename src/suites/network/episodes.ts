@@ -14,7 +14,7 @@ import {
 } from "../kubernetes/episode.ts";
 import { episodeGenerator, outage } from "../shared/episode.ts";
 import { competingServices, nodeJoinsLate, serviceChurn } from "./allocation-episodes.ts";
-import { type NetworkEpisodeContext, PORTS, type ServicePlan, serviceManifest } from "./services.ts";
+import { type NetworkEpisodeContext, PORT_BY_PROTOCOL, type ServicePlan, serviceManifest } from "./services.ts";
 
 const NAMESPACE = "default";
 
@@ -226,7 +226,11 @@ const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
       addresses: [`10.244.${block}.${i + 2}`],
       conditions: { ready: false, serving: false, terminating: true },
     }));
-    const ports = protocols.map((protocol) => ({ name: protocol.toLowerCase(), port: PORTS[protocol], protocol }));
+    const ports = protocols.map((protocol) => ({
+      name: protocol.toLowerCase(),
+      port: PORT_BY_PROTOCOL[protocol],
+      protocol,
+    }));
     const slice = {
       apiVersion: "discovery.k8s.io/v1",
       kind: "EndpointSlice",

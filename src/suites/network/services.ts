@@ -49,7 +49,7 @@ export interface TrafficShape {
   readonly perFlow: number;
 }
 
-export const PORTS = { TCP: 80, UDP: 53 } as const;
+export const PORT_BY_PROTOCOL = { TCP: 80, UDP: 53 } as const;
 const FIRST_NODE_PORT = 30_100;
 
 export function servicePlansFor(apps: readonly string[]): Arbitrary<readonly ServicePlan[]> {
@@ -88,7 +88,7 @@ export function serviceManifest(plan: ServicePlan): ManifestSpec {
     ports: protocols.map((protocol) => ({
       name: protocol.toLowerCase(),
       protocol,
-      port: PORTS[protocol],
+      port: PORT_BY_PROTOCOL[protocol],
       ...(isAccessible && chosen ? { nodePort: FIRST_NODE_PORT + index } : {}),
     })),
     ...(affinitySeconds === 0 || isHeadless
@@ -116,7 +116,7 @@ function balancedIP({ index }: ServicePlan): string {
 }
 
 /** Requests of the clients on nodes, to the service's DNS name. */
-export function trafficFromNodes(
+export function nodeTrafficPlans(
   { name, protocols }: ServicePlan,
   { everyMs, perFlow }: TrafficShape,
 ): TrafficPlanSpec[] {
@@ -124,7 +124,7 @@ export function trafficFromNodes(
     name: `${name} ${protocol}`,
     target: { kind: "service", namespace: "default", name },
     protocol,
-    port: PORTS[protocol],
+    port: PORT_BY_PROTOCOL[protocol],
     startsAfterMs: 3000,
     everyMs,
     times: 0,
@@ -133,7 +133,7 @@ export function trafficFromNodes(
 }
 
 /** Requests to each port of the user's own services, by their DNS names. */
-export function trafficToUserServices(objects: readonly ManifestSpec[]): TrafficPlanSpec[] {
+export function userServiceTrafficPlans(objects: readonly ManifestSpec[]): TrafficPlanSpec[] {
   return objects.flatMap(({ kind, metadata, spec }) => {
     if (kind !== "Service") return [];
     const { name, namespace = "default" } = metadata as { readonly name: string; readonly namespace?: string };
@@ -161,12 +161,17 @@ function perFlowOf(protocol: "TCP" | "UDP", perFlow: number): number {
 }
 
 /** Requests of the client outside: to the load balancer, to node ports, and to the external IP. */
-export function trafficFromOutside(plan: ServicePlan, { everyMs, perFlow }: TrafficShape): TrafficPlanSpec[] {
+export function externalTrafficPlans(plan: ServicePlan, { everyMs, perFlow }: TrafficShape): TrafficPlanSpec[] {
   const { name, type, protocols, index, external, chosen } = plan;
   const [protocol = "TCP"] = protocols;
   const from = { protocol, startsAfterMs: 4000, everyMs, times: 0, requestsPerFlow: perFlowOf(protocol, perFlow) };
   const toAddress = (label: string, address: string): TrafficPlanSpec => {
-    return { name: `${name} ${label}`, target: { kind: "address", address }, port: PORTS[protocol], ...from };
+    return {
+      name: `${name} ${label}`,
+      target: { kind: "address", address },
+      port: PORT_BY_PROTOCOL[protocol],
+      ...from,
+    };
   };
   const plans: TrafficPlanSpec[] = [];
   if (type === "LoadBalancer" && chosen) plans.push(toAddress("balanced", balancedIP(plan)));

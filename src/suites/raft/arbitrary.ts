@@ -10,7 +10,7 @@ import {
   RAFT_POINTS,
 } from "../shared/fault-arbitrary.ts";
 import { type RaftSwarm, scenarioOnRaft } from "../shared/raft-scenario.ts";
-import { raftEpisode } from "./episodes.ts";
+import { raftEpisodeArbitrary } from "./episodes.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec } from "./scenario.ts";
 
 const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLeadership"] as const;
@@ -55,7 +55,7 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
     changes: operations.includes("changeMembership"),
     transfers: operations.includes("transferLeadership"),
   };
-  const episode = raftEpisode(
+  const episode = raftEpisodeArbitrary(
     { members, voters, chaosMs, electionTimeoutMs: system.config.electionTimeoutMs },
     enabled,
   );

@@ -20,7 +20,7 @@ export interface EnabledOperations {
 }
 
 /** A random episode at a random time of the chaos. */
-export function raftEpisode(
+export function raftEpisodeArbitrary(
   base: Omit<EpisodeContext<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
   enabled: EnabledOperations,
 ): Arbitrary<Episode<RaftOperation>> {

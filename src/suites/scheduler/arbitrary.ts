@@ -8,7 +8,7 @@ import type { Profile } from "../../harness/suite.ts";
 import { type ChaosPlan, withFaultsAndOperations } from "../kubernetes/chaos.ts";
 import type { ClusterEpisodeContext } from "../kubernetes/episode.ts";
 import type { OperationKind } from "../kubernetes/operations.ts";
-import type { ClusterSize } from "../kubernetes/scenario.ts";
+import type { ClusterShape } from "../kubernetes/scenario.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS } from "../kubernetes/timings.ts";
 import { IMAGE_BEHAVIOURS } from "../kubernetes/workloads.ts";
 import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
@@ -48,7 +48,7 @@ interface Swarm extends ChaosPlan {
   readonly bindTimeoutMs: number;
 }
 
-type Size = Pick<ClusterSize, "masters" | "nodes" | "etcd" | "etcdMembers" | "zones"> & { readonly volumes: number };
+type Size = Pick<ClusterShape, "masters" | "nodes" | "etcd" | "etcdMembers" | "zones"> & { readonly volumes: number };
 
 /** Most clusters have one master, because the suite `control-plane` already tests failures of masters. */
 const size: Arbitrary<Size> = fc.record({

@@ -13,7 +13,7 @@ import {
 } from "../shared/arbitrary.ts";
 import { CLOCK_RATES_OF_LEASES, type EffectPoint, type FaultContext, RAFT_POINTS } from "../shared/fault-arbitrary.ts";
 import { type RaftSwarm, scenarioOnRaft } from "../shared/raft-scenario.ts";
-import { EPISODE_KINDS, type EpisodeKind, storeEpisode } from "./episodes.ts";
+import { EPISODE_KINDS, type EpisodeKind, storeEpisodeArbitrary } from "./episodes.ts";
 import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";
 import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
@@ -109,7 +109,13 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
   const generators = {
     voters: scope.members,
     operation: storeOperation(drawn.operations, scope, chaosMs),
-    episode: storeEpisode(drawn.episodes, { ...scope, chaosMs, electionTimeoutMs, doing, asking: doing.asking(true) }),
+    episode: storeEpisodeArbitrary(drawn.episodes, {
+      ...scope,
+      chaosMs,
+      electionTimeoutMs,
+      doing,
+      asking: doing.asking(true),
+    }),
     faultContext: faultContext(drawn, scope),
   };
   return scenarioOnRaft("store", drawn, generators, profile).map((scenario) => ({

@@ -41,6 +41,9 @@ export type EpisodeKind = keyof typeof KINDS;
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
 /** An episode of one of these kinds, at a random time of the chaos. */
-export function storeEpisode(kinds: readonly EpisodeKind[], context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
+export function storeEpisodeArbitrary(
+  kinds: readonly EpisodeKind[],
+  context: StoreEpisodeContext,
+): Arbitrary<StoreEpisode> {
   return fc.oneof(...kinds.map((kind) => ({ weight: kind === "raft" ? 5 : 1, arbitrary: KINDS[kind](context) })));
 }

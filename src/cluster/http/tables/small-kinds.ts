@@ -11,7 +11,7 @@ import type {
   StringMap,
 } from "../../../../models/machinery/kinds/index.ts";
 import type { Age, Cell } from "./table.ts";
-import { containersText, labelsText } from "./text.ts";
+import { containerCells, labelsText } from "./text.ts";
 
 const sizeOf = (fields: object | undefined): number => Object.keys(fields ?? {}).length;
 
@@ -36,7 +36,7 @@ interface PodTemplate extends KubeObject {
 }
 
 export function podTemplateCells({ metadata, template }: PodTemplate): readonly Cell[] {
-  return [metadata.name, ...containersText(template?.spec.containers), labelsText(template?.metadata?.labels)];
+  return [metadata.name, ...containerCells(template?.spec.containers), labelsText(template?.metadata?.labels)];
 }
 
 interface ReplicationController extends KubeObject {
@@ -54,7 +54,7 @@ export function replicationControllerCells(
     status.replicas ?? 0,
     status.readyReplicas ?? 0,
     age(metadata.creationTimestamp),
-    ...containersText(spec.template?.spec.containers),
+    ...containerCells(spec.template?.spec.containers),
     labelsText(spec.selector),
   ];
 }

@@ -22,7 +22,7 @@ export function selectorText(selector: LabelSelector | undefined): string {
 }
 
 /** Names and images of containers, as the last columns of workloads have them. */
-export function containersText(containers: readonly Container[] = []): readonly [names: string, images: string] {
+export function containerCells(containers: readonly Container[] = []): readonly [names: string, images: string] {
   return [containers.map(({ name }) => name).join(","), containers.map(({ image }) => image ?? "").join(",")];
 }
 

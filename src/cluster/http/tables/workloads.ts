@@ -16,7 +16,7 @@ import { wallOf } from "../../../../models/machinery/time.ts";
 import { humanDuration } from "./age.ts";
 import { metricsText } from "./metrics.ts";
 import type { Age, Cell } from "./table.ts";
-import { containersText, selectorText } from "./text.ts";
+import { containerCells, selectorText } from "./text.ts";
 
 export function replicaSetCells({ metadata, spec, status }: ReplicaSet, age: Age): readonly Cell[] {
   return [
@@ -25,7 +25,7 @@ export function replicaSetCells({ metadata, spec, status }: ReplicaSet, age: Age
     status?.replicas ?? 0,
     status?.readyReplicas ?? 0,
     age(metadata.creationTimestamp),
-    ...containersText(spec.template?.spec.containers),
+    ...containerCells(spec.template?.spec.containers),
     selectorText(spec.selector) || "<none>",
   ];
 }
@@ -37,7 +37,7 @@ export function deploymentCells({ metadata, spec, status }: Deployment, age: Age
     status?.updatedReplicas ?? 0,
     status?.availableReplicas ?? 0,
     age(metadata.creationTimestamp),
-    ...containersText(spec.template.spec.containers),
+    ...containerCells(spec.template.spec.containers),
     selectorText(spec.selector),
   ];
 }
@@ -47,7 +47,7 @@ export function statefulSetCells({ metadata, spec, status }: StatefulSet, age: A
     metadata.name,
     `${status?.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
     age(metadata.creationTimestamp),
-    ...containersText(spec.template.spec.containers),
+    ...containerCells(spec.template.spec.containers),
   ];
 }
 
@@ -62,7 +62,7 @@ export function daemonSetCells({ metadata, spec, status }: DaemonSet, age: Age):
     status?.numberAvailable ?? 0,
     selectorText({ matchLabels: nodeSelector ?? {} }) || "<none>",
     age(metadata.creationTimestamp),
-    ...containersText(containers),
+    ...containerCells(containers),
     selectorText(spec.selector) || "<none>",
   ];
 }
@@ -84,7 +84,7 @@ export function jobCells(job: Job, age: Age): readonly Cell[] {
     `${succeeded}/${wanted}`,
     duration,
     age(metadata.creationTimestamp),
-    ...containersText(spec.template.spec.containers),
+    ...containerCells(spec.template.spec.containers),
     selectorText(spec.selector) || "<none>",
   ];
 }
@@ -108,7 +108,7 @@ export function cronJobCells({ metadata, spec, status }: CronJob, age: Age): rea
     status?.active?.length ?? 0,
     status?.lastScheduleTime === undefined ? "<none>" : age(status.lastScheduleTime),
     age(metadata.creationTimestamp),
-    ...containersText(job.template.spec.containers),
+    ...containerCells(job.template.spec.containers),
     selectorText(job.selector) || "<none>",
   ];
 }
