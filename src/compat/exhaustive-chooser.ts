@@ -1,8 +1,8 @@
 import { ChoiceError, type Chooser } from "../simulator/chooser.ts";
 
 /**
- * Tries every order of choices, depth first, one run after the other. Call `next` between two runs; it returns false after
- * the last one. After `depthMax` choices of a run, it takes the first lane each time.
+ * Tries every order of choices, depth first, one run after the other. Call `next` between two runs; it returns false
+ * after the last one. After `depthMax` choices of a run, it takes the first lane each time.
  */
 export class ExhaustiveChooser implements Chooser {
   readonly #depthMax: number;

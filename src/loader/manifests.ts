@@ -27,8 +27,8 @@ export function loadManifests(suite: AnySuite, path: string, warn: (line: string
 }
 
 /**
- * A scenario with the objects of the manifests that it names. Their paths (files or directories) are relative to the scenario
- * file.
+ * A scenario with the objects of the manifests that it names. Their paths (files or directories) are relative to the
+ * scenario file.
  *
  * @param warn gets the warnings about the manifests
  * @throws UsageError when a manifest cannot be read, or has a mistake

@@ -6,8 +6,8 @@ const ODD_SPACES = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
 const FENCED = /^(\s*)(?:`{3,}|~{3,})[^\n`]*(\n[\s\S]*\n)[^\S\n]*(?:`{3,}|~{3,})\s*$/;
 
 /**
- * YAML or JSON without what old editors, chats and web pages add: CR as the line end, a Markdown fence around all of it, and
- * no-break spaces between values. Every value keeps its line and column.
+ * YAML or JSON without what old editors, chats and web pages add: CR as the line end, a Markdown fence around all of
+ * it, and no-break spaces between values. Every value keeps its line and column.
  */
 export function withoutPasteMarks(text: string): string {
   return withPlainSpaces(text.replace(/\r(?!\n)/g, "\n").replace(FENCED, "$1$2"));

@@ -16,11 +16,12 @@ interface SuitesModule {
 const BUILT_IN = `${pathToFileURL(PROJECT_ROOT).href}/src/suites/`;
 
 /**
- * Loads the built-in suites, and the suites that the user's own modules export as `SUITES`. A suite of the user replaces a
- * built-in one with the same name.
+ * Loads the built-in suites, and the suites that the user's own modules export as `SUITES`. A suite of the user
+ * replaces a built-in one with the same name.
  *
  * @param modules paths of the user's modules, relative to the current directory
- * @param names the only suites that are needed; loading a built-in one takes a second. All are loaded if there are no names,
+ * @param names the only suites that are needed; loading a built-in one takes a second. All are loaded if there are no
+ * names,
  *   or if one is unknown.
  * @param query added to the URL of each module, so that it is loaded with edits (see edit-hooks.mjs)
  * @throws UsageError when a module has no suites

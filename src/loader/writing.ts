@@ -32,8 +32,8 @@ export function makeDirectory(directory: string): void {
 }
 
 /**
- * Writes a complete file or nothing. To a terminal or a pipe, it writes directly. To the job summary of GitHub Actions, it
- * appends, because other commands of the same step write there too.
+ * Writes a complete file or nothing. To a terminal or a pipe, it writes directly. To the job summary of GitHub Actions,
+ * it appends, because other commands of the same step write there too.
  *
  * @param options.mode the permissions of a new file
  */

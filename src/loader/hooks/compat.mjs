@@ -29,8 +29,8 @@ export function renderReleasedModule(path, specifierOf, language) {
 }
 
 /**
- * In a checkout: the URL from which a user's module gets a file of seatrial. If the released names of that path have moved,
- * it is a generated module that has them too.
+ * In a checkout: the URL from which a user's module gets a file of seatrial. If the released names of that path have
+ * moved, it is a generated module that has them too.
  *
  * @param {string} url
  */

@@ -1,11 +1,14 @@
 // Module hooks that load a suite a second time with edits in its models. They run in a thread of their own.
 //
-// `suite.ts?edits=3` is the suite in edition 3. An edition has its own copies of the edited files and of all files that import
-// them, directly or not. Their URLs end with `?edits=3`. All other modules are shared with the original suite.
+// `suite.ts?edits=3` is the suite in edition 3. An edition has its own copies of the edited files and of all files that
+// import them, directly or not. Their URLs end with `?edits=3`. All other modules are shared with the original suite.
 
 /** For each file that was loaded without edits, the files that import it. */
 const importers = new Map();
-/** By number of the edition: the edited sources, the files to load again, and the edited files that nothing has loaded yet. */
+/**
+ * By number of the edition: the edited sources, the files to load again, and the edited files that nothing has loaded
+ * yet.
+ */
 const editions = new Map();
 
 /** The top of seatrial's modules, which may itself be in a folder node_modules. */

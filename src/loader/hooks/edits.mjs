@@ -1,5 +1,5 @@
-// Registers the hooks that edit models, and sends them questions. Import this before the hooks that compile TypeScript: Node.js
-// calls the hooks that were registered first last, so that the compiler gets the edited source.
+// Registers the hooks that edit models, and sends them questions. Import this before the hooks that compile TypeScript:
+// Node.js calls the hooks that were registered first last, so that the compiler gets the edited source.
 import { MessageChannel } from "node:worker_threads";
 import { registerHooks } from "./typescript.mjs";
 

@@ -9,8 +9,8 @@ const exported = isCheckout ? JSON.parse(readFileSync(new URL("package.json", TO
 /** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
   const resolved = await nextResolve(isCheckout ? inCheckout(specifier, context.parentURL) : specifier, context);
-  // `npm init` writes `"type": "commonjs"` into package.json, which few people mean for TypeScript. As an ES module, it can
-  // import seatrial, and edits of models reach it.
+  // `npm init` writes `"type": "commonjs"` into package.json, which few people mean for TypeScript. As an ES module, it
+  // can import seatrial, and edits of models reach it.
   const isTypeScript = /^file:[^?#]*\.tsx?(?:[?#]|$)/.test(resolved.url) && !resolved.url.includes("/node_modules/");
   return isTypeScript ? { ...resolved, format: "module" } : resolved;
 }

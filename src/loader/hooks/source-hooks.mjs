@@ -1,7 +1,7 @@
 // Module hooks that compile the sources of a checkout. They run in a thread of their own.
 //
-// tsx compiles the TypeScript of users, but not ours: it defines the name of every closure each time that one is made, which
-// takes about 5 % of the time of a run.
+// tsx compiles the TypeScript of users, but not ours: it defines the name of every closure each time that one is made,
+// which takes about 5 % of the time of a run.
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

@@ -1,4 +1,5 @@
-// Lets Node.js load TypeScript: that of a checkout of seatrial, and that of users. A package is compiled, and starts sooner.
+// Lets Node.js load TypeScript: that of a checkout of seatrial, and that of users. A package is compiled, and starts
+// sooner.
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { dirname, join } from "node:path";
@@ -18,8 +19,8 @@ let registered;
 let hasHooks = false;
 
 /**
- * `module.register`, without the warning that Node 26 prints for it in each thread. Its successor, `module.registerHooks`, is not
- * in Node 20.
+ * `module.register`, without the warning that Node 26 prints for it in each thread. Its successor,
+ * `module.registerHooks`, is not in Node 20.
  *
  * @param {string} file of the hooks, from the folder of this one
  * @param {import("node:module").RegisterOptions<unknown>} [options]

@@ -1,5 +1,5 @@
-// Module hooks for a test file that the command line loads for its simulations. Outside its runner, vitest refuses to define
-// tests. Here it ignores them, and `expect` works as always.
+// Module hooks for a test file that the command line loads for its simulations. Outside its runner, vitest refuses to
+// define tests. Here it ignores them, and `expect` works as always.
 const QUERY = "?seatrial-without-runner";
 /** Vitest 3 reads this while it is imported. */
 const WORKER_STATE = 'globalThis.__vitest_worker__ ??= { config: {}, environment: { name: "node" } };';

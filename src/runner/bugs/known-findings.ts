@@ -22,8 +22,8 @@ export interface KnownFinding extends PatchedFinding {
 const YAML_OR_JSON = /\.(ya?ml|json)$/;
 
 /**
- * The known findings of some suites, in the order of their ids: those in scenarios/findings, and the user's own. A finding of
- * the user replaces one of seatrial with the same id.
+ * The known findings of some suites, in the order of their ids: those in scenarios/findings, and the user's own. A
+ * finding of the user replaces one of seatrial with the same id.
  *
  * @param paths files with one finding or a list of them, or directories of such files
  * @throws UsageError that names file, line and field when a file is invalid, or an edit does not apply

@@ -17,7 +17,7 @@ export interface SimulatorBundle {
   readonly sources: PackedSources;
 }
 
-/** What was built before: a campaign writes many pages. */
+/** Caches, because a campaign writes many pages. */
 const SCRIPTS = new Map<string, Promise<string>>();
 const SIMULATORS = new Map<string, Promise<SimulatorBundle>>();
 

@@ -43,9 +43,10 @@ export class ReplayCommands {
   }
 
   /**
-   * The command for a violation. It names the seed where that alone decides the scenario. A user's simulation generates its
-   * faults from what the program does, so the same seed may give another scenario after a fix; and manifests may have been
-   * rendered on the machine of the campaign. These commands carry the scenario, as do those of scenarios that no seed gives.
+   * The command for a violation. It names the seed where that alone decides the scenario. A user's simulation generates
+   * its faults from what the program does, so the same seed may give another scenario after a fix; and manifests may
+   * have been rendered on the machine of the campaign. These commands carry the scenario, as do those of scenarios that
+   * no seed gives.
    *
    * @param finished the violation after shrinking; null if it was not shrunk
    * @returns null if the scenario has no seed, and a command cannot carry it
@@ -70,7 +71,9 @@ export class ReplayCommands {
     return this.#command(words.join(" "), run, shrink);
   }
 
-  /** The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log. */
+  /**
+   * The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log.
+   */
   #forScenario(run: KnownRun, shrink: boolean): string | null {
     if (holdsSecretValues(run.scenario)) return null;
     const { title: _title, module: _module, ...scenario } = run.scenario;
@@ -79,7 +82,10 @@ export class ReplayCommands {
     return this.#command(`--inline ${word}`, run, shrink);
   }
 
-  /** The command for a file of the corpus. Only named scenarios are in every checkout; other files travel in the command. */
+  /**
+   * The command for a file of the corpus. Only named scenarios are in every checkout; other files travel in the
+   * command.
+   */
   forEntry(entry: CorpusEntry, hash: string | undefined, shrink = false): string {
     const run = { scenario: scenarioOfEntry(entry), hash };
     const inline = isNamedScenario(entry) ? null : this.#forScenario(run, shrink);

@@ -21,7 +21,8 @@ export function withoutDefaults(suite: AnySuite, scenario: Scenario): Fields {
   const root = JSON.parse(JSON.stringify(scenario)) as Fields;
   const whole = decodedText(suite, root);
   if (whole === null) return root;
-  // Each list is tried with one element at a time, so that the cost grows with the size of the scenario, not its square.
+  // Each list is tried with one element at a time, so that the cost grows with the size of the scenario, not its
+  // square.
   const lists = { faults: root["faults"] as Fields[], workload: root["workload"] as Fields[] };
   const frame: Fields = { ...root, faults: [], workload: [] };
   prune(suite, frame);

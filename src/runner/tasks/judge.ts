@@ -21,8 +21,8 @@ export interface PatchedBug {
 }
 
 /**
- * The origin of a violation: something `new`, or `known` findings. In a search for a seeded bug, `new` means the bug, and
- * `withoutBug` anything that fails without it, too.
+ * The origin of a violation: something `new`, or `known` findings. In a search for a seeded bug, `new` means the bug,
+ * and `withoutBug` anything that fails without it, too.
  */
 export type Attribution =
   | { readonly kind: "new" }
@@ -67,8 +67,8 @@ export class ViolationAttributor {
   }
 
   /**
-   * A check that a smaller scenario still fails for the same cause. Otherwise shrinking could go from a new violation to a
-   * known finding, or from a seeded bug to a failure that does not need it.
+   * A check that a smaller scenario still fails for the same cause. Otherwise shrinking could go from a new violation
+   * to a known finding, or from a seeded bug to a failure that does not need it.
    */
   async isSameCause({ property }: Violation): Promise<IsSameCause | undefined> {
     const isLiveness = await this.#isLiveness(property);
