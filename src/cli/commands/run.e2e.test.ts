@@ -274,7 +274,7 @@ describe("a campaign with errors", () => {
     const { status, stdout, stderr } = await run(...TWICE_VIOLATED, "--reports", reports.at("file"));
     expect(status).toBe(1);
     expect(stderr).toContain(
-      `${reports.at("file")}/failures: cannot be written: there is already a file with the name of the directory`,
+      `${reports.at("file")}/failures: cannot be written: part of its path is a file, not a directory`,
     );
     const printed = stdout.split("\n").filter((line) => line.startsWith("{"));
     const failure = JSON.parse(printed.at(-1)!) as Failure;
