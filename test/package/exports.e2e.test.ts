@@ -31,8 +31,8 @@ function importAll(specifiers: readonly string[]): Record<string, string[] | str
     process.stdout.write(JSON.stringify(names), () => process.exit());`);
 }
 
-/** Programs for simulated hosts: an import starts a server or an engine. Only tsc checks their names. */
-const PROGRAMS = /neighbours\/\w+\/(server|engine|lua)\.ts$/;
+/** Main files of simulated hosts and of worker threads, which start when they are imported. tsc checks their names. */
+const PROGRAMS = /neighbours\/\w+\/(server|engine|lua)\.ts$|cli\/worker\.ts$/;
 
 test("each released path has exactly its released values", () => {
   const modules = RELEASED_MODULES.filter(({ specifier }) => specifier.endsWith(".ts") && !PROGRAMS.test(specifier));
