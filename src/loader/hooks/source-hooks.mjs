@@ -33,7 +33,9 @@ export async function load(url, context, nextLoad) {
 
 /** @param {string} url */
 export function isOwnSource(url) {
-  return url.startsWith(TOP) && /^(?:models|properties|src)\/[^?#]*\.ts(?:[?#]|$)/.test(url.slice(TOP.length));
+  // The benchmarks find their data as the tests do.
+  const own = /^(?:(?:bench|models|properties|src)\/[^?#]*|test\/data-folder)\.ts(?:[?#]|$)/;
+  return url.startsWith(TOP) && own.test(url.slice(TOP.length));
 }
 
 /** @type {(source: string, file: string) => Promise<string>} */
