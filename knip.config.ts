@@ -25,7 +25,7 @@ export default {
     "test/fixtures/*.ts",
     "upstream/**/record.ts",
   ],
-  project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "*.json", "!**/testdata/**"],
+  project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
   compilers: { json: compileCompatMap },
   // The first is loaded with `require`, the second by programs that tests write.
   ignoreDependencies: ["test-exclude", "postgres"],
