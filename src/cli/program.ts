@@ -290,6 +290,7 @@ function addBugs(root: Command): Command {
     .option("--runs <n>", "give up on a bug after this many runs", integerOption(1, 1e9))
     .option("--seed <n>", "seed of all runs", seedOption, 1)
     .option("--profile <name>", "profile for bugs whose file names none", "quick")
+    .option("--no-hints", "ignore focus, properties and profile of the bugs' files: search as a user's campaign does")
     .option("--no-shrink", "save counterexamples without shrinking them")
     .option("--record <file>", "add to this file which run found each bug")
     .option(

@@ -28,6 +28,8 @@ export interface BugSearchOptions {
   readonly runs?: number;
   readonly seed: number;
   readonly profile: string;
+  /** False: ignore each bug's `focus`, `properties` and `profile`. */
+  readonly hints?: boolean;
   readonly shrink: boolean;
   readonly record?: string;
   readonly recorded?: string;
@@ -57,7 +59,12 @@ export async function planSearches(ids: readonly string[], options: BugSearchOpt
   const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
   if (picked.length === 0) throw new UsageError("there are no seeded bugs in scenarios/bugs");
   const suites = await loadSuites(options.suites ?? [], [...new Set(picked.map(({ bug }) => bug.suite))]);
-  return picked.map((entry) => planSearch(entry, suites, options));
+  return picked.map((entry) => planSearch(options.hints === false ? withoutHints(entry) : entry, suites, options));
+}
+
+function withoutHints(entry: CataloguedBug): CataloguedBug {
+  const { focus: _focus, properties: _properties, profile: _profile, ...bug } = entry.bug;
+  return { ...entry, bug };
 }
 
 function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: BugSearchOptions) {
