@@ -31,6 +31,22 @@ export interface WorkloadPlan {
   readonly claims: "none" | "Immediate" | "WaitForFirstConsumer";
   /** The manifest of a user's own workload. The other fields only describe it. */
   readonly given?: ManifestSpec;
+  /** The changes that its features make to its manifests, in order. */
+  readonly patches?: readonly WorkloadPatch[];
+}
+
+/** Parts of the manifests of a workload. Each is merged into its place; `null` removes a field. */
+export interface WorkloadPatch {
+  readonly metadata?: ManifestSpec;
+  readonly spec?: ManifestSpec;
+  /** The spec of a Job, or of the Jobs of a CronJob. */
+  readonly job?: ManifestSpec;
+  readonly podMetadata?: ManifestSpec;
+  readonly pod?: ManifestSpec;
+  /** The container `main`. */
+  readonly container?: ManifestSpec;
+  /** Whether the volumes of its claims are CSI disks. */
+  readonly csi?: boolean;
 }
 
 /** The plan of a workload that already has a manifest. */

@@ -2,7 +2,6 @@ import * as Schema from "effect/Schema";
 import { controlPlaneProperties } from "../../../properties/control-plane.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { livenessExemption } from "../../cluster/system/exemptions.ts";
-import { withOptionalFeatures } from "../kubernetes/optional-features.ts";
 import { clusterScenario } from "../kubernetes/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-base.ts";
 import { standardProfiles } from "../shared/profiles.ts";
@@ -24,9 +23,6 @@ export const controlPlaneSuite: ClusterSuite = {
   ),
   properties: controlPlaneProperties,
   ...CLUSTER_SUITE_BASE,
-  arbitrary: (profile, given) => {
-    const scenarios = clusterScenario(profile, given);
-    return given === undefined ? scenarios.chain(withOptionalFeatures) : scenarios;
-  },
+  arbitrary: (profile, given) => clusterScenario(profile, given),
   excuse: (world) => livenessExemption(world.processes),
 };

@@ -16,6 +16,9 @@ import {
   faultListArbitrary,
 } from "../shared/fault-arbitrary.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
+import type { FeatureTable } from "./features/feature.ts";
+import { FEATURES } from "./features/index.ts";
+import { withFeatures } from "./features/swarm.ts";
 import { clusterOperation, type OperationKind } from "./operations.ts";
 import type { Timings } from "./timings.ts";
 
@@ -33,24 +36,38 @@ export interface ChaosPlan {
   readonly plans: readonly WorkloadPlan[];
   readonly faults: readonly Fault["kind"][];
   readonly operations: readonly OperationKind[];
+  /** The operations and faults of the run's features. */
+  readonly episode?: ClusterEpisode;
+}
+
+/** As {@link withFaultsAndOperations}, after drawing features. The cluster must not have the plans' objects yet. */
+export function withFeaturesAndChaos(
+  { suite, system }: ScenarioBase,
+  chaos: ChaosPlan,
+  episodeIn: (context: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>,
+  profile: Profile,
+  features: FeatureTable = FEATURES,
+): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
+  return withFeatures(features, { ...contextOf(system, chaos), system }).chain(({ system, ...drawn }) =>
+    withFaultsAndOperations({ suite, system }, { ...chaos, ...drawn }, episodeIn, profile),
+  );
+}
+
+function contextOf(system: ClusterSpec, { chaosMs, plans, pace }: ChaosPlan): ClusterEpisodeContext {
+  const [graceMs, leaseMs] = pace.name === "short" ? [8000, 6000] : [60_000, 18_000];
+  return { cast: topologyOf(system), chaosMs, plans, graceMs, leaseMs };
 }
 
 /** Generates scenarios for a cluster. The profile limits the number of operations, faults and episodes. */
 export function withFaultsAndOperations(
   { suite, system }: ScenarioBase,
-  { chaosMs, pace, driftMax, plans, faults: faultKinds, operations }: ChaosPlan,
+  chaos: ChaosPlan,
   episodeIn: (context: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>,
   profile: Profile,
 ): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
-  const cast = topologyOf(system);
+  const { chaosMs, pace, driftMax, faults: faultKinds, operations, episode } = chaos;
+  const context = contextOf(system, chaos);
   const isShort = pace.name === "short";
-  const context: ClusterEpisodeContext = {
-    cast,
-    chaosMs,
-    plans,
-    graceMs: isShort ? 8000 : 60_000,
-    leaseMs: isShort ? 6000 : 18_000,
-  };
   return fc
     .record({
       network,
@@ -58,8 +75,10 @@ export function withFaultsAndOperations(
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
       workload: fc.array(clusterOperation(operations, context), { maxLength: profile.operationsMax, size: "max" }),
       faults: faultListArbitrary(faultKinds, faultContext(context, isShort), profile.faultsMax),
-      episodes: fc.array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" }),
-      stayDown: stayDown(cast),
+      episodes: fc
+        .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })
+        .map((drawn) => (episode === undefined ? drawn : [episode, ...drawn])),
+      stayDown: stayDown(context.cast),
     })
     .map(({ network, disk, skewMaxUs, workload, faults, episodes, stayDown }) => ({
       suite,

@@ -98,12 +98,14 @@ function ofKind(kind: OperationKind, { cast, plans }: OperationContext): Arbitra
 /** An image whose program gets ready sooner or later. */
 export const goodImage = fc.constantFrom(IMAGES.v1, IMAGES.v2, IMAGES.v2, IMAGES.slow, IMAGES.flaky, IMAGES.stubborn);
 
-/** The manifests of a workload, possibly with other replicas and another image. */
+/** The manifests of a workload, possibly with other replicas, another image, and without one of its features. */
 function manifestsToApply(plans: readonly WorkloadPlan[]) {
   return fc
-    .tuple(fc.constantFrom(...plans), fc.integer({ min: 1, max: 5 }), goodImage, fc.boolean())
-    .map(([plan, replicas, image, changes]) => {
+    .tuple(fc.constantFrom(...plans), fc.integer({ min: 1, max: 5 }), goodImage, fc.boolean(), fc.nat(1000))
+    .map(([plan, replicas, image, changes, pick]) => {
       const isJob = plan.kind === "Job" || plan.kind === "CronJob";
-      return manifestsOf(isJob || !changes ? plan : { ...plan, replicas, image });
+      const all = plan.patches ?? [];
+      const patches = all.filter(({ csi }, i) => csi || plan.kind === "Job" || i !== pick % (2 * all.length));
+      return manifestsOf({ ...plan, patches, ...(!isJob && changes && { replicas, image }) });
     });
 }

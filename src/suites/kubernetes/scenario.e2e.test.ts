@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
@@ -7,7 +6,6 @@ import { validate } from "../../harness/schema.ts";
 import { ControlPlaneScenarioSchema, controlPlaneSuite } from "../control-plane/suite.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
-import { withOptionalFeatures } from "./optional-features.ts";
 import { type ClusterShape, clusterScenario } from "./scenario.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: whatever a manifest may have
@@ -125,16 +123,6 @@ describe("a generated scenario", () => {
   test("can have many kinds of episode", () => {
     expect(EPISODE_KINDS.length).toBeGreaterThanOrEqual(13);
   });
-});
-
-test("some runs have optional features, and are otherwise as they would be without them", () => {
-  const plain = Array.from({ length: 60 }, (_, index) => sampleArbitrary(clusterScenario(profile), 1, index));
-  const made = plain.map((_, index) => sampleArbitrary(clusterScenario(profile).chain(withOptionalFeatures), 1, index));
-  const changed = made.filter((scenario, index) => !isDeepStrictEqual(scenario, plain[index]));
-  expect(changed.length).toBeGreaterThan(2);
-  expect(changed.length).toBeLessThan(20);
-  for (const [index, { faults, phases }] of made.entries())
-    expect({ faults, phases }).toEqual({ faults: plain[index]!.faults, phases: plain[index]!.phases });
 });
 
 describe("with the user's own manifests", () => {

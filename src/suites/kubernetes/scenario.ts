@@ -8,12 +8,12 @@ import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
-import { type ChaosPlan, withFaultsAndOperations } from "./chaos.ts";
+import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
 import { OPERATION_KINDS } from "./operations.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
-import { IMAGE_BEHAVIOURS, IMAGES, manifestsOf } from "./workloads.ts";
+import { IMAGE_BEHAVIOURS, IMAGES } from "./workloads.ts";
 
 /** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
 interface Swarm extends ChaosPlan {
@@ -131,7 +131,7 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
     );
 }
 
-function systemOf({ size, pace, plans, episodes }: Swarm, own: UserObjects | null): ClusterSpec {
+function systemOf({ size, pace, episodes }: Swarm, own: UserObjects | null): ClusterSpec {
   const { snapshots, etcdMembers, ...rest } = size;
   const store = snapshots ? { snapshotEntries: 100, snapshotCatchUpEntries: 20 } : {};
   return {
@@ -141,7 +141,7 @@ function systemOf({ size, pace, plans, episodes }: Swarm, own: UserObjects | nul
       zones: Math.min(10, Math.max(size.zones, own?.zonesMin ?? 1)),
       etcdMembers: size.etcd === "external" ? etcdMembers : 0,
       images: IMAGE_BEHAVIOURS,
-      objects: own === null ? plans.flatMap(manifestsOf) : own.objects,
+      objects: own === null ? [] : own.objects,
       ...(own === null ? {} : { node: LARGE_NODE }),
     }),
     config: settingsWith({
@@ -161,5 +161,6 @@ const LARGE_NODE = { cpu: "64", memory: "256Gi", pods: 250 };
 function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<ClusterScenario> {
   const base = { suite: "control-plane", system: systemOf(drawn, own) };
   const episodeIn = (context: ClusterEpisodeContext) => clusterEpisodeArbitrary(drawn.episodes, context);
-  return withFaultsAndOperations(base, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
+  const generate = own === null ? withFeaturesAndChaos : withFaultsAndOperations;
+  return generate(base, drawn, episodeIn, profile) as Arbitrary<ClusterScenario>;
 }

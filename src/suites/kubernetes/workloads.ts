@@ -1,6 +1,7 @@
 import { NO_PROVISIONER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import { overlay } from "./overlay.ts";
 
 /** Images with different behaviours. The programs of `job`, `longJob` and `failingJob` end. */
 export const IMAGES = {
@@ -52,11 +53,11 @@ export function resourceOf(kind: WorkloadKind): string {
 
 /** The manifests of a workload, beginning with the workload itself. */
 export function manifestsOf(plan: WorkloadPlan): readonly ManifestSpec[] {
-  const { name, namespace, budget, service, given } = plan;
-  if (given !== undefined) return [withReplicas(given, plan.replicas)];
+  const { name, namespace, budget, service, given, patches = [] } = plan;
+  if (given !== undefined) return [patches.reduce(applyPatch, withReplicas(given, plan.replicas))];
   const metadata = { name, namespace, labels: { app: name } };
   const selector = { matchLabels: { app: name } };
-  const manifests: ManifestSpec[] = [{ ...workloadOf(plan), metadata }];
+  const manifests: ManifestSpec[] = [patches.reduce(applyPatch, { ...workloadOf(plan), metadata })];
   if (budget !== null)
     manifests.push({ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { ...budget, selector } });
   if (plan.kind === "StatefulSet" && plan.claims !== "none") manifests.push(...volumesOf(plan));
@@ -70,8 +71,25 @@ export function manifestsOf(plan: WorkloadPlan): readonly ManifestSpec[] {
   return manifests;
 }
 
+function applyPatch(workload: ManifestSpec, patch: WorkloadPatch): ManifestSpec {
+  const { metadata, spec, job, podMetadata, pod, container } = patch;
+  const containers = container && [{ name: "main", ...container }];
+  const template = { metadata: podMetadata, spec: { containers } };
+  const inPlace = (part: unknown) => ({
+    spec: workload["kind"] === "CronJob" ? { jobTemplate: { spec: part } } : part,
+  });
+  const isJob = workload["kind"] === "Job" || workload["kind"] === "CronJob";
+  const parts = [
+    { metadata, spec },
+    inPlace(isJob ? job : {}),
+    inPlace({ template: { spec: pod } }),
+    inPlace({ template }),
+  ];
+  return parts.reduce<ManifestSpec>(overlay, workload);
+}
+
 /** All volumes that a StatefulSet may ever claim, with a storage class that has no provisioner. */
-function volumesOf({ name, claims }: WorkloadPlan): readonly ManifestSpec[] {
+function volumesOf({ name, claims, patches = [] }: WorkloadPlan): readonly ManifestSpec[] {
   const storageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
@@ -87,7 +105,9 @@ function volumesOf({ name, claims }: WorkloadPlan): readonly ManifestSpec[] {
       capacity: { storage: "1Gi" },
       accessModes: ["ReadWriteOnce"],
       storageClassName: `local-${name}`,
-      hostPath: { path: `/volumes/${name}-${i}` },
+      ...(patches.some(({ csi }) => csi)
+        ? { csi: { driver: "csi.example.com", volumeHandle: `volume-${name}-${i}` } }
+        : { hostPath: { path: `/volumes/${name}-${i}` } }),
     },
   }));
   return [storageClass, ...volumes];

@@ -1,0 +1,17 @@
+import { ADMISSION_FEATURES } from "./admission.ts";
+import { APPS_FEATURES } from "./apps.ts";
+import { BATCH_FEATURES } from "./batch.ts";
+import type { FeatureTable } from "./feature.ts";
+import { LIFECYCLE_FEATURES } from "./lifecycle.ts";
+import { POD_FEATURES } from "./pods.ts";
+import { SCHEDULING_FEATURES } from "./scheduling.ts";
+
+/** The features of all suites with a cluster. */
+export const FEATURES: FeatureTable = {
+  ...APPS_FEATURES,
+  ...BATCH_FEATURES,
+  ...POD_FEATURES,
+  ...SCHEDULING_FEATURES,
+  ...LIFECYCLE_FEATURES,
+  ...ADMISSION_FEATURES,
+};
