@@ -15,6 +15,10 @@ export const FindingSchema = Schema.Struct({
     "The upstream report, such as `kubernetes#141354`; or `unreported` and a related one.",
   ),
   affects: described(Schema.NonEmptyString, "The versions that have the bug."),
+  evidence: optional(
+    Schema.Literals(["reproduced", "source"]),
+    "`reproduced`: the real software was run, and has the bug. `source`: the bug was only read in its source.",
+  ),
   suites: Schema.NonEmptyArray(Schema.String),
   properties: described(Schema.NonEmptyArray(Schema.String), "The properties that it may violate."),
   scenario: optional(Schema.String, "A scenario that shows it: the run violates a property, and holds with the edits."),
