@@ -8,6 +8,7 @@ import { cidrFlaws } from "../../../models/machinery/net/index.ts";
 import { RUNTIME_DEFAULTS } from "../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS } from "../../../models/scheduler/index.ts";
 import { decode, integer, numberIn, withDefault } from "../../harness/schema.ts";
+import { optional } from "../../simulator/schema.ts";
 import { msToUs, raftConfigFields } from "../etcd/raft-config.ts";
 
 type DurationFields<Name extends string> = {
@@ -91,7 +92,7 @@ const client = durations(API_DEFAULTS, [
 /** How controller managers and schedulers elect a leader. */
 const election = durations(ELECTION_DEFAULTS, ["leaseDurationUs", "renewDeadlineUs", "retryPeriodUs"]);
 
-const scheduler = durations(SCHEDULER_DEFAULTS, [
+const schedulerDurations = durations(SCHEDULER_DEFAULTS, [
   "attemptMinUs",
   "attemptMaxUs",
   "podInitialBackoffUs",
@@ -100,6 +101,14 @@ const scheduler = durations(SCHEDULER_DEFAULTS, [
   "flushEveryUs",
   "bindTimeoutUs",
 ]);
+
+const scheduler = {
+  ...schedulerDurations,
+  csi: optional(
+    Schema.Boolean,
+    "Whether it reads CSINodes and the other objects of CSI drivers. Left out: it does not.",
+  ),
+} as const;
 
 const kubelet = {
   ...counts(KUBELET_DEFAULTS, ["leaseDurationSeconds"]),

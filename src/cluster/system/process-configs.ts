@@ -88,7 +88,7 @@ export class ProcessConfigs {
       id,
       api,
       election: this.#election("kube-scheduler"),
-      csi: false,
+      csi: config.scheduler.csi ?? false,
       emitsEvents: false,
       restartUs: msToUs(config.kubelet.backoffMs),
     };
