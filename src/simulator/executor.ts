@@ -56,7 +56,7 @@ export class Executor<T extends MachineTypes> {
     this.dispatch = new ObserverDispatch(system, []);
     this.lanes = new Lanes(processes.size);
     this.network = new Network(system, agenda, this.lanes, options);
-    this.points = new FaultPoints((message) => messageDetail(system, message));
+    this.points = new FaultPoints((message) => messageDetail(system, message), system.messageGroup?.bind(system));
     this.coverage = new RuleCoverage(options.faultKinds);
     this.#timers = new Timers(agenda, this.lanes);
   }

@@ -18,9 +18,17 @@ export class FaultPoints {
   /** Replaced at each change, because faults that fire in {@link reach} change it. */
   #armed: readonly { readonly point: FaultPoint; left: number }[] = [];
   readonly #messageDetail: (message: unknown) => string;
+  readonly #messageGroup: (message: unknown) => string | null;
 
-  /** @param messageDetail the system's name for a message, beside its kind */
-  constructor(messageDetail: (message: unknown) => string = kindOf) {
+  /**
+   * @param messageDetail the system's name for a message, beside its kind
+   * @param messageGroup the name that it shares with others
+   */
+  constructor(
+    messageDetail: (message: unknown) => string = kindOf,
+    messageGroup: (message: unknown) => string | null = () => null,
+  ) {
+    this.#messageGroup = messageGroup;
     this.#messageDetail = messageDetail;
   }
 
@@ -59,7 +67,8 @@ export class FaultPoints {
 
   #isCalled(effect: Effect<MachineTypes>, detail: string): boolean {
     if (detailOf(effect) === detail) return true;
-    return effect.kind === "send" && this.#messageDetail(effect.message) === detail;
+    if (effect.kind !== "send") return false;
+    return this.#messageDetail(effect.message) === detail || this.#messageGroup(effect.message) === detail;
   }
 }
 

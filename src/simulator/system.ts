@@ -49,6 +49,8 @@ export interface System<T extends MachineTypes> {
   messageKind(message: T["message"]): string;
   /** A more precise name than the kind, for coverage and for faults that name a message. Left out: the kind. */
   messageDetail?(message: T["message"]): string;
+  /** A name that several kinds or details of message share, such as all writes. Faults may use it like a detail. */
+  messageGroup?(message: T["message"]): string | null;
   /** A replacer for JSON.stringify that hides what traces must not show, such as secrets. */
   concealed?(this: void, key: string, value: unknown): unknown;
   /** 32 bits of a message's content, for the trace hash. */
@@ -79,7 +81,7 @@ export function messageDetail<T extends MachineTypes>(system: System<T>, message
 }
 
 /**
- * Whether a message goes by a name: its kind, its detail, or the first words of its detail (`apiCall create` stands for
+ * Whether a message goes by a name: its kind, its group, its detail, or the first words of its detail (`apiCall create` stands for
  * `apiCall create pods`).
  */
 export function isMessageNamed<T extends MachineTypes>(
@@ -87,7 +89,7 @@ export function isMessageNamed<T extends MachineTypes>(
   message: T["message"],
   name: string,
 ): boolean {
-  if (system.messageKind(message) === name) return true;
+  if (system.messageKind(message) === name || system.messageGroup?.(message) === name) return true;
   const detail = messageDetail(system, message);
   return detail === name || detail.startsWith(`${name} `);
 }

@@ -171,6 +171,16 @@ export function messageDetail(message: Message): string {
   return kind;
 }
 
+/** The name of all requests that change an object, apart from heartbeats and events. */
+export const API_WRITE = "apiWrite";
+
+/** {@link API_WRITE} for such a request, otherwise null. */
+export function messageGroup(message: Message): string | null {
+  if (message.kind !== "apiCall") return null;
+  const { verb, resource } = message.request;
+  return verb === "get" || verb === "list" || resource === "leases" || resource === "events" ? null : API_WRITE;
+}
+
 /** Names by verb, resource and subresource, so that each one is only built once. */
 const NAMES = new NameTable(
   (verb) => new NameTable((resource) => new NameTable((subresource) => interned(nameOf(verb, resource, subresource)))),

@@ -19,7 +19,7 @@ import { bypassesDisk } from "../etcd/disk-bypass.ts";
 import { quorumLost } from "../etcd/raft-members.ts";
 import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
-import { digestMessage, digestState, messageDetail } from "./digest.ts";
+import { digestMessage, digestState, messageDetail, messageGroup } from "./digest.ts";
 import { ProcessConfigs } from "./process-configs.ts";
 import { ADMIN_HOST, KUBECTL, topologyOf } from "./process-ids.ts";
 import { membersOf, resolveClusterRole } from "./roles.ts";
@@ -84,6 +84,7 @@ export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
     passesDisk: bypassesDisk,
     messageKind: (message) => message.kind,
     messageDetail,
+    messageGroup,
     concealed: redactingReplacer,
     digestMessage,
     digestState,
