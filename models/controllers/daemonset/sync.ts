@@ -270,7 +270,7 @@ function writeStatus(turn: DaemonSetTurn, sight: Sight, error: string, observesG
   const { set } = sight;
   const status = statusOf(lookAgain(turn, sight), nodesOf(turn), turn.wall, observesGeneration);
   const isAwaited = status.numberReady !== (status.numberAvailable ?? 0);
-  if (isSteady(set, status)) return finish(set, error, isAwaited);
+  if (isSteady(set, status)) return finish(turn, set, error, isAwaited);
   return writeNext(statusWrite(set, status), error, isAwaited);
 }
 
@@ -291,15 +291,19 @@ function statusTold(turn: DaemonSetTurn, task: Task<"status">, response: ApiResp
     case "written":
       turn.note(note.statusWritten);
       wrote(turn, write.object, response);
-      return finish(write.object, error, isAwaited);
+      return finish(turn, write.object, error, isAwaited);
     default:
       return unreachable(next);
   }
 }
 
-/** "Resync the DaemonSet after MinReadySeconds as a last line of defense to guard against clock-skew." */
-function finish({ spec }: DaemonSet, error: string, isAwaited: boolean): DaemonSetOutcome {
-  if (error !== "") return retry(error);
-  const { minReadySeconds = 0 } = spec;
-  return minReadySeconds > 0 && isAwaited ? { kind: "after", us: minReadySeconds * 1_000_000 } : DONE;
+/**
+ * "Resync the DaemonSet after MinReadySeconds as a last line of defense to guard against clock-skew." That is part of
+ * updateDaemonSetStatus, so it also happens after an error.
+ */
+function finish(turn: DaemonSetTurn, set: DaemonSet, error: string, isAwaited: boolean): DaemonSetOutcome {
+  const us = isAwaited ? (set.spec.minReadySeconds ?? 0) * 1_000_000 : 0;
+  if (error === "") return us > 0 ? { kind: "after", us } : DONE;
+  if (us > 0) turn.enqueueAfter(keyOf(set), us);
+  return retry(error);
 }
