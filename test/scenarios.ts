@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { runScenario } from "../src/harness/run.ts";
+import { obstacleOf, runScenario } from "../src/harness/run.ts";
 import type { AnySuite } from "../src/harness/suite.ts";
 import { entryName, filesIn, mismatchOf } from "../src/loader/corpus.ts";
 import { type LoadedScenario, loadScenario, validateScenario } from "../src/loader/scenarios.ts";
@@ -42,7 +42,7 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
       expect(mismatchOf(entry, result)).toBeNull();
       // mismatchOf accepts undecided runs, and runs that are unexpectedly excused from liveness. Here both are errors.
       expect(result.verdict.kind).toBe(scenario.expect!.verdict);
-      expect(result.excuse !== null).toBe(scenario.expect!.excused ?? false);
+      expect(obstacleOf(result) !== null).toBe(scenario.expect!.excused ?? false);
       expect(Object.values(result.struck).reduce((sum, count) => sum + count, 0)).toBe(scenario.faults.length);
       expect(runScenario(suite, scenario).hash).toBe(result.hash);
     });

@@ -7,7 +7,7 @@ import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../models/machinery/resources.ts";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import type { StoreState } from "../../models/store/types.ts";
-import type { Monitor } from "../../src/checkers/property.ts";
+import type { Exemption, Monitor } from "../../src/checkers/property.ts";
 import type {
   ClusterContext,
   ClusterInput,
@@ -213,6 +213,10 @@ export class ClusterDrill {
 
   get pending(): string | null {
     return this.#monitor.pending?.() ?? null;
+  }
+
+  get exemptions(): readonly Exemption[] {
+    return this.#monitor.exemptions?.() ?? [];
   }
 
   get violated(): string | null {

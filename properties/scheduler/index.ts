@@ -1,7 +1,4 @@
-import { apiServerProperties } from "../apiserver/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { nodeProperties } from "../node/index.ts";
-import { oneActingLeader } from "../workloads/one-acting-leader.ts";
 import { boundPodsPassedFilters } from "./bound-pods-passed-filters.ts";
 import { cacheIsWhatIsBound } from "./cache-is-what-is-bound.ts";
 import { decisionsAreTheNaiveOnes } from "./decisions-are-the-naive-ones.ts";
@@ -34,14 +31,4 @@ export const schedulerProperties: readonly ClusterProperty[] = [
   feasiblePodsAreBound,
   nominationsEnd,
   ...schedulerSituations,
-];
-
-const isNoSituation = ({ kind }: ClusterProperty) => kind !== "sometimes";
-
-/** The properties of the scheduler suite: those of schedulers, API servers and nodes. */
-export const schedulingProperties: readonly ClusterProperty[] = [
-  ...apiServerProperties.filter(isNoSituation),
-  ...nodeProperties.filter(isNoSituation),
-  oneActingLeader,
-  ...schedulerProperties,
 ];

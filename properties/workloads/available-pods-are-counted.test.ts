@@ -11,6 +11,7 @@ const web = (availableReplicas: number): Loose =>
 const readySince = (name: string, second: number): Loose =>
   podOf(name, {
     owner: web(0),
+    node: "node-1",
     status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: timeOf(second * SECOND) }] },
   });
 

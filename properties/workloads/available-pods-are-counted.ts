@@ -1,19 +1,13 @@
-import type { Micros } from "../../models/kernel/index.ts";
-import type { DaemonSet, Deployment, Lease, Pod, ReplicaSet, StatefulSet } from "../../models/machinery/kinds/index.ts";
+import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../models/machinery/kinds/index.ts";
 import { isPodActive, isPodAvailable, isPodReady } from "../../models/machinery/pods.ts";
-import { wallOf } from "../../models/machinery/time.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { daemonNodes } from "../cluster/desired.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
+import { calendarOfTheLeader } from "../exemptions/clocks.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 import { podsOf } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
-
-const LEASE = "kube-system/kube-controller-manager";
-const SECOND: Micros = 1_000_000;
-
-/** A leader renews its lease within this time. */
-const SILENCE_US = 30 * SECOND;
 
 /** A controller that did not see a pod become ready may wait for `minReadySeconds` twice, and this much longer. */
 const MORE_SECONDS = 60;
@@ -29,58 +23,69 @@ export const availablePodsAreCounted: ClusterProperty = {
   source:
     "kubernetes pkg/controller/controller_utils.go, FindMinNextPodAvailabilityCheck; kubernetes#108266, kubernetes#41641",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    return ledger.with({
-      pending: () => firstMiscounted(ledger, isPodReady),
+    const exemptions = exemptionsOf(context);
+    const { ledger } = exemptions;
+    return exemptions.with(["replicasets", "statefulsets", "daemonsets"], {
+      // A program that crashes again and again does not stay ready.
+      pending: () => firstMiscounted(exemptions, (pod) => isPodReady(pod) && exemptions.ofPod(pod) === null),
       atEnd() {
         const wall = calendarOfTheLeader(ledger, context.now());
         if (wall === null) return;
-        const why = firstMiscounted(ledger, (pod, seconds) => isPodAvailable(pod, 2 * seconds + MORE_SECONDS, wall));
+        const why = firstMiscounted(exemptions, (pod, seconds) =>
+          isPodAvailable(pod, 2 * seconds + MORE_SECONDS, wall),
+        );
         if (why !== null) context.violate(`${why}, longer than its minReadySeconds`);
       },
     });
   },
 };
 
-/** The calendar time of the leading controller manager, by its last renewal of the lease; null: none leads. */
-function calendarOfTheLeader(ledger: ClusterLedger, now: Micros): Micros | null {
-  const lease = ledger.get<Lease>("leases", LEASE);
-  const renewedAt = lease?.object.spec?.renewTime;
-  if (lease === undefined || renewedAt === undefined || now - lease.atUs > SILENCE_US) return null;
-  return wallOf(renewedAt) + now - lease.atUs;
-}
-
 type IsDue = (pod: Pod, minReadySeconds: number) => boolean;
 
 /** Names a set whose status counts too few available pods; null: there is none. */
-function firstMiscounted(ledger: ClusterLedger, isDue: IsDue): string | null {
-  const due = ({ metadata, spec }: ReplicaSet | StatefulSet | DaemonSet) =>
-    podsOf(ledger, metadata.uid ?? "").filter(
-      ({ object }) => isPodActive(object) && isDue(object, spec.minReadySeconds ?? 0),
-    );
+function firstMiscounted(exemptions: Exemptions, isDue: IsDue): string | null {
+  const { ledger } = exemptions;
+  const counts = (set: Stored<ReplicaSet | StatefulSet | DaemonSet>, pod: Pod | null) =>
+    pod !== null &&
+    isPodActive(pod) &&
+    isDue(pod, set.object.spec.minReadySeconds ?? 0) &&
+    exemptions.ofAvailability(set, pod) === null;
+  const due = (set: Stored<ReplicaSet | StatefulSet>) =>
+    isCountedLate(exemptions, set)
+      ? 0
+      : podsOf(ledger, set.object.metadata.uid ?? "").filter(({ object }) => counts(set, object)).length;
   for (const set of ledger.all<ReplicaSet>("replicasets").values()) {
-    const why = miscounted("ReplicaSet", set, set.object.status?.availableReplicas, due(set.object).length);
+    const why = miscounted("ReplicaSet", set, set.object.status?.availableReplicas, due(set));
     if (why !== null) return why;
   }
   for (const set of ledger.all<Deployment>("deployments").values()) {
+    if (exemptions.ofCreation(set) !== null) continue;
     const sets = [...ledger.controlledBy<ReplicaSet>(set.object.metadata.uid ?? "", "replicasets")];
-    const there = sets.reduce((sum, { object }) => sum + due(object).length, 0);
+    const there = sets.reduce((sum, one) => sum + due(one), 0);
     const why = miscounted("Deployment", set, set.object.status?.availableReplicas, there);
     if (why !== null) return why;
   }
   for (const set of ledger.all<StatefulSet>("statefulsets").values()) {
-    const why = miscounted("StatefulSet", set, set.object.status?.availableReplicas, due(set.object).length);
+    const why = miscounted("StatefulSet", set, set.object.status?.availableReplicas, due(set));
     if (why !== null) return why;
   }
   for (const set of ledger.all<DaemonSet>("daemonsets").values()) {
-    const there = daemonNodes(ledger, set.object).filter((node) => {
-      const pod = firstPodOn(ledger, set.object, node);
-      return pod !== null && isPodActive(pod) && isDue(pod, set.object.spec.minReadySeconds ?? 0);
-    }).length;
+    if (exemptions.isStatusLate(set)) continue;
+    const nodes = daemonNodes(ledger, set.object);
+    const there = nodes.filter((node) => counts(set, firstPodOn(ledger, set.object, node))).length;
     const why = miscounted("DaemonSet", set, set.object.status?.numberAvailable, there);
     if (why !== null) return why;
   }
   return null;
+}
+
+/**
+ * A sync that fails plans no check for the end of `minReadySeconds`, so the count waits for the retry (replica_set.go,
+ * syncReplicaSet; stateful_set.go, syncStatefulSet).
+ */
+function isCountedLate(exemptions: Exemptions, set: Stored<ReplicaSet | StatefulSet>): boolean {
+  const isAwaited = (set.object.spec.minReadySeconds ?? 0) > 0;
+  return isAwaited ? exemptions.ofCreation(set) !== null : exemptions.isStatusLate(set);
 }
 
 /** The oldest pod of a DaemonSet on a node. The status counts only that one. */

@@ -1,7 +1,8 @@
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, joinKey, phaseOf } from "../cluster/objects.ts";
+import { exemptionsOf } from "../exemptions/index.ts";
 import { podsOf } from "./converging.ts";
 
 /** The set must own the claims even while its pods are not ready. Otherwise they stay when the set is deleted. */
@@ -11,17 +12,24 @@ export const claimsHaveTheirOwner: ClusterProperty = {
   summary: "A claim that is to be deleted with its StatefulSet is owned by it.",
   source: "kubernetes pkg/controller/statefulset/stateful_pod_control.go, UpdatePodClaimForRetentionPolicy",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    return ledger.with({
-      pending() {
-        for (const { key, object: set } of ledger.all<StatefulSet>("statefulsets").values()) {
-          if (isDeleting(set) || set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted !== "Delete") continue;
-          const claim = claimWithoutOwner(ledger, set);
-          if (claim !== null) return `claim ${claim} does not belong to StatefulSet ${key}, and would outlive it`;
-        }
-        return null;
+    const exemptions = exemptionsOf(context);
+    const { ledger } = exemptions;
+    const reasonOf = (set: Stored) => (exemptions.isStatusLate(set) ? exemptions.ofCreation(set) : null);
+    return exemptions.with(
+      ["statefulsets"],
+      {
+        pending() {
+          for (const stored of ledger.all<StatefulSet>("statefulsets").values()) {
+            const { key, object: set } = stored;
+            if (isDeleting(set) || set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted !== "Delete") continue;
+            const claim = reasonOf(stored) === null ? claimWithoutOwner(ledger, set) : null;
+            if (claim !== null) return `claim ${claim} does not belong to StatefulSet ${key}, and would outlive it`;
+          }
+          return null;
+        },
       },
-    });
+      reasonOf,
+    );
   },
 };
 

@@ -1,5 +1,12 @@
 /** How properties say what a workload still lacks. */
-import type { Pod } from "../../models/machinery/kinds/index.ts";
+import type {
+  DaemonSet,
+  Deployment,
+  KubeObject,
+  Pod,
+  ReplicaSet,
+  StatefulSet,
+} from "../../models/machinery/kinds/index.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { conditionOf, isDeleting, isReady, isTerminal, phaseOf } from "../cluster/objects.ts";
 
@@ -37,4 +44,25 @@ export function isObserved(object: {
   readonly status?: { readonly observedGeneration?: number } | undefined;
 }): boolean {
   return (object.status?.observedGeneration ?? 0) >= (object.metadata.generation ?? 0);
+}
+
+/** Why the first object that is not being deleted has not converged; null: all have. */
+export function firstPending<O extends KubeObject>(
+  objects: ReadonlyMap<string, Stored<O>>,
+  whyPending: (stored: Stored<O>) => string | null,
+): string | null {
+  for (const stored of objects.values()) {
+    const why = isDeleting(stored.object) ? null : whyPending(stored);
+    if (why !== null) return why;
+  }
+  return null;
+}
+
+/** Why the status of a workload is not about its latest generation; null: it is. */
+export function whyNotObserved({
+  key,
+  object,
+}: Stored<ReplicaSet | Deployment | StatefulSet | DaemonSet>): string | null {
+  if (isObserved(object)) return null;
+  return `the status of ${object.kind} ${key} is about generation ${object.status?.observedGeneration ?? 0}, but ${object.metadata.generation} is the latest`;
 }

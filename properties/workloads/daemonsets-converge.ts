@@ -1,10 +1,10 @@
 import type { DaemonSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { daemonNodes } from "../cluster/desired.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
-import { isDeleting, isReady } from "../cluster/objects.ts";
-import { programsOf } from "../cluster/programs.ts";
-import { isObserved, podsOf, whyNotReady } from "./converging.ts";
+import type { Stored } from "../cluster/ledger.ts";
+import { isDeleting, isReady, scaled } from "../cluster/objects.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 export const daemonSetsConverge: ClusterProperty = {
@@ -14,36 +14,38 @@ export const daemonSetsConverge: ClusterProperty = {
   source:
     'kubernetes concepts, DaemonSet: "As nodes are added to the cluster, Pods are added to them. As nodes are removed from the cluster, those Pods are garbage collected"; kubernetes#78974',
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    const programs = programsOf(context);
-    return ledger.with({
-      pending() {
-        for (const stored of ledger.all<DaemonSet>("daemonsets").values()) {
-          if (isDeleting(stored.object) || programs.neverReady(stored.object.spec.template.spec)) continue;
-          const why = whyPending(ledger, stored);
-          if (why !== null) return why;
-        }
-        return null;
-      },
+    const exemptions = exemptionsOf(context);
+    return exemptions.with(["daemonsets"], {
+      pending: () =>
+        firstPending(exemptions.ledger.all<DaemonSet>("daemonsets"), (stored) => whyPending(exemptions, stored)),
     });
   },
 };
 
-function whyPending(ledger: ClusterLedger, { key, object: set }: Stored<DaemonSet>): string | null {
-  const nodes = new Set(daemonNodes(ledger, set));
-  const wanted = nodes.size;
-  for (const pod of podsOf(ledger, set.metadata.uid ?? "")) {
-    if (isDeleting(pod.object) || !isReady(pod.object)) return `DaemonSet ${key} is not complete: ${whyNotReady(pod)}`;
+function whyPending(exemptions: Exemptions, stored: Stored<DaemonSet>): string | null {
+  const { key, object: set } = stored;
+  const wanted = daemonNodes(exemptions.ledger, set);
+  const nodes = new Set(wanted);
+  const isBlocked = exemptions.ofWorkload(stored) !== null;
+  const isLate = exemptions.isStatusLate(stored);
+  // While a surge is blocked, a node keeps its old pod beside the new one.
+  const maySurge = isBlocked && scaled(set.spec.updateStrategy?.rollingUpdate?.maxSurge ?? 0, wanted.length, true) > 0;
+  for (const pod of podsOf(exemptions.ledger, set.metadata.uid ?? "")) {
+    const isExempt = isLate || (isBlocked && exemptions.ofPod(pod.object) !== null);
+    if (!isExempt && (isDeleting(pod.object) || !isReady(pod.object)))
+      return `DaemonSet ${key} is not complete: ${whyNotReady(pod)}`;
     const node = nodeOf(pod.object);
-    if (!nodes.delete(node))
+    if (!nodes.delete(node) && !isLate && !(maySurge && wanted.includes(node)))
       return `DaemonSet ${key} has pod ${pod.key} on ${node}, which has one already or should have none`;
   }
   const [missing] = nodes;
-  if (missing !== undefined) return `DaemonSet ${key} has no pod on ${missing}`;
-  const { status } = set;
-  if (!isObserved(set))
-    return `the status of DaemonSet ${key} is about generation ${status?.observedGeneration ?? 0}, but ${set.metadata.generation} is the latest`;
-  if ((status?.numberReady ?? 0) !== wanted || (status?.desiredNumberScheduled ?? 0) !== wanted)
-    return `the status of DaemonSet ${key} says ${status?.numberReady ?? 0} ready of ${status?.desiredNumberScheduled ?? 0}, but there should be ${wanted}`;
+  if (missing !== undefined && exemptions.ofCreation(stored) === null)
+    return `DaemonSet ${key} has no pod on ${missing}`;
+  if (isLate) return null;
+  if (!isObserved(set)) return whyNotObserved(stored);
+  const { numberReady = 0, desiredNumberScheduled = 0 } = set.status ?? {};
+  const served = wanted.length - nodes.size;
+  if ((isBlocked ? numberReady > served : numberReady !== served) || desiredNumberScheduled !== wanted.length)
+    return `the status of DaemonSet ${key} says ${numberReady} ready of ${desiredNumberScheduled}, but there should be ${wanted.length}`;
   return null;
 }

@@ -45,7 +45,7 @@ test("pending while the rollout is not complete", () => {
   const run = drill()
     .put(web(2, 1))
     .put(set("new", "web:2", 2));
-  run.put(
+  run.put(objectOf("Node", "node-1", { status: { allocatable: { pods: 110 } } })).put(
     podOf("a", {
       owner: set("new", "web:2", 2),
       phase: "Pending",

@@ -1,12 +1,12 @@
 import type { Deployment, ReplicaSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { templateOf } from "../cluster/desired.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, same } from "../cluster/objects.ts";
-import { programsOf } from "../cluster/programs.ts";
-import { isObserved, podsOf, whyNotReady } from "./converging.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
 
-/** Paused Deployments are exempt. */
+/** Paused Deployments are exempt. A rollout whose new pods are blocked must still go as far as it can. */
 export const deploymentsConverge: ClusterProperty = {
   id: "workloads/deployments-converge",
   kind: "eventually",
@@ -15,23 +15,18 @@ export const deploymentsConverge: ClusterProperty = {
   source:
     "kubernetes pkg/controller/deployment/util, DeploymentComplete: all replicas updated, no old ones, all available; kubernetes#29735",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    const programs = programsOf(context);
-    return ledger.with({
-      pending() {
-        for (const stored of ledger.all<Deployment>("deployments").values()) {
-          if (programs.neverReady(stored.object.spec.template.spec)) continue;
-          const why =
-            isDeleting(stored.object) || stored.object.spec.paused === true ? null : whyPending(ledger, stored);
-          if (why !== null) return why;
-        }
-        return null;
-      },
+    const exemptions = exemptionsOf(context);
+    return exemptions.with(["deployments"], {
+      pending: () =>
+        firstPending(exemptions.ledger.all<Deployment>("deployments"), (stored) => whyPending(exemptions, stored)),
     });
   },
 };
 
-function whyPending(ledger: ClusterLedger, { key, object }: Stored<Deployment>): string | null {
+function whyPending(exemptions: Exemptions, stored: Stored<Deployment>): string | null {
+  const { key, object } = stored;
+  const { ledger } = exemptions;
+  if (object.spec.paused === true || exemptions.ofCreation(stored) !== null) return null;
   const what = `Deployment ${key}`;
   const wanted = object.spec.replicas ?? 1;
   const sets = [...ledger.controlledBy<ReplicaSet>(object.metadata.uid ?? "", "replicasets")];
@@ -41,13 +36,20 @@ function whyPending(ledger: ClusterLedger, { key, object }: Stored<Deployment>):
   if (current.length === 0) return `${what} has no ReplicaSet of its template`;
   const now = current[0]!;
   const old = sets.find((set) => set !== now && (set.object.spec.replicas ?? 1) > 0);
+  const isBlocked = exemptions.ofWorkload(stored) !== null;
+  // Recreate removes the old pods before it creates new ones, whether those can run or not.
+  if (old !== undefined && isBlocked && object.spec.strategy?.type !== "Recreate") {
+    const total = sets.reduce((sum, set) => sum + (set.object.spec.replicas ?? 1), 0);
+    return total < wanted
+      ? `${what} wants ${wanted} replicas, but its ReplicaSets have ${total}`
+      : whyNotObserved(stored);
+  }
   if (old !== undefined && !current.includes(old))
     return `${what} still has ReplicaSet ${old.key} with ${old.object.spec.replicas} replicas`;
   const replicas = current.reduce((sum, set) => sum + (set.object.spec.replicas ?? 1), 0);
   if (replicas !== wanted) return `${what} wants ${wanted} replicas, but its ReplicaSet ${now.key} has ${replicas}`;
   const { status } = object;
-  if (!isObserved(object))
-    return `the status of ${what} is about generation ${status?.observedGeneration ?? 0}, but ${object.metadata.generation} is the latest`;
+  if (isBlocked || !isObserved(object)) return whyNotObserved(stored);
   const available = status?.availableReplicas ?? 0;
   if (available !== wanted || (status?.updatedReplicas ?? 0) !== wanted || (status?.replicas ?? 0) !== wanted)
     return `${what} has ${available} of ${wanted} available${example(ledger, sets)}`;

@@ -1,14 +1,15 @@
 import type { Pod } from "../../models/machinery/kinds/index.ts";
-import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { desiredPods, imagesOf, rootOf } from "../cluster/desired.ts";
-import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isActive, isReady } from "../cluster/objects.ts";
-import { programsOf } from "../cluster/programs.ts";
 import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+
+const WORKLOADS = ["deployments", "replicasets", "statefulsets", "daemonsets"];
 
 /**
  * The desired state is computed only from the objects that people wrote: for each workload, how many pods, and with
- * which images. Names, addresses, nodes, UIDs and times may differ.
+ * which images. Names, addresses, nodes, UIDs and times may differ. Of a blocked workload, the ready pods must run.
  */
 export const endStateIsDesired: ClusterProperty = {
   id: "workloads/end-state-is-desired",
@@ -17,32 +18,37 @@ export const endStateIsDesired: ClusterProperty = {
   source:
     "Sieve: the end state of a run with faults equals that of one without, but for fields that may differ; kubernetes concepts, Controllers: desired versus current state",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
+    const exemptions = exemptionsOf(context);
     const running = runningLedgerOf(context);
-    return ledger.with(running.with({ pending: () => firstDifference(context, ledger, running) }));
+    return exemptions.with(WORKLOADS, running.with({ pending: () => firstDifference(exemptions, running) }));
   },
 };
 
-function firstDifference(context: ClusterContext, ledger: ClusterLedger, running: RunningLedger): string | null {
-  const programs = programsOf(context);
-  const desired = desiredPods(ledger, (spec) => !programs.neverReady(spec));
+function firstDifference(exemptions: Exemptions, running: RunningLedger): string | null {
+  const { ledger } = exemptions;
+  const desired = desiredPods(ledger, () => true);
+  const blocked = new Set<string>();
+  for (const resource of WORKLOADS)
+    for (const stored of ledger.all(resource).values())
+      if (exemptions.ofWorkload(stored) !== null) blocked.add(`${stored.object.kind} ${stored.key}`);
   const there = new Map<string, { count: number; other: string | null }>();
   const wantedImages = new Map(desired.map(({ owner, images }) => [owner, images]));
   for (const stored of ledger.all<Pod>("pods").values()) {
     const { object: pod } = stored;
-    if (!isActive(pod) || !isReady(pod)) continue;
+    if (!isActive(pod) || !isReady(pod) || exemptions.ofPod(pod) !== null) continue;
     const root = rootOf(ledger, stored);
     const images = wantedImages.get(root);
     if (images === undefined) continue;
     const found = there.get(root) ?? { count: 0, other: null };
     there.set(root, found);
     found.count++;
-    if (images !== null && imagesOf(pod.spec) !== images) found.other ??= `pod ${stored.key} has ${imagesOf(pod.spec)}`;
+    if (images !== null && !blocked.has(root) && imagesOf(pod.spec) !== images)
+      found.other ??= `pod ${stored.key} has ${imagesOf(pod.spec)}`;
     found.other ??= whatRunsInstead(running, stored.key, pod);
   }
   for (const { owner, images, count } of desired) {
     const found = there.get(owner) ?? { count: 0, other: null };
-    if (found.count !== count)
+    if (found.count !== count && !blocked.has(owner))
       return `${owner} wants ${count} pods of ${images ?? "any image"}, but ${found.count} are ready`;
     if (found.other !== null) return `${owner} wants pods of ${images ?? "any image"}, but ${found.other}`;
   }

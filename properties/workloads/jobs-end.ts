@@ -2,24 +2,24 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isTrue } from "../cluster/objects.ts";
 import { programsOf } from "../cluster/programs.ts";
+import { BEHIND_US } from "../exemptions/clocks.ts";
+import { exemptionsOf } from "../exemptions/index.ts";
+import type { Reason } from "../exemptions/reasons.ts";
 import { podsOf, whyNotReady } from "./converging.ts";
 
 /** A CronJob starts new Jobs all the time. Each has more time than six failures take. */
 const NEW_US: Micros = 20 * 60_000_000;
 
-/**
- * A manager counts a Job's backoff from the end of its last failed pod, by the node's clock. If its own clock is behind
- * by more than this, it waits until that time comes, which may take hours. So does the real one (backoff_utils.go).
- */
-const BEHIND_US: Micros = 60_000_000;
-
 /** How long the controller may take to remove the finalizer. */
 const KEPT_US: Micros = 10_000_000;
 
-/** Suspended Jobs are exempt. So are Jobs with failures while clocks are far apart: see `BEHIND_US`. */
+/**
+ * Suspended Jobs are exempt. So are Jobs with failures while clocks are far apart: a manager counts the backoff from the
+ * end of the last failed pod, by the node's clock, which may take hours. So does the real one (backoff_utils.go).
+ */
 export const jobsEnd: ClusterProperty = {
   id: "workloads/jobs-end",
   kind: "eventually",
@@ -27,7 +27,8 @@ export const jobsEnd: ClusterProperty = {
   source:
     'kubernetes concepts, Job: "A Job creates one or more Pods and will continue to retry execution of the Pods until a specified number of them successfully terminate"; kubernetes#78721, #125410, #109485',
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
+    const exemptions = exemptionsOf(context);
+    const { ledger } = exemptions;
     const programs = programsOf(context);
     const createdAt = new Map<Uid, Micros>();
     ledger.on<Job>("jobs", ({ before, after, atUs }) => {
@@ -46,30 +47,44 @@ export const jobsEnd: ClusterProperty = {
         podsOf(ledger, metadata.uid ?? "").some(({ object }) => object.status?.phase === "Failed"));
     const isNew = (job: Job) =>
       controllerOf(job)?.kind === "CronJob" && context.now() - (createdAt.get(job.metadata.uid ?? "") ?? 0) <= NEW_US;
-    return ledger.with({
-      concerns: { changes: ["slots", "workers"], messages: [], notes: [] },
-      onStep({ id }, _before, { kind }, { wall }) {
-        const ahead = wall - context.now();
-        if (kind === "controllerManager") managers.set(id, ahead);
-        else if (kind === "kubelet") furthestNode = Math.max(furthestNode, ahead);
+    const reasonOf = (stored: Stored): Reason | null => {
+      const job = stored.object as Job;
+      if (hasEnded(job) || job.spec.suspend === true) return null;
+      if (programs.neverEnds(job.spec.template.spec)) return "endless";
+      return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
+    };
+    return exemptions.with(
+      ["jobs"],
+      {
+        concerns: { changes: ["slots", "workers"], messages: [], notes: [] },
+        onStep({ id }, _before, { kind }, { wall }) {
+          const ahead = wall - context.now();
+          if (kind === "controllerManager") managers.set(id, ahead);
+          else if (kind === "kubelet") furthestNode = Math.max(furthestNode, ahead);
+        },
+        pending() {
+          const kept = keptFinalizer(ledger, context.now());
+          if (kept !== null) return kept;
+          for (const stored of ledger.all<Job>("jobs").values()) {
+            const { key, object: job } = stored;
+            const { spec, status } = job;
+            if (isDeleting(job) || isNew(job) || spec.suspend === true || hasEnded(job)) continue;
+            if (reasonOf(stored) !== null) continue;
+            const pods = podsOf(ledger, job.metadata.uid ?? "");
+            const counted = `Job ${key} has ${status?.succeeded ?? 0} of ${spec.completions ?? 1} completions, ${status?.failed ?? 0} failures and ${pods.length} pods`;
+            return pods.length === 0 ? counted : `${counted}: ${whyNotReady(pods[0]!)}`;
+          }
+          return null;
+        },
       },
-      pending() {
-        const kept = keptFinalizer(ledger, context.now());
-        if (kept !== null) return kept;
-        for (const { key, object: job } of ledger.all<Job>("jobs").values()) {
-          const { spec, status } = job;
-          if (isDeleting(job) || isNew(job) || spec.suspend === true || programs.neverEnds(spec.template.spec))
-            continue;
-          if (isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed") || mayWait(job)) continue;
-          const pods = podsOf(ledger, job.metadata.uid ?? "");
-          const counted = `Job ${key} has ${status?.succeeded ?? 0} of ${spec.completions ?? 1} completions, ${status?.failed ?? 0} failures and ${pods.length} pods`;
-          return pods.length === 0 ? counted : `${counted}: ${whyNotReady(pods[0]!)}`;
-        }
-        return null;
-      },
-    });
+      reasonOf,
+    );
   },
 };
+
+function hasEnded({ status }: Job): boolean {
+  return isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed");
+}
 
 /** Names a pod that keeps the tracking finalizer although its Job has ended or is gone; null: there is none. */
 function keptFinalizer(ledger: ClusterLedger, now: Micros): string | null {
@@ -77,9 +92,7 @@ function keptFinalizer(ledger: ClusterLedger, now: Micros): string | null {
     const owner = controllerOf(pod);
     if (owner?.kind !== "Job" || !(pod.metadata.finalizers ?? []).includes(JOB_TRACKING_FINALIZER)) continue;
     const job = ledger.byUid(owner.uid)?.object as Job | undefined;
-    const hasEnded =
-      job === undefined || isTrue(job.status?.conditions, "Complete") || isTrue(job.status?.conditions, "Failed");
-    if (hasEnded && now - atUs > KEPT_US)
+    if ((job === undefined || hasEnded(job)) && now - atUs > KEPT_US)
       return `pod ${key} still has the finalizer ${JOB_TRACKING_FINALIZER}, but Job ${owner.name} ${job === undefined ? "is gone" : "has ended"}`;
   }
   return null;

@@ -1,9 +1,11 @@
 import { DATABASES, type Database } from "../../models/controllers/database-operator/types.ts";
 import type { PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, joinKey, namespaceOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import type { Reason } from "../exemptions/reasons.ts";
 import { isObserved, whyNotReady } from "./converging.ts";
 
 const LABEL = "example.com/database";
@@ -18,20 +20,26 @@ export const operatorDatabasesConverge: ClusterProperty = {
   source:
     "Sieve: the end state with faults equals that without; rabbitmq cluster-operator#782, cassandra-operator#398; Kubernetes documentation, Operator pattern",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
+    const exemptions = exemptionsOf(context);
+    const { ledger } = exemptions;
     const programs = programsOf(context);
-    return ledger.with({
-      pending() {
-        // Without the operator, nobody acts on databases.
-        if (!hasOperator(context)) return null;
-        for (const stored of ledger.all<Database>(DATABASES).values()) {
-          if (neverReady(ledger, programs, stored.object)) continue;
-          const why = whyPending(ledger, stored);
-          if (why !== null) return why;
-        }
-        return claimLeft(ledger);
+    const reasonOf = (database: Stored) => obstacleOf(exemptions, programs, database as Stored<Database>);
+    return exemptions.with(
+      [DATABASES],
+      {
+        pending() {
+          // Without the operator, nobody acts on databases.
+          if (!hasOperator(context)) return null;
+          for (const stored of ledger.all<Database>(DATABASES).values()) {
+            if (reasonOf(stored) !== null) continue;
+            const why = whyPending(ledger, stored);
+            if (why !== null) return why;
+          }
+          return claimLeft(ledger);
+        },
       },
-    });
+      reasonOf,
+    );
   },
 };
 
@@ -41,11 +49,14 @@ function hasOperator({ processes }: ClusterContext): boolean {
   );
 }
 
-/** Its image does not exist, or its claims get no volumes. */
-function neverReady(ledger: ClusterLedger, programs: Programs, { metadata, spec }: Database): boolean {
-  if (metadata.deletionTimestamp !== undefined) return false;
-  const isClassThere = ledger.get("storageclasses", STORAGE_CLASS) !== undefined;
-  return !isClassThere || programs.neverReady({ containers: [{ name: "database", image: spec.image }] });
+/** Why a database need not be complete. One that is being deleted must go all the same. */
+function obstacleOf(exemptions: Exemptions, programs: Programs, database: Stored<Database>): Reason | null {
+  if (isDeleting(database.object)) return null;
+  if (programs.neverReady({ containers: [{ name: "database", image: database.object.spec.image }] })) return "program";
+  if (exemptions.ledger.get("storageclasses", STORAGE_CLASS) === undefined) return "noVolume";
+  // The operator has to replace an instance with an old, broken image.
+  const reason = exemptions.ofWorkload(database);
+  return reason === "program" ? exemptions.ofCreation(database) : reason;
 }
 
 function whyPending(ledger: ClusterLedger, { key, object: database }: Stored<Database>): string | null {

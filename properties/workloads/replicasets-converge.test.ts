@@ -22,11 +22,9 @@ test("nothing is pending when all pods are ready and the status says so", () => 
 
 test("nothing is pending if a postStart hook always fails", () => {
   const hooked = (postStart: object) =>
-    objectOf("ReplicaSet", "web", {
-      spec: { replicas: 1, template: { spec: { containers: [{ image: "slow:1", lifecycle: { postStart } }] } } },
-    });
+    pod("a", { ready: false, spec: { containers: [{ image: "slow:1", lifecycle: { postStart } }] } });
   const run = () => {
-    const made = drill();
+    const made = drill().put(set(1, 0));
     const runtime = made.process("runtime-1");
     runtime.config = { ...runtime.config, behaviours: [{ image: "slow:*", startsAfterUs: 2_000_000 }] } as never;
     return made;

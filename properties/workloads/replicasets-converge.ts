@@ -1,9 +1,9 @@
 import type { ReplicaSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal } from "../cluster/objects.ts";
-import { programsOf } from "../cluster/programs.ts";
-import { isObserved, podsOf, whyNotAllReady } from "./converging.ts";
+import type { Stored } from "../cluster/ledger.ts";
+import { isDeleting, isReady, isTerminal } from "../cluster/objects.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { firstPending, isObserved, podsOf, whyNotAllReady, whyNotObserved } from "./converging.ts";
 
 export const replicaSetsConverge: ClusterProperty = {
   id: "workloads/replicasets-converge",
@@ -12,31 +12,29 @@ export const replicaSetsConverge: ClusterProperty = {
   source:
     'kubernetes concepts, ReplicaSet: "A ReplicaSet\'s purpose is to maintain a stable set of replica Pods running at any given time"; Anvil, eventually stable reconciliation',
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    const programs = programsOf(context);
-    return ledger.with({
-      pending() {
-        for (const stored of ledger.all<ReplicaSet>("replicasets").values()) {
-          if (programs.neverReady(stored.object.spec.template.spec)) continue;
-          const why = whyPending(ledger, stored);
-          if (why !== null) return why;
-        }
-        return null;
-      },
+    const exemptions = exemptionsOf(context);
+    return exemptions.with(["replicasets"], {
+      pending: () =>
+        firstPending(exemptions.ledger.all<ReplicaSet>("replicasets"), (stored) => whyPending(exemptions, stored)),
     });
   },
 };
 
-function whyPending(ledger: ClusterLedger, { key, object: set }: Stored<ReplicaSet>): string | null {
-  if (isDeleting(set)) return null;
-  const wanted = set.spec.replicas ?? 1;
-  const pods = podsOf(ledger, set.metadata.uid ?? "").filter(({ object }) => !isTerminal(object));
-  const missing = whyNotAllReady(`ReplicaSet ${key}`, pods, wanted);
-  if (missing !== null) return missing;
-  const told = set.status?.replicas ?? 0;
-  if (!isObserved(set))
-    return `the status of ReplicaSet ${key} is about generation ${set.status?.observedGeneration ?? 0}, but ${set.metadata.generation} is the latest`;
-  if (told !== wanted || (set.status?.readyReplicas ?? 0) !== wanted)
-    return `the status of ReplicaSet ${key} says ${told} replicas, ${set.status?.readyReplicas ?? 0} ready, but there are ${wanted}`;
+function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string | null {
+  const { key, object: set } = stored;
+  const pods = podsOf(exemptions.ledger, set.metadata.uid ?? "").filter(({ object }) => !isTerminal(object));
+  const { replicas = 1 } = set.spec;
+  const wanted = exemptions.ofCreation(stored) === null ? replicas : Math.min(replicas, pods.length);
+  const demanded = pods.filter(({ object }) => exemptions.ofPod(object) === null);
+  const isRight = pods.length === wanted && demanded.every(({ object }) => isReady(object) && !isDeleting(object));
+  if (!isRight)
+    return whyNotAllReady(`ReplicaSet ${key}`, [...demanded, ...pods.filter((pod) => !demanded.includes(pod))], wanted);
+  if (exemptions.isStatusLate(stored)) return null;
+  const { replicas: told = 0, readyReplicas: ready = 0 } = set.status ?? {};
+  // A program that crashes again and again is ready in between.
+  const readyMax = pods.filter(({ object }) => object.spec.nodeName !== undefined).length;
+  if (!isObserved(set)) return whyNotObserved(stored);
+  if (told !== wanted || ready < demanded.length || ready > Math.max(readyMax, demanded.length))
+    return `the status of ReplicaSet ${key} says ${told} replicas, ${ready} ready, but there are ${wanted}`;
   return null;
 }

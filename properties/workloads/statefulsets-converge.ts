@@ -1,10 +1,10 @@
 import type { Pod, StatefulSet } from "../../models/machinery/kinds/index.ts";
 import { REVISION_HASH_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
-import { isDeleting, isReady, joinKey } from "../cluster/objects.ts";
-import { programsOf } from "../cluster/programs.ts";
-import { isObserved, podsOf, whyNotReady } from "./converging.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
+import { isDeleting, isReady, isTerminal, joinKey } from "../cluster/objects.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
 
 /** Pods below the partition of a rolling update may have an older revision. */
 export const statefulSetsConverge: ClusterProperty = {
@@ -14,26 +14,21 @@ export const statefulSetsConverge: ClusterProperty = {
   source:
     "kubernetes pkg/controller/statefulset/stateful_set_control.go, updateStatefulSet; Anvil; kubernetes#67250, #70442",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    const programs = programsOf(context);
-    return ledger.with({
-      pending() {
-        for (const stored of ledger.all<StatefulSet>("statefulsets").values()) {
-          if (programs.neverReady(stored.object.spec.template.spec)) continue;
-          const why = isDeleting(stored.object) ? null : whyPending(ledger, stored);
-          if (why !== null) return why;
-        }
-        return null;
-      },
+    const exemptions = exemptionsOf(context);
+    return exemptions.with(["statefulsets"], {
+      pending: () =>
+        firstPending(exemptions.ledger.all<StatefulSet>("statefulsets"), (stored) => whyPending(exemptions, stored)),
     });
   },
 };
 
-function whyPending(ledger: ClusterLedger, { key, object: set }: Stored<StatefulSet>): string | null {
+function whyPending(exemptions: Exemptions, stored: Stored<StatefulSet>): string | null {
+  const { key, object: set } = stored;
+  const { ledger } = exemptions;
   const what = `StatefulSet ${key}`;
   const { metadata, spec, status } = set;
-  if (!isObserved(set))
-    return `the status of ${what} is about generation ${status?.observedGeneration ?? 0}, but ${metadata.generation} is the latest`;
+  if (!isObserved(set) && !exemptions.isStatusLate(stored)) return whyNotObserved(stored);
+  if (exemptions.ofWorkload(stored) !== null) return whyPendingWhileBlocked(exemptions, stored);
   const start = spec.ordinals?.start ?? 0;
   const wanted = spec.replicas ?? 1;
   const pods = new Map(podsOf(ledger, metadata.uid ?? "").map((pod) => [pod.object.metadata.name, pod]));
@@ -49,6 +44,32 @@ function whyPending(ledger: ClusterLedger, { key, object: set }: Stored<Stateful
   if ((status?.readyReplicas ?? 0) !== wanted || (status?.replicas ?? 0) !== wanted)
     return `the status of ${what} says ${status?.replicas ?? 0} replicas, ${status?.readyReplicas ?? 0} ready, but there are ${wanted}`;
   return null;
+}
+
+/**
+ * A blocked pod stops an update. An ordered set also stops at that pod, and a parallel one must have all its other
+ * pods. A refusal ends each sync, so that only the pods that have a node must be ready.
+ */
+function whyPendingWhileBlocked(exemptions: Exemptions, stored: Stored<StatefulSet>): string | null {
+  const { metadata, spec } = stored.object;
+  const what = `StatefulSet ${stored.key}`;
+  const isRefused = exemptions.ofCreation(stored) !== null;
+  const isOrdered = spec.podManagementPolicy !== "Parallel";
+  const pods = new Map(podsOf(exemptions.ledger, metadata.uid ?? "").map((pod) => [pod.object.metadata.name, pod]));
+  const start = spec.ordinals?.start ?? 0;
+  for (let ordinal = start; ordinal < start + (spec.replicas ?? 1); ordinal++) {
+    const name = `${metadata.name}-${ordinal}`;
+    const pod = pods.get(name);
+    pods.delete(name);
+    if (isRefused && (pod?.object.spec.nodeName === undefined || isTerminal(pod.object))) continue;
+    if (pod === undefined) return `${what} has no pod ${name}`;
+    if ((exemptions.ofPod(pod.object) ?? exemptions.ofAvailability(stored, pod.object)) !== null) {
+      if (isOrdered) return null;
+    } else if (isDeleting(pod.object) || !isReady(pod.object)) return `${what} is not complete: ${whyNotReady(pod)}`;
+  }
+  const [extra] = pods.values();
+  if (extra === undefined || isOrdered || isRefused) return null;
+  return `${what} wants ${spec.replicas ?? 1} pods, but ${extra.key} exists, too`;
 }
 
 function whyNotRight(ledger: ClusterLedger, set: StatefulSet, ordinal: number, pod: Stored<Pod>): string | null {

@@ -2,17 +2,31 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
-import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
-import { same } from "../cluster/objects.ts";
+import type { Change, Stored } from "../cluster/ledger.ts";
+import { isTerminal, same } from "../cluster/objects.ts";
 import { programsOf } from "../cluster/programs.ts";
+import { exemptionsOf } from "../exemptions/index.ts";
+import type { Reason } from "../exemptions/reasons.ts";
 
 /** If the last write is older than this, writing has stopped. */
 const QUIET_US: Micros = 10_000_000;
 const HEARTBEATS: readonly string[] = ["leases", "events"];
 
+/** Beside a workload that never comes to rest, another one is pending once it has been written for this long. */
+const OSCILLATION_US: Micros = 25_000_000;
+
+/** These objects follow the pods of any workload. */
+const DERIVED: readonly string[] = [
+  "endpoints",
+  "endpointslices",
+  "poddisruptionbudgets",
+  "resourcequotas",
+  "horizontalpodautoscalers",
+];
+
 /**
- * Signs of life are leases, events and statuses of nodes. Runs in which programs end again and again, or a CronJob
- * creates new Jobs, are exempt: there, writing never stops.
+ * Signs of life are leases, events and statuses of nodes. A workload whose programs end again and again is exempt, and
+ * so is a CronJob, with the objects that follow their pods.
  */
 export const writesCease: ClusterProperty = {
   id: "workloads/writes-cease",
@@ -20,21 +34,47 @@ export const writesCease: ClusterProperty = {
   summary: "When nobody asks for anything, writing stops, except for signs of life.",
   source: "Kivi: no oscillation; Anvil: eventually stable reconciliation, once reached it stays",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
+    const exemptions = exemptionsOf(context);
+    const { ledger } = exemptions;
     const programs = programsOf(context);
     let last: Change | null = null;
+    /** By topmost owner, from the first poll on: its last write, and since when it is written without a pause. */
+    let streaks: Map<string, { readonly last: Change; readonly sinceUs: Micros }> | null = null;
     ledger.on("*", (change) => {
-      if (!isHeartbeat(change)) last = change;
+      if (isHeartbeat(change)) return;
+      last = change;
+      if (streaks === null || DERIVED.includes(change.resource)) return;
+      const root = rootOf(ledger, { ...change, object: (change.after ?? change.before)! });
+      const streak = streaks.get(root);
+      const goesOn = streak !== undefined && change.atUs - streak.last.atUs <= QUIET_US;
+      streaks.set(root, { last: change, sinceUs: goesOn ? streak.sinceUs : change.atUs });
     });
-    return ledger.with({
-      pending() {
-        if (last === null || context.now() - last.atUs > QUIET_US || ledger.all("cronjobs").size > 0) return null;
-        for (const { object } of ledger.all<Pod>("pods").values()) if (programs.neverReady(object.spec)) return null;
-        const stored = ledger.get(last.resource, last.key);
-        const of = stored === undefined ? "" : ` of ${rootOf(ledger, stored)}`;
-        return `${last.resource} ${last.key}${of} was written ${Math.round((context.now() - last.atUs) / 1_000)} ms ago, at revision ${last.revision}`;
-      },
-    });
+    const endsAgain = ({ object }: Stored) => programs.neverReady((object as Pod).spec);
+    const reasonOf = (stored: Stored): Reason | null => {
+      if (stored.resource === "cronjobs") return "schedule";
+      return endsAgain(stored) && !isTerminal(stored.object as Pod) ? "program" : null;
+    };
+    const describe = (change: Change): string | null => {
+      const agoUs = context.now() - change.atUs;
+      if (agoUs > QUIET_US) return null;
+      const stored = ledger.get(change.resource, change.key);
+      const of = stored === undefined ? "" : ` of ${rootOf(ledger, stored)}`;
+      return `${change.resource} ${change.key}${of} was written ${Math.round(agoUs / 1_000)} ms ago, at revision ${change.revision}`;
+    };
+    const pending = (): string | null => {
+      streaks ??= new Map();
+      if (last === null || context.now() - last.atUs > QUIET_US) return null;
+      const restless = [...ledger.all("cronjobs").values(), ...[...ledger.all("pods").values()].filter(endsAgain)];
+      if (restless.length === 0) return describe(last);
+      const exempt = new Set(restless.map((stored) => rootOf(ledger, stored)));
+      for (const [root, streak] of streaks) {
+        const why =
+          exempt.has(root) || streak.last.atUs - streak.sinceUs < OSCILLATION_US ? null : describe(streak.last);
+        if (why !== null) return why;
+      }
+      return null;
+    };
+    return exemptions.with(["cronjobs", "pods"], { pending }, reasonOf);
   },
 };
 

@@ -42,10 +42,22 @@ export interface MonitorContext<T extends MachineTypes> {
 /** Plain data that shows a violation, small enough to read. */
 export type Evidence = Readonly<Record<string, unknown>>;
 
+/** An object of which a liveness property demands less, because something blocks it. */
+export interface Exemption {
+  /** Its name, such as `Deployment default/web`. */
+  readonly object: string;
+  /** The cause, without names or numbers. Results count exempt objects by it. */
+  readonly reason: string;
+  /** Whether the cause lies in the object itself, such as an image that does not exist, and not in the system. */
+  readonly isInherent?: boolean;
+}
+
 /** Watches one run for one property. */
 export interface Monitor<T extends MachineTypes> extends Observer<T> {
   /** For `eventually`: why the property does not hold yet, or null if it holds. Polled after the heal. */
   pending?(): string | null;
+  /** For `eventually`: the objects that `pending` skips now, wholly or in part. Called once, after the last poll. */
+  exemptions?(): readonly Exemption[];
   /** Called once, when the run has settled. */
   atEnd?(): void;
 }

@@ -17,7 +17,7 @@ const HOOKS = Object.keys({
   onFault: true,
   atEnd: true,
   pending: true,
-} satisfies Record<Exclude<keyof Monitor<ToyTypes>, "concerns">, true>) as (keyof Observer<ToyTypes>)[];
+} satisfies Record<Exclude<keyof Monitor<ToyTypes>, "concerns" | "exemptions">, true>) as (keyof Observer<ToyTypes>)[];
 
 /** A monitor with all hooks that writes down which of them are called, and with how many arguments. */
 function recording(name: string, calls: string[]): Monitor<ToyTypes> {
@@ -56,6 +56,11 @@ describe("a monitor that several properties share", () => {
     shared.with();
     const own = recording("own", []);
     expect(shared.with(own)).toBe(own);
+  });
+
+  test("keeps the exemptions of the property's monitor", () => {
+    const exempt = [{ object: "web", reason: "blocked" }];
+    expect(new SharedMonitor<ToyTypes>({}).with({ exemptions: () => exempt }).exemptions?.()).toEqual(exempt);
   });
 
   test("lets the run wait only where one of the two has something to wait for", () => {

@@ -40,7 +40,7 @@ export class SharedMonitor<T extends MachineTypes> {
 type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 
 /** A record, so that the compiler refuses it when a hook is missing. */
-const HOOKS: Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending">, true> = {
+const HOOKS: Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions">, true> = {
   onBoot: true,
   onStep: true,
   onCrash: true,
@@ -67,6 +67,8 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
   // A run waits only for monitors that have this hook.
   if (first.pending !== undefined || second.pending !== undefined)
     joined.pending = () => first.pending?.() ?? second.pending?.() ?? null;
+  if (first.exemptions !== undefined || second.exemptions !== undefined)
+    joined.exemptions = () => [...(first.exemptions?.() ?? []), ...(second.exemptions?.() ?? [])];
   return joined;
 }
 

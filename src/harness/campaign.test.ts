@@ -215,6 +215,13 @@ describe("a batch", () => {
     expect([sums.runs, hashes.map(({ run }) => run)]).toEqual([2, [1, 3]]);
   });
 
+  test("counts each exempt object of a run once", () => {
+    const monitor = () => ({ exemptions: () => ["web", "db"].map((object) => ({ object, reason: "blocked" })) });
+    const suite = toySuite(["toy/one", "toy/two"].map((id) => toyProperty(id, "eventually", monitor)));
+    const batch = runBatch(suite, PLAN, [0, 1, 2]);
+    expect(tallyOf([batch, batch]).sums).toMatchObject({ excused: 0, exemptObjects: { blocked: 12 } });
+  });
+
   test("counts runs with a liveness exemption", () => {
     const never = toyProperty("toy/never", "eventually", () => ({ pending: () => "never" }));
     const excused = runBatch(toySuite([never], { excuse: () => "gone" }), PLAN, [0, 1, 2]);

@@ -2,7 +2,7 @@ import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage } from "./cause.ts";
 import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
-import { type RunResult, runScenario, type Violation } from "./run.ts";
+import { distinctExemptions, type RunResult, runScenario, type Violation } from "./run.ts";
 import { RunHashes } from "./run-hashes.ts";
 import type { Scenario } from "./scenario.ts";
 import { decode } from "./schema.ts";
@@ -56,6 +56,8 @@ export interface RunTotals {
   excused: number;
   /** The same runs by the reason for the exemption, without its names and numbers. */
   excuses: Record<string, number>;
+  /** How many single objects were exempt in the other runs, by reason. */
+  exemptObjects: Record<string, number>;
 }
 
 /** The results of some runs of a campaign. */
@@ -264,7 +266,7 @@ export interface ViolationGroup {
 
 export function emptyTotals(): RunTotals {
   const tables = { reached: {}, struck: {}, coverage: {}, firstReached: {}, firstRuns: {}, excuses: {} };
-  return { runs: 0, events: 0, virtualUs: 0, excused: 0, ...tables };
+  return { runs: 0, events: 0, virtualUs: 0, excused: 0, exemptObjects: {}, ...tables };
 }
 
 /** @param run its number, if it is a generated run */
@@ -281,6 +283,7 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
     for (const [row, counts] of Object.entries(result.coverage))
       keepFirstRuns(sums.firstRuns, row, counts.map(runIfHit));
   }
+  for (const { reason } of distinctExemptions(result)) addCounts(sums.exemptObjects, { [reason]: 1 });
   if (result.excuse === null) return;
   sums.excused++;
   const exemption = normalizeMessage(result.excuse);
@@ -294,7 +297,7 @@ export function addTotals(
   from: Omit<RunTotals, Tables> & Record<Tables, Readonly<Record<string, readonly number[]>>>,
 ): void {
   for (const field of ["runs", "events", "virtualUs", "excused"] as const) to[field] += from[field];
-  for (const table of ["excuses", "reached", "struck"] as const) addCounts(to[table], from[table]);
+  for (const table of ["excuses", "exemptObjects", "reached", "struck"] as const) addCounts(to[table], from[table]);
   addRows(to.coverage, from.coverage);
   for (const [id, run] of Object.entries(from.firstReached))
     to.firstReached[id] = Math.min(to.firstReached[id] ?? run, run);

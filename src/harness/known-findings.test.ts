@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { attributeToFindings, type CandidateFinding } from "./known-findings.ts";
+import { attributeToFindings, type CandidateFinding, isFixed } from "./known-findings.ts";
 import type { RunResult } from "./run.ts";
 
 /** Two bugs break `first`, one of them and another break `second`; nothing is known of `third`. */
@@ -51,4 +51,12 @@ test("a finding does not hide another violation of the same run", async () => {
 test("a run with a liveness exemption does not explain a violation after the heal", async () => {
   expect((await explained([], false)).findings).toEqual(["a"]);
   expect((await explained([], true)).findings).toBeNull();
+});
+
+test("a fix does not count if it makes an object exempt from the violated property", () => {
+  const exemptObjects = [{ property: "first", object: "web", reason: "blocked" }];
+  const fixed = { verdict: { kind: "holds" }, excuse: null, exemptObjects } as unknown as RunResult;
+  expect(isFixed(fixed, true, { property: "first", evidence: {} })).toBe(false);
+  expect(isFixed(fixed, true, { property: "first", evidence: { exempt: ["web"] } })).toBe(true);
+  expect(isFixed(fixed, true, { property: "second", evidence: {} })).toBe(true);
 });

@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import { described, optional } from "../simulator/schema.ts";
 import { EditSchema } from "./bugs.ts";
-import type { RunResult, Violation } from "./run.ts";
+import type { ExemptObject, RunResult, Violation } from "./run.ts";
 
 /**
  * A known finding: a bug of the real software that the models reproduce. Its edits are the fix. A run that violates one
@@ -29,6 +29,9 @@ export type Finding = typeof FindingSchema.Type;
 
 export type CandidateFinding = Pick<Finding, "id" | "properties">;
 
+/** A violation, as far as it matters for its cause. */
+type Violated = Pick<Violation, "property"> & Partial<Pick<Violation, "evidence">>;
+
 /** Runs the scenario again with the fixes of some findings. Null if these fixes cannot be combined. */
 export type RunWithFixes = (ids: readonly string[]) => Promise<RunResult | null>;
 
@@ -47,14 +50,14 @@ export function candidateFindings<S extends CandidateFinding>(findings: readonly
  * @param isLiveness whether the violation came after the heal; a run with a liveness exemption then proves nothing
  */
 export async function attributeToFindings(
-  { property }: Pick<Violation, "property">,
+  violation: Violated,
   isLiveness: boolean,
   findings: readonly CandidateFinding[],
   runFixed: RunWithFixes,
 ): Promise<readonly string[] | null> {
-  const candidates = candidateFindings(findings, property).map(({ id }) => id);
+  const candidates = candidateFindings(findings, violation.property).map(({ id }) => id);
   if (candidates.length === 0) return null;
-  const holds = (result: RunResult | null) => result !== null && isFixed(result, isLiveness);
+  const holds = (result: RunResult | null) => result !== null && isFixed(result, isLiveness, violation);
   let left: RunResult | null = null;
   for (const id of candidates) {
     left = await runFixed([id]);
@@ -78,7 +81,15 @@ export async function attributeToFindings(
   return together.some((id) => candidates.includes(id)) ? together : null;
 }
 
-/** Whether the run with a fix proves that the fix works. */
-export function isFixed({ verdict, excuse }: RunResult, isLiveness: boolean): boolean {
-  return verdict.kind === "holds" && !(isLiveness && excuse !== null);
+/**
+ * Whether the run with a fix proves that the fix works. After a violation of liveness, it does not if it has an
+ * exemption that the failed run did not have: of the whole run, or of an object from the violated property.
+ */
+export function isFixed(result: RunResult, isLiveness: boolean, violation?: Violated): boolean {
+  if (result.verdict.kind !== "holds") return false;
+  if (!isLiveness) return true;
+  const before = (violation?.evidence?.["exempt"] ?? []) as readonly string[];
+  const isNew = ({ property, object }: ExemptObject) =>
+    property === (violation?.property ?? property) && !before.includes(object);
+  return result.excuse === null && !(result.exemptObjects ?? []).some(isNew);
 }

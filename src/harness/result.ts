@@ -89,6 +89,11 @@ export const SuiteResultSchema = Schema.Struct({
     "How many runs were exempt from liveness properties, because their faults prevent convergence.",
   ),
   excuses: withDefault(CountsByName, {}, "The same runs by explanation, with … in place of names and numbers."),
+  exemptObjects: withDefault(
+    CountsByName,
+    {},
+    "How many single objects were exempt from some liveness properties in the other runs, by reason.",
+  ),
   faults: described(CountsByName, "How many faults were injected, by kind."),
   coverage: described(
     Schema.Struct({

@@ -222,6 +222,17 @@ describe("a liveness exemption", () => {
     expect(violation(runScenario(unsafe, toyScenario({ workload: toyPuts(1) })).verdict)?.property).toBe("toy/one");
   });
 
+  test("of one object is named in the result, and in a violation of its property", () => {
+    const exemptions = () => [{ object: "web", reason: "it is blocked" }];
+    const run = (pending: string | null) =>
+      runScenario(
+        toySuite([toyProperty("toy/some", "eventually", () => ({ pending: () => pending, exemptions }))]),
+        toyScenario(),
+      );
+    expect(run(null)).toMatchObject({ excuse: null, exemptObjects: [{ property: "toy/some", object: "web" }] });
+    expect(violation(run("db is not ready").verdict)?.evidence).toEqual({ exempt: ["web"] });
+  });
+
   test("does not skip the final checks", () => {
     const atEnd = toyProperty("toy/end", "always", ({ violate }) => ({ atEnd: () => violate("lost") }));
     const result = runScenario(toySuite([never, atEnd], { excuse: () => "gone" }), toyScenario());

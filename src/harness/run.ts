@@ -1,5 +1,5 @@
 import type { MachineTypes, Micros, RequestId } from "../../models/kernel/index.ts";
-import type { Evidence, Monitor, Property } from "../checkers/property.ts";
+import type { Evidence, Exemption, Monitor, Property } from "../checkers/property.ts";
 import { type Agenda, TimedAgenda } from "../simulator/agenda.ts";
 import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../simulator/chooser.ts";
 import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
@@ -17,6 +17,11 @@ export interface Violation {
   /** The number of the event at which it showed, and its virtual time. */
   readonly event: number;
   readonly atUs: Micros;
+}
+
+/** An object of which one property demanded less. */
+export interface ExemptObject extends Exemption {
+  readonly property: string;
 }
 
 /** The verdict of a run. `unknown`: it reached a limit, or a property could not decide. */
@@ -39,6 +44,8 @@ export interface RunResult {
   readonly coverage: Readonly<Record<string, readonly number[]>>;
   /** The liveness exemption: why the system did not have to converge, or null. */
   readonly excuse: string | null;
+  /** The objects that were exempt from a liveness property at the last poll. Left out: there were none. */
+  readonly exemptObjects?: readonly ExemptObject[];
   /** The lanes chosen, unless events happened in the order of time. */
   readonly choices: readonly number[];
 }
@@ -105,6 +112,7 @@ class Run<T extends MachineTypes> {
   /** The variation that is to come. */
   #variation: Variation | null;
   #violation: Violation | null = null;
+  #exemptObjects: readonly ExemptObject[] = [];
   #unknown: string | null = null;
   /** The reason of the first undecided property. */
   #undecided: string | null = null;
@@ -178,13 +186,23 @@ class Run<T extends MachineTypes> {
       quiet = pending === null ? quiet + 1 : 0;
       last = pending ?? last;
     }
-    if (quiet >= stayPolls || last === null) return null;
-    const exemption = this.#suite.excuse(world);
+    const hasConverged = quiet >= stayPolls;
+    const exemption = hasConverged ? null : this.#suite.excuse(world);
     if (exemption !== null) return exemption;
+    this.#exemptObjects = this.#monitors.flatMap(({ property, monitor }) =>
+      (monitor.exemptions?.() ?? []).map((exempt) => ({ ...exempt, property: property.id })),
+    );
+    if (hasConverged || last === null) return null;
     const seconds = this.#scenario.phases.settleMs / 1000;
     const still = quiet === 0 ? "still pending" : "does not keep holding";
-    this.#violate(last.property, `${still} ${seconds} s after the heal: ${last.reason}`, {});
+    this.#violate(last.property, `${still} ${seconds} s after the heal: ${last.reason}`, this.#evidenceOf(last));
     return null;
+  }
+
+  /** Names the objects that were exempt from the violated property, so that a fix can be told from a new exemption. */
+  #evidenceOf({ property }: Pending): Evidence {
+    const exempt = this.#exemptObjects.filter((one) => one.property === property).map(({ object }) => object);
+    return exempt.length === 0 ? {} : { exempt: [...new Set(exempt)] };
   }
 
   #firstPending(): Pending | null {
@@ -255,6 +273,7 @@ class Run<T extends MachineTypes> {
       struck: Object.fromEntries(this.#faults.struck),
       coverage: world.coverage.table(),
       excuse: exemption,
+      ...(this.#exemptObjects.length > 0 && { exemptObjects: this.#exemptObjects }),
       choices: this.#agenda instanceof ChosenAgenda ? this.#agenda.choices : [],
     };
   }
@@ -265,6 +284,17 @@ class Run<T extends MachineTypes> {
     if (unknown !== null) return { kind: "unknown", reason: unknown };
     return { kind: "holds" };
   }
+}
+
+/** The exempt objects of a run, each once, with the reason of the first property that names it. */
+export function distinctExemptions({ exemptObjects = [] }: Pick<RunResult, "exemptObjects">): readonly Exemption[] {
+  return exemptObjects.filter(({ object }, i) => exemptObjects.findIndex((one) => one.object === object) === i);
+}
+
+/** What kept a run from converging: its own exemption, or that of an object which the system blocks; or null. */
+export function obstacleOf({ excuse, exemptObjects }: Pick<RunResult, "excuse" | "exemptObjects">): string | null {
+  const blocked = exemptObjects?.find(({ isInherent }) => isInherent !== true);
+  return excuse ?? (blocked === undefined ? null : `${blocked.reason}: ${blocked.object}`);
 }
 
 function agendaOf<T extends MachineTypes>(scenario: Scenario): Agenda<WorldEvent<T>> {

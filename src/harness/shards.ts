@@ -88,6 +88,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
     reached,
     excused,
     excuses,
+    exemptObjects: sortedByKey(totals.exemptObjects),
     faults: struck,
     firstReached: sortedByKey(firstReached),
     coverage: {

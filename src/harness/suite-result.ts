@@ -48,6 +48,7 @@ export function suiteResultOf(
     firstReached: sortedByKey(firstReached),
     excused,
     excuses,
+    exemptObjects: sortedByKey(sums.exemptObjects),
     faults: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
     coverage: {
       columns: ["none", ...FAULT_KINDS],

@@ -95,6 +95,10 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     if (unreached.length > 0 && suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
       caveats.push(`Not tested, because none of ${pluralize(suite.runs, "run")} reached it: ${joinNames(unreached)}.`);
     if (isLivenessUnchecked(suite)) caveats.push(`${suite.suite}: no run had to meet the liveness properties.`);
+    const exempt = Object.entries(suite.exemptObjects).sort((a, b) => b[1] - a[1]);
+    const reasons = exempt.map(([reason, count]) => `${reason} (${pluralize(count, "object")})`);
+    if (exempt.length > 0)
+      caveats.push(`${suite.suite}: liveness was checked only in part where ${reasons.join("; ")}.`);
   }
   return caveats;
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { displayPath } from "../cluster/manifests/files.ts";
-import type { RunResult, Violation } from "../harness/run.ts";
+import { obstacleOf, type RunResult, type Violation } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { readDocument } from "./document.ts";
@@ -129,9 +129,10 @@ export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): 
  */
 export function mismatchOf(
   entry: CorpusEntry,
-  { verdict, reached, excuse: exemption }: RunResult,
+  result: RunResult,
   findings?: readonly string[] | null,
 ): Mismatch | null {
+  const { verdict, reached } = result;
   const expect = entry.kind === "scenario" ? entry.scenario.expect : undefined;
   const wanted = expect?.verdict ?? "holds";
   const name = entryName(entry);
@@ -154,7 +155,8 @@ export function mismatchOf(
   if (missing.length > 0) return mismatch(`expected it to reach ${missing.join(", ")}; it does not`);
   const unwanted = expect?.notReached.filter((id) => reached.includes(id)) ?? [];
   if (unwanted.length > 0) return mismatch(`expected it not to reach ${unwanted.join(", ")}; it does`);
-  if (expect?.excused === true && exemption === null)
+  const exemption = obstacleOf(result);
+  if (expect?.excused === true && exemption === null && result.exemptObjects === undefined)
     return mismatch("expected its faults to keep the system from recovering; it recovers");
   if (expect?.excused === false && exemption !== null)
     return mismatch(`expected the system to recover; its faults prevent that: ${exemption}`);

@@ -75,6 +75,7 @@ export const SAMPLE_SUITE: SuiteResult = {
     "a removed member deposes every leader: … does not know that it was removed": 2,
     "no quorum is left: without …, too few of the voters … remain": 10,
   },
+  exemptObjects: {},
   faults: { crash: 1203, partition: 801 },
   coverage: {
     columns: ["none", "crash", "pause", "partition"],

@@ -1,7 +1,7 @@
 import { isConditionError } from "../../harness/condition-error.ts";
 import type { Failure } from "../../harness/failure.ts";
 import type { Finding } from "../../harness/known-findings.ts";
-import type { RunResult, Violation } from "../../harness/run.ts";
+import { distinctExemptions, type RunResult, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { mismatchOf } from "../../loader/corpus.ts";
@@ -130,6 +130,8 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
   if (reached.length > 0) text.push(wrapText(`Reached: ${printable(reached.join(", "))}`, width, "  "));
   if (excuse !== null)
     text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
+  for (const { object, reason } of distinctExemptions(result))
+    text.push(`  Liveness was checked only in part for ${printable(object)}: ${printable(reason)}.`);
   if (failure !== null) text.push(...compare(failure, result, replayed));
   const mismatch = mismatchIn(replayed, result);
   if (loaded?.scenario.expect !== undefined)

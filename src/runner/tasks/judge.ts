@@ -56,7 +56,7 @@ export class ViolationAttributor {
   async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {
-      const isOfBug = isFixed(runScenario(await this.#with([]), scenario), isLiveness);
+      const isOfBug = isFixed(runScenario(await this.#with([]), scenario), isLiveness, violation);
       return isOfBug ? { kind: "new" } : { kind: "withoutBug" };
     }
     // If the scenario exists to show one finding, that one is tried first.
@@ -70,17 +70,18 @@ export class ViolationAttributor {
    * A check that a smaller scenario still fails for the same cause. Otherwise shrinking could go from a new violation
    * to a known finding, or from a seeded bug to a failure that does not need it.
    */
-  async isSameCause({ property }: Violation): Promise<IsSameCause | undefined> {
+  async isSameCause(violation: Violation): Promise<IsSameCause | undefined> {
+    const { property } = violation;
     const isLiveness = await this.#isLiveness(property);
     if (this.#bug !== null) {
       const without = await this.#with([]);
-      return (scenario, run) => isFixed(run(without, scenario), isLiveness);
+      return (scenario, run) => isFixed(run(without, scenario), isLiveness, violation);
     }
     const suspects = candidateFindings(this.#findings, property).map(({ id }) => id);
     if (suspects.length === 0) return undefined;
     const fixes = [...suspects.map((id) => [id]), ...(suspects.length > 1 ? [suspects] : [])];
     const fixed = (await Promise.all(fixes.map((ids) => this.#fixed(ids)))).filter((suite) => suite !== null);
-    return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness));
+    return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness, violation));
   }
 
   async #runFixed(scenario: Scenario, ids: readonly string[]): Promise<RunResult | null> {

@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import { controlPlaneProperties } from "../../../properties/control-plane.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
-import { livenessExemption } from "../../cluster/system/exemptions.ts";
+import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { clusterScenario } from "../kubernetes/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-base.ts";
 import { standardProfiles } from "../shared/profiles.ts";
@@ -24,5 +24,5 @@ export const controlPlaneSuite: ClusterSuite = {
   properties: controlPlaneProperties,
   ...CLUSTER_SUITE_BASE,
   arbitrary: (profile, given) => clusterScenario(profile, given),
-  excuse: (world) => livenessExemption(world.processes),
+  excuse: (world) => lostProcessExemption(world.processes),
 };

@@ -7,7 +7,7 @@ import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../models/network/index.t
 import { PROXY_NOTES } from "../../../models/proxy/index.ts";
 import { networkProperties } from "../../../properties/network/index.ts";
 import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
-import { livenessExemption } from "../../cluster/system/exemptions.ts";
+import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import type { SuiteOf } from "../../harness/suite.ts";
@@ -43,6 +43,6 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   arbitrary: networkScenario,
   contradiction: (scenario) => findScenarioError(withoutNodeNetwork(scenario)),
   system: networkSystem,
-  excuse: (world) => livenessExemption(world.processes),
+  excuse: (world) => lostProcessExemption(world.processes),
   simplify: simplerNetworks,
 };

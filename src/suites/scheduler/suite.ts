@@ -1,4 +1,4 @@
-import { schedulingProperties } from "../../../properties/scheduler/index.ts";
+import { schedulingProperties } from "../../../properties/scheduling.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../kubernetes/suite-base.ts";
 import { standardProfiles } from "../shared/profiles.ts";
@@ -20,6 +20,5 @@ export const schedulerSuite: ClusterSuite = {
   properties: schedulingProperties,
   ...CLUSTER_SUITE_BASE,
   arbitrary: schedulerScenario,
-  // This suite is about pods that fit nowhere, so a lack of capacity is no liveness exemption here.
   excuse: (world) => lostProcessExemption(world.processes),
 };

@@ -37,21 +37,23 @@ export function faultsSection({ suites }: CampaignResult): Section {
   };
 }
 
-/** Runs whose faults kept the system from converging, so that `eventually` properties were not checked. */
+/** The runs and the single objects for which `eventually` properties were not checked, or only in part. */
 export function exemptionsSection({ suites }: CampaignResult): Section | null {
   const items = suites
-    .filter(({ excused }) => excused > 0)
-    .map(({ suite, excused, excuses, runs, corpus }) => {
-      const reasons = Object.entries(excuses)
-        .sort((a, b) => b[1] - a[1])
-        .map(([reason, times]) => html`<p class="note">${pluralize(times, "run")}: ${reason}</p>`);
+    .filter(({ excused, exemptObjects }) => excused > 0 || Object.keys(exemptObjects).length > 0)
+    .map(({ suite, excused, excuses, exemptObjects, runs, corpus }) => {
+      const lines = (counts: Readonly<Record<string, number>>, noun: string) =>
+        Object.entries(counts)
+          .sort((a, b) => b[1] - a[1])
+          .map(([reason, times]) => html`<p class="note">${pluralize(times, noun)}: ${reason}</p>`);
+      const reasons = [...lines(excuses, "run"), ...lines(exemptObjects, "object")];
       return html`<div class="item"><b>${suite}</b>: ${formatCount(excused)} of ${pluralize(runs + corpus, "run")}${reasons}</div>`;
     });
   if (items.length === 0) return null;
   return {
     id: "exemptions",
     title: "Liveness exemptions",
-    note: "Liveness was not checked in these runs, because their faults keep the system from converging.",
+    note: "Liveness was not checked in these runs, because their faults keep the system from converging. It was checked only in part for these objects, because something blocks them.",
     body: html`<div class="card">${items}</div>`,
   };
 }

@@ -33,6 +33,12 @@ describe("the campaign page", () => {
     expect(textOf(page, "growth")).toBe("");
   });
 
+  test("names exempt objects beside the verdict, and in a section", () => {
+    const page = render(sampleCampaign([sampleSuite({ exemptObjects: { "a pod fits on no node": 2 } })]));
+    expect(page).toContain("liveness was checked only in part where a pod fits on no node (2 objects).");
+    expect(textOf(page, "exemptions")).toContain("2 objects: a pod fits on no node");
+  });
+
   test("gives the reasons of a verdict", () => {
     const page = render({ ...SAMPLE, verdict: "unknown", reasons: ["Part 2 of 4 is missing."] });
     expect(page).toMatch(/Undecided<\/h1>.*Part 2 of 4 is missing\./s);
@@ -63,7 +69,7 @@ describe("the campaign page", () => {
   test("escapes every text of a result", () => {
     const hostile = '"><img src=x>\u001b\u202e';
     const KEPT = ["verdict", "kind", "stoppedBy", "origin"];
-    const RECORDS = ["reached", "rows", "faults", "excuses"];
+    const RECORDS = ["reached", "rows", "faults", "excuses", "exemptObjects"];
     const spoil = (key: string, value: unknown): unknown => {
       if (typeof value === "string") return KEPT.includes(key) ? value : value + hostile;
       if (!RECORDS.includes(key) || Array.isArray(value)) return value;

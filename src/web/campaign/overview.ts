@@ -29,6 +29,7 @@ function describeOutcome({ suites, violations, knownFindings, faults }: Campaign
   const properties = new Set(checked.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
   const undecided = suites.reduce((sum, { unknown }) => sum + unknown.length, 0);
   const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
+  const exempt = suites.flatMap(({ exemptObjects }) => Object.values(exemptObjects)).reduce((sum, n) => sum + n, 0);
   const findings = new Set(knownFindings.map(({ id }) => id)).size;
   const link = (number: number, noun: string, id: string): Content =>
     number > 0 && html`, <a href="#${id}">${pluralize(number, noun)}</a>`;
@@ -39,6 +40,7 @@ function describeOutcome({ suites, violations, knownFindings, faults }: Campaign
     link(faults.length, "internal error", "errors"),
     link(findings, "known finding", "findings"),
     link(excused, "liveness exemption", "exemptions"),
+    link(exempt, "exempt object", "exemptions"),
   ];
 }
 

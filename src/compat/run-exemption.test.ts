@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { emptyOrderedMap, mapSet, type OrderedMap } from "../../../models/kernel/index.ts";
-import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { livenessExemption } from "./exemptions.ts";
+import { emptyOrderedMap, mapSet, type OrderedMap } from "../../models/kernel/index.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { livenessExemption } from "./run-exemption.ts";
 
 /** Clusters with these objects, as an API server has them. */
 function excuse(objects: Readonly<Record<string, readonly object[]>>): string | null {

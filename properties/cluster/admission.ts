@@ -1,0 +1,173 @@
+/** A second implementation of how limit ranges, quotas and default classes treat a new object. */
+import type { ResourceName } from "../../models/machinery/api.ts";
+import type {
+  Container,
+  KubeObject,
+  LimitRange,
+  LimitRangeItem,
+  PersistentVolumeClaim,
+  Pod,
+  PriorityClass,
+  ResourceQuota,
+  StorageClass,
+} from "../../models/machinery/kinds/index.ts";
+import type { ClusterLedger } from "./ledger.ts";
+import { requestOf } from "./objects.ts";
+import { containersOf, isInScope, limitOf, milliOf, usageOf } from "./quota-usage.ts";
+
+/** The objects that decide about the new objects of one namespace. */
+export interface Policies {
+  readonly ranges: readonly LimitRange[];
+  readonly quotas: readonly ResourceQuota[];
+  readonly priorityClasses: readonly PriorityClass[];
+  readonly storageClasses: readonly StorageClass[];
+}
+
+/** The policies of a namespace as the store has them now. */
+export function storedPolicies(ledger: ClusterLedger, namespace: string): Policies {
+  const all = <O extends KubeObject>(resource: ResourceName): O[] =>
+    [...ledger.all<O>(resource).values()]
+      .map(({ object }) => object)
+      .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace);
+  return {
+    ranges: all("limitranges"),
+    quotas: all("resourcequotas"),
+    priorityClasses: all("priorityclasses"),
+    storageClasses: all("storageclasses"),
+  };
+}
+
+/** What refuses an object. */
+export type Refuser = "limit range" | "priority class" | "quota";
+
+/** What refuses an object that a client wants to create; null: nothing does. */
+export function refuserOf(policies: Policies, resource: ResourceName, sent: KubeObject): Refuser | null {
+  const object = withDefaults(policies, sent);
+  if (policies.ranges.some((range) => rangeViolationOf(range, object) !== null)) return "limit range";
+  if (object.kind === "Pod") {
+    if (policies.ranges.length > 0 && requestsExceedLimits(object as Pod)) return "limit range";
+    const { priorityClassName: name = "" } = (object as Pod).spec;
+    if (name !== "" && !policies.priorityClasses.some(({ metadata }) => metadata.name === name))
+      return "priority class";
+  }
+  return policies.quotas.some((quota) => quotaViolationOf(quota, resource, object) !== null) ? "quota" : null;
+}
+
+/** The object with the resources and classes that it gets when it is created. */
+export function withDefaults(policies: Policies, object: KubeObject): KubeObject {
+  if (object.kind === "Pod") return podWithDefaults(policies, object as Pod);
+  const claim = object as PersistentVolumeClaim;
+  if (object.kind !== "PersistentVolumeClaim" || claim.spec.storageClassName !== undefined) return object;
+  // The newest default class counts, and of two equally old ones the first by name.
+  const made = ({ metadata }: StorageClass) => metadata.creationTimestamp ?? "";
+  const [chosen] = policies.storageClasses
+    .filter(({ metadata }) => metadata.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true")
+    .sort((a, b) => ((made(a) === made(b) ? a.metadata.name < b.metadata.name : made(a) > made(b)) ? -1 : 1));
+  if (chosen === undefined) return object;
+  return { ...claim, spec: { ...claim.spec, storageClassName: chosen.metadata.name } } as PersistentVolumeClaim;
+}
+
+function podWithDefaults({ ranges, priorityClasses }: Policies, pod: Pod): Pod {
+  const items = ranges.flatMap(({ spec }) => spec?.limits ?? []).filter(({ type }) => type === "Container");
+  const complete = (container: Container): Container => {
+    let limits = container.resources?.limits ?? {};
+    let requests = { ...limits, ...container.resources?.requests };
+    for (const item of items) {
+      limits = { ...item.default, ...limits };
+      requests = { ...item.defaultRequest, ...requests };
+    }
+    return { ...container, resources: { requests, limits } };
+  };
+  const [lowest] = priorityClasses.filter((one) => one.globalDefault === true).sort((a, b) => a.value - b.value);
+  const { containers, initContainers = [], priorityClassName } = pod.spec;
+  const spec = {
+    ...pod.spec,
+    containers: containers.map(complete),
+    initContainers: initContainers.map(complete),
+    priorityClassName: priorityClassName || (lowest?.metadata.name ?? ""),
+  };
+  return { ...pod, spec };
+}
+
+/** A default limit below the request makes a pod invalid. */
+function requestsExceedLimits(pod: Pod): boolean {
+  return containersOf(pod).some(({ resources }) =>
+    Object.entries(resources?.limits ?? {}).some(
+      ([name, limit]) => milliOf(resources?.requests?.[name]) > milliOf(limit),
+    ),
+  );
+}
+
+/** The request and the limit for a resource in thousandths, each undefined if it is not stated. */
+type Stated = (resource: string) => readonly [request: number | undefined, limit: number | undefined];
+
+/** How a pod or claim with its defaults breaks the bounds of a limit range; null: it keeps them. */
+export function rangeViolationOf({ spec }: LimitRange, object: KubeObject): string | null {
+  for (const item of spec?.limits ?? [])
+    for (const [part, stated] of partsOf(item.type, object)) {
+      const violation = boundViolationOf(item, stated);
+      if (violation !== null) return `${part} ${violation}`;
+    }
+  return null;
+}
+
+/** The parts of an object to which an item of this type applies. */
+function partsOf(type: string, object: KubeObject): readonly (readonly [name: string, stated: Stated])[] {
+  const milli = (quantity: string | number | undefined) => (quantity === undefined ? undefined : milliOf(quantity));
+  if (object.kind === "PersistentVolumeClaim" && type === object.kind) {
+    const { requests } = (object as PersistentVolumeClaim).spec.resources ?? {};
+    return [["the claim", (name) => [milli(requests?.[name]), milli(requests?.[name])]]];
+  }
+  if (object.kind !== "Pod") return [];
+  const pod = object as Pod;
+  if (type === "Container")
+    return containersOf(pod).map(({ name, resources }) => [
+      `container ${name}`,
+      (resource) => [milli(resources?.requests?.[resource]), milli(resources?.limits?.[resource])],
+    ]);
+  const sum = (side: "requests" | "limits", name: string, total: number) =>
+    containersOf(pod).some(({ resources }) => resources?.[side]?.[name] !== undefined) ? milliOf(total) : undefined;
+  const stated: Stated = (name) => [
+    sum("requests", name, requestOf(pod, name)),
+    sum("limits", name, limitOf(pod, name)),
+  ];
+  return type === "Pod" ? [["the pod", stated]] : [];
+}
+
+function boundViolationOf({ min, max, maxLimitRequestRatio }: LimitRangeItem, stated: Stated): string | null {
+  for (const [name, least] of Object.entries(min ?? {})) {
+    const [request = -1, limit = request] = stated(name);
+    if (Math.min(request, limit) < milliOf(least)) return `requests less ${name} than ${least}`;
+  }
+  for (const [name, most] of Object.entries(max ?? {})) {
+    const [request = 0, limit = Number.POSITIVE_INFINITY] = stated(name);
+    if (Math.max(request, limit) > milliOf(most)) return `may use more ${name} than ${most}`;
+  }
+  for (const [name, ratio] of Object.entries(maxLimitRequestRatio ?? {})) {
+    const [request = 0, limit = 0] = stated(name);
+    if (request === 0 || limit === 0 || limit * 1000 > request * milliOf(ratio))
+      return `may use more than ${ratio} times the ${name} that it requests`;
+  }
+  return null;
+}
+
+/** Why the status of a quota does not allow a new object with its defaults; null: it does. */
+export function quotaViolationOf(quota: ResourceQuota, resource: ResourceName, object: KubeObject): string | null {
+  if (!isInScope(quota, object)) return null;
+  for (const [name, hard] of Object.entries(quota.status?.hard ?? {})) {
+    const usage = usageOf(name, resource, object);
+    if (usage === null) continue;
+    if (object.kind === "Pod" && !states(object as Pod, name)) return `a container does not state its ${name}`;
+    const used = quota.status?.used?.[name];
+    if (used === undefined) return `the usage of ${name} is not known yet`;
+    if (usage > 0 && milliOf(used) + usage > milliOf(hard)) return `${used} of ${hard} ${name} are in use`;
+  }
+  return null;
+}
+
+/** If a quota limits CPU or memory, every container must state its amount. */
+function states(pod: Pod, name: string): boolean {
+  const [, side = "requests", resource] = /^(?:(requests|limits)\.)?(cpu|memory)$/.exec(name) ?? [];
+  if (resource === undefined) return true;
+  return containersOf(pod).every(({ resources }) => resources?.[side as "limits"]?.[resource] !== undefined);
+}

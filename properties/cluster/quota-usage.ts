@@ -1,0 +1,108 @@
+/** A second implementation of what objects count in a quota (kubernetes concepts, Resource Quotas). */
+import type { ResourceName } from "../../models/machinery/api.ts";
+import type {
+  Container,
+  KubeObject,
+  PersistentVolumeClaim,
+  Pod,
+  ResourceQuota,
+  Service,
+} from "../../models/machinery/kinds/index.ts";
+import { resourceNamed } from "../../models/machinery/resources.ts";
+import { isTerminal, quantityOf, requestOf, selects } from "./objects.ts";
+
+/** An amount in thousandths, so that sums are exact. */
+export function milliOf(quantity: string | number | undefined): number {
+  return Math.round(quantityOf(quantity) * 1000);
+}
+
+export function containersOf({ spec }: Pod): readonly Container[] {
+  return [...spec.containers, ...(spec.initContainers ?? [])];
+}
+
+/** The limit of a pod for a resource. Limits add up like requests. */
+export function limitOf(pod: Pod, resource: string): number {
+  const swap = (container: Container) => ({ ...container, resources: { requests: container.resources?.limits ?? {} } });
+  const { containers, initContainers = [] } = pod.spec;
+  const spec = { containers: containers.map(swap), initContainers: initContainers.map(swap) };
+  return requestOf({ ...pod, spec }, resource);
+}
+
+/** What an object counts under one name of a quota, in thousandths. Null: that name is about other resources. */
+export function usageOf(name: string, resource: ResourceName, object: KubeObject): number | null {
+  const amount = amountOf(name, resource, object);
+  return amount === null ? null : milliOf(amount);
+}
+
+function amountOf(name: string, resource: ResourceName, object: KubeObject): number | null {
+  const { group } = resourceNamed(resource);
+  if (name === `count/${resource}` || name === `count/${resource}.${group}`) return 1;
+  switch (resource) {
+    case "pods": {
+      const amount = podAmount(name, object as Pod);
+      return amount !== null && isTerminal(object as Pod) ? 0 : amount;
+    }
+    case "services":
+      return serviceAmount(name, object as Service);
+    case "persistentvolumeclaims":
+      return claimAmount(name, object as PersistentVolumeClaim);
+    default:
+      return name === resource && group === "" ? 1 : null;
+  }
+}
+
+function podAmount(name: string, pod: Pod): number | null {
+  if (name === "pods") return 1;
+  const [, side, compute] = /^(?:(requests|limits)\.)?(cpu|memory|ephemeral-storage|hugepages-.*)$/.exec(name) ?? [];
+  if (compute !== undefined) return side === "limits" ? limitOf(pod, compute) : requestOf(pod, compute);
+  const [, extended] = /^requests\.(.*\/.*)$/.exec(name) ?? [];
+  return extended === undefined ? null : requestOf(pod, extended);
+}
+
+function serviceAmount(name: string, { spec }: Service): number | null {
+  const { type, ports = [], allocateLoadBalancerNodePorts } = spec;
+  if (name === "services") return 1;
+  if (name === "services.loadbalancers") return type === "LoadBalancer" ? 1 : 0;
+  if (name !== "services.nodeports") return null;
+  if (type !== "NodePort" && type !== "LoadBalancer") return 0;
+  return ports.filter(({ nodePort = 0 }) => nodePort > 0 || allocateLoadBalancerNodePorts !== false).length;
+}
+
+function claimAmount(name: string, { spec }: PersistentVolumeClaim): number | null {
+  const [, storageClass, what] =
+    /^(?:(.*)\.storageclass\.storage\.k8s\.io\/)?(persistentvolumeclaims|requests\.storage)$/.exec(name) ?? [];
+  if (what === undefined) return null;
+  if (storageClass !== undefined && storageClass !== spec.storageClassName) return 0;
+  return what === "persistentvolumeclaims" ? 1 : quantityOf(spec.resources?.requests?.["storage"]);
+}
+
+/** Whether an object is within all scopes of a quota. A quota with a scope is only about pods. */
+export function isInScope({ spec }: ResourceQuota, object: KubeObject): boolean {
+  const scopes = [
+    ...(spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: "Exists" as const, values: [] })),
+    ...(spec?.scopeSelector?.matchExpressions ?? []),
+  ];
+  if (object.kind !== "Pod") return scopes.length === 0;
+  const pod = object as Pod;
+  return scopes.every(({ scopeName, operator, values = [] }) => {
+    if (scopeName !== "PriorityClass") return hasScope(pod, scopeName);
+    const { priorityClassName = "" } = pod.spec;
+    const labels = priorityClassName === "" ? {} : { class: priorityClassName };
+    return selects({ matchExpressions: [{ key: "class", operator, values }] }, labels);
+  });
+}
+
+function hasScope(pod: Pod, scope: string): boolean {
+  if (scope.startsWith("Not")) return !hasScope(pod, scope.slice("Not".length));
+  if (scope === "Terminating") return pod.spec.activeDeadlineSeconds !== undefined;
+  if (scope === "BestEffort") return ["cpu", "memory"].every((name) => requestOf(pod, name) + limitOf(pod, name) === 0);
+  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
+  const terms = [podAffinity, podAntiAffinity].flatMap((side) => [
+    ...(side?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+  ]);
+  return (
+    scope === "CrossNamespacePodAffinity" &&
+    terms.some(({ namespaces = [], namespaceSelector }) => namespaces.length > 0 || namespaceSelector !== undefined)
+  );
+}

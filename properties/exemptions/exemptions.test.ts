@@ -1,0 +1,85 @@
+import { describe, expect, test } from "vitest";
+import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
+import { EMPTY_QUEUE, queueAddRateLimited } from "../../models/machinery/client/workqueue.ts";
+import { forbidden, statusResponse } from "../../models/machinery/status.ts";
+import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { replicaSetsConverge } from "../workloads/replicasets-converge.ts";
+
+const MANAGER = "controller-manager-1";
+
+const node = (labels = {}) =>
+  objectOf("Node", "node-1", { metadata: { labels }, status: { allocatable: { cpu: "4", pods: 110 } } });
+const set = (name: string, replicas: number, status: Loose) =>
+  objectOf("ReplicaSet", name, {
+    spec: { replicas, template: { spec: { containers: [] } } },
+    status: { observedGeneration: 1, ...status },
+  });
+const web = set("web", 2, { replicas: 2, readyReplicas: 1 });
+const running = podOf("a", { owner: web, node: "node-1" });
+const waiting = (spec: Loose) => podOf("b", { owner: web, phase: "Pending", spec });
+const drill = () => new ClusterDrill(replicaSetsConverge).put(node()).put(web).put(running);
+
+describe("a pod that fits on no node", () => {
+  const blocked = () => drill().put(waiting({ nodeSelector: { disk: "fast" } }));
+
+  test("is exempt until it fits", () => {
+    expect(blocked().pending).toBeNull();
+    expect(blocked().exemptions).toMatchObject([{ object: "ReplicaSet default/web", reason: "a pod fits on no node" }]);
+    const freed = blocked();
+    expect(freed.pending).toBeNull();
+    expect(freed.put(node({ disk: "fast" })).pending).toMatch(/pod default\/b is not bound/);
+    expect(freed.exemptions).toEqual([]);
+  });
+
+  test("exempts no other pod, no status and no other workload", () => {
+    expect(blocked().put(podOf("a", { owner: web, node: "node-1", ready: false })).pending).toMatch(/pod default\/a/);
+    expect(blocked().put(set("web", 2, { replicas: 2, readyReplicas: 2 })).pending).toMatch(/2 ready/);
+    expect(blocked().put(set("api", 1, {})).pending).toMatch(/default\/api has 0 of 1/);
+  });
+});
+
+test("a pod with an unbound claim is exempt only if no volume suits the claim", () => {
+  const claim = objectOf("PersistentVolumeClaim", "data", { spec: { resources: { requests: { storage: "2Gi" } } } });
+  const volume = (storage: string) => objectOf("PersistentVolume", "disk", { spec: { capacity: { storage } } });
+  const cluster = drill()
+    .put(claim)
+    .put(waiting({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }));
+  expect(cluster.put(volume("1Gi")).exemptions).toMatchObject([{ reason: "a claim has no volume" }]);
+  expect(cluster.put(volume("2Gi")).pending).toMatch(/pod default\/b is not bound/);
+});
+
+describe("a pod that a quota refuses", () => {
+  const quota = (pods: string) =>
+    objectOf("ResourceQuota", "team", { status: { hard: { pods }, used: { pods: "1" } } });
+  const slots = (failures: number) => {
+    let queue = EMPTY_QUEUE;
+    for (let i = 0; i < failures; i++) queue = queueAddRateLimited(queue, "default/web", 0);
+    return [{ name: "replicaset", queue }];
+  };
+  /** The controller has failed this many times in a row, the last time at the quota. */
+  const refused = (failures: number) => {
+    const cluster = drill()
+      .put(set("web", 2, { replicas: 1, readyReplicas: 1 }))
+      .put(quota("1"));
+    const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
+    const id = cluster.call(MANAGER, request);
+    const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
+    cluster.step(MANAGER, { phase: "leading", api: { calls }, slots: slots(failures - 1) });
+    return cluster.answer(id, statusResponse(forbidden("pods", "b", ""))).step(MANAGER, { slots: slots(failures) });
+  };
+
+  test("is exempt while the quota is full, but the status of its ReplicaSet is not", () => {
+    expect(refused(3).pending).toBeNull();
+    expect(refused(3).exemptions).toMatchObject([{ reason: "a quota refuses a new object" }]);
+    expect(refused(3).put(set("web", 2, { replicas: 1 })).pending).toMatch(/0 ready/);
+  });
+
+  test("is awaited when the quota has room, unless the retry is far away", () => {
+    expect(refused(3).put(quota("2")).pending).toMatch(/has 1 of 2 pods/);
+    expect(refused(20).put(quota("2")).exemptions).toMatchObject([{ reason: expect.stringMatching(/backs off/) }]);
+  });
+
+  test("is not exempt if its controller does not retry", () => {
+    expect(refused(20).step(MANAGER, { slots: slots(0) }).pending).toMatch(/has 1 of 2 pods/);
+  });
+});

@@ -1,0 +1,123 @@
+/**
+ * Which objects of a cluster need not converge, and why. An exemption covers one object, follows from the present
+ * state, and ends with its cause. A liveness property asks for it at each poll, and demands everything else.
+ */
+import type { ClusterTypes } from "../../models/cluster/types.ts";
+import type { ResourceName } from "../../models/machinery/api.ts";
+import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../models/machinery/kinds/index.ts";
+import type { Exemption, Monitor } from "../../src/checkers/property.ts";
+import { type CallLedger, callLedgerOf } from "../cluster/calls.ts";
+import type { ClusterContext } from "../cluster/cluster-property.ts";
+import { rootOf, templateOf } from "../cluster/desired.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
+import { isActive, isDeleting, same, uidOf } from "../cluster/objects.ts";
+import { type Programs, programsOf } from "../cluster/programs.ts";
+import { sharedByRun } from "../cluster/shared.ts";
+import { isReadyInTheFuture } from "./clocks.ts";
+import { Placement } from "./placement.ts";
+import { INHERENT, REASONS, type Reason } from "./reasons.ts";
+import { Refusals } from "./refusals.ts";
+
+export class Exemptions {
+  readonly ledger: ClusterLedger;
+  readonly #context: ClusterContext;
+  readonly #calls: CallLedger;
+  readonly #programs: Programs;
+  readonly #placement: Placement;
+  readonly #refusals: Refusals;
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+    this.#calls = callLedgerOf(context);
+    this.ledger = this.#calls.ledger;
+    this.#programs = programsOf(context);
+    this.#placement = new Placement(this.ledger);
+    this.#refusals = new Refusals(context);
+  }
+
+  /**
+   * The monitor `own`, which feeds the ledgers and names the exempt objects of some resources beside the verdict.
+   *
+   * @param reasonOf why the property demands less of an object. Left out: {@link ofWorkload}.
+   */
+  with(
+    resources: readonly ResourceName[],
+    own: Monitor<ClusterTypes>,
+    reasonOf: (stored: Stored) => Reason | null = (stored) => this.ofWorkload(stored),
+  ): Monitor<ClusterTypes> {
+    const exemptionOf = (stored: Stored): readonly Exemption[] => {
+      const reason = isDeleting(stored.object) ? null : reasonOf(stored);
+      if (reason === null) return [];
+      return [{ object: rootOf(this.ledger, stored), reason: REASONS[reason], isInherent: INHERENT.includes(reason) }];
+    };
+    const exemptions = () =>
+      resources.flatMap((resource) => [...this.ledger.all(resource).values()].flatMap(exemptionOf));
+    return this.#calls.with({ ...own, exemptions });
+  }
+
+  /** Why a pod need not become ready and stay so. A pod that is being deleted must still go. */
+  ofPod(pod: Pod): Reason | null {
+    if (!isActive(pod)) return null;
+    const isService = (pod.spec.restartPolicy ?? "Always") === "Always";
+    return isService && this.#programs.neverReady(pod.spec) ? "program" : this.#placement.obstacleOf(pod);
+  }
+
+  /** Why a ready pod need not count as available for its workload. */
+  ofAvailability({ object }: Stored, pod: Pod): Reason | null {
+    const { minReadySeconds = 0 } = (object as ReplicaSet).spec;
+    return minReadySeconds > 0 && isReadyInTheFuture(this.ledger, this.#context.now(), pod) ? "clock" : null;
+  }
+
+  /** Why a workload may lack pods, claims or ReplicaSets: admission refuses them. */
+  ofCreation(workload: Stored): Reason | null {
+    return this.#refusals.obstacleOf(workload);
+  }
+
+  /** Whether the status of a workload may be out of date until its controller retries after a refusal. */
+  isStatusLate(workload: Stored): boolean {
+    if (workload.resource !== "deployments") return this.#refusals.isStatusLate(workload);
+    return this.ofCreation(workload) !== null || this.#setsOf(workload).some((set) => this.isStatusLate(set));
+  }
+
+  /** Why a Deployment, or anything that controls pods, need not be complete: it waits for something that is exempt. */
+  ofWorkload(workload: Stored): Reason | null {
+    if (workload.resource === "deployments") return this.#ofDeployment(workload as Stored<Deployment>);
+    let found: Reason | null = null;
+    for (const { object: pod } of this.ledger.podsOf(uidOf(workload.object))) {
+      const reason = this.ofPod(pod) ?? this.ofAvailability(workload, pod);
+      if (reason !== "program") found ??= reason;
+      else if (!this.#mustReplace(workload, pod)) return reason;
+    }
+    return this.ofCreation(workload) ?? found;
+  }
+
+  /** The pods of old ReplicaSets hold up no rollout: the controller removes the unhealthy ones first. */
+  #ofDeployment(deployment: Stored<Deployment>): Reason | null {
+    const template = templateOf(deployment.object.spec.template);
+    for (const set of this.#setsOf(deployment)) {
+      const reason = this.ofWorkload(set);
+      if (reason === null) continue;
+      if (this.isStatusLate(set) || same(templateOf(set.object.spec.template), template)) return reason;
+    }
+    return this.ofCreation(deployment);
+  }
+
+  /** Whether a rolling update has to replace a pod that never gets ready by one that does. */
+  #mustReplace({ resource, object }: Stored, pod: Pod): boolean {
+    if (resource !== "statefulsets" && resource !== "daemonsets") return false;
+    const { template, updateStrategy } = (object as StatefulSet | DaemonSet).spec;
+    if (updateStrategy?.type === "OnDelete" || this.#programs.neverReady(template.spec)) return false;
+    if (resource === "daemonsets") return true;
+    const { spec } = object as StatefulSet;
+    const ordinal = Number(pod.metadata.name.slice(object.metadata.name.length + 1));
+    const partition = spec.updateStrategy?.rollingUpdate?.partition ?? 0;
+    return partition === 0 || ordinal - (spec.ordinals?.start ?? 0) >= partition;
+  }
+
+  #setsOf({ object }: Stored): readonly Stored<ReplicaSet>[] {
+    return [...this.ledger.controlledBy<ReplicaSet>(uidOf(object), "replicasets")];
+  }
+}
+
+/** The exemptions of the run that a monitor watches. That monitor must come from {@link Exemptions.with}. */
+export const exemptionsOf: (context: ClusterContext) => Exemptions = sharedByRun((context) => new Exemptions(context));

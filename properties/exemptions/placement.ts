@@ -1,0 +1,65 @@
+import type { PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+import { controllerOf, isActive, isDeleting } from "../cluster/objects.ts";
+import { type Known, knownToStore, naiveRefusals, waitsForNode } from "../scheduler/feasible.ts";
+import { claimKeys, isBound, type Storage, volumeRefusal } from "../scheduler/volumes.ts";
+import type { Reason } from "./reasons.ts";
+
+const DECIDING = ["pods", "nodes", "namespaces", "persistentvolumeclaims", "persistentvolumes", "storageclasses"];
+
+/** Decides from the store which pods cannot get a node. It keeps its answers until an object that matters changes. */
+export class Placement {
+  readonly #ledger: ClusterLedger;
+  readonly #reasons = new Map<Pod, Reason | null>();
+  #known: Known | null = null;
+
+  constructor(ledger: ClusterLedger) {
+    this.#ledger = ledger;
+    ledger.on(DECIDING, () => {
+      if (this.#known !== null) this.#reasons.clear();
+      this.#known = null;
+    });
+  }
+
+  /** Why a pod cannot get a node; null: it has one, can get one, or needs none. */
+  obstacleOf(pod: Pod): Reason | null {
+    if ((pod.spec.nodeName ?? "") !== "" || !isActive(pod)) return null;
+    if (!waitsForNode(pod)) return "noScheduler";
+    this.#known ??= knownToStore(this.#ledger);
+    if (!this.#reasons.has(pod)) this.#reasons.set(pod, obstacleOf(this.#known, pod));
+    return this.#reasons.get(pod) ?? null;
+  }
+}
+
+function obstacleOf(stored: Known, pod: Pod): Reason | null {
+  const { nodes } = stored.cluster;
+  const claims = claimKeys(pod).map((key) => stored.storage.claims.get(key));
+  // A StatefulSet creates the claims that its pods lack.
+  if (controllerOf(pod)?.kind === "StatefulSet" && claims.some((one) => one === undefined || isDeleting(one)))
+    return null;
+  const known = claims.some((one) => one !== undefined && !isBound(one))
+    ? { ...stored, storage: withLateBinding(stored.storage) }
+    : stored;
+  if (nodes.some((node) => naiveRefusals(known, pod, node).length === 0)) return null;
+  const lacksVolume = nodes.length > 0 && nodes.every((node) => volumeRefusal(known.storage, pod, node) !== null);
+  return lacksVolume ? "noVolume" : "noNode";
+}
+
+/**
+ * The storage as if every claim waited for its pod. The filter then asks whether a volume exists or can be made, so a
+ * claim that the volume controller ought to bind is no reason for an exemption.
+ */
+function withLateBinding({ claims, volumes, classes }: Storage): Storage {
+  const late = new Map(classes);
+  const waiting = new Map(claims);
+  for (const [key, claim] of claims) {
+    if (isBound(claim)) continue;
+    const { volumeName = "", ...spec } = claim.spec;
+    const name = spec.storageClassName ?? "";
+    const given = classes.get(name) ?? { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name } };
+    late.set(name, { provisioner: "", ...given, volumeBindingMode: "WaitForFirstConsumer" } as never);
+    if (volumes.some(({ metadata }) => metadata.name === volumeName))
+      waiting.set(key, { ...claim, spec } as PersistentVolumeClaim);
+  }
+  return { claims: waiting, volumes, classes: late };
+}

@@ -1,0 +1,19 @@
+/** Why an object need not converge. Results count exempt objects by these texts. */
+export const REASONS = {
+  program: "a program never gets ready",
+  endless: "a program never ends",
+  schedule: "a CronJob keeps creating Jobs",
+  noNode: "a pod fits on no node",
+  noScheduler: "a pod is gated or has another scheduler",
+  noVolume: "a claim has no volume",
+  quota: "a quota refuses a new object",
+  "limit range": "a limit range refuses a new object",
+  "priority class": "a priority class does not exist",
+  backoff: "a controller backs off after admission refused it",
+  clock: "the controllers' clock is behind a node's",
+} as const;
+
+export type Reason = keyof typeof REASONS;
+
+/** The reasons that lie in the workload itself, whatever happens in the cluster. */
+export const INHERENT: readonly Reason[] = ["program", "endless", "schedule"];
