@@ -16,8 +16,8 @@ export const controlPlaneSuite: ClusterSuite = {
   profiles: standardProfiles(
     { start: 8, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
     {
-      small: { chaosMsMax: 40_000, operationsMax: 12, faultsMax: 5, episodesMax: 3 },
-      ci: { chaosMsMax: 60_000, operationsMax: 20, faultsMax: 8, episodesMax: 5 },
+      small: { chaosMsMax: 60_000, operationsMax: 24, faultsMax: 5, episodesMax: 6 },
+      ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
       long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
     },
   ),

@@ -15,11 +15,12 @@ import {
   type FaultContext,
   faultListArbitrary,
 } from "../shared/fault-arbitrary.ts";
-import type { ClusterEpisode, ClusterEpisodeContext } from "./episode.ts";
+import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "./episode.ts";
+import { DISTURBANCE_KINDS, disturbedChange } from "./episodes/disturbed-changes.ts";
 import type { FeatureTable } from "./features/feature.ts";
 import { FEATURES } from "./features/index.ts";
 import { withFeatures } from "./features/swarm.ts";
-import { clusterOperation, type OperationKind } from "./operations.ts";
+import { changeArbitrary, type OperationKind } from "./operations.ts";
 import type { Timings } from "./timings.ts";
 
 /** The suite and the cluster of a scenario. */
@@ -55,7 +56,7 @@ export function withFeaturesAndChaos(
 
 function contextOf(system: ClusterSpec, { chaosMs, plans, pace }: ChaosPlan): ClusterEpisodeContext {
   const [graceMs, leaseMs] = pace.name === "short" ? [8000, 6000] : [60_000, 18_000];
-  return { cast: topologyOf(system), chaosMs, plans, graceMs, leaseMs };
+  return { cast: topologyOf(system), chaosMs, plans, graceMs, leaseMs, sessions: system.config.kubectl.sessions };
 }
 
 /** Generates scenarios for a cluster. The profile limits the number of operations, faults and episodes. */
@@ -73,14 +74,19 @@ export function withFaultsAndOperations(
       network,
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
-      workload: fc.array(clusterOperation(operations, context), { maxLength: profile.operationsMax, size: "max" }),
+      workload: changes(operations, context, profile.operationsMax),
+      disturbed: fc
+        .subarray([...DISTURBANCE_KINDS], { minLength: 1 })
+        .chain((kinds) =>
+          fc.array(disturbedChange(operations, kinds, context), { maxLength: 2 * profile.episodesMax, size: "max" }),
+        ),
       faults: faultListArbitrary(faultKinds, faultContext(context, isShort), profile.faultsMax),
       episodes: fc
         .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })
         .map((drawn) => (episode === undefined ? drawn : [episode, ...drawn])),
       stayDown: stayDown(context.cast),
     })
-    .map(({ network, disk, skewMaxUs, workload, faults, episodes, stayDown }) => ({
+    .map(({ network, disk, skewMaxUs, workload, disturbed, faults, episodes, stayDown }) => ({
       suite,
       seed: 0,
       schedule: { kind: "timed" },
@@ -88,13 +94,21 @@ export function withFaultsAndOperations(
       network,
       disk,
       clock: { driftMax, skewMaxUs },
-      workload: withCleanup(
-        [...workload.filter((op) => op !== null), ...episodes.flatMap((part) => part.workload)],
+      workload: withCleanup([...workload, ...[...disturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
+      faults: inTimeOrder(
+        [...faults.map(limitClockJump), ...[...disturbed, ...episodes].flatMap((part) => part.faults)],
         chaosMs,
       ),
-      faults: inTimeOrder([...faults.map(limitClockJump), ...episodes.flatMap((part) => part.faults)], chaosMs),
       phases: { chaosMs, settleMs: pace.settleMs, stayDown },
     }));
+}
+
+/** Changes at random times. */
+function changes(kinds: readonly OperationKind[], context: ClusterEpisodeContext, maxLength: number) {
+  const one = fc
+    .tuple(episodeStart(context, 0), changeArbitrary(kinds, context))
+    .map(([atMs, change]) => change.map((operation) => ({ ...operation, atMs: atMs + operation.atMs })));
+  return fc.array(one, { maxLength, size: "max" }).map((list) => list.flat());
 }
 
 /**

@@ -17,6 +17,8 @@ export interface ClusterEpisodeContext {
   /** The duration of a leader's lease. */
   readonly leaseMs: number;
   readonly plans: readonly WorkloadPlan[];
+  /** How many sessions kubectl has. Left out: four. */
+  readonly sessions?: number;
 }
 
 /** Generates episodes of one kind. */

@@ -11,14 +11,17 @@ import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
-import { OPERATION_KINDS } from "./operations.ts";
-import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
+import { OPERATION_KINDS, SESSIONS, startReplicas } from "./operations.ts";
+import { overlay } from "./overlay.ts";
+import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
 import { IMAGE_BEHAVIOURS, IMAGES } from "./workloads.ts";
 
 /** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly EpisodeKind[];
   readonly size: ClusterShape;
+  /** Whether it has {@link quietSettings}. */
+  readonly isQuiet: boolean;
 }
 
 /** The size and the kind of a cluster. */
@@ -58,11 +61,12 @@ export function clusterScenario(
   return swarm(profile, own, config).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
+/** Mostly small, because every process costs events. The suite `store` tests failures of members. */
 const sizes: Arbitrary<ClusterShape> = fc.record({
-  masters: weighted([5, 1], [2, 2], [5, 3]),
-  nodes: weighted([2, 1], [3, 2], [5, 3], [3, 4], [2, 6], [1, 10]),
-  etcd: weighted<"stacked" | "external">([3, "stacked"], [2, "external"]),
-  etcdMembers: weighted([1, 1], [3, 3]),
+  masters: weighted([12, 1], [4, 2], [1, 3]),
+  nodes: weighted([3, 1], [10, 2], [8, 3], [2, 4], [1, 6]),
+  etcd: weighted<"stacked" | "external">([1, "stacked"], [4, "external"]),
+  etcdMembers: weighted([9, 1], [1, 3]),
   zones: fc.constantFrom(1, 1, 2, 3),
   runtime: weighted<"docker" | "containerd" | "rkt">([3, "docker"], [3, "containerd"], [1, "rkt"]),
   liveRestore: fc.boolean(),
@@ -72,7 +76,7 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
 const DEFAULT_CONFIG: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({
-  replicas: fc.integer({ min: 1, max: 5 }),
+  replicas: startReplicas,
   graceSeconds: fc.constantFrom(1, 2, 5),
   tolerationSeconds: fc.constantFrom(2, 5, 10, 30),
   readinessProbe: fc.boolean(),
@@ -95,7 +99,7 @@ function plansOf(kinds: readonly WorkloadKind[]): Arbitrary<readonly WorkloadPla
     return { ...rest, surge, kind, image: isJob ? jobImage(image) : image };
   });
   return fc
-    .array(one, { minLength: 1, maxLength: 4, size: "max" })
+    .array(one, { minLength: 2, maxLength: 6, size: "max" })
     .map((list) => list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })));
 }
 
@@ -118,10 +122,11 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
   return fc
     .record({
       faults: fc.subarray([...(config.faults ?? COMMON_FAULTS)], { minLength: 0 }),
-      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
+      operations: fc.subarray([...OPERATION_KINDS], { minLength: 3 }),
       episodes: fc.subarray([...config.episodes], { minLength: 1 }),
-      chaosMs: chaosDuration(5000, profile),
-      pace: config.pace === undefined ? weighted([9, SHORT_TIMINGS], [1, REAL_TIMINGS]) : fc.constant(config.pace),
+      chaosMs: chaosDuration(profile.chaosMsMax / 2, profile),
+      isQuiet: weighted([7, true], [1, false]),
+      pace: config.pace === undefined ? weighted([24, SHORT_TIMINGS], [1, REAL_TIMINGS]) : fc.constant(config.pace),
       kinds: fc.subarray([...config.workloads], { minLength: 1 }),
       size: config.sizes,
       driftMax: clockDriftMax,
@@ -131,9 +136,12 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
     );
 }
 
-function systemOf({ size, pace, episodes }: Swarm, own: UserObjects | null): ClusterSpec {
+function systemOf({ size, pace, episodes, isQuiet }: Swarm, own: UserObjects | null): ClusterSpec {
   const { snapshots, etcdMembers, ...rest } = size;
   const store = snapshots ? { snapshotEntries: 100, snapshotCatchUpEntries: 20 } : {};
+  const members = size.etcd === "external" ? etcdMembers : size.masters;
+  const settings =
+    isQuiet && pace.name === "short" ? overlay(pace.config, quietSettings(size.masters, members)) : pace.config;
   return {
     ...clusterWith({
       ...rest,
@@ -145,8 +153,9 @@ function systemOf({ size, pace, episodes }: Swarm, own: UserObjects | null): Clu
       ...(own === null ? {} : { node: LARGE_NODE }),
     }),
     config: settingsWith({
-      ...pace.config,
-      store: { ...pace.config.store, ...store },
+      ...settings,
+      store: { ...settings.store, ...store },
+      kubectl: { ...settings.kubectl, sessions: SESSIONS },
       controllers: {
         ...pace.config.controllers,
         ...(episodes.includes("operatedDatabase") ? { "database-operator": {} } : {}),

@@ -86,3 +86,19 @@ export const SHORT_TIMINGS: Timings = {
     kubectl: { retryMs: 500, evictionRetryMs: 1000 },
   },
 };
+
+/**
+ * Settings with less traffic while nothing happens, for a cluster of this size. Heartbeats, pings and bookmarks would
+ * otherwise be most of a run's events. A sole member or master has no peer that could miss its heartbeats.
+ */
+export function quietSettings(masters: number, members: number): SettingChanges {
+  return {
+    store:
+      members === 1 ? SOLE_MEMBER : { heartbeatIntervalMs: 300, electionTimeoutMs: 1200, electionTimeoutMaxMs: 2400 },
+    apiServer: { bookmarkIntervalMs: 15_000, storeProbeMs: 4000, storeSilenceMs: 8000 },
+    client: { pingAfterMs: 16_000 },
+    ...(masters === 1 && { election: { leaseDurationMs: 4000, renewDeadlineMs: 3300, retryPeriodMs: 1400 } }),
+  };
+}
+
+const SOLE_MEMBER = { heartbeatIntervalMs: 900, electionTimeoutMs: 1000, electionTimeoutMaxMs: 1200 };
