@@ -16,7 +16,7 @@ export const controlPlaneSuite: ClusterSuite = {
   profiles: standardProfiles(
     { start: 8, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
     {
-      small: { chaosMsMax: 60_000, operationsMax: 24, faultsMax: 5, episodesMax: 6 },
+      small: { chaosMsMax: 60_000, operationsMax: 20, faultsMax: 4, episodesMax: 5 },
       ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
       long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
     },

@@ -49,9 +49,11 @@ export function withFeaturesAndChaos(
   profile: Profile,
   features: FeatureTable = FEATURES,
 ): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
-  return withFeatures(features, { ...contextOf(system, chaos), system }).chain(({ system, ...drawn }) =>
-    withFaultsAndOperations({ suite, system }, { ...chaos, ...drawn }, episodeIn, profile),
-  );
+  return fc
+    .noBias(withFeatures(features, { ...contextOf(system, chaos), system }))
+    .chain(({ system, ...drawn }) =>
+      withFaultsAndOperations({ suite, system }, { ...chaos, ...drawn }, episodeIn, profile),
+    );
 }
 
 function contextOf(system: ClusterSpec, { chaosMs, plans, pace }: ChaosPlan): ClusterEpisodeContext {
@@ -69,8 +71,9 @@ export function withFaultsAndOperations(
   const { chaosMs, pace, driftMax, faults: faultKinds, operations, episode } = chaos;
   const context = contextOf(system, chaos);
   const isShort = pace.name === "short";
-  return fc
-    .record({
+  // With fast-check's bias, half of all times would be at the very start or end of the run.
+  const parts = fc.noBias(
+    fc.record({
       network,
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
@@ -85,22 +88,23 @@ export function withFaultsAndOperations(
         .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })
         .map((drawn) => (episode === undefined ? drawn : [episode, ...drawn])),
       stayDown: stayDown(context.cast),
-    })
-    .map(({ network, disk, skewMaxUs, workload, disturbed, faults, episodes, stayDown }) => ({
-      suite,
-      seed: 0,
-      schedule: { kind: "timed" },
-      system,
-      network,
-      disk,
-      clock: { driftMax, skewMaxUs },
-      workload: withCleanup([...workload, ...[...disturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
-      faults: inTimeOrder(
-        [...faults.map(limitClockJump), ...[...disturbed, ...episodes].flatMap((part) => part.faults)],
-        chaosMs,
-      ),
-      phases: { chaosMs, settleMs: pace.settleMs, stayDown },
-    }));
+    }),
+  );
+  return parts.map(({ network, disk, skewMaxUs, workload, disturbed, faults, episodes, stayDown }) => ({
+    suite,
+    seed: 0,
+    schedule: { kind: "timed" },
+    system,
+    network,
+    disk,
+    clock: { driftMax, skewMaxUs },
+    workload: withCleanup([...workload, ...[...disturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
+    faults: inTimeOrder(
+      [...faults.map(limitClockJump), ...[...disturbed, ...episodes].flatMap((part) => part.faults)],
+      chaosMs,
+    ),
+    phases: { chaosMs, settleMs: pace.settleMs, stayDown },
+  }));
 }
 
 /** Changes at random times. */
@@ -124,7 +128,11 @@ function withCleanup(operations: readonly ClusterOperation[], chaosMs: number): 
     if (operation.kind === "cordon" || operation.kind === "drain")
       atEnd.set(`${node} ${session}`, { kind: "uncordon", atMs: chaosMs, session, node });
     if (operation.kind === "taint" && !operation.remove)
-      atEnd.set(`${node} ${session} ${operation.effect}`, { ...operation, atMs: chaosMs, remove: true });
+      atEnd.set(`${node} ${session} ${operation.key} ${operation.effect}`, {
+        ...operation,
+        atMs: chaosMs,
+        remove: true,
+      });
   }
   return [...workload, ...atEnd.values()];
 }

@@ -58,7 +58,7 @@ export function clusterScenario(
   config: GeneratorConfig = DEFAULT_CONFIG,
 ): Arbitrary<ClusterScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return swarm(profile, own, config).chain((drawn) => scenarioIn(drawn, profile, own));
+  return fc.noBias(swarm(profile, own, config)).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
 /** Mostly small, because every process costs events. The suite `store` tests failures of members. */
