@@ -45,6 +45,8 @@ export interface GeneratorConfig {
   readonly faults?: readonly Fault["kind"][];
   /** Left out: mostly the short one. */
   readonly pace?: Timings;
+  /** The most workloads in a run. Left out: six. */
+  readonly workloadsMax?: number;
 }
 
 /**
@@ -91,7 +93,7 @@ const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace"
   claims: weighted<WorkloadPlan["claims"]>([3, "none"], [1, "Immediate"], [1, "WaitForFirstConsumer"]),
 });
 
-function plansOf(kinds: readonly WorkloadKind[]): Arbitrary<readonly WorkloadPlan[]> {
+function plansOf(kinds: readonly WorkloadKind[], maxLength = 6): Arbitrary<readonly WorkloadPlan[]> {
   const one = fc.tuple(fc.constantFrom(...kinds), plan, startImage).map(([kind, rest, image]) => {
     const isJob = kind === "Job" || kind === "CronJob";
     // If both were 0, a rollout could not make progress.
@@ -99,7 +101,7 @@ function plansOf(kinds: readonly WorkloadKind[]): Arbitrary<readonly WorkloadPla
     return { ...rest, surge, kind, image: isJob ? jobImage(image) : image };
   });
   return fc
-    .array(one, { minLength: 2, maxLength: 6, size: "max" })
+    .array(one, { minLength: Math.min(2, maxLength), maxLength, size: "max" })
     .map((list) => list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })));
 }
 
@@ -132,7 +134,10 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
       driftMax: clockDriftMax,
     })
     .chain(({ kinds, ...rest }) =>
-      (own === null ? plansOf(kinds) : fc.constant(own.plans)).map((plans) => ({ ...rest, plans })),
+      (own === null ? plansOf(kinds, config.workloadsMax) : fc.constant(own.plans)).map((plans) => ({
+        ...rest,
+        plans,
+      })),
     );
 }
 

@@ -32,10 +32,10 @@ const ON_NODES_MAX = 3;
 const OUTSIDE_MAX = 2;
 
 const sizes: Arbitrary<ClusterShape> = fc.record({
-  masters: weighted([6, 1], [2, 2], [2, 3]),
-  nodes: weighted([1, 1], [4, 2], [4, 3], [1, 4]),
-  etcd: weighted<"stacked" | "external">([3, "stacked"], [2, "external"]),
-  etcdMembers: weighted([1, 1], [3, 3]),
+  masters: weighted([12, 1], [3, 2], [1, 3]),
+  nodes: weighted([1, 1], [5, 2], [4, 3], [1, 4]),
+  etcd: weighted<"stacked" | "external">([1, "stacked"], [4, "external"]),
+  etcdMembers: weighted([9, 1], [1, 3]),
   zones: fc.constantFrom(1, 2, 3),
   runtime: weighted<"docker" | "containerd" | "rkt">([2, "docker"], [4, "containerd"], [1, "rkt"]),
   liveRestore: fc.boolean(),
@@ -64,6 +64,7 @@ const GENERATOR_CONFIG: GeneratorConfig = {
     "budgetChanges",
   ],
   sizes,
+  workloadsMax: 3,
 };
 
 /**
@@ -75,7 +76,7 @@ const GENERATOR_CONFIG: GeneratorConfig = {
 export function networkScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<NetworkScenario> {
   const cluster = { ...profile, operationsMax: Math.ceil(profile.operationsMax / 2) };
   return clusterScenario(cluster, given, GENERATOR_CONFIG).chain((base) =>
-    withTraffic(base, profile, given !== undefined),
+    fc.noBias(withTraffic(base, profile, given !== undefined)),
   );
 }
 

@@ -24,7 +24,7 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   profiles: standardProfiles(
     { start: 5, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
     {
-      small: { chaosMsMax: 40_000, operationsMax: 8, faultsMax: 4, episodesMax: 3 },
+      small: { chaosMsMax: 40_000, operationsMax: 12, faultsMax: 3, episodesMax: 4 },
       ci: { chaosMsMax: 60_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },
       long: { chaosMsMax: 180_000, operationsMax: 40, faultsMax: 20, episodesMax: 12 },
     },
