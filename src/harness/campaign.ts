@@ -2,6 +2,8 @@ import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage } from "./cause.ts";
 import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
+import { type Behaviours, runObserved } from "./guided/behaviours.ts";
+import { type Parent, variantsOf } from "./guided/mutate.ts";
 import { distinctExemptions, type RunResult, runScenario, type Violation } from "./run.ts";
 import { RunHashes } from "./run-hashes.ts";
 import type { Scenario } from "./scenario.ts";
@@ -20,6 +22,15 @@ export interface CampaignPlan {
   readonly focus?: Readonly<Record<string, unknown>>;
   /** The user's own objects that each generated run begins with. */
   readonly given?: readonly unknown[];
+  /** Only in guided search: the runs that start from an earlier scenario, and are not generated. */
+  readonly parents?: ReadonlyMap<number, Parent>;
+}
+
+/** A run of guided search, with its feedback. */
+export interface ObservedRun {
+  readonly run: number;
+  readonly scenario: Scenario;
+  readonly behaviours: Behaviours;
 }
 
 /** A run that violated a property. */
@@ -29,6 +40,8 @@ export interface FoundViolation {
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
+  /** Whether guided search made the scenario, so that the seed and the run's number do not give it. */
+  readonly hasParent?: boolean;
 }
 
 /** A run whose violation is explained by known findings. */
@@ -70,6 +83,8 @@ export interface BatchResult {
   readonly unknown: readonly { readonly run: number; readonly reason: string }[];
   /** Runs that ended with an error of a model, a property or the harness. They appear nowhere else. */
   readonly faults: readonly { readonly run: number; readonly message: string }[];
+  /** Only in guided search. */
+  readonly observed?: readonly ObservedRun[];
 }
 
 /** The number of runs of this shard: `index`, `index + of` and so on, below `runs`. */
@@ -86,9 +101,14 @@ export function runNumbersOf(plan: CampaignPlan, first = 0, count = runCount(pla
 /** The scenario of one run of a campaign. */
 export function scenarioOf(
   suite: AnySuite,
-  plan: Pick<CampaignPlan, "seed" | "profile" | "focus" | "given">,
+  plan: Pick<CampaignPlan, "seed" | "profile" | "focus" | "given" | "parents">,
   run: number,
 ): Scenario {
+  const parent = plan.parents?.get(run);
+  if (parent !== undefined) {
+    if (parent.atMs === null) return parent.scenario;
+    return sampleArbitrary(variantsOf(parent.scenario, parent.atMs, 4 * plan.profile.faultsMax), plan.seed, run);
+  }
   const scenario = {
     ...sampleArbitrary(suite.arbitrary(plan.profile, plan.given), plan.seed, run),
     seed: runSeedOf(plan.seed, run) >>> 0,
@@ -118,29 +138,40 @@ export function runBatch(
   const violations: FoundViolation[] = [];
   const unknown: { run: number; reason: string }[] = [];
   const faults: { run: number; message: string }[] = [];
+  const observed: ObservedRun[] = [];
+  const execute = (run: number, scenario: Scenario): RunResult => {
+    if (plan.parents === undefined) return runScenario(suite, scenario);
+    const { result, behaviours } = runObserved(suite, scenario);
+    observed.push({ run, scenario, behaviours });
+    return result;
+  };
   for (const run of runs) {
     onRun?.(run);
     try {
       const scenario = scenarioOf(suite, plan, run);
-      const result = runScenario(suite, scenario);
+      const result = execute(run, scenario);
       const { verdict, hash, events } = result;
       hashes.push({ run, hash });
       addRun(sums, result, run);
-      if (verdict.kind === "violated") violations.push({ run, scenario, violation: verdict.violation, hash, events });
+      const origin = plan.parents?.has(run) === true && { hasParent: true };
+      if (verdict.kind === "violated")
+        violations.push({ run, scenario, violation: verdict.violation, hash, events, ...origin });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
     } catch (error) {
       faults.push({ run, message: describeError(error) });
     }
     if (stopAtViolation === true && violations.length > 0) break;
   }
-  return { hashes, sums, violations, known: [], unknown, faults };
+  return { hashes, sums, violations, known: [], unknown, faults, ...(observed.length > 0 && { observed }) };
 }
 
 export function joinBatches(batches: readonly BatchResult[]): BatchResult {
   if (batches.length === 1) return batches[0]!;
   const sums = emptyTotals();
   for (const batch of batches) addTotals(sums, batch.sums);
+  const observed = batches.flatMap((batch) => batch.observed ?? []);
   return {
+    ...(observed.length > 0 && { observed }),
     sums,
     hashes: batches.flatMap((batch) => batch.hashes),
     violations: batches.flatMap((batch) => batch.violations),

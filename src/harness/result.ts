@@ -129,6 +129,7 @@ export const CampaignResultSchema = Schema.Struct({
   seed: Count,
   shard: ShardSchema,
   schedule: optional(Schema.String, "The value of `--schedule`."),
+  guided: optional(Schema.Boolean, "Whether guided search made some of the scenarios."),
   manifests: optional(Schema.String, "The value of `--manifests`."),
   plannedSuites: optional(Texts, "The suites that the campaign was to run, including those that it did not."),
   missingParts: optional(

@@ -2,7 +2,7 @@ import type * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import type { Narrator } from "../narration/narrator.ts";
-import type { System } from "../simulator/system.ts";
+import type { ProcessView, System } from "../simulator/system.ts";
 import type { World } from "../simulator/world.ts";
 import type { Arbitrary } from "./fast-check.ts";
 import type { Operation, Scenario } from "./scenario.ts";
@@ -103,6 +103,11 @@ export interface Suite<
   probe(world: World<T>, poll: number): void;
   /** The liveness exemption: why the system need not converge after the heal, such as a lost quorum; or null. */
   excuse(world: World<T>): string | null;
+  /**
+   * For guided search: the state of all processes without what grows or differs by chance, such as the roles and the
+   * order of the terms. A run that reaches a new one is worth mutating. Called often, so it must be quick.
+   */
+  abstractState?(processes: readonly ProcessView<T>[]): string;
   /** Describes a run in the terms of its field, for `replay`. Left out: messages and requests are shown as data. */
   narrator?(): Narrator<T>;
   /** Simpler scenarios, such as those with fewer hosts or with settings at their defaults. */

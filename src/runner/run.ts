@@ -28,6 +28,8 @@ export interface RunOptions extends PlanOptions, ReportingOptions {
   readonly queue?: string;
   readonly time?: number;
   readonly bail?: boolean;
+  readonly guided?: boolean;
+  readonly searchCorpus?: string;
   readonly scenario?: readonly string[];
   readonly findings?: readonly string[];
   readonly corpus: boolean;
@@ -47,6 +49,7 @@ export type PlannedCampaign = Awaited<ReturnType<typeof planCampaign>>;
  * @throws UsageError if an option or a file is invalid
  */
 export async function planCampaign(given: readonly string[], seed: number, options: RunOptions) {
+  assertGuidable(options);
   const files = given.filter((name) => statSync(name, { throwIfNoEntry: false })?.isFile());
   const own = [...(options.suites ?? []), ...files];
   const modules = [...new Set(own.length > 0 ? own : filesAt(options.scenario ?? []).flatMap(modulesNamedIn))];
@@ -70,6 +73,19 @@ export async function planCampaign(given: readonly string[], seed: number, optio
       : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
   const tasks = plans.map(({ plan, corpus }) => Math.max(1, Math.ceil(plan.runs / plan.shard.of), corpus.length));
   return { plans, modules, findings, workers: Math.min(options.workers ?? availableParallelism(), Math.max(...tasks)) };
+}
+
+/** Guided search learns from all runs in order, so it needs them in one process. */
+function assertGuidable({ guided, searchCorpus, queue, shard, manifests }: RunOptions): void {
+  if (guided !== true && searchCorpus === undefined) return;
+  if (queue !== undefined || (shard?.of ?? 1) > 1)
+    throw new UsageError(
+      "guided search runs on one machine: leave out --queue and --shard, and give each machine its own --seed",
+    );
+  if (searchCorpus !== undefined && manifests !== undefined)
+    throw new UsageError(
+      "--search-corpus: kept scenarios would have the objects of older --manifests; use --guided alone",
+    );
 }
 
 /** Adds earlier failures and named scenarios to a plan. In a sharded campaign, only the first part has them. */
@@ -147,6 +163,8 @@ export async function runOnWorkers(
       secondsMax: options.time ?? Number.POSITIVE_INFINITY,
       runSecondsMax: options.runTimeout,
       replay,
+      guided:
+        options.guided === true || options.searchCorpus !== undefined ? { corpus: options.searchCorpus } : undefined,
       coverage: coverage?.createCoverageMeter(pool, modules, (suite) => coordinator?.takeCoverage(suite) ?? []),
     });
     const result = reports.judge(unjudged);

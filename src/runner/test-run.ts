@@ -19,6 +19,7 @@ export const TEST_RUNS = 100;
 export interface TestRun {
   readonly runs: number;
   readonly seed: number;
+  readonly guided?: boolean;
   /** The file that defines the suite. */
   readonly module: string;
   /** The directory for results. */
@@ -44,6 +45,7 @@ export function runTest(suite: AnySuite, test: TestRun): Promise<CampaignResult>
     html: false,
     secondsMax: Number.POSITIVE_INFINITY,
     runSecondsMax: 600,
+    guided: test.guided === true ? {} : undefined,
   });
 }
 

@@ -11,6 +11,8 @@ export interface BatchRunner {
   readonly places: number;
   /** The number of runs in each batch; null: as many as take a moment. */
   readonly batchRuns: number | null;
+  /** The most runs in a batch, if {@link batchRuns} is null. */
+  readonly batchRunsMax?: number;
   /** Executes some runs, which are in ascending order. Returns null if `giveUp` comes first. */
   make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null>;
 }

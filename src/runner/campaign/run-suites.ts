@@ -27,7 +27,7 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
       outcomes.push(await runSuite(context, suite, plan, corpus, unreadable));
   context.progress.clear();
   const how = { ...replay, workers: work.threads ?? pool.workers, interrupted: signal.aborted };
-  const result = campaignResultOf(plans, outcomes, how);
+  const result = { ...campaignResultOf(plans, outcomes, how), ...(context.guided && { guided: true }) };
   if (coverage === undefined || outcomes.length === 0) return result;
   const suites = plans.map(({ suite }) => suite);
   return { ...result, unusedCode: await coverage.listUnused(suites, result) };

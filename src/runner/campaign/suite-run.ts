@@ -22,6 +22,8 @@ import {
   type StopReason,
 } from "./batches.ts";
 import type { CoverageMeter } from "./coverage.ts";
+import { Guide } from "./guide.ts";
+import { readSearchCorpus, writeSearchCorpus } from "./search-corpus.ts";
 import { ViolationCollector } from "./violations.ts";
 
 /** The output of a command, and the signal that an interrupt aborts. */
@@ -54,6 +56,8 @@ export interface RunContext extends Session {
   /** The options of the command that a replay must repeat. */
   readonly replay?: Omit<ReplaySettings, "modules">;
   readonly coverage?: CoverageMeter | undefined;
+  /** Turns on guided search. `corpus` is the directory in which it keeps scenarios between campaigns. */
+  readonly guided?: { readonly corpus?: string | undefined } | undefined;
 }
 
 /** How many undecided runs and errors of a suite get a replay command. */
@@ -78,7 +82,9 @@ export async function runSuite(
   const { pool, progress, modules, coverage } = context;
   const commands = new ReplayCommands(suite, { ...context.replay, modules });
   const collector = new ViolationCollector(context, suite.name, commands);
-  const run: SuiteRun = { ...context, plan, commands, collector };
+  const directory = plan.runs === 0 ? undefined : context.guided?.corpus;
+  const guide = context.guided && new Guide(plan, directory === undefined ? [] : readSearchCorpus(directory, suite));
+  const run: SuiteRun = { ...context, plan, commands, collector, guide };
   progress.begin(`${suite.name}: starting`);
   await pool.load(suite.name);
   coverage?.reset();
@@ -88,6 +94,7 @@ export async function runSuite(
     plan.runs === 0 || corpus.stoppedBy !== null
       ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
       : await runGenerated(run);
+  if (directory !== undefined) writeSearchCorpus(directory, suite, guide!.scenarios, context.output);
   const faults = [...corpus.faults];
   for (const [i, { run: number, message }] of tally.faults.entries()) {
     const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number) : null;
@@ -112,9 +119,10 @@ export async function runSuite(
     ...(code !== undefined && { code }),
   });
   const unknown = await Promise.all(
-    result.unknown.map(async (row, i) =>
-      row.run === null || i >= COMMANDS_MAX ? row : { ...row, replay: await replayCommandOf(run, row.run) },
-    ),
+    result.unknown.map(async (row, i) => {
+      const replay = row.run === null || i >= COMMANDS_MAX ? null : await replayCommandOf(run, row.run);
+      return replay === null ? row : { ...row, replay };
+    }),
   );
   const verdict = suiteVerdictOf(result, { faults, shard: plan.shard });
   return { result: { ...result, unknown, verdict }, faults, stoppedBy };
@@ -124,6 +132,7 @@ interface SuiteRun extends RunContext {
   readonly plan: CampaignPlan;
   readonly commands: ReplayCommands;
   readonly collector: ViolationCollector;
+  readonly guide: Guide | undefined;
 }
 
 /** A corpus file whose violation known findings explain. */
@@ -180,7 +189,7 @@ async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
 }
 
 function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
-  const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = run;
+  const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax, guide } = run;
   const total = plan.runs === RUNS_UNBOUNDED ? null : runCount(plan);
   let errors = 0;
   const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
@@ -195,16 +204,18 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   };
   progress.begin(plan.suite);
   const coverage = run.coverage !== undefined;
-  return work.campaign(plan, { bail, selfCheck, secondsMax, runSecondsMax, signal, coverage, onBatch });
+  return work.campaign(plan, { bail, selfCheck, secondsMax, runSecondsMax, signal, coverage, onBatch, guide });
 }
 
 /** The command that replays a generated run. A task generates its scenario, because that may be what fails. */
 async function replayCommandOf(
-  { pool, plan, commands, runSecondsMax, signal }: SuiteRun,
+  { pool, plan, commands, runSecondsMax, signal, guide }: SuiteRun,
   run: number,
-): Promise<string> {
+): Promise<string | null> {
   const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
-  const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
+  const own = guide?.planOf([run]) ?? plan;
+  const scenario = await pool.run("generate", { suite: plan.suite, plan: own, run }, limit).catch(() => null);
+  if (own.parents?.has(run) === true) return scenario && commands.forScenario({ scenario }, false);
   return commands.forRun({ seed: plan.seed, profile: plan.profile.name, run }, scenario && { scenario });
 }
 
@@ -220,5 +231,8 @@ function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollecto
   const file = join(run.reports, "findings", `${run.plan.suite}-${finding.id}.json`);
   const isSaved = run.output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, run.modules)));
   const row = findingRow(finding, { ...counts, example: isSaved ? displayPath(file) : null }, run.modules);
-  return row.scenario === null ? { ...row, replay: run.commands.forRun(found.origin!, found) } : row;
+  if (row.scenario !== null) return row;
+  const replay =
+    found.origin === null ? run.commands.forScenario(found, false) : run.commands.forRun(found.origin, found);
+  return replay === null ? row : { ...row, replay };
 }

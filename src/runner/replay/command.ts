@@ -55,7 +55,7 @@ export class ReplayCommands {
     const { modules, manifests } = this.#settings;
     const bySeed = found.origin === null ? null : this.forRun(found.origin, found, true);
     if (bySeed !== null && modules.length === 0 && manifests === undefined) return bySeed;
-    const inline = finished?.shrinking ? this.#forScenario(finished, false) : this.#forScenario(found, true);
+    const inline = finished?.shrinking ? this.forScenario(finished, false) : this.forScenario(found, true);
     return inline === null || (bySeed !== null && inline.length > INLINE_LENGTH_PREFERRED) ? bySeed : inline;
   }
 
@@ -74,7 +74,7 @@ export class ReplayCommands {
   /**
    * The command that carries a scenario; null if that is too large for a command line, or would put Secrets into a log.
    */
-  #forScenario(run: KnownRun, shrink: boolean): string | null {
+  forScenario(run: KnownRun, shrink: boolean): string | null {
     if (holdsSecretValues(run.scenario)) return null;
     const { title: _title, module: _module, ...scenario } = run.scenario;
     const word = encodeInline(withoutDefaults(this.#suite, scenario));
@@ -88,7 +88,7 @@ export class ReplayCommands {
    */
   forEntry(entry: CorpusEntry, hash: string | undefined, shrink = false): string {
     const run = { scenario: scenarioOfEntry(entry), hash };
-    const inline = isNamedScenario(entry) ? null : this.#forScenario(run, shrink);
+    const inline = isNamedScenario(entry) ? null : this.forScenario(run, shrink);
     return inline ?? this.#command(shellQuote(projectPath(entry.file)), run, shrink);
   }
 

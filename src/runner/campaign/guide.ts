@@ -1,0 +1,115 @@
+import { type BatchResult, type CampaignPlan, joinBatches, type ObservedRun } from "../../harness/campaign.ts";
+import type { Parent } from "../../harness/guided/mutate.ts";
+import { ScenarioPool } from "../../harness/guided/pool.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { BatchRunner } from "./batch-runner.ts";
+
+/** Runs come in rounds of this size. Changing it changes the runs of every guided campaign. */
+const ROUND_RUNS = 32;
+
+/**
+ * Guides one campaign. The parents of a round's runs depend on all rounds before the previous one, and on nothing else.
+ * So the number of workers changes no run, and up to two rounds can be under way at once.
+ */
+export class Guide {
+  readonly #plan: CampaignPlan;
+  readonly #pool: ScenarioPool;
+  readonly #kept: readonly Scenario[];
+  /** The parents of runs that have not ended, or whose scenario a report may ask for. */
+  readonly #parents = new Map<number, Parent>();
+  /** Runs that have ended, until their whole round has. Null: with an error. */
+  readonly #ended = new Map<number, ObservedRun | null>();
+  /** The runs below this one have their parents. */
+  #planned = 0;
+  /** With `bail`, no run after this one counts. */
+  #lastRun = Number.POSITIVE_INFINITY;
+  readonly #waiting: (() => void)[] = [];
+
+  /** @param kept scenarios of an earlier campaign. Every other run repeats one of them, as long as there are any */
+  constructor(plan: CampaignPlan, kept: readonly Scenario[] = []) {
+    this.#plan = plan;
+    this.#pool = new ScenarioPool(plan.seed);
+    this.#kept = kept;
+    this.#planRound();
+    this.#planRound();
+  }
+
+  /** The scenarios that are worth keeping for the next campaign, including kept ones that it did not get to. */
+  get scenarios(): readonly Scenario[] {
+    const learnt = this.#planned - 2 * ROUND_RUNS;
+    const rest = [...this.#ended].sort(([one], [other]) => one - other);
+    for (const [, observed] of rest) if (observed !== null) this.#pool.add(observed.scenario, observed.behaviours);
+    this.#ended.clear();
+    return [...this.#pool.scenarios, ...this.#kept.slice(Math.floor((learnt + rest.length) / 2))];
+  }
+
+  /** The plan by which a worker gets the scenarios of these runs. */
+  planOf(runs: readonly number[]): CampaignPlan {
+    const parents = runs.flatMap((run) => (this.#parents.has(run) ? [[run, this.#parents.get(run)!] as const] : []));
+    return { ...this.#plan, parents: new Map(parents) };
+  }
+
+  /** Executes batches through the runners that `runnerOf` makes for each plan. */
+  runner(runnerOf: (plan: CampaignPlan) => BatchRunner, bail: boolean): BatchRunner {
+    const make = async (runs: readonly number[], giveUp: AbortSignal) => {
+      const parts: BatchResult[] = [];
+      for (let left = runs; left.length > 0; ) {
+        await this.#parentsOf(left[0]!, giveUp);
+        if (giveUp.aborted) return null;
+        if (left[0]! > this.#lastRun) break;
+        const ready = left.filter((run) => run < this.#planned);
+        left = left.slice(ready.length);
+        const batch = await runnerOf(this.planOf(ready)).make(ready, giveUp);
+        if (batch === null) return null;
+        if (bail) for (const { run } of batch.violations) this.#lastRun = Math.min(this.#lastRun, run);
+        this.#learn(batch);
+        parts.push({ ...batch, observed: [] });
+      }
+      return joinBatches(parts);
+    };
+    return { places: runnerOf(this.#plan).places, batchRuns: null, batchRunsMax: ROUND_RUNS / 2, make };
+  }
+
+  async #parentsOf(run: number, giveUp: AbortSignal): Promise<void> {
+    while (run >= this.#planned && run <= this.#lastRun && !giveUp.aborted)
+      await new Promise<void>((resolve) => {
+        const wake = () => {
+          giveUp.removeEventListener("abort", wake);
+          resolve();
+        };
+        giveUp.addEventListener("abort", wake);
+        this.#waiting.push(wake);
+      });
+  }
+
+  #learn({ observed = [], faults, unknown }: BatchResult): void {
+    const reported = new Set([...faults, ...unknown].map(({ run }) => run));
+    for (const { run } of faults) this.#ended.set(run, null);
+    for (const one of observed) {
+      this.#ended.set(one.run, one);
+      if (!reported.has(one.run)) this.#parents.delete(one.run);
+    }
+    for (let round = this.#oldestRound(); round.every((run) => this.#ended.has(run)); round = this.#oldestRound()) {
+      for (const run of round) {
+        const ended = this.#ended.get(run)!;
+        if (ended !== null) this.#pool.add(ended.scenario, ended.behaviours);
+        this.#ended.delete(run);
+      }
+      this.#planRound();
+    }
+    for (const wake of this.#waiting.splice(0)) wake();
+  }
+
+  #oldestRound(): readonly number[] {
+    return Array.from({ length: ROUND_RUNS }, (_, i) => this.#planned - 2 * ROUND_RUNS + i);
+  }
+
+  #planRound(): void {
+    for (const end = this.#planned + ROUND_RUNS; this.#planned < end; this.#planned++) {
+      const run = this.#planned;
+      const kept = run % 2 === 1 ? this.#kept[(run - 1) / 2] : undefined;
+      const parent = kept === undefined ? this.#pool.parentOf(run) : { scenario: kept, atMs: null };
+      if (parent !== null) this.#parents.set(run, parent);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+/** The files of `--search-corpus`: for each suite, the scenarios that guided search has kept. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import * as Schema from "effect/Schema";
+import { holdsSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { readDocument } from "../../loader/document.ts";
+import { validateScenario } from "../../loader/scenarios.ts";
+import { warn } from "../../loader/writing.ts";
+import { pluralize } from "../../narration/numbers.ts";
+import { printable } from "../../narration/text.ts";
+import type { OutputFiles } from "../failure-files.ts";
+
+const SearchCorpusSchema = Schema.Struct({ format: Schema.Literal(1), scenarios: Schema.Array(Schema.Unknown) });
+
+/** The most scenarios in a file, and about its largest size. */
+const SCENARIOS_MAX = 256;
+const BYTES_MAX = 4 * 2 ** 20;
+
+function fileOf(directory: string, { name }: AnySuite): string {
+  return join(directory, `${encodeURIComponent(name)}.json`);
+}
+
+/** Leaves out scenarios that no longer fit the suite. Throws UsageError if the file is not a search corpus. */
+export function readSearchCorpus(directory: string, suite: AnySuite): readonly Scenario[] {
+  const file = fileOf(directory, suite);
+  if (!existsSync(file)) return [];
+  const { scenarios } = readDocument(file).decode(SearchCorpusSchema);
+  const fitting = scenarios
+    .map((scenario) => validateScenario(suite, scenario))
+    .flatMap((checked) => (checked.kind === "fits" ? [checked.value] : []));
+  const lost = scenarios.length - fitting.length;
+  if (lost > 0) warn(printable(`${file}: ${pluralize(lost, "scenario")} no longer fit the suite, and are dropped`));
+  return fitting;
+}
+
+/** Writes the first scenarios, one to a line. Those with values of Secrets stay out: CI may cache the file. */
+export function writeSearchCorpus(
+  directory: string,
+  suite: AnySuite,
+  kept: readonly Scenario[],
+  output: OutputFiles,
+): void {
+  const lines: string[] = [];
+  let bytes = 0;
+  for (const scenario of kept.filter((one) => !holdsSecretValues(one)).slice(0, SCENARIOS_MAX)) {
+    const line = JSON.stringify(scenario);
+    bytes += line.length;
+    if (bytes <= BYTES_MAX) lines.push(line);
+  }
+  output.write(fileOf(directory, suite), `{ "format": 1, "scenarios": [\n${lines.join(",\n")}\n] }\n`);
+}
