@@ -22,7 +22,7 @@ export default {
     "src/sandbox/node/{bundler.ts,realm/*}",
     "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
     "bench/{bench.mjs,main.ts}",
-    "test/fixtures/*.ts",
+    "test/fixtures/{*,mutation/simulation}.ts",
     "upstream/**/record.ts",
   ],
   project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],

@@ -15,6 +15,7 @@ Examples:
   seatrial replay reports/failures/raft-….json
                                       what led to a violation
   seatrial bugs                       seeds known bugs in the models, and checks that they are found
+  seatrial mutate my-protocol.ts      would the properties notice a mistake in the machine?
   seatrial report                     the last result, and its gaps in coverage
   seatrial check-history ops.log --model cas-register
   seatrial check k8s/                 the downtime of your services under faults
@@ -99,6 +100,20 @@ Examples:
 
   bugs: `
 Exit status: 0 when every bug is found, 1 when one is not.`,
+
+  mutate: `
+Examples:
+  seatrial mutate my-protocol.ts --min-score 80
+  seatrial mutate raft --sample 50
+  seatrial mutate control-plane --files models/controllers/job --sample 20 --runs 200
+  seatrial mutate raft --mutant vote-0a1b2c3d           one mutant again, by the id in a report
+
+Exit status:
+  0  mutants were tested, and the score is at least --min-score
+  1  the score is lower, or a property is violated without a mutant
+  2  wrong usage or input, or code that cannot be mutated
+  3  undecided: the campaign without mutants is, or no mutant was killed and none survived
+  4  internal error      130  interrupted`,
 
   checkHistory: `
 Models:

@@ -28,6 +28,13 @@ export function sizeOption(text: string): number {
   return Math.floor(bytes);
 }
 
+/** Parses a percentage such as `80` or `87.5`. */
+export function percentOption(text: string): number {
+  const value = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
+  if (!(value <= 100)) throw new InvalidArgumentError("Expected a percentage from 0 to 100.");
+  return value;
+}
+
 /** A part of a campaign that is spread over several machines. */
 export interface Shard {
   readonly index: number;

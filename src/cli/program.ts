@@ -7,6 +7,7 @@ import {
   checkOption,
   durationOption,
   integerOption,
+  percentOption,
   repeatedOption,
   seedOption,
   shardOption,
@@ -27,6 +28,7 @@ const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () =>
   [addPlay, async () => (await import("./commands/play.ts")).playCommand],
   [addReplay, async () => (await import("./commands/replay.ts")).replayCommand],
   [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
+  [addMutate, async () => (await import("./commands/mutate.ts")).mutateCommand],
   [addCheckHistory, async () => (await import("./commands/check-history.ts")).checkHistoryCommand],
   [addSchedule, async () => (await import("./commands/schedule.ts")).scheduleCommand],
   [addList, async () => (await import("./commands/list.ts")).listCommand],
@@ -302,6 +304,44 @@ function addBugs(root: Command): Command {
     .option("--json <file>", "write the table as JSON (seatrial schema bugs describes it)")
     .addOption(suitesOption())
     .addHelpText("after", HELP.bugs);
+}
+
+function addMutate(root: Command): Command {
+  return root
+    .command("mutate")
+    .summary("make small changes to a machine, and check that the properties notice them")
+    .description(
+      "Mutation testing. Runs one campaign with coverage, which has to hold. Then changes the code in one place at a time, such as a dropped guard or a flipped comparison, and repeats the runs that reach that place. A mutant is killed by a run that violates a property with it and holds without it.",
+    )
+    .argument("[suite...]", "the suites to run, or files that define some with simulate (default: all)")
+    .option(
+      "--files <path...>",
+      "mutate only these files or directories (default: the machines that the suites import)",
+    )
+    .option("--sample <n>", "try only n mutants, drawn by the seed", integerOption(1, 1e9))
+    .addOption(new Option("--mutant <id...>", "try only the mutants with these ids").conflicts("sample"))
+    .option(
+      "--runs <n>",
+      "runs of the campaign, and so the most for a mutant (default: set by the profile)",
+      integerOption(1, 1e6),
+    )
+    .option("--seconds <n>", "give up on a mutant after this many seconds", durationOption, 30)
+    .option("--seed <n>", "seed of all runs, and of the sample", seedOption, 1)
+    .option("--profile <name>", "the number and size of the runs", "quick")
+    .option("--min-score <percent>", "do not pass if the properties kill a smaller part of the mutants", percentOption)
+    .option("--list", "only print the mutants")
+    .option("--save", "with --mutant: only write the mutants to scenarios/bugs, as seeded bugs")
+    .option("--no-shrink", "save counterexamples without shrinking them")
+    .addOption(runTimeoutOption().default(60, "60s"))
+    .addOption(workersOption())
+    .addOption(findingsOption())
+    .addOption(reportsOption())
+    .option(
+      "--json <file>",
+      "where to write the report in Stryker's format (default: mutation/mutation.json in --reports)",
+    )
+    .addOption(suitesOption())
+    .addHelpText("after", HELP.mutate);
 }
 
 const MODELS = ["register", "cas-register", "kv", "mutex", "set", "queue", "txn", "etcd"];

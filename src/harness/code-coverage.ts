@@ -25,7 +25,7 @@ export const FileCoverageSchema = Schema.Struct({
 
 export type FileCoverage = typeof FileCoverageSchema.Type;
 
-export function keyOfFile({ origin, path }: FileCoverage): string {
+export function keyOfFile({ origin, path }: Pick<FileCoverage, "origin" | "path">): string {
   return `${origin}:${path}`;
 }
 

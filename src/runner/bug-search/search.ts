@@ -91,7 +91,7 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
 }
 
 /** Enough to see what a bug needs. With hundreds of bugs, shrinking one may only take a few seconds. */
-const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 300, eventsMax: 100_000 };
+export const SHRINK_BUDGET: ShrinkBudget = { executionsMax: 300, eventsMax: 100_000 };
 
 /** Node.js never unloads a module. To free the memory of edited models, each pool ends after this many bugs. */
 const BUGS_PER_POOL = 100;

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
+import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { displayPath } from "../../cluster/manifests/files.ts";
 import { applyEdits, type Bug, BugSchema, type Edit, EditError, type Patch } from "../../harness/bugs.ts";
@@ -46,6 +47,15 @@ export function bugNamed(catalogue: readonly CataloguedBug[], id: string): Catal
         ? `seatrial list shows all ${ids.length}`
         : `expected one of ${ids.join(", ")}`;
   throw new UsageError(`no seeded bug ${JSON.stringify(id)}${didYouMean(id, ids)}: ${known}`);
+}
+
+/** The bug of a failure file: the one in a file beside it, as `mutate` writes it, or else that of the catalogue. */
+export function bugOfFailure(file: string, id: string): CataloguedBug {
+  const beside = join(dirname(file), `${id}.yaml`);
+  const isBeside = dirname(beside) === join(dirname(file)) && existsSync(beside);
+  // `replay --save` may have put a scenario of that name there.
+  const isBug = isBeside && Object.hasOwn(Object(readDocument(beside).value), "edits");
+  return isBug ? loadBug(process.cwd(), beside) : bugNamed(loadCatalogue(), id);
 }
 
 /** Reads the file of one bug. Throws UsageError that names file, line and field of each error. */

@@ -42,7 +42,16 @@ export function layoutOf(file: SourceFile, source: string, probes: Probes = prob
   return { origin: file.origin, path: file.path, sourceHash: hashSource(source), ...probes.layout };
 }
 
-function probesOf({ origin, path }: SourceFile, source: string): Probes {
+function probesOf(file: SourceFile, source: string): Probes {
+  return analyzeSource(file, source).probes;
+}
+
+/**
+ * The syntax tree of a measured file, its probes, and the lines that do not count.
+ *
+ * @throws SyntaxError that names the file
+ */
+export function analyzeSource({ origin, path }: SourceFile, source: string) {
   const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
   if (/\.[cm]?tsx?$/.test(path)) plugins.push("typescript");
   // In other TypeScript, `<T>value` is a type assertion.
@@ -50,11 +59,12 @@ function probesOf({ origin, path }: SourceFile, source: string): Probes {
   try {
     const tree = parseSyntax(source, { sourceType: "unambiguous", plugins, allowReturnOutsideFunction: true });
     const ignoredLines = ignoredLinesOf(source, tree);
-    return placeProbes(tree.program, {
+    const probes = placeProbes(tree.program, {
       counters: `${GETTER}()`,
       countsModuleLevel: origin === "project",
       ignoredLines,
     });
+    return { program: tree.program, probes, ignoredLines };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw new SyntaxError(`${path}: --coverage cannot parse it: ${error.message}. Exclude it in .c8rc.json`);

@@ -15,6 +15,9 @@ import type { CoverageSettings } from "./settings.ts";
 export class ThreadCoverage {
   /** The hits of loading the user's modules. */
   readonly #loading = new HitSum();
+  /** The hits of loading any module, seatrial's models included. */
+  readonly #allLoading = new HitSum();
+  #hasBegun = false;
   #sum = new HitSum();
   #runs = 0;
 
@@ -31,11 +34,20 @@ export class ThreadCoverage {
 
   /** Starts a task, and forgets the one before. Calls a function that loads the suite, unless it is loaded. */
   async begin(load: () => Promise<unknown>): Promise<void> {
-    takeHits();
+    const before = takeHits();
+    if (!this.#hasBegun) this.#allLoading.add(before);
+    this.#hasBegun = true;
     this.#sum = new HitSum();
     this.#runs = 0;
     await load();
-    this.#loading.add(takeHits().filter(({ layout }) => (JSON.parse(layout) as FileCoverage).origin === "project"));
+    const hits = takeHits();
+    this.#allLoading.add(hits);
+    this.#loading.add(hits.filter(({ layout }) => (JSON.parse(layout) as FileCoverage).origin === "project"));
+  }
+
+  /** The code that has run while this thread loaded modules. Every run may depend on what it computed. */
+  get loadingHits(): readonly FileHits[] {
+    return this.#allLoading.hits;
   }
 
   /** The same suite, whose runs the meter notices. */

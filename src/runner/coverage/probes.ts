@@ -5,11 +5,21 @@ import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../.
 /** The counted parts of a file. Each number of hits is the index of a counter. */
 export type Layout = Pick<FileCoverage, "lines" | "branches" | "functions">;
 
+/** A part of a source, from the offset `start` up to but not including `end`. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
 export interface Probes {
   readonly layout: Layout;
   readonly counters: number;
   /** At one offset, what was opened last is closed first. */
   readonly insertions: readonly Insertion[];
+  /** Code runs only if the counter of the smallest region around it has been incremented. */
+  readonly regions: readonly (Span & { readonly counter: number })[];
+  /** The condition of each `if` and `?:`, with the counters of its two branches. */
+  readonly conditions: readonly (Span & { readonly counters: readonly number[] })[];
 }
 
 export interface ProbeOptions {
@@ -40,6 +50,8 @@ class ProbePlacer {
   readonly #lines = new Map<number, number>();
   readonly #branches: [number, number[]][] = [];
   readonly #functions: [number, string, number][] = [];
+  readonly #regions: Probes["regions"][number][] = [];
+  readonly #conditions: Probes["conditions"][number][] = [];
   #counters = 0;
   #isCounting: boolean;
 
@@ -59,6 +71,8 @@ class ProbePlacer {
       },
       counters: this.#counters,
       insertions: this.#insertions,
+      regions: this.#regions,
+      conditions: this.#conditions,
     };
   }
 
@@ -77,7 +91,8 @@ class ProbePlacer {
 
   #visitChild(child: SyntaxNode, parent: SyntaxNode): void {
     if (/^(Program|BlockStatement|StaticBlock|TSModuleBlock|SwitchCase)$/.test(parent.type)) {
-      if (isExecutable(child)) this.#insert(child.start, this.#statementFor(this.#countLine(child)));
+      if (isExecutable(child))
+        this.#insert(child.start, this.#statementFor(this.#covers(child, this.#countLine(child))));
       this.#visit(child, parent);
     } else if ((LOOPS.has(parent.type) || parent.type === "WithStatement") && child === parent.body)
       this.#visitBody(child, parent, null);
@@ -95,7 +110,7 @@ class ProbePlacer {
     if (counter !== null) this.#functions.push([lineOf(node), nameOf(node, parent), counter]);
     const { body } = node;
     if (body.type === "BlockStatement") {
-      this.#insertions.push(atBodyStart(body, this.#statementFor(counter)));
+      this.#insertions.push(atBodyStart(body, this.#statementFor(this.#covers(body, counter))));
       this.#visit(body, node);
     } else {
       if (counter !== null && this.#isNewLine(body)) this.#lines.set(lineOf(body), counter);
@@ -105,7 +120,7 @@ class ProbePlacer {
   }
 
   #visitIf(node: SyntaxNode): void {
-    const [taken = null, skipped = null] = this.#countDecision(node, 2);
+    const [taken = null, skipped = null] = this.#decides(node.test, this.#countDecision(node, 2));
     this.#visit(node.test, node);
     this.#visitBody(node.consequent, node, taken);
     if (node.alternate !== null) this.#visitBody(node.alternate, node, skipped);
@@ -117,30 +132,34 @@ class ProbePlacer {
     this.#visit(node.discriminant, node);
     for (const [i, arm] of node.cases.entries()) {
       const [first] = childrenOf(arm).filter((child) => child !== arm.test);
-      this.#insert(first?.start ?? arm.end, this.#statementFor(arms[i] ?? null));
+      const statements = { start: first?.start ?? arm.end, end: arm.end };
+      this.#insert(statements.start, this.#statementFor(this.#covers(statements, arms[i] ?? null)));
       this.#visit(arm, node);
     }
   }
 
   #visitConditional(node: SyntaxNode): void {
     this.#visit(node.test, node);
-    this.#visitArms(node, [node.consequent, node.alternate!]);
+    this.#decides(node.test, this.#visitArms(node, [node.consequent, node.alternate!]));
   }
 
-  #visitArms(decision: SyntaxNode, arms: readonly SyntaxNode[]): void {
+  #visitArms(decision: SyntaxNode, arms: readonly SyntaxNode[]): readonly number[] {
     const counters = this.#countDecision(decision, arms.length);
     for (const [i, arm] of arms.entries()) this.#visitExpression(arm, decision, counters[i] ?? null);
+    return counters;
   }
 
   /** A statement where there is room for only one. It becomes a block. */
   #visitBody(body: SyntaxNode, parent: SyntaxNode, counter: number | null): void {
     const line = isExecutable(body) ? this.#countLine(body) : null;
+    this.#covers(body, counter ?? line);
     this.#insert(body.start, `{${this.#statementFor(counter)}${this.#statementFor(line)}`);
     this.#visit(body, parent);
     this.#insert(body.end, "}");
   }
 
   #visitExpression(node: SyntaxNode, parent: SyntaxNode, counter: number | null): void {
+    this.#covers(node, counter);
     if (counter !== null) this.#insert(node.start, `(${this.#options.counters}[${counter}]++,`);
     this.#visit(node, parent);
     if (counter !== null) this.#insert(node.end, ")");
@@ -158,6 +177,18 @@ class ProbePlacer {
     if (!this.#isCounted(node) || arms === 0) return [];
     const counters = Array.from({ length: arms }, () => this.#counters++);
     this.#branches.push([lineOf(node), counters]);
+    return counters;
+  }
+
+  /** Records the region of a counter, and returns the counter. */
+  #covers({ start, end }: Span, counter: number | null): number | null {
+    if (counter !== null) this.#regions.push({ start, end, counter });
+    return counter;
+  }
+
+  /** Records the condition that chooses between some counters, and returns them. */
+  #decides({ start, end }: Span, counters: readonly number[]): readonly number[] {
+    if (counters.length > 0) this.#conditions.push({ start, end, counters });
     return counters;
   }
 

@@ -5,7 +5,7 @@ import type { Violation } from "../../harness/run.ts";
 import { suitesIn } from "../../loader/suites.ts";
 import type { LineFormat } from "../../narration/trace-lines.ts";
 import { SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
-import { bugNamed, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
+import { bugOfFailure, patchedBug } from "../bugs/catalogue.ts";
 import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts";
 import { Progress } from "../progress.ts";
 import { type ReplayResult, type ReplayTask, violationOf } from "../tasks/replay.ts";
@@ -124,7 +124,7 @@ export class Replayer {
 }
 
 /** The task that runs a scenario, with the seeded bug of its failure file. */
-function taskOf({ suite, scenario, failure }: ReplaySource): ScenarioTask {
-  const bug = failure?.bug ? patchedBug(bugNamed(loadCatalogue(), failure.bug)) : undefined;
+function taskOf({ name, suite, scenario, failure }: ReplaySource): ScenarioTask {
+  const bug = failure?.bug ? patchedBug(bugOfFailure(name, failure.bug)) : undefined;
   return { suite: suite.name, scenario, bug };
 }

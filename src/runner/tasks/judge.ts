@@ -53,6 +53,27 @@ export class ViolationAttributor {
     return this.#with(this.#bug === null ? [] : [this.#bug.patch]);
   }
 
+  /** The suite without the seeded bug. */
+  original(): Promise<AnySuite> {
+    return this.#with([]);
+  }
+
+  /**
+   * Whether known findings explain a violation that needs a patch. A harmless patch can change the timing of a run, and
+   * so lead it into a known finding. A fix that changes the same text as the patch explains nothing.
+   */
+  async isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
+    const suite = (name: string, fixes: readonly Patch[] = []) =>
+      this.#patched.suite(name, fixes.length === 0 ? [] : [...fixes, patch]);
+    const attributor = new ViolationAttributor({ suite }, this.#suite, this.#findings, null);
+    try {
+      return (await attributor.judge(scenario, violation)).kind === "known";
+    } catch (error) {
+      if (error instanceof EditError) return false;
+      throw error;
+    }
+  }
+
   async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {

@@ -14,9 +14,11 @@ import { runScenario, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import type { FileHits } from "../../sandbox/node/counters.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../simulator/trace.ts";
 import type { ExperimentsTask, NumberedResult } from "../../tools/outages/experiment-tasks.ts";
 import { type PatchedBug, ViolationAttributor } from "./judge.ts";
+import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
 import { recordForPage } from "./recorded.ts";
 import { redactBatch, redactCounterexample, redactError, redactorFor, redactResult } from "./redaction.ts";
 import { replayScenario, streamTrace } from "./replay.ts";
@@ -82,6 +84,10 @@ const PERFORMERS = {
   record: (suite: AnySuite, { scenario }: ScenarioTask) => recordForPage(suite, scenario),
   finish: async (suite: AnySuite, task: FinishTask, attributor: ViolationAttributor) =>
     redactCounterexample(suite, await finish(suite, task, attributor)),
+  runMutant,
+  runOriginal,
+  isKill,
+  compareOutputs,
 };
 
 export type SuiteTasks = {
@@ -95,6 +101,8 @@ export type SuiteTasks = {
 export interface Tasks extends SuiteTasks {
   /** Runs a share of the experiments of `check`. */
   readonly ordeals: { readonly input: ExperimentsTask; readonly output: readonly NumberedResult[] };
+  /** In a worker that measures coverage: the code that ran while it loaded the suite. */
+  readonly loadingHits: { readonly input: SuiteTask; readonly output: readonly FileHits[] };
 }
 
 export type TaskKind = keyof Tasks;

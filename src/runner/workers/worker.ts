@@ -16,6 +16,7 @@ const patchedSuites = new PatchedSuites(suites);
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
   if (kind === "ordeals")
     return (await import("../../tools/outages/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
+  if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
   return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
@@ -23,8 +24,9 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
 /** Performs a task, and adds its hits if there is a meter. Only the runs of a campaign and of its corpus have hits. */
 export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["input"], meter?: ThreadCoverage) {
   if (meter !== undefined && kind !== "ordeals") {
-    const task = input as SuiteTasks[typeof kind]["input"];
+    const task = input as Tasks[typeof kind]["input"];
     await meter.begin(() => patchedSuites.suite(task.suite));
+    if (kind === "loadingHits") return { output: meter.loadingHits };
     if ((kind === "batch" || kind === "scenario") && task.bug === undefined) {
       const output = await performTask<keyof SuiteTasks>(kind, new MeasuringAttributor(task.suite, meter), task);
       return { output, hits: meter.end() };

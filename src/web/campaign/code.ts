@@ -1,15 +1,19 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import { keyOfFile } from "../../harness/code-coverage.ts";
+import { isSurvivor, type TestedMutant } from "../../harness/mutation.ts";
 import type { CampaignResult } from "../../harness/result.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import { type BaselineChange, changeOf } from "../../reporters/coverage/gaps.ts";
 import { codeShares, fraction, missedOf, percent, shareOf } from "../../reporters/coverage/share.ts";
 import { allFiles, compareGaps, filesByComponent, type Totals } from "../../reporters/coverage/totals.ts";
+import { describeChange } from "../../reporters/mutation/text.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderShare, type Section } from "./widgets.ts";
 
 interface CodeContext {
   readonly sourceOf: (file: FileCoverage) => string | null;
   readonly unused: ReadonlySet<string>;
+  readonly survivorsOf: (file: FileCoverage) => readonly TestedMutant[];
   /** The baseline's files; undefined if it has none. */
   readonly before: ReadonlyMap<string, FileCoverage> | undefined;
 }
@@ -18,6 +22,7 @@ export function codeSection(
   result: CampaignResult,
   baseline: CampaignResult | undefined,
   sourceOf: CodeContext["sourceOf"],
+  mutants: readonly TestedMutant[] = [],
 ): Section {
   const section = { id: "code", label: "Code", title: "Lines and branches" };
   const files = allFiles(result);
@@ -27,8 +32,10 @@ export function codeSection(
     return { ...section, note, body: null };
   }
   const earlier = baseline === undefined ? [] : allFiles(baseline);
+  const survivors = mutants.filter(isSurvivor);
   const context: CodeContext = {
     sourceOf,
+    survivorsOf: ({ origin, path }) => survivors.filter(({ file }) => file.origin === origin && file.path === path),
     unused: new Set(result.unusedCode?.map(keyOfFile)),
     before: earlier.length === 0 ? undefined : new Map(earlier.map((file) => [keyOfFile(file), file])),
   };
@@ -66,7 +73,9 @@ function changeOfFiles(files: readonly FileCoverage[], { before }: CodeContext):
 function renderSummary(name: string, files: readonly FileCoverage[], context: CodeContext): Markup {
   const { lines, branches, functions } = codeShares(files);
   const unused = areUnused(files, context) && html` ${renderBadge("unused", "faint")}`;
-  return html`<summary class="files"><span class="name">${name}${unused}${renderChange(changeOfFiles(files, context))}</span>${renderShare(lines)}${renderShare(branches)}<span class="wide">${renderShare(functions)}</span></summary>`;
+  const survivors = files.flatMap(context.survivorsOf).length;
+  const survived = survivors > 0 && html` ${renderBadge(pluralize(survivors, "survivor"), "bad")}`;
+  return html`<summary class="files"><span class="name">${name}${unused}${survived}${renderChange(changeOfFiles(files, context))}</span>${renderShare(lines)}${renderShare(branches)}<span class="wide">${renderShare(functions)}</span></summary>`;
 }
 
 function renderComponent(name: string, files: readonly FileCoverage[], context: CodeContext): Content {
@@ -82,13 +91,18 @@ function renderComponent(name: string, files: readonly FileCoverage[], context: 
 }
 
 /** The plain source with its counters. The page's script makes a table of it when the file is opened. */
-function renderSource(file: FileCoverage, { sourceOf }: CodeContext): Markup {
+function renderSource(file: FileCoverage, { sourceOf, survivorsOf }: CodeContext): Markup {
   const source = sourceOf(file);
   if (source === null) {
     const missed = file.lines.filter(([, hits]) => hits === 0).map(([line]) => line);
     return html`<p class="note item">The source is missing, or has changed since the campaign.${missed.length > 0 && ` Lines that never ran: ${missed.join(", ")}.`}</p>`;
   }
   const text = source.replace(/^\ufeff/, "").replace(/\r\n?/g, "\n");
+  const survivors = survivorsOf(file).map((mutant) => [
+    mutant.from.line,
+    `${mutant.id} survived: ${describeChange(mutant)}`,
+  ]);
+  const marks = survivors.length > 0 && html` data-survivors="${JSON.stringify(survivors)}"`;
   // A browser drops the first line break of a `pre`, which must not be the source's own.
-  return html`<pre data-lines="${JSON.stringify(file.lines)}" data-branches="${JSON.stringify(file.branches)}">\n${text}</pre>`;
+  return html`<pre data-lines="${JSON.stringify(file.lines)}" data-branches="${JSON.stringify(file.branches)}"${marks}>\n${text}</pre>`;
 }

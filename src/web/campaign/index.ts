@@ -1,4 +1,5 @@
 import type { FileCoverage } from "../../harness/code-coverage.ts";
+import type { MutationResult } from "../../harness/mutation.ts";
 import type { CampaignResult } from "../../harness/result.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { coverageGrowthOf } from "../../reporters/coverage/growth.ts";
@@ -10,6 +11,7 @@ import { errorsSection, failuresSection, undecidedSection } from "./failures.ts"
 import { exemptionsSection, faultsSection } from "./faults.ts";
 import { rulesSection } from "./heat-map.ts";
 import { html, Markup } from "./html.ts";
+import { mutantsSection } from "./mutants.ts";
 import { describeSettings, renderHeader, suitesSection } from "./overview.ts";
 import { findingsSection, propertiesSection } from "./properties.ts";
 import { SCRIPT } from "./script.ts";
@@ -19,6 +21,8 @@ import { renderSection, VERDICTS } from "./widgets.ts";
 
 export interface CampaignPageOptions {
   readonly baseline?: CampaignResult | undefined;
+  /** The mutants that were tried against the runs of this campaign. */
+  readonly mutation?: MutationResult | undefined;
   /** The source that was measured; null if it is missing or has another `sourceHash` now. */
   readonly sourceOf: (file: FileCoverage) => string | null;
   /** Turns the `page` or `scenarioFile` of a violation into an href. */
@@ -28,7 +32,7 @@ export interface CampaignPageOptions {
 /** A whole campaign as one HTML page that needs no network and no other file. */
 export function renderCampaignPage(
   result: CampaignResult,
-  { baseline, sourceOf, linkTo }: CampaignPageOptions,
+  { baseline, mutation, sourceOf, linkTo }: CampaignPageOptions,
 ): string {
   const totals = campaignTotals("total", result, allFiles(result));
   const growths = result.suites.map((suite) => coverageGrowthOf(suite, result.shard));
@@ -37,11 +41,12 @@ export function renderCampaignPage(
     errorsSection(result),
     undecidedSection(result),
     suitesSection(result, totals, growths),
+    mutation === undefined ? null : mutantsSection(mutation),
   ];
   const sideBySide = [rulesSection(result, baseline), situationsSection(result, baseline)];
   const last = [
     growthSection(result, growths),
-    codeSection(result, baseline, sourceOf),
+    codeSection(result, baseline, sourceOf, mutation?.mutants),
     propertiesSection(result),
     faultsSection(result),
     findingsSection(result),

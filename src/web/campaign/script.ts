@@ -43,6 +43,7 @@ function renderListing(pre) {
   const hitsOf = new Map(JSON.parse(pre.dataset.lines));
   const armsOf = new Map();
   for (const [line, arms] of JSON.parse(pre.dataset.branches)) armsOf.set(line, [...(armsOf.get(line) ?? []), ...arms]);
+  const survivors = JSON.parse(pre.dataset.survivors ?? "[]");
   const table = document.createElement("table");
   for (const [index, text] of pre.textContent.replace(/\n$/, "").split("\n").entries()) {
     const hits = hitsOf.get(index + 1);
@@ -53,6 +54,11 @@ function renderListing(pre) {
     const cells = [index + 1, hits === undefined ? "" : hits.toLocaleString("en") + "×", arms.length > 0 ? taken + "/" + arms.length : "", text];
     for (const cell of cells) row.insertCell().textContent = cell;
     if (arms.length > 0) row.cells[2].title = "Hits of each branch: " + arms.join(", ");
+    for (const [, survivor] of survivors.filter(([line]) => line === index + 1)) {
+      const below = table.insertRow();
+      below.className = "survivor";
+      for (const cell of ["", "", "", survivor]) below.insertCell().textContent = cell;
+    }
   }
   const listing = document.createElement("div");
   listing.className = "listing scroll";

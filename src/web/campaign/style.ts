@@ -166,6 +166,10 @@ summary.files:hover { background: var(--back); }
 .listing td:last-child { width: 100%; color: var(--text); text-align: left; user-select: text; }
 .hit td:nth-child(2) { color: var(--good); background: color-mix(in srgb, var(--good) 10%, transparent); }
 .missed { background: color-mix(in srgb, var(--bad) 15%, transparent); }
+.listing .survivor td:last-child { color: var(--bad); font-weight: 600; }
+.change del, .change ins { display: block; padding: 0 8px; white-space: pre-wrap; overflow-wrap: anywhere; text-decoration: none; }
+.change del { background: color-mix(in srgb, var(--bad) 12%, transparent); }
+.change ins { background: color-mix(in srgb, var(--good) 12%, transparent); }
 .partial { background: color-mix(in srgb, var(--part) 17%, transparent); }
 
 @media (max-width: 1180px) {

@@ -1,0 +1,90 @@
+import { existsSync, readFileSync } from "node:fs";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { type Finished, Reports, seatrial } from "../../../test/cli.ts";
+
+interface Entry {
+  readonly id: string;
+  readonly replacement: string;
+  readonly location: { readonly start: { readonly line: number } };
+  readonly status: string;
+  readonly statusReason: string;
+  readonly testsCompleted: number;
+}
+
+const reports = new Reports();
+const mutate = (folder: string, ...more: readonly string[]) =>
+  seatrial([
+    "mutate",
+    "mutation/simulation.ts",
+    "--runs",
+    "40",
+    "--workers",
+    "1",
+    "--reports",
+    reports.at(folder),
+    ...more,
+  ]);
+
+let all: Finished;
+let entryOf: (line: string, replacement: string) => Entry;
+
+beforeAll(async () => {
+  all = await mutate("all", "--min-score", "90");
+  type Report = { files: Record<string, { source: string; mutants: Entry[] }> };
+  const { files } = reports.json<Report>("all", "mutation", "mutation.json");
+  expect(Object.keys(files)).toEqual(["mutation/tickets.ts"]);
+  const { source, mutants } = files["mutation/tickets.ts"]!;
+  entryOf = (line, replacement) => {
+    const number = source.split("\n").findIndex((text) => text.includes(line)) + 1;
+    return mutants.find((entry) => entry.location.start.line === number && entry.replacement === replacement)!;
+  };
+}, 300_000);
+afterEach(() => vi.unstubAllEnvs());
+afterAll(() => reports.remove());
+
+test.each([
+  ["sync: true", "false", "Killed", /^violates tickets\/unique in run \d+/],
+  ["last > 0", "false", "RuntimeError", /^crashes in run \d+ of tickets: TypeError/],
+  ["while", "{}", "Timeout", /a loop of the mutant does not end/],
+  ["* 2", "state.last / 2", "NoCoverage", /^no run reaches it/],
+  ["last > 0", "last >= 0", "Survived", /^no difference/],
+  // The trace hash has no replies in it.
+  ["last < 3", "last >= 3", "Survived", /^replies differ in run \d+.*\n.*"isEarly":true.*\n.*"isEarly":false/],
+])("in the line with %s, %s is %s", (line, replacement, status, reason) => {
+  expect(entryOf(line, replacement)).toMatchObject({ status, statusReason: expect.stringMatching(reason) });
+});
+
+test("survivors are printed and are on the page, and a low score does not pass", () => {
+  const { id, location } = entryOf("last < 3", "last >= 3");
+  expect(all.stdout).toMatch(
+    new RegExp(`${id}  mutation/tickets.ts:${location.start.line}:\\d+  last < 3 → last >= 3`),
+  );
+  expect(all.stdout).toContain("Not mutated: mutation/simulation.ts defines a suite or properties");
+  expect(all.stdout).toContain("The score is below 90 %");
+  expect(all.status).toBe(1);
+  const page = readFileSync(reports.at("all", "mutation", "campaign.html"), "utf8");
+  expect(page).toContain("<del>last &lt; 3</del><ins>last &gt;= 3</ins>");
+  expect(page).toContain(`[${location.start.line},&quot;${id} survived`);
+});
+
+test("the counterexample of a killed mutant replays", async () => {
+  const { id } = entryOf("sync: true", "false");
+  const { status, stdout } = await seatrial(["replay", reports.at("all", "mutation", `${id}.json`)]);
+  expect(stdout).toContain(`with the seeded bug ${id}`);
+  expect(stdout).toContain("is handed out twice");
+  expect(status).toBe(1);
+});
+
+test("a mutant that no run reaches tests nothing", async () => {
+  const { status, stdout } = await mutate("one", "--mutant", entryOf("* 2", "state.last / 2").id);
+  expect(stdout).toContain("nothing was tested");
+  expect(status).toBe(3);
+});
+
+test("no mutant is tested if the suite does not hold", async () => {
+  vi.stubEnv("TICKET_1_IS_TAKEN", "1");
+  const { status, stdout } = await mutate("one", "--no-shrink");
+  expect(stdout).toContain("No mutant was tested");
+  expect(status).toBe(1);
+  expect(existsSync(reports.at("one", "mutation", "mutation.json"))).toBe(false);
+});

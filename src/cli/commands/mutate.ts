@@ -1,0 +1,100 @@
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { pathToFileURL } from "node:url";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import { type MutationVerdict, mutationVerdictOf } from "../../harness/mutation.ts";
+import { VERSION } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { assertWritable, isReplaceable } from "../../loader/writing.ts";
+import { pluralize } from "../../narration/numbers.ts";
+import { printable } from "../../narration/text.ts";
+import { renderStrykerReport } from "../../reporters/mutation/stryker.ts";
+import { describeMutant, renderMutationText } from "../../reporters/mutation/text.ts";
+import { CampaignReports } from "../../runner/campaign/reports.ts";
+import { readSource } from "../../runner/coverage/sources.ts";
+import { OutputFiles, suitesOptions } from "../../runner/failure-files.ts";
+import { runBaseline } from "../../runner/mutation/baseline.ts";
+import { testMutants } from "../../runner/mutation/mutate.ts";
+import { renderBugFile } from "../../runner/mutation/patches.ts";
+import { type MutateOptions, type MutationPlan, planMutation } from "../../runner/mutation/plan.ts";
+import { renderCampaignPage } from "../../web/campaign/index.ts";
+import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
+import { withSession } from "../interrupt.ts";
+import { colorsFor } from "../paint.ts";
+
+const STATUS: Readonly<Record<MutationVerdict, ExitStatus>> = {
+  passed: EXIT.holds,
+  belowThreshold: EXIT.violated,
+  nothingTested: EXIT.undecided,
+  interrupted: EXIT.interrupted,
+};
+
+const print = (...lines: readonly string[]) => void process.stdout.write(lines.map((line) => `${line}\n`).join(""));
+
+/** Tests the mutants of some suites' machines, and prints those that no property noticed. */
+export async function mutateCommand(given: readonly string[], options: MutateOptions): Promise<ExitStatus> {
+  if (options.save === true && options.mutant === undefined)
+    throw new UsageError("--save: name the mutants to save with --mutant");
+  if ((options.list ?? options.save) === true && (options.minScore ?? options.json) !== undefined)
+    throw new UsageError("--list and --save test no mutant: leave out --min-score and --json");
+  assertWritable({ "--json": options.json });
+  const plan = await planMutation(given, options);
+  if (options.save === true) return saveAsBugs(plan);
+  if (options.list !== true) return testAndReport(given, plan, options);
+  print(...plan.mutants.map(describeMutant), ...plan.skipped.map(printable));
+  return EXIT.holds;
+}
+
+function testAndReport(given: readonly string[], plan: MutationPlan, options: MutateOptions): Promise<ExitStatus> {
+  const directory = join(options.reports, "mutation");
+  const json = options.json ?? join(directory, "mutation.json");
+  const page = join(directory, "campaign.html");
+  const reports = new CampaignReports({ reports: options.reports });
+  const linkTo = (path: string) => pathToFileURL(path).href;
+  const paint = colorsFor(process.stdout);
+  return withSession(undefined, async (session) => {
+    const { output, progress } = session;
+    output.prepare(directory);
+    // An earlier report must not stand for this one.
+    for (const file of [json, page]) output.attempt(file, () => isReplaceable(file) && rmSync(file, { force: true }));
+    const campaigns = plan.plans.map(({ plan: { suite, runs } }) => `${pluralize(runs, "run")} of ${suite}`).join(", ");
+    progress.say(
+      `seatrial ${VERSION}: ${pluralize(plan.mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`,
+    );
+    const baseline = await runBaseline(plan, options, session);
+    if (baseline.result.verdict !== "holds") {
+      print(
+        reports.text(baseline.result, null, paint),
+        paint.bad("No mutant was tested: the campaign has to hold without them."),
+      );
+      return exitStatusOf(baseline.result);
+    }
+    const result = await testMutants(given, plan, baseline, { ...session, options, directory });
+    progress.clear();
+    print("", ...plan.skipped.map(printable), ...(plan.skipped.length > 0 ? [""] : []));
+    process.stdout.write(renderMutationText(result, paint));
+    const verdict = mutationVerdictOf(result);
+    // Stryker's format cannot say that mutants are missing.
+    const written = [
+      output.write(page, renderCampaignPage(baseline.result, { mutation: result, sourceOf: readSource, linkTo })) &&
+        page,
+      verdict !== "interrupted" && output.write(json, renderStrykerReport(result, VERSION)) && json,
+    ].flatMap((file) => (file === false ? [] : printable(displayPath(file))));
+    if (written.length > 0) print(`Reports: ${written.join(", ")}`);
+    return verdict === "passed" && !output.complete ? EXIT.fault : STATUS[verdict];
+  });
+}
+
+function saveAsBugs({ mutants, suitesOf, modules }: MutationPlan): ExitStatus {
+  const fileOf = (id: string) => join("scenarios", "bugs", `${id}.yaml`);
+  const taken = mutants.map(({ id }) => fileOf(id)).find(existsSync);
+  if (taken !== undefined) throw new UsageError(`--save: ${taken} exists already`);
+  const output = new OutputFiles();
+  for (const mutant of mutants)
+    if (output.write(fileOf(mutant.id), renderBugFile(mutant, suitesOf(mutant)[0]!, [])))
+      print(`Saved: ${fileOf(mutant.id)}`);
+  if (!output.complete) return EXIT.fault;
+  print(printable(`Search with: npx seatrial bugs ${mutants.map(({ id }) => id).join(" ")}${suitesOptions(modules)}`));
+  return EXIT.holds;
+}

@@ -1,0 +1,55 @@
+/** The report format of Stryker, which the package mutation-testing-report-schema defines. */
+import { type MutantOutcome, type MutationResult, type TestedMutant, withOutcome } from "../../harness/mutation.ts";
+import { groupBy } from "../../simulator/collections.ts";
+import { describeDifference, describeOutcome, OUTCOME_LABELS } from "./text.ts";
+
+const STATUS: Readonly<Record<MutantOutcome["kind"], string>> = {
+  killed: "Killed",
+  changed: "Survived",
+  unchanged: "Survived",
+  unreached: "NoCoverage",
+  crashed: "RuntimeError",
+  timedOut: "Timeout",
+};
+
+/** Stryker's defaults, which decide the colours of its viewer. */
+const THRESHOLDS = { high: 80, low: 60 };
+
+/** The properties that killed a mutant are the report's tests. */
+export function renderStrykerReport({ mutants, scoreMin }: MutationResult, version: string): string {
+  const files = [...groupBy(mutants, ({ file }) => file.path)].map(([path, inFile]) => {
+    const language = /\.[cm]?tsx?$/.test(path) ? "typescript" : "javascript";
+    return [path, { language, source: inFile[0]!.file.source, mutants: inFile.map(entryOf) }];
+  });
+  const killers = [...new Set(withOutcome(mutants, "killed").flatMap(killersOf))].sort();
+  const low = scoreMin === null ? THRESHOLDS.low : Math.floor(scoreMin);
+  const report = {
+    schemaVersion: "2",
+    thresholds: { high: Math.max(THRESHOLDS.high, low), low },
+    framework: { name: "seatrial", version },
+    files: Object.fromEntries(files),
+    testFiles: { "": { tests: killers.map((id) => ({ id, name: id })) } },
+  };
+  return `${JSON.stringify(report, null, 2)}\n`;
+}
+
+function killersOf({ outcome }: TestedMutant): readonly string[] {
+  return outcome.kind === "killed" ? [outcome.property] : [];
+}
+
+function entryOf(mutant: TestedMutant) {
+  const { id, mutator, replacement, from, to, outcome, runsTried, seconds } = mutant;
+  const replay = outcome.kind === "killed" && outcome.replay !== null ? [outcome.replay] : [];
+  return {
+    id,
+    mutatorName: mutator,
+    replacement,
+    location: { start: from, end: to },
+    status: STATUS[outcome.kind],
+    description: OUTCOME_LABELS.find(([kind]) => kind === outcome.kind)![1],
+    statusReason: [describeOutcome(mutant), ...describeDifference(mutant), ...replay].join("\n"),
+    ...(outcome.kind === "killed" && { killedBy: killersOf(mutant) }),
+    testsCompleted: runsTried,
+    duration: Math.round(seconds * 1000),
+  };
+}

@@ -1,0 +1,122 @@
+/** The result of mutation testing in words. */
+import {
+  type Mutant,
+  type MutantOutcome,
+  type MutationResult,
+  mutationVerdictOf,
+  scoreOf,
+  type TestedMutant,
+  withOutcome,
+} from "../../harness/mutation.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
+import { printable, truncate, truncateMiddle } from "../../narration/text.ts";
+import { fraction, percent } from "../coverage/share.ts";
+import { formatTable } from "../format.ts";
+import type { Colors } from "../text.ts";
+
+/** The name of each outcome, in the order of reports. */
+export const OUTCOME_LABELS: readonly (readonly [MutantOutcome["kind"], string])[] = [
+  ["killed", "Killed by a property"],
+  ["crashed", "Crashed"],
+  ["timedOut", "Timed out or undecided"],
+  ["unreached", "Not reached by any run"],
+  ["unchanged", "Survived, and changed no run"],
+  ["changed", "Survived, although runs changed"],
+];
+
+export function placeOf({ file, from }: Mutant): string {
+  return `${file.path}:${from.line}:${from.column}`;
+}
+
+export function originalOf({ file, start, end }: Mutant): string {
+  return file.source.slice(start, end);
+}
+
+/** `a < b → a <= b`, on one line. */
+export function describeChange(mutant: Mutant): string {
+  const texts = [originalOf(mutant), mutant.replacement].map((text) => text.replace(/\s+/g, " "));
+  return texts.map((text) => truncateMiddle(text, 120)).join(" → ");
+}
+
+/** The evidence for an outcome, in one line. */
+export function describeOutcome({ outcome, runsReaching, runsTried }: TestedMutant): string {
+  const reaching = `${pluralize(runsReaching, "run")} that ${runsReaching === 1 ? "reaches" : "reach"} it`;
+  const tried = runsTried < runsReaching ? `time was up after ${formatCount(runsTried)} of ${reaching}` : reaching;
+  switch (outcome.kind) {
+    case "killed":
+      return `violates ${outcome.property} in run ${outcome.run} of ${outcome.suite}`;
+    case "changed": {
+      const what = outcome.difference === null ? "only the trace hash differs" : `${outcome.difference.output} differ`;
+      return `${what} in run ${outcome.run} of ${outcome.suite} (${tried})`;
+    }
+    case "unchanged":
+      return `no difference (${tried})`;
+    case "unreached":
+      return "no run reaches it";
+    case "crashed":
+    case "timedOut": {
+      const where = outcome.run === null ? "while loading" : `in run ${outcome.run} of`;
+      return `${outcome.kind === "crashed" ? "crashes" : "is not decided"} ${where} ${outcome.suite}: ${truncate(outcome.reason.split("\n")[0]!, 200)}`;
+    }
+  }
+}
+
+/** The first output that differs, without and with the mutant. */
+export function describeDifference({ outcome }: TestedMutant): readonly string[] {
+  if (outcome.kind !== "changed" || outcome.difference === null) return [];
+  const { original, mutated } = outcome.difference;
+  return [`without: ${original ?? "(no more)"}`, `with:    ${mutated ?? "(no more)"}`];
+}
+
+export function describeScore(result: MutationResult): string {
+  const { mutants, planned, population, scoreMin } = result;
+  const score = scoreOf(mutants);
+  const changing = scoreOf(withOutcome(mutants, "killed", "changed"));
+  const verdicts = {
+    passed: "",
+    belowThreshold: `The score is below ${scoreMin} % (--min-score).`,
+    nothingTested: "Undecided: no mutant was killed and none survived, so nothing was tested.",
+    interrupted: `Interrupted: ${mutants.length} of ${planned} mutants were tried.`,
+  };
+  return [
+    score.total > 0 ? `Mutation score: ${percent(score)} (${fraction(score)}).` : "",
+    changing.total > 0 ? `Of the mutants that change a run: ${percent(changing)} (${fraction(changing)}).` : "",
+    population === null ? "" : `This is a sample of ${formatCount(planned)} of ${pluralize(population, "mutant")}.`,
+    verdicts[mutationVerdictOf(result)],
+  ]
+    .filter((sentence) => sentence !== "")
+    .join(" ");
+}
+
+/** One mutant on one line. */
+export function describeMutant(mutant: Mutant): string {
+  return printable(`${mutant.id}  ${placeOf(mutant)}  ${describeChange(mutant)}`);
+}
+
+/** Text lists at most this many mutants that no run reached: one unused function has dozens. */
+const UNREACHED_SHOWN_MAX = 20;
+
+/** The mutants that were not killed, the survivors last, and then the counts. */
+export function renderMutationText(result: MutationResult, paint: Colors): string {
+  const { mutants, command } = result;
+  const lines: string[] = [];
+  for (const [kind, label] of OUTCOME_LABELS) {
+    const all = withOutcome(mutants, kind);
+    if (kind === "killed" || all.length === 0) continue;
+    const shown = kind === "unreached" ? all.slice(0, UNREACHED_SHOWN_MAX) : all;
+    lines.push(`${label}:`);
+    for (const mutant of shown) {
+      const details = kind === "unreached" ? [] : [describeOutcome(mutant), ...describeDifference(mutant)];
+      lines.push(`  ${describeMutant(mutant)}`, ...details.map((line) => paint.faint(`      ${printable(line)}`)));
+    }
+    lines.push(...(all.length > shown.length ? [`  and ${formatCount(all.length - shown.length)} more`] : []), "");
+  }
+  const counts = OUTCOME_LABELS.map(([kind, label]) => [label, String(withOutcome(mutants, kind).length)]);
+  const tone = mutationVerdictOf(result) === "passed" ? paint.good : paint.bad;
+  lines.push(formatTable([["Outcome", "mutants"], ...counts]), "", tone(describeScore(result)));
+  const [replay] = mutants.flatMap(({ outcome }) => (outcome.kind === "killed" ? (outcome.replay ?? []) : []));
+  if (replay !== undefined) lines.push(`See a counterexample: ${printable(replay)}`);
+  const [survivor] = [...withOutcome(mutants, "changed"), ...withOutcome(mutants, "unchanged")];
+  if (survivor !== undefined) lines.push(`Try one mutant again: ${printable(command)} --mutant ${survivor.id}`);
+  return `${lines.join("\n")}\n`;
+}

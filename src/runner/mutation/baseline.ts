@@ -1,0 +1,63 @@
+/** The campaign without mutants. It is that of `run --coverage --no-corpus`, and also keeps the coverage of each run. */
+import { join } from "node:path";
+import type { CampaignResult } from "../../harness/result.ts";
+import { findingsForWorkers } from "../bugs/known-findings.ts";
+import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
+import { type CampaignBackend, localBackend, runCampaign } from "../campaign/batches.ts";
+import { createCoverageMeter } from "../campaign/coverage.ts";
+import { runSuites } from "../campaign/run-suites.ts";
+import type { Session } from "../campaign/suite-run.ts";
+import { HitSum, toCoverage } from "../coverage/hits.ts";
+import { WorkerPool } from "../workers/pool.ts";
+import type { MutateOptions, MutationPlan } from "./plan.ts";
+import { Reach } from "./reach.ts";
+
+export interface Baseline {
+  readonly result: CampaignResult;
+  /** By the name of the suite. */
+  readonly reach: ReadonlyMap<string, Reach>;
+}
+
+export async function runBaseline(planned: MutationPlan, options: MutateOptions, session: Session): Promise<Baseline> {
+  const { plans, modules, findings, workers, mutants } = planned;
+  const pool = new WorkerPool({ workers, suites: modules, findings: findingsForWorkers(findings), coverage: true });
+  const reach = new Map(plans.map(({ suite }) => [suite.name, new Reach(mutants)]));
+  const sums = new Map(plans.map(({ suite }) => [suite.name, new HitSum()]));
+  const campaign: CampaignBackend["campaign"] = async (plan, limits) => {
+    const { suite } = plan;
+    const local = new LocalBatchRunner(pool, plan, limits);
+    const make: BatchRunner["make"] = async (runs, giveUp) => {
+      const { value: batch, hits } = await pool.measure(() => local.make(runs, giveUp));
+      sums.get(suite)!.add(hits);
+      // A run that shows a known finding cannot tell what a mutant does.
+      const holds = batch !== null && batch.violations.length + batch.known.length + batch.unknown.length === 0;
+      for (const run of holds ? batch.hashes : [])
+        reach.get(suite)!.addRun({ ...run, plan, events: batch!.sums.events }, hits);
+      return batch;
+    };
+    reach.get(suite)!.addLoading(await pool.run("loadingHits", { suite }));
+    return runCampaign({ places: pool.workers, batchRuns: 1, make }, plan, limits);
+  };
+  try {
+    const result = await runSuites(plans, {
+      ...session,
+      pool,
+      work: { ...localBackend(pool), campaign },
+      reports: options.reports,
+      failures: join(options.reports, "failures"),
+      modules,
+      findings,
+      bail: false,
+      shrink: options.shrink,
+      selfCheck: false,
+      html: false,
+      secondsMax: Number.POSITIVE_INFINITY,
+      runSecondsMax: options.runTimeout,
+      replay: { findings: options.findings },
+      coverage: createCoverageMeter(pool, modules, (suite) => toCoverage(sums.get(suite)!.hits)),
+    });
+    return { result, reach };
+  } finally {
+    await pool.close();
+  }
+}

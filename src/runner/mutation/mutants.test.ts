@@ -1,0 +1,126 @@
+import { runInNewContext } from "node:vm";
+import { parse } from "@babel/parser";
+import { describe, expect, test } from "vitest";
+import { parse as parseYaml } from "yaml";
+import { applyEdits, BugSchema } from "../../harness/bugs.ts";
+import type { CampaignPlan } from "../../harness/campaign.ts";
+import { decode } from "../../harness/schema.ts";
+import { describeChange } from "../../reporters/mutation/text.ts";
+import { COUNTERS_GLOBAL, type FileHits } from "../../sandbox/node/counters.ts";
+import { instrumentForCoverage } from "../coverage/instrument.ts";
+import type { SourceFile } from "../coverage/sources.ts";
+import { ENDLESS_LOOP } from "../tasks/mutant.ts";
+import { mutantsOf, sampleOf } from "./mutants.ts";
+import { mutatedSource, renderBugFile, withLoopLimits } from "./patches.ts";
+import { Reach } from "./reach.ts";
+
+const FILE: SourceFile = { origin: "seatrial", path: "models/a.ts", file: "/models/a.ts" };
+const changesIn = (body: string) => mutantsOf(FILE, `function f() {\n${body}\n}`).map(describeChange);
+
+const TRICKY = `export function f(a: number, b?: true): number[] {
+  if (a < /* < */ 1 || !(b && a)) return [a];
+
+  outer: for (let i = 0; i < a; i++) while (b) continue outer;
+  if (a) g(); else g();
+  if (a) g(); else g();
+  const all = list // .
+    .filter((x) => x - -1 > 0)
+    ?.some(Boolean);
+  return { ...all, a, b: 1 };
+}
+`;
+
+describe("mutants", () => {
+  test.each([
+    ["if (a) return;", ["a → true", "a → false"]],
+    ["while (a) return;", ["a → false"]],
+    [
+      "if (a && !b) return;",
+      ["a && !b → true", "a && !b → false", "a && !b → a || !b", "a → true", "!b → true", "!b → b"],
+    ],
+    ["return a < b;", ["a < b → true", "a < b → false", "a < b → a <= b", "a < b → a >= b"]],
+    ["n += a * b;", ["n += a * b; → {}", "n += a * b → n -= a * b", "a * b → a / b"]],
+    ["return { a, ...state, b };", ["b → ...{}"]],
+    ["return Math.min(a.filter(f));", ["Math.min(a.filter(f)) → Math.max(a.filter(f))", "a.filter(f) → a"]],
+  ])("of %s", (body, changes) => {
+    expect(changesIn(body)).toEqual(changes);
+  });
+
+  test.each([
+    "if (a < b) throw new Error(a + 1);",
+    "assert(a < b);",
+    "if (a) { turn.note(A); effects.push(note.granted); }",
+    'return "a" + b;',
+    "let a: true;",
+    'return always("a", () => a < b);',
+    "return a < b; // c8 ignore next",
+  ])("leave out %s", (body) => {
+    expect(changesIn(body)).toEqual([]);
+  });
+
+  test("are valid code, and their bug files give that code", () => {
+    const mutants = mutantsOf(FILE, TRICKY);
+    expect(new Set(mutants.map(({ id }) => id)).size).toBe(mutants.length);
+    expect(mutants.length).toBeGreaterThan(30);
+    for (const mutant of mutants) {
+      const source = mutatedSource(mutant);
+      expect(source).not.toBe(TRICKY);
+      parse(withLoopLimits(FILE, source), { sourceType: "module", plugins: ["typescript"] });
+      const { edits } = decode(BugSchema, parseYaml(renderBugFile(mutant, "raft", [])), "a bug");
+      expect(applyEdits({ name: mutant.id, edits }, FILE.path, TRICKY)).toBe(source);
+    }
+  });
+
+  test("keep their ids when other code and the layout change", () => {
+    const idsOf = (source: string) => mutantsOf(FILE, source).map(({ id }) => id);
+    const moved = `function before(a) { if (a) g(); }\n${TRICKY.replace("i < a", "i <\n a")}`;
+    expect(idsOf(moved).slice(3)).toEqual(idsOf(TRICKY));
+  });
+
+  test("a sample depends on its seed, and contains the smaller ones", () => {
+    const mutants = mutantsOf(FILE, TRICKY);
+    expect(sampleOf(mutants, 10, 1)).toHaveLength(10);
+    expect(sampleOf(mutants, 10, 1)).toEqual(expect.arrayContaining([...sampleOf(mutants, 5, 1)]));
+    expect(sampleOf(mutants, 10, 2)).not.toEqual(sampleOf(mutants, 10, 1));
+  });
+
+  test("a limit ends an endless loop, and counts each execution of a loop apart", () => {
+    const run = (source: string) => new Function(withLoopLimits(FILE, source))();
+    expect(() => run("do{}while(true)")).toThrow(ENDLESS_LOOP);
+    expect(run("let n = 0; for (let i = 0; i < 3; i++) for (let j = 0; j < 1e6; j++) n++; return n")).toBe(3e6);
+  });
+});
+
+describe("the runs that reach a mutant", () => {
+  const source = `function f(a) {
+    if (a === 0) return a + 1;
+    return a > 5 && a * 2;
+  }
+  function unused(a) { return a / 3; }
+  function atLoad(a) { return a - 4; }`;
+
+  /** The hits of some calls. */
+  function hitsOf(calls: string): FileHits[] {
+    const hits: FileHits[] = [];
+    const count = (layout: string, size: number) =>
+      hits[hits.push({ layout, counts: new Float64Array(size) }) - 1]!.counts;
+    runInNewContext(instrumentForCoverage(FILE, source) + calls, { [COUNTERS_GLOBAL]: count });
+    return hits;
+  }
+
+  test.each([
+    ["a + 1 → a - 1", [0, 3]],
+    ["a * 2 → a / 2", [2]],
+    ["a / 3 → a * 3", []],
+    ["a - 4 → a + 4", [0, 1, 2, 3, 4]],
+    ["a === 0 → false", [3, 0, 1, 2]],
+  ])("%s: %j", (change, runs) => {
+    const mutants = mutantsOf(FILE, source);
+    const reach = new Reach(mutants);
+    reach.addLoading(hitsOf("atLoad(1)"));
+    for (const [run, calls] of ["f(0)", "f(1)", "f(6)", "f(0); f(1)", ""].entries())
+      reach.addRun({ plan: {} as CampaignPlan, run, hash: "", events: 0 }, hitsOf(calls));
+    const mutant = mutants.find((each) => describeChange(each) === change)!;
+    expect(reach.runsOf(mutant).map(({ run }) => run)).toEqual(runs);
+  });
+});

@@ -1,0 +1,75 @@
+/** Tries the mutants of a plan, several at a time. */
+import { setMaxListeners } from "node:events";
+import { availableParallelism } from "node:os";
+import type { MutationResult, TestedMutant } from "../../harness/mutation.ts";
+import { describeOutcome } from "../../reporters/mutation/text.ts";
+import { findingsForWorkers } from "../bugs/known-findings.ts";
+import { projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
+import type { Baseline } from "./baseline.ts";
+import type { PlannedMutant } from "./mutants.ts";
+import type { MutateOptions, MutationPlan } from "./plan.ts";
+import type { BaselineRun } from "./reach.ts";
+import { Trial, type TrialContext } from "./trial.ts";
+import { WorkerSlot } from "./worker-slot.ts";
+
+/** Each mutant has one worker, so that its outcome does not depend on their number. */
+export async function testMutants(
+  given: readonly string[],
+  plan: MutationPlan,
+  { reach }: Baseline,
+  context: Omit<TrialContext, "worker" | "modules">,
+): Promise<MutationResult> {
+  const { mutants, modules, findings, population } = plan;
+  const { options, progress } = context;
+  const failure = new AbortController();
+  const signal = AbortSignal.any([context.signal, failure.signal]);
+  const tested = new Map<PlannedMutant, TestedMutant>();
+  const waiting = mutants.values();
+  const runLane = async () => {
+    const worker = new WorkerSlot({ suites: modules, findings: findingsForWorkers(findings) }, signal);
+    try {
+      for (const mutant of waiting) {
+        const runs = interleave(plan.suitesOf(mutant).map((suite) => reach.get(suite)!.runsOf(mutant)));
+        const result = await new Trial(mutant, runs, { ...context, signal, modules, worker }).test();
+        if (result === null) return;
+        tested.set(mutant, result);
+        if (runs.length > 0) progress.say(`${tested.size}/${mutants.length} ${mutant.id}: ${describeOutcome(result)}`);
+      }
+    } catch (error) {
+      failure.abort(error);
+    } finally {
+      await worker.close();
+    }
+  };
+  const lanes = Math.min(options.workers ?? availableParallelism(), mutants.length);
+  // Each lane has a listener, and Node.js would warn from the eleventh on.
+  setMaxListeners(0, signal);
+  await Promise.all(Array.from({ length: lanes }, runLane));
+  failure.signal.throwIfAborted();
+  return {
+    mutants: mutants.flatMap((mutant) => tested.get(mutant) ?? []),
+    planned: mutants.length,
+    population,
+    command: commandOf(given, options),
+    scoreMin: options.minScore ?? null,
+  };
+}
+
+/** The first run of each suite, then the second ones, and so on: no suite may use up the time of the others. */
+function interleave(lists: readonly (readonly BaselineRun[])[]): readonly BaselineRun[] {
+  const length = Math.max(...lists.map((list) => list.length));
+  return Array.from({ length }, (_, i) => lists.flatMap((list) => list[i] ?? [])).flat();
+}
+
+function commandOf(
+  given: readonly string[],
+  { suites = [], findings = [], seed, profile, runs, seconds }: MutateOptions,
+) {
+  return [
+    ["npx seatrial mutate", ...given.map(shellQuote)].join(" ") + suitesOptions(suites),
+    ...findings.map((path) => `--findings ${shellQuote(projectPath(path))}`),
+    `--seed ${seed} --profile ${shellQuote(profile)}`,
+    ...(runs === undefined ? [] : [`--runs ${runs}`]),
+    `--seconds ${seconds}`,
+  ].join(" ");
+}

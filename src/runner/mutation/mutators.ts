@@ -1,0 +1,200 @@
+/**
+ * The changes that make mutants. They have the names of Stryker's mutators where it has the same one. Stryker's
+ * instrumenter itself needs Node.js 22 and all of Babel 8.
+ */
+import { childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../sandbox/node/instrument/syntax.ts";
+
+/** The further fields of Babel's nodes that mutators read. */
+interface Node extends SyntaxNode {
+  readonly argument: Node;
+  readonly arguments: readonly Node[];
+  readonly computed?: boolean;
+  readonly elements: readonly unknown[];
+  readonly operator: string;
+  readonly properties: readonly Node[];
+}
+
+export interface Mutation {
+  readonly mutator: string;
+  /** The node that is replaced. */
+  readonly node: SyntaxNode;
+  readonly replacement: string;
+  /** The name of the declaration at the top of the file that it is in. */
+  readonly scope: string;
+}
+
+type Change = readonly [mutator: string, replacement: string];
+
+const OPERATORS: Readonly<Record<string, readonly [mutator: string, ...replacements: string[]]>> = {
+  "<": ["EqualityOperator", "<=", ">="],
+  "<=": ["EqualityOperator", "<", ">"],
+  ">": ["EqualityOperator", ">=", "<="],
+  ">=": ["EqualityOperator", ">", "<"],
+  "===": ["EqualityOperator", "!=="],
+  "!==": ["EqualityOperator", "==="],
+  "==": ["EqualityOperator", "!="],
+  "!=": ["EqualityOperator", "=="],
+  "&&": ["LogicalOperator", "||"],
+  "||": ["LogicalOperator", "&&"],
+  "+": ["ArithmeticOperator", "-"],
+  "-": ["ArithmeticOperator", "+"],
+  "*": ["ArithmeticOperator", "/"],
+  "/": ["ArithmeticOperator", "*"],
+  "+=": ["AssignmentOperator", "-="],
+  "-=": ["AssignmentOperator", "+="],
+  "??=": ["AssignmentOperator", "="],
+};
+
+const OPPOSITE_METHODS = new Map(
+  [
+    ["some", "every"],
+    ["min", "max"],
+    ["floor", "ceil"],
+    ["find", "findLast"],
+    ["startsWith", "endsWith"],
+  ].flatMap(([a, b]) => [[a!, b!] as const, [b!, a!] as const]),
+);
+/** Methods whose result can be replaced by their receiver. */
+const REMOVABLE_METHODS = new Set(["filter", "slice", "sort", "toSorted", "reverse", "toReversed"]);
+
+/** The functions of seatrial that make a property. */
+export const PROPERTY_MAKERS = ["always", "eventually", "sometimes"];
+/** Calls that check or report, and are no part of what a machine does. */
+const OBSERVERS = new Set(["note", "assert", "invariant", "unreachable", "console", ...PROPERTY_MAKERS]);
+
+/** All mutations of the code in the functions of a program, in the order of the source. */
+export function mutationsOf(program: SyntaxNode, source: string): readonly Mutation[] {
+  const mutations: Mutation[] = [];
+  const visit = (node: Node, parent: Node, scope: string, inFunction: boolean, inCondition: boolean): void => {
+    if (isType(node) || isObserver(node)) return;
+    const isCondition = parent.test === node ? parent.type !== "SwitchCase" : inCondition && isBooleanOperator(parent);
+    if (inFunction) {
+      const changes = [...constantsFor(node, parent, isCondition), ...changesOf(node, parent, source)];
+      for (const [mutator, replacement] of changes) mutations.push({ mutator, node, replacement, scope });
+    }
+    const inner = scope === "" ? (node.id?.name ?? "") : scope;
+    for (const child of childrenOf(node))
+      visit(child as Node, node, inner, inFunction || FUNCTIONS.has(node.type), isCondition);
+  };
+  visit(program as Node, program as Node, "", false, false);
+  return mutations;
+}
+
+/** `true` and `false` in the place of a condition. In `a && b`, `false` for `a` would repeat `false` for the whole. */
+function constantsFor(node: Node, parent: Node, isCondition: boolean): readonly Change[] {
+  const constants = (...values: readonly boolean[]) =>
+    values.map((value): Change => ["ConditionalExpression", String(value)]);
+  if (node.type === "BooleanLiteral" || isNegation(parent) || !(isCondition || isBoolean(node))) return [];
+  if (LOOPS.has(parent.type)) return constants(false);
+  if (!isAndOr(parent)) return constants(true, false);
+  return isAndOr(node) && node.operator === parent.operator ? [] : constants(parent.operator === "&&");
+}
+
+function changesOf(node: Node, parent: Node, source: string): readonly Change[] {
+  const textOf = ({ start, end }: SyntaxNode) => source.slice(start, end);
+  switch (node.type) {
+    case "BinaryExpression":
+    case "LogicalExpression":
+    case "AssignmentExpression":
+      return isText(node) ? [] : operatorChanges(node, source);
+    case "UpdateExpression":
+      return [["UpdateOperator", textOf(node).replace(/^(\+\+|--)|(\+\+|--)$/, node.operator === "++" ? "--" : "++")]];
+    case "UnaryExpression":
+      return isNegation(node) ? [["BooleanLiteral", textOf(node).slice(1)]] : [];
+    case "BooleanLiteral":
+      return [["BooleanLiteral", String(!node.value)]];
+    case "ArrayExpression":
+      // `for (const x of [a, b])` and a list of effects are worth it; a pair that is taken apart only crashes.
+      return node.elements.length > 0 && parent.id?.type !== "ArrayPattern" ? [["ArrayDeclaration", "[]"]] : [];
+    case "CallExpression":
+    case "OptionalCallExpression":
+      return methodChanges(node, source);
+    case "ExpressionStatement":
+      return node.expression.callee?.type === "Super" ? [] : [["StatementRemoval", "{}"]];
+    case "ObjectProperty": {
+      // `{ ...state, votedFor }` is how a pure machine assigns.
+      const isUpdate = parent.properties.some(({ type, start }) => type === "SpreadElement" && start < node.start);
+      return isUpdate ? [["FieldRemoval", "...{}"]] : [];
+    }
+    default:
+      return [];
+  }
+}
+
+function operatorChanges({ start, end, left, right, operator }: Node, source: string): readonly Change[] {
+  const [mutator, ...replacements] = OPERATORS[operator] ?? [""];
+  const between = source.slice(left.end, right.start);
+  const at =
+    left.end + between.replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, (text) => " ".repeat(text.length)).indexOf(operator);
+  return replacements.map((other) => [
+    mutator,
+    source.slice(start, at) + other + source.slice(at + operator.length, end),
+  ]);
+}
+
+function methodChanges({ start, end, callee }: Node, source: string): readonly Change[] {
+  const { property } = callee;
+  if (property?.name === undefined || (callee as Node).computed === true) return [];
+  const before = source.slice(start, property.start);
+  const opposite = OPPOSITE_METHODS.get(property.name);
+  if (opposite !== undefined) return [["MethodExpression", before + opposite + source.slice(property.end, end)]];
+  if (!REMOVABLE_METHODS.has(property.name)) return [];
+  const receiver = before.replace(/\s*\??\.\s*$/, "");
+  // A comment before the dot needs the line break that ends it.
+  return [["MethodExpression", /\/\/.*$/.test(receiver) ? `${receiver}\n` : receiver]];
+}
+
+function isType({ type, declare }: Node): boolean {
+  const hasCode = /^TS(As|Satisfies|NonNull|Instantiation)Expression$|^TS(TypeAssertion|Module|ParameterProperty)/;
+  return declare === true || (type.startsWith("TS") && !hasCode.test(type));
+}
+
+/** Whether code only throws, asserts, notes a rule or defines a property. No property could notice its absence. */
+function isObserver(node: SyntaxNode): boolean {
+  switch (node.type) {
+    case "ThrowStatement":
+      return true;
+    case "ExpressionStatement":
+      return isObserver(node.expression);
+    case "BlockStatement":
+      return childrenOf(node).length > 0 && childrenOf(node).every(isObserver);
+    case "IfStatement":
+      return isObserver(node.consequent) && (node.alternate === null || isObserver(node.alternate));
+    case "CallExpression": {
+      const { callee, arguments: values } = node as Node;
+      if (callee.property?.name === "push") return values.length > 0 && values.every(isObserver);
+      return [callee, callee.object, callee.property].some((part) => OBSERVERS.has(part?.name ?? ""));
+    }
+    case "MemberExpression":
+      return node.object.name === "note";
+    case "ObjectProperty":
+      return node.key?.name === "properties" && (node.value as SyntaxNode).type === "ArrayExpression";
+    default:
+      return false;
+  }
+}
+
+function isAndOr({ type, operator }: Node): boolean {
+  return type === "LogicalExpression" && operator !== "??";
+}
+
+function isNegation({ type, operator }: Node): boolean {
+  return type === "UnaryExpression" && operator === "!";
+}
+
+function isBooleanOperator(node: Node): boolean {
+  return isAndOr(node) || isNegation(node);
+}
+
+/** Whether the syntax shows that a value is a boolean. */
+function isBoolean(node: Node): boolean {
+  if (isAndOr(node)) return isBoolean(node.right as Node);
+  return isNegation(node) || (node.type === "BinaryExpression" && OPERATORS[node.operator]?.[0] === "EqualityOperator");
+}
+
+/** Whether the syntax shows that a value is a text. `-` in the place of its `+` would only give NaN. */
+function isText(node: Node): boolean {
+  if (node.type === "StringLiteral" || node.type === "TemplateLiteral") return true;
+  const isSum = node.type !== "UnaryExpression" && (node.operator === "+" || node.operator === "+=");
+  return isSum && (isText(node.left as Node) || isText(node.right as Node));
+}

@@ -1,0 +1,155 @@
+/** Decides which files are mutated, and which of their mutants are tried. */
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { isAbsolute, join, sep } from "node:path";
+import { displayPath } from "../../cluster/manifests/files.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { PROJECT_ROOT } from "../../loader/project.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { joinNames } from "../../narration/text.ts";
+import { compareText } from "../../simulator/collections.ts";
+import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
+import { FileSelection } from "../coverage/selection.ts";
+import { readCoverageSettings } from "../coverage/settings.ts";
+import type { SourceFile } from "../coverage/sources.ts";
+import { planCampaign, type RunOptions } from "../run.ts";
+import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";
+import { PROPERTY_MAKERS } from "./mutators.ts";
+
+/** The options of `mutate`. Durations are in seconds. */
+export interface MutateOptions
+  extends Pick<
+    RunOptions,
+    "suites" | "runs" | "profile" | "workers" | "findings" | "reports" | "shrink" | "runTimeout"
+  > {
+  readonly files?: readonly string[];
+  readonly sample?: number;
+  readonly mutant?: readonly string[];
+  readonly seconds: number;
+  readonly seed: number;
+  readonly minScore?: number;
+  readonly list?: boolean;
+  readonly save?: boolean;
+  readonly json?: string;
+}
+
+export type MutationPlan = Awaited<ReturnType<typeof planMutation>>;
+
+/** A file that suites import. */
+interface Candidate extends SourceFile {
+  readonly suites: string[];
+  /** Why it cannot be mutated. */
+  readonly obstacle: string | null;
+  /** Why it is only mutated if the user names it. */
+  readonly doubt: string | null;
+}
+
+/**
+ * @param given names of suites, and files that define suites
+ * @throws UsageError if an option is invalid, or there is nothing to mutate
+ */
+export async function planMutation(given: readonly string[], options: MutateOptions) {
+  const campaign = await planCampaign(given, options.seed, { ...options, corpus: false });
+  const suites = campaign.plans.map(({ suite }) => suite);
+  const candidates = await candidatesOf(suites, campaign.modules);
+  const { files, skipped } = chooseFiles(candidates, options);
+  const ids = options.mutant;
+  const all = files
+    .filter(({ path }) => ids?.some((id) => id.startsWith(`${idPrefixOf(path)}-`)) ?? true)
+    .flatMap(readMutants);
+  const unknown = ids?.find((id) => !all.some((mutant) => mutant.id === id));
+  if (unknown !== undefined)
+    throw new UsageError(`--mutant ${unknown}: no such mutant. An id changes with its code; --list shows today's`);
+  if (all.length === 0)
+    throw new UsageError("there is nothing to mutate: no function of a machine was found", ...skipped);
+  const isSample = options.sample !== undefined && options.sample < all.length;
+  const mutants = isSample
+    ? sampleOf(all, options.sample, options.seed)
+    : all.filter(({ id }) => ids?.includes(id) ?? true);
+  const suitesOf = ({ file }: PlannedMutant): readonly string[] => candidates.get(file.file)!.suites;
+  const plans = campaign.plans.filter(({ suite }) => mutants.some((mutant) => suitesOf(mutant).includes(suite.name)));
+  return { ...campaign, plans, mutants, suitesOf, skipped, population: isSample ? all.length : null };
+}
+
+function readMutants({ origin, path, file }: SourceFile): readonly PlannedMutant[] {
+  try {
+    return mutantsOf({ origin, path, file }, readFileSync(file, "utf8"));
+  } catch (error) {
+    throw error instanceof SyntaxError ? new UsageError(error.message) : error;
+  }
+}
+
+/** The files that some suites import, by absolute path. */
+async function candidatesOf(suites: readonly AnySuite[], modules: readonly string[]) {
+  const candidates = new Map<string, Candidate>();
+  for (const suite of suites) {
+    const module = await findModule(suite, modules);
+    const files =
+      module === null
+        ? (await listModelsOf(suite)).map((file) => ({ ...file, obstacle: null, doubt: null }))
+        : await projectFilesOf(suite, module);
+    for (const file of files) {
+      if (!candidates.has(file.file)) candidates.set(file.file, { ...file, suites: [] });
+      candidates.get(file.file)!.suites.push(suite.name);
+    }
+  }
+  return candidates;
+}
+
+const DEFINES_PROPERTIES = new RegExp(
+  `(?<![.\\w])(?:simulate|${PROPERTY_MAKERS.join("|")})(?:<.*>)?\\(|\\bkind: ["'](?:${PROPERTY_MAKERS.join("|")})["']`,
+);
+
+async function projectFilesOf(suite: AnySuite, module: string): Promise<readonly Omit<Candidate, "suites">[]> {
+  const programs = listProgramFiles(suite).filter((file) => !file.includes(`${sep}node_modules${sep}`));
+  if (programs.length > 0)
+    throw new UsageError(
+      `${module}: suite ${suite.name} runs a program in the sandbox (${joinNames(programs.map(displayPath), 3)}). Only machines can be mutated, not programs`,
+    );
+  const selection = new FileSelection(readCoverageSettings());
+  const imports = await listImports([module]).catch((error: Error) => {
+    throw new UsageError(`${module}: its imports cannot be followed: ${error.message}`);
+  });
+  return imports.flatMap((path) => {
+    const file = selection.select(path);
+    if (file === null) return [];
+    const source = readFileSync(path, "utf8");
+    const isSuite = path === realpathSync(module) || DEFINES_PROPERTIES.test(source);
+    const doubt = file.origin === "seatrial" ? "belongs to seatrial" : isSuite ? "defines a suite or properties" : null;
+    return { ...file, obstacle: obstacleOf(file, source), doubt };
+  });
+}
+
+function obstacleOf({ path }: SourceFile, source: string): string | null {
+  if (path.startsWith("../") || isAbsolute(path)) return "is outside the current directory";
+  const isModule = !/\.c[jt]s$/.test(path) && /^\s*(?:import[\s{*"']|export\b)/m.test(source);
+  return isModule ? null : "is not an ES module";
+}
+
+/** The files to mutate, and a line for each file of the user that is left out. */
+function chooseFiles(candidates: ReadonlyMap<string, Candidate>, { files: paths, mutant }: MutateOptions) {
+  const all = [...candidates.values()].sort((a, b) => compareText(a.path, b.path));
+  const named = new Set<Candidate>();
+  const wanted = new Set(paths === undefined ? all : []);
+  for (const path of paths ?? []) {
+    // In a project that has installed seatrial, `models/raft` is in the package.
+    const found = [path, join(PROJECT_ROOT, path)].find(existsSync);
+    if (found === undefined) throw new UsageError(`--files ${path}: no such file or directory`);
+    const real = realpathSync(found);
+    const matching = all.filter(({ file }) => file === real || file.startsWith(real + sep));
+    if (matching.length === 0)
+      throw new UsageError(`--files ${path}: the suites import no code from there, or coverage excludes it`);
+    for (const candidate of matching) wanted.add(candidate);
+    const exact = candidates.get(real);
+    if (exact?.obstacle) throw new UsageError(`--files ${path}: cannot be mutated, because it ${exact.obstacle}`);
+    if (exact !== undefined) named.add(exact);
+  }
+  const reasonOf = (file: Candidate) => file.obstacle ?? (named.has(file) || mutant !== undefined ? null : file.doubt);
+  const considered = all.filter((file) => wanted.has(file));
+  const skipped = considered
+    .filter((file) => file.origin === "project" && reasonOf(file) !== null)
+    .map(
+      (file) =>
+        `Not mutated: ${file.path} ${reasonOf(file)}.${file.obstacle ? "" : " To mutate it, name it in --files."}`,
+    );
+  return { files: considered.filter((file) => reasonOf(file) === null), skipped };
+}

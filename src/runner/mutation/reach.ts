@@ -1,0 +1,74 @@
+import type { CampaignPlan } from "../../harness/campaign.ts";
+import { type FileCoverage, keyOfFile } from "../../harness/code-coverage.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import type { FileHits } from "../../sandbox/node/counters.ts";
+import { groupBy } from "../../simulator/collections.ts";
+import { hashSource } from "../coverage/sources.ts";
+import type { PlannedMutant } from "./mutants.ts";
+
+/** A run that holds without a mutant. */
+export interface BaselineRun {
+  readonly plan: CampaignPlan;
+  readonly run: number;
+  readonly hash: string;
+  readonly events: number;
+}
+
+/** For each counter that a mutant depends on, the runs that incremented it. */
+type RunsByCounter = Map<number, BaselineRun[]>;
+
+/** Which runs of one suite reach the code of which mutants. */
+export class Reach {
+  readonly #runs: BaselineRun[] = [];
+  readonly #files = new Map<string, { readonly sourceHash: string; readonly runs: RunsByCounter }>();
+  /** The same by the layout of a file's hits; null for a file without mutants. */
+  readonly #byLayout = new Map<string, RunsByCounter | null>();
+  /** The lists of the counters that were incremented while modules were loaded. */
+  readonly #loaded = new Set<readonly BaselineRun[]>();
+
+  constructor(mutants: readonly PlannedMutant[]) {
+    for (const [key, inFile] of groupBy(mutants, ({ file }) => keyOfFile(file))) {
+      const counters = inFile.flatMap(({ counter, branches }) =>
+        counter === null ? branches : [counter, ...branches],
+      );
+      const runs: RunsByCounter = new Map(counters.map((counter) => [counter, []]));
+      this.#files.set(key, { sourceHash: hashSource(inFile[0]!.file.source), runs });
+    }
+  }
+
+  addRun(run: BaselineRun, hits: readonly FileHits[]): void {
+    this.#runs.push(run);
+    for (const runs of this.#listsHitBy(hits)) runs.push(run);
+  }
+
+  addLoading(hits: readonly FileHits[]): void {
+    for (const runs of this.#listsHitBy(hits)) this.#loaded.add(runs);
+  }
+
+  /**
+   * The runs that a mutant can change. For a mutant in a condition, those in which the condition went both ways come
+   * first: a dropped guard changes nothing in a run in which it never applied.
+   */
+  runsOf({ file, counter, branches }: PlannedMutant): readonly BaselineRun[] {
+    const { runs } = this.#files.get(keyOfFile(file))!;
+    const own = counter === null ? undefined : runs.get(counter)!;
+    const reaching = own === undefined || this.#loaded.has(own) ? this.#runs : own;
+    const taking = branches.map((branch) => new Set(runs.get(branch)));
+    const rankOf = (run: BaselineRun) => (taking.every((set) => set.has(run)) ? 0 : 1);
+    return reaching.toSorted((a, b) => rankOf(a) - rankOf(b) || a.run - b.run);
+  }
+
+  *#listsHitBy(hits: readonly FileHits[]): Generator<BaselineRun[]> {
+    for (const { layout, counts } of hits) {
+      if (!this.#byLayout.has(layout)) this.#byLayout.set(layout, this.#runsIn(JSON.parse(layout) as FileCoverage));
+      for (const [counter, runs] of this.#byLayout.get(layout) ?? []) if (counts[counter]! > 0) yield runs;
+    }
+  }
+
+  #runsIn(measured: FileCoverage): RunsByCounter | null {
+    const file = this.#files.get(keyOfFile(measured));
+    if (file !== undefined && file.sourceHash !== measured.sourceHash)
+      throw new UsageError(`${measured.path}: has changed since its mutants were made`);
+    return file?.runs ?? null;
+  }
+}

@@ -1,0 +1,190 @@
+/** Tries one mutant against the runs that reach it. */
+import { join } from "node:path";
+import { performance } from "node:perf_hooks";
+import type { FoundViolation } from "../../harness/campaign.ts";
+import { type MutantOutcome, OUTPUTS, type TestedMutant } from "../../harness/mutation.ts";
+import { UsageError } from "../../loader/usage-error.ts";
+import { SHRINK_BUDGET } from "../bug-search/search.ts";
+import type { Session } from "../campaign/suite-run.ts";
+import { saveCounterexample } from "../campaign/violations.ts";
+import { fileReplayCommand, foundRunOf } from "../failure-files.ts";
+import { secondsSince } from "../progress.ts";
+import type { PatchedBug } from "../tasks/judge.ts";
+import { WorkerDeath } from "../workers/pool.ts";
+import type { PlannedMutant } from "./mutants.ts";
+import { emptyPatchOf, guardedPatchOf, plainPatchOf, renderBugFile } from "./patches.ts";
+import type { MutateOptions } from "./plan.ts";
+import type { BaselineRun } from "./reach.ts";
+import type { WorkerSlot } from "./worker-slot.ts";
+
+export interface TrialContext extends Session {
+  readonly options: MutateOptions;
+  readonly modules: readonly string[];
+  /** The directory for counterexamples. */
+  readonly directory: string;
+  readonly worker: WorkerSlot;
+}
+
+/** After this many runs that crash or time out, a mutant is given up. Until then, another run may still kill it. */
+const FAILED_RUNS_MAX = 3;
+/** How many runs of a survivor are compared output by output. One comparison costs about five runs. */
+const COMPARED_RUNS_MAX = 5;
+/** The least time for a task that loads modules or makes several runs. */
+const LONG_TASK_SECONDS = 300;
+
+export class Trial {
+  readonly #mutant: PlannedMutant;
+  readonly #runs: readonly BaselineRun[];
+  readonly #context: TrialContext;
+  readonly #longSeconds: number;
+  readonly #loaded = new Set<string>();
+  readonly #tried: BaselineRun[] = [];
+  #bug: PatchedBug | undefined;
+  /** The run that the worker is busy with. */
+  #current: BaselineRun | null = null;
+  #seconds = 0;
+
+  /** @param runs those that reach the mutant, in the order in which they are tried */
+  constructor(mutant: PlannedMutant, runs: readonly BaselineRun[], context: TrialContext) {
+    this.#mutant = mutant;
+    this.#runs = runs;
+    this.#context = context;
+    this.#longSeconds = Math.max(LONG_TASK_SECONDS, context.options.runTimeout);
+  }
+
+  /**
+   * @returns null after an interrupt
+   * @throws UsageError if the file cannot be edited, or the suite is not deterministic
+   */
+  async test(): Promise<TestedMutant | null> {
+    const outcome: MutantOutcome = this.#runs.length === 0 ? { kind: "unreached" } : await this.#decide();
+    if (this.#context.signal.aborted) return null;
+    const figures = { runsReaching: this.#runs.length, runsTried: this.#tried.length, seconds: this.#seconds };
+    return { ...this.#mutant, outcome, ...figures };
+  }
+
+  async #decide(): Promise<MutantOutcome> {
+    const { worker } = this.#context;
+    try {
+      const outcome = await this.#search();
+      const checked = (await this.#findLeak()) ?? outcome;
+      await worker.countMutant();
+      return checked;
+    } catch (error) {
+      if (!(error instanceof WorkerDeath)) throw error;
+      await worker.close();
+      const { plan } = this.#current ?? this.#runs[this.#tried.length] ?? this.#runs[0]!;
+      const kind = error.message.startsWith("it took longer") ? "timedOut" : "crashed";
+      return { kind, suite: plan.suite, run: this.#current?.run ?? null, reason: error.message };
+    }
+  }
+
+  async #search(): Promise<MutantOutcome> {
+    const { worker, options } = this.#context;
+    const changed: BaselineRun[] = [];
+    const failures: MutantOutcome[] = [];
+    for (const baseline of this.#runs) {
+      const isTimeUp = this.#tried.length > 0 && this.#seconds >= options.seconds;
+      if (isTimeUp || failures.length >= FAILED_RUNS_MAX) break;
+      const { suite } = baseline.plan;
+      const reason = await this.#load(suite);
+      if (reason !== null) return { kind: "crashed", suite, run: null, reason };
+      const started = performance.now();
+      // A mutant that floods the network would take millions of events to reach the usual limit.
+      const task = { ...this.#taskFor(baseline), eventsMax: Math.min(20 * baseline.events + 50_000, 2_000_000) };
+      this.#tried.push(baseline);
+      const result = await worker.run("runMutant", task, options.runTimeout);
+      this.#seconds += secondsSince(started);
+      if (result.kind === "violated") {
+        const kill = { suite, bug: this.#bug!, found: result.found, patch: plainPatchOf(this.#mutant) };
+        if (await worker.run("isKill", kill, this.#longSeconds)) return this.#saveKill(baseline, result.found);
+        changed.push(baseline);
+      } else if (result.kind !== "holds") failures.push({ ...result, suite, run: baseline.run });
+      else if (result.hash !== baseline.hash) changed.push(baseline);
+    }
+    return failures[0] ?? this.#compare(changed);
+  }
+
+  /** Loads a suite with the mutant. Returns the error if the mutant prevents that. */
+  async #load(suite: string): Promise<string | null> {
+    if (this.#loaded.has(suite)) return null;
+    const { worker } = this.#context;
+    this.#current = null;
+    await worker.run("load", { suite });
+    try {
+      this.#bug ??= { patch: guardedPatchOf(this.#mutant), properties: null };
+      await worker.run("load", { suite, bug: this.#bug }, this.#longSeconds);
+      this.#loaded.add(suite);
+      return null;
+    } catch (error) {
+      if (error instanceof WorkerDeath) throw error;
+      const bug = { patch: emptyPatchOf(this.#mutant), properties: null };
+      await worker.run("load", { suite, bug }).catch((cause: Error) => {
+        if (cause instanceof WorkerDeath) throw cause;
+        const why = cause.message.startsWith("EditError") ? "it has changed since" : cause.message.split("\n")[0];
+        throw new UsageError(`${this.#mutant.file.path}: its mutants cannot be loaded: ${why}`);
+      });
+      return (error as Error).message;
+    }
+  }
+
+  /** The outcome of a survivor, with the most visible difference in a few runs. */
+  async #compare(changed: readonly BaselineRun[]): Promise<MutantOutcome> {
+    const nameOf = ({ plan, run }: BaselineRun) => ({ suite: plan.suite, run });
+    let best: Extract<MutantOutcome, { kind: "changed" }> | undefined;
+    for (const baseline of (changed.length > 0 ? changed : this.#tried).slice(0, COMPARED_RUNS_MAX)) {
+      const difference = await this.#context.worker.run("compareOutputs", this.#taskFor(baseline), this.#longSeconds);
+      if (difference === null) continue;
+      if (best === undefined || OUTPUTS.indexOf(difference.output) < OUTPUTS.indexOf(best.difference!.output))
+        best = { kind: "changed", ...nameOf(baseline), difference };
+      if (difference.output === OUTPUTS[0]) break;
+    }
+    if (best !== undefined) return best;
+    return changed.length > 0 ? { kind: "changed", ...nameOf(changed[0]!), difference: null } : { kind: "unchanged" };
+  }
+
+  /**
+   * Repeats the last run without the mutant. If that differs from the campaign, the mutant has changed a value that
+   * outlives a run, and nothing that this worker says can be trusted.
+   */
+  async #findLeak(): Promise<MutantOutcome | null> {
+    const { worker } = this.#context;
+    const last = this.#tried.at(-1);
+    if (last === undefined) return null;
+    const { plan, run, hash } = last;
+    const { suite } = plan;
+    const repeats = async () => (await worker.run("runOriginal", { suite, plan, run }, this.#longSeconds)) === hash;
+    if (await repeats()) return null;
+    await worker.close();
+    if ((await repeats()) && (await repeats()))
+      return { kind: "crashed", suite, run, reason: "it changes a value that later runs share" };
+    throw new UsageError(
+      `suite ${suite} is not deterministic: run ${run} does not repeat without a mutant. seatrial run --self-check shows where`,
+    );
+  }
+
+  /** Writes the counterexample, and beside it the mutant as a seeded bug, which `replay` applies. */
+  async #saveKill({ plan, run }: BaselineRun, first: FoundViolation): Promise<MutantOutcome> {
+    const { worker, options, modules, directory, output } = this.#context;
+    const { id } = this.#mutant;
+    const { suite } = plan;
+    const { property } = first.violation;
+    const task = { suite, bug: this.#bug, scenario: first.scenario, shrink: options.shrink, budget: SHRINK_BUDGET };
+    const found = { ...foundRunOf({ plan, modules }, first), bug: id };
+    const hasBug = output.write(join(directory, `${id}.yaml`), renderBugFile(this.#mutant, suite, [property]));
+    const shrinking = worker.run("finish", task, this.#longSeconds);
+    const { saved } = await saveCounterexample(found, shrinking, join(directory, `${id}.json`), this.#context);
+    return {
+      kind: "killed",
+      suite,
+      run,
+      property,
+      replay: hasBug && saved !== null ? fileReplayCommand(saved, modules) : null,
+    };
+  }
+
+  #taskFor(baseline: BaselineRun) {
+    this.#current = baseline;
+    return { suite: baseline.plan.suite, bug: this.#bug!, plan: baseline.plan, run: baseline.run };
+  }
+}

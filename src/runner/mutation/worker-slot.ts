@@ -1,0 +1,52 @@
+import type { SuiteTasks } from "../tasks/tasks.ts";
+import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
+
+/** Node.js never unloads a module. To free the memory of edited models, a worker ends after this many mutants. */
+const MUTANTS_PER_WORKER = 50;
+
+/** The place of one worker thread, which starts when it is first needed and can be replaced. */
+export class WorkerSlot {
+  readonly #options: Omit<PoolOptions, "workers">;
+  readonly #signal: AbortSignal;
+  #pool: WorkerPool | null = null;
+  #mutants = 0;
+
+  /** @param signal stops every task */
+  constructor(options: Omit<PoolOptions, "workers">, signal: AbortSignal) {
+    this.#options = options;
+    this.#signal = signal;
+  }
+
+  /** @throws WorkerDeath when the task takes longer than `secondsMax`, ends its worker, or is interrupted */
+  async run<K extends keyof SuiteTasks>(
+    kind: K,
+    input: SuiteTasks[K]["input"],
+    secondsMax = Number.POSITIVE_INFINITY,
+  ): Promise<SuiteTasks[K]["output"]> {
+    this.#pool ??= new WorkerPool({ ...this.#options, workers: 1 });
+    const controller = new AbortController();
+    const interrupt = () => controller.abort("interrupted");
+    const timeOut = () => controller.abort(`it took longer than ${secondsMax} s`);
+    const timer = setTimeout(timeOut, Math.min(secondsMax * 1000, 2 ** 31 - 1));
+    if (this.#signal.aborted) interrupt();
+    this.#signal.addEventListener("abort", interrupt);
+    try {
+      return (await this.#pool.run<keyof SuiteTasks>(kind, input, controller.signal)) as SuiteTasks[K]["output"];
+    } finally {
+      clearTimeout(timer);
+      this.#signal.removeEventListener("abort", interrupt);
+    }
+  }
+
+  /** Call it after each mutant that the worker has loaded. */
+  async countMutant(): Promise<void> {
+    if (++this.#mutants >= MUTANTS_PER_WORKER) await this.close();
+  }
+
+  /** Ends the worker. The next task starts another one. */
+  async close(): Promise<void> {
+    const pool = this.#pool;
+    [this.#pool, this.#mutants] = [null, 0];
+    await pool?.close();
+  }
+}

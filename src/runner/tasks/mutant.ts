@@ -1,0 +1,125 @@
+/** The tasks of mutation testing. The mutant is the task's seeded bug. */
+import type { Patch } from "../../harness/bugs.ts";
+import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
+import { OUTPUTS, type OutputDifference } from "../../harness/mutation.ts";
+import { type RunOptions, runScenario } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import type { AnySuite } from "../../harness/suite.ts";
+import { clearAllCaches } from "../../simulator/lru-cache.ts";
+import { renderLine, type TraceEntry, type TraceLine, traceLineOf } from "../../simulator/trace.ts";
+import type { PatchedBug, ViolationAttributor } from "./judge.ts";
+import { redactCounterexample, redactorFor } from "./redaction.ts";
+
+interface RunTask {
+  readonly suite: string;
+  readonly bug?: PatchedBug;
+  readonly plan: CampaignPlan;
+  readonly run: number;
+}
+
+export type MutantRun =
+  | { readonly kind: "holds"; readonly hash: string }
+  | { readonly kind: "violated"; readonly found: FoundViolation }
+  | { readonly kind: "crashed" | "timedOut"; readonly reason: string };
+
+/** Repeats a run of the campaign with the mutant. */
+export async function runMutant(
+  suite: AnySuite,
+  task: RunTask & { readonly eventsMax: number },
+  attributor: ViolationAttributor,
+): Promise<MutantRun> {
+  const { plan, run, eventsMax } = task;
+  // A simulation generates its faults from what its machine does, so the mutant would get other scenarios.
+  const original = await attributor.original();
+  const scenario = scenarioOf(original, plan, run);
+  const redact = (text: string) => redactorFor(original, scenario).text(text);
+  try {
+    const { verdict, hash, events } = runAfresh(suite, scenario, { eventsMax });
+    if (verdict.kind === "holds") return { kind: "holds", hash };
+    if (verdict.kind === "unknown") return { kind: "timedOut", reason: redact(verdict.reason) };
+    const found = { run, scenario, violation: verdict.violation, hash, events };
+    return { kind: "violated", found: redactCounterexample(original, found) };
+  } catch (error) {
+    const reason = redact(describeError(error));
+    return { kind: reason.includes(ENDLESS_LOOP) ? "timedOut" : "crashed", reason };
+  }
+}
+
+/** The message that a mutant's loop throws instead of running forever. */
+export const ENDLESS_LOOP = "a loop of the mutant does not end";
+
+/** The trace hash of a run of the campaign; null if it ends with an error. The task has no mutant. */
+export function runOriginal(suite: AnySuite, { plan, run }: RunTask): string | null {
+  try {
+    return runAfresh(suite, scenarioOf(suite, plan, run)).hash;
+  } catch {
+    return null;
+  }
+}
+
+/** Whether a violation needs the mutant, and is not a known finding. `patch` is the mutant without any other edit. */
+export async function isKill(
+  _suite: AnySuite,
+  task: Pick<RunTask, "suite" | "bug"> & { readonly found: FoundViolation; readonly patch: Patch },
+  attributor: ViolationAttributor,
+): Promise<boolean> {
+  const { scenario, violation } = task.found;
+  clearAllCaches();
+  if ((await attributor.judge(scenario, violation)).kind !== "new") return false;
+  clearAllCaches();
+  return !(await attributor.isKnownWith(task.patch, scenario, violation));
+}
+
+/**
+ * The most visible kind of output that the mutant changes in a run; null if none does. The trace hash cannot tell: it
+ * has states in it, no replies, and of some messages only a part. Times are not compared.
+ */
+export async function compareOutputs(
+  suite: AnySuite,
+  { plan, run }: RunTask,
+  attributor: ViolationAttributor,
+): Promise<OutputDifference | null> {
+  const original = await attributor.original();
+  const scenario = scenarioOf(original, plan, run);
+  const [before, after] = [outputsOf(original, scenario), outputsOf(suite, scenario)];
+  for (const output of OUTPUTS) {
+    const [left, right] = [before[output], after[output]];
+    for (let i = 0; i < Math.max(left.length, right.length); i++) {
+      const [a, b] = [left[i], right[i]];
+      if (a?.process === b?.process && a?.text === b?.text) continue;
+      const redactor = redactorFor(original, scenario);
+      const [x, y] = [a, b].map((line) => line && { ...line, text: redactor.text(line.text.trim()) });
+      return { output, original: excerptOf(x, y), mutated: excerptOf(y, x) };
+    }
+  }
+  return null;
+}
+
+/** A mutant shares caches with the original suite, and neither may read what the other has computed. */
+function runAfresh(suite: AnySuite, scenario: Scenario, options?: RunOptions) {
+  clearAllCaches();
+  return runScenario(suite, scenario, options);
+}
+
+function outputsOf(suite: AnySuite, scenario: Scenario): Record<OutputDifference["output"], readonly TraceLine[]> {
+  const lines: Record<string, TraceLine[]> = { reply: [], send: [], persist: [] };
+  const tell = (entry: TraceEntry) => {
+    if (entry.what.kind === "effect") lines[entry.what.effect.kind]?.push(traceLineOf(entry));
+  };
+  runAfresh(suite, scenario, { trace: { tell } });
+  return { replies: lines["reply"]!, messages: lines["send"]!, "disk writes": lines["persist"]! };
+}
+
+/** How many characters an excerpt has on each side of a difference. */
+const CONTEXT = 70;
+
+/** The beginning of a line, and its part around the first character that differs from another line. */
+function excerptOf(line: TraceLine | undefined, other: TraceLine | undefined): string | null {
+  if (line === undefined) return null;
+  const { text } = line;
+  let at = 0;
+  while (at < text.length && text[at] === other?.text[at]) at++;
+  const before = at > 2 * CONTEXT ? `${text.slice(0, CONTEXT)}…${text.slice(at - CONTEXT, at)}` : text.slice(0, at);
+  const end = Math.max(at + CONTEXT, 2 * CONTEXT);
+  return renderLine({ ...line, text: before + text.slice(at, end) + (text.length > end ? "…" : "") }).trim();
+}
