@@ -1,5 +1,13 @@
 import { findCondition } from "../machinery/conditions.ts";
-import type { Condition, Container, ContainerStatus, Pod, PodPhase, Time } from "../machinery/kinds/index.ts";
+import type {
+  Condition,
+  Container,
+  ContainerStatus,
+  Pod,
+  PodPhase,
+  PodStatus,
+  Time,
+} from "../machinery/kinds/index.ts";
 import { isSidecar } from "../machinery/pods.ts";
 import { mayRestartAll } from "../machinery/restarts.ts";
 
@@ -28,7 +36,7 @@ export function podConditions(
   const containersReady = containersReadyOf(pod, phase, statuses, initStatuses);
   const judged: readonly (readonly [string, Judgement])[] = [
     ["PodReadyToStartContainers", { status: hasSandbox ? "True" : "False" }],
-    ["Initialized", initializedOf(pod, phase, statuses, initStatuses)],
+    ["Initialized", initializedOf(pod, phase, statuses, initStatuses, before)],
     ["Ready", readyOf(pod, containersReady)],
     ["ContainersReady", containersReady],
     ["PodScheduled", { status: "True" }],
@@ -39,6 +47,10 @@ export function podConditions(
     const since = old?.status === judgement.status ? (old.lastTransitionTime ?? now) : now;
     return { type, lastTransitionTime: since, ...judgement };
   });
+}
+
+export function isRestartingAll({ conditions }: PodStatus): boolean {
+  return findCondition(conditions, "AllContainersRestarting")?.status === "True";
 }
 
 function restartingOf(phase: PodPhase, restartsAll: boolean): Judgement {
@@ -88,6 +100,7 @@ function initializedOf(
   phase: PodPhase,
   statuses: readonly ContainerStatus[],
   initStatuses: readonly ContainerStatus[],
+  before: readonly Condition[] | undefined,
 ): Judgement {
   const containers = pod.spec.initContainers ?? [];
   if (containers.length === 0) return { status: "True" };
@@ -97,6 +110,8 @@ function initializedOf(
   if (phase === "Succeeded" && unknown.length === 0) return { status: "True", reason: "PodCompleted" };
   // Main containers start only after the initialization.
   if (hasAnyStarted(statuses) || (unknown.length === 0 && unready.length === 0)) return { status: "True" };
+  // A pod stays initialized when its init containers run again.
+  if (findCondition(before, "Initialized")?.status === "True") return { status: "True" };
   return { status: "False", reason: "ContainersNotInitialized", message: lackMessage("incomplete", unknown, unready) };
 }
 

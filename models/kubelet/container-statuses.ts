@@ -9,6 +9,8 @@ import type {
 import { isSidecar } from "../machinery/pods.ts";
 import { timeOf } from "../machinery/time.ts";
 import type { PodSnapshot, RuntimeContainer } from "../runtime/types.ts";
+import { isRestartingAll } from "./conditions.ts";
+import { RESTARTING_ALL } from "./phase.ts";
 import { isReady, isStarted, latestOf } from "./probes.ts";
 import { shouldRestart } from "./restart-policy.ts";
 import type { KubeletTurn } from "./turn.ts";
@@ -33,10 +35,18 @@ export function containerStatuses(
     const latest = latestOf(snapshot, container.name);
     const plain =
       latest === null
-        ? unseenStatus(worker.pod, container, old, waitingReason)
+        ? (resetStatus(turn, worker, old) ?? unseenStatus(worker.pod, container, old, waitingReason))
         : seenStatus(turn, snapshot, container, latest, old);
     return withReadiness(worker, container, latest, withWaitReason(worker, container, latest, isInit, plain), isInit);
   });
+}
+
+/** The status of a container that was removed so that all start again; null: it was not. */
+function resetStatus(turn: KubeletTurn, worker: PodWorker, old: ContainerStatus | undefined): ContainerStatus | null {
+  if (old === undefined || old.state?.waiting !== undefined || !isRestartingAll(turn.statusOf(worker))) return null;
+  const why = { reason: RESTARTING_ALL, message: "The container is removed because RestartAllContainers in place" };
+  const lastState = { terminated: { exitCode: 137, ...why } };
+  return { ...old, state: { waiting: why }, lastState, restartCount: old.restartCount + 1 };
 }
 
 /** The runtime does not have the container. If the last status says that it runs, it has ended in an unknown way. */

@@ -1,5 +1,8 @@
 import { copyWith, emptyOrderedMap, mapDelete, mapEach, mapHas, mapSet, type RequestId } from "../kernel/index.ts";
+import type { Container } from "../machinery/kinds/index.ts";
+import { allContainers } from "../machinery/restarts.ts";
 import type { CriResult, CriServerMessage, PodSnapshot } from "../runtime/types.ts";
+import { containerHash } from "./actions.ts";
 import { dueOf } from "./agenda.ts";
 import { lengthened } from "./backoff.ts";
 import { postStartMessage, runPostStart } from "./hooks.ts";
@@ -230,8 +233,12 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
       return failure === null
         ? withoutWait(worker, "")
         : waits(worker, "", "FailedCreatePodSandBox", failure, retryNow);
-    case "pullImage":
-      return failure === null ? imagePulled(turn, worker, about) : pullFailed(turn, worker, about, failure);
+    case "pullImage": {
+      // If the container has got another image meanwhile, the next sync pulls that one.
+      const container = allContainers(worker.pod.spec).find((one) => containerHash(one) === about);
+      if (container === undefined) return worker;
+      return failure === null ? imagePulled(turn, worker, container) : pullFailed(turn, worker, container, failure);
+    }
     case "createContainer": {
       if (result.kind !== "container")
         return waits(worker, about, "CreateContainerError", failure ?? "no container", retryNow);
@@ -270,11 +277,7 @@ function withoutWait(worker: PodWorker, container: string): PodWorker {
   return workerWith(worker, { waiting: worker.waiting.filter((one) => one.container !== container) });
 }
 
-function imagePulled(turn: KubeletTurn, worker: PodWorker, name: string): PodWorker {
-  const container = [...(worker.pod.spec.initContainers ?? []), ...worker.pod.spec.containers].find(
-    (one) => one.name === name,
-  );
-  if (container === undefined) return worker;
+function imagePulled(turn: KubeletTurn, worker: PodWorker, container: Container): PodWorker {
   const { image = "" } = container;
   const { images } = turn.state.runtime;
   if (!images.includes(image)) turn.editRuntime().images = [...images, image];
@@ -283,13 +286,10 @@ function imagePulled(turn: KubeletTurn, worker: PodWorker, name: string): PodWor
 }
 
 /** Each failed pull doubles the wait before the next one (images/image_manager.go). */
-function pullFailed(turn: KubeletTurn, worker: PodWorker, name: string, message: string): PodWorker {
+function pullFailed(turn: KubeletTurn, worker: PodWorker, { name, image = "" }: Container, message: string): PodWorker {
   turn.note(note.imagePullFailed);
-  const container = [...(worker.pod.spec.initContainers ?? []), ...worker.pod.spec.containers].find(
-    (one) => one.name === name,
-  );
   const { imageBackoffUs, imageBackoffMaxUs } = turn.config;
-  const key = imageKey(container?.image ?? "");
+  const key = imageKey(image);
   const backoffs = lengthened(worker.backoffs, key, turn.wall, turn.wall, imageBackoffUs, imageBackoffMaxUs);
   return waits(workerWith(worker, { backoffs }), name, "ErrImagePull", message, turn.now);
 }

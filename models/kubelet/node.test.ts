@@ -344,6 +344,15 @@ describe("containers", () => {
     expect(node.pod("web")?.status?.phase).toBe("Pending");
   });
 
+  test("pull an image that they get during the pull of another", () => {
+    const node = started(new TestNode({ behaviours: [behaviour("app", { pullUs: 8_000_000 })] }), "web");
+    const pod = node.pod("web")!;
+    node.api.put({ ...pod, spec: { ...pod.spec, containers: [container("app", "other")] } } as Pod);
+    node.flushApi();
+    node.until(() => node.running("web").length > 0);
+    expect(node.runtime.disk.images).toEqual(["app", "other"]);
+  });
+
   test("start although another one cannot, unless that is an init container", () => {
     const node = new TestNode({ behaviours: [MISSING] });
     node.addPod("web", { containers: [container("app", "missing"), container("b", "good")] });
@@ -450,6 +459,40 @@ describe("init containers and sidecars", () => {
     expect(node.running("job")).toEqual([]);
   });
 
+  test("an init container whose program fails only at first succeeds in the end", () => {
+    const flaky = behaviour("flaky", { exitsAfterUs: 1_000_000, exitCode: 1, exitsTimes: 2 });
+    const node = started(new TestNode({ behaviours: [flaky] }), "web", { initContainers: [container("i", "flaky")] });
+    node.run(20);
+    expect(node.status("web", "i")).toMatchObject({ restartCount: 2, state: { terminated: { exitCode: 0 } } });
+    expect(node.isReady("web")).toBe(true);
+  });
+
+  const sidecars = (image: string) => ["s1", "s2"].map((name) => container(name, image, { restartPolicy: "Always" }));
+  const endsOf = (node: TestNode, name: string) => node.containers(name).map(({ finishedAt }) => finishedAt);
+
+  test("the sidecars of a pod that has finished stop in reverse order", () => {
+    const spec = { initContainers: sidecars("side"), containers: [container("app", "done")] };
+    const node = started(new TestNode({ behaviours: [DONE] }), "job", { ...spec, restartPolicy: "Never" }).run(5);
+    const [first, second] = endsOf(node, "job");
+    expect(first! - second!).toBeGreaterThanOrEqual(100_000);
+  });
+
+  test("sidecars do not wait for each other after the grace period", () => {
+    const spec = { initContainers: sidecars("stubborn"), containers: [container("app", "stubborn")] };
+    const node = started(new TestNode({ behaviours: [STUBBORN] }), "web", spec);
+    remove(node, "web", 3);
+    expect(node.until(() => node.running("web").length === 0)).toBeCloseTo(5, 1);
+  });
+
+  test("a pod stays initialized when its sandbox is lost before its main container starts", () => {
+    const spec = { initContainers: [container("i", "done")], containers: [container("app", "missing")] };
+    const node = started(new TestNode({ behaviours: [DONE, MISSING] }), "web", spec);
+    node.restartHost();
+    node.until(() => node.status("web", "i")?.restartCount === 1);
+    expect(node.status("web", "i")?.ready).toBe(false);
+    expect(node.pod("web")?.status?.conditions?.find(({ type }) => type === "Initialized")?.status).toBe("True");
+  });
+
   test("all of them run again in a new sandbox", () => {
     const node = new TestNode({ behaviours: [DONE] });
     started(node, "web", { initContainers: [container("i", "done")] });
@@ -515,6 +558,26 @@ describe("probes", () => {
     node.run(100);
     expect(node.status("a")?.restartCount).toBeGreaterThan(1);
     expect(node.status("b")).toMatchObject({ restartCount: 0, ready: false, started: true });
+  });
+
+  test("fail when an annotation says so, until the container restarts", () => {
+    const node = new TestNode();
+    const livenessProbe = { tcpSocket: { port: 80 }, periodSeconds: 1, failureThreshold: 3 };
+    const pod = node.addPod("web", { containers: [container("app", "app", { livenessProbe })] });
+    const annotations = { "probes.seatrial/fail-seconds": "2-4,10-13" };
+    node.api.put({ ...pod, metadata: { ...pod.metadata, annotations } });
+    node.flushApi();
+    expect(node.run(10).status("web")?.restartCount).toBe(0);
+    expect(node.run(60).status("web")?.restartCount).toBe(1);
+  });
+
+  test("go on after a restart of the kubelet, if the container has passed a startup probe", () => {
+    const probe = { tcpSocket: { port: 80 }, periodSeconds: 1 };
+    const containers = [container("app", "hangs", { startupProbe: probe, livenessProbe: probe })];
+    const hangs = behaviour("hangs", { hangsAfterUs: 30_000_000 });
+    const node = started(new TestNode({ behaviours: [hangs] }), "web", { containers }).run(15);
+    node.restart("kubelet");
+    expect(node.run(25).status("web")?.restartCount).toBe(1);
   });
 
   test("begin after their initial delay", () => {
@@ -643,6 +706,41 @@ describe("a container's own restart policy", () => {
     expect(restarts(42, rule("In"), "Never").status("web")?.restartCount).toBe(1);
     expect(restarts(42, rule("NotIn"), "Never").status("web")?.restartCount).toBe(0);
     expect(restarts(1, rule("NotIn"), "Never").status("web")?.restartCount).toBe(1);
+  });
+
+  test("restarts all containers without their hooks and grace period", () => {
+    const rules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [42] } }] as const;
+    const node = started(new TestNode({ behaviours: [ends(42), STUBBORN] }), "web", {
+      containers: [
+        container("app", "ends", { restartPolicy: "Never", restartPolicyRules: rules }),
+        container("b", "stubborn", { lifecycle: { preStop: { sleep: { seconds: 20 } } } }),
+      ],
+    });
+    expect(node.run(10).status("web", "b")?.restartCount).toBe(1);
+    expect(node.noted("kubelet/hook/pre-stop")).toBe(0);
+  });
+
+  test("ends the pod without another sandbox when its sidecars have stopped", () => {
+    const node = started(new TestNode({ behaviours: [CRASHES] }), "web", {
+      initContainers: [container("s", "side", { restartPolicy: "Always" })],
+      containers: [container("app", "crashes", { restartPolicy: "Never" })],
+    });
+    expect(node.pod("web")?.status?.phase).toBe("Failed");
+    expect(node.noted("runtime/sandbox/started")).toBe(1);
+  });
+
+  test("counts a restart of all containers that begins while the pod still starts", () => {
+    const rules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [42] } }] as const;
+    const node = started(new TestNode({ behaviours: [ends(42)] }), "web", {
+      restartPolicy: "Never",
+      initContainers: [container("s", "ends", { restartPolicy: "Always", restartPolicyRules: rules })],
+      containers: [container("app", "app", { lifecycle: { postStart: { sleep: { seconds: 10 } } } })],
+    });
+    expect(node.run(30).status("web")).toMatchObject({
+      restartCount: 1,
+      lastState: { terminated: { reason: "RestartingAllContainers" } },
+    });
+    expect(node.isReady("web")).toBe(true);
   });
 
   test("may restart all containers of the pod, beginning with the first init container", () => {

@@ -1,6 +1,9 @@
-import type { ContainerStatus, Pod, PodPhase } from "../machinery/kinds/index.ts";
+import type { Container, ContainerStateTerminated, ContainerStatus, Pod, PodPhase } from "../machinery/kinds/index.ts";
 import { isSidecar } from "../machinery/pods.ts";
 import { restartsAfter } from "../machinery/restarts.ts";
+
+/** The reason of the end of a container that was removed so that all containers of its pod start again. */
+export const RESTARTING_ALL = "RestartingAllContainers";
 
 export function isTerminalPhase(phase: PodPhase | undefined): boolean {
   return phase === "Failed" || phase === "Succeeded";
@@ -32,6 +35,10 @@ export function phaseOf(
   return "Pending";
 }
 
+function startsAgain({ spec }: Pod, container: Container, { exitCode, reason }: ContainerStateTerminated): boolean {
+  return reason === RESTARTING_ALL || restartsAfter(spec, container, exitCode);
+}
+
 interface InitCounts {
   readonly pending: number;
   /** Failed, and not restarted. */
@@ -50,7 +57,7 @@ function countInit(pod: Pod, info: readonly ContainerStatus[]): InitCounts {
     if (!isSidecar(container)) {
       const ended = state?.terminated ?? (state?.waiting === undefined ? undefined : lastState?.terminated);
       if (ended === undefined) counts.pending += 1;
-      else if (ended.exitCode !== 0 && !restartsAfter(pod.spec, container, ended.exitCode)) counts.failed += 1;
+      else if (ended.exitCode !== 0 && !startsAgain(pod, container, ended)) counts.failed += 1;
     } else if (state?.running !== undefined) {
       if (status?.started !== true) counts.pendingSidecars += 1;
       counts.running += 1;
@@ -89,7 +96,7 @@ function countMain(pod: Pod, info: readonly ContainerStatus[], init: InitCounts)
     if (state?.running !== undefined) counts.running += 1;
     else if (ended !== undefined) {
       counts.stopped += 1;
-      if (restartsAfter(pod.spec, container, ended.exitCode)) counts.restarting += 1;
+      if (startsAgain(pod, container, ended)) counts.restarting += 1;
       if (state?.terminated?.exitCode === 0) counts.succeeded += 1;
     } else if (state?.waiting !== undefined) counts.waiting += 1;
     else counts.unknown += 1;

@@ -79,11 +79,16 @@ export function updatedProbes(turn: KubeletTurn, worker: PodWorker): PodWorker {
         continue;
       }
       const one = known ?? firstProbing(turn, worker, container, kind, running);
-      probes.push(schedule(turn, worker, container, probe, running, one));
+      const hasStarted = !probes.some((other) => other.containerId === running.id && isStarting(other));
+      probes.push(hasStarted ? schedule(turn, worker, probe, running, one) : one);
     }
   }
   const isSame = probes.length === worker.probes.length && probes.every((one, at) => one === worker.probes[at]);
   return isSame ? worker : workerWith(worker, { probes });
+}
+
+function isStarting({ probe, result }: Probing): boolean {
+  return probe === "startup" && result !== "success";
 }
 
 function stopped(one: Probing): Probing {
@@ -149,18 +154,16 @@ function keptResult(
   return "success";
 }
 
-/** Schedules the first run of a probe, unless it is scheduled, has ended, or waits for the startup probe. */
+/** Schedules the first run of a probe, unless it is scheduled or has ended. */
 function schedule(
   turn: KubeletTurn,
   worker: PodWorker,
-  container: Container,
   probe: Probe,
   running: RuntimeContainer,
   one: Probing,
 ): Probing {
   if (one.dueNow !== 0 || one.onHold || one.call !== "") return one;
   if (one.probe === "startup" && one.result === "success") return one;
-  if (one.probe !== "startup" && !isStarted(worker, container, running)) return one;
   return copyWith(one, { dueNow: firstProbeNow(turn, worker, probe, running, one) });
 }
 

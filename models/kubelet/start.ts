@@ -5,6 +5,7 @@ import type { RuntimeContainer } from "../runtime/types.ts";
 import { containerHash, type PodActions, usableSandbox } from "./actions.ts";
 import { backoffLeft, durationText, hasExpired, lengthened } from "./backoff.ts";
 import { note } from "./notes.ts";
+import { probeFailuresOf } from "./probe-failures.ts";
 import { latestOf } from "./probes.ts";
 import { endOf } from "./program-end.ts";
 import { removeDead } from "./stop.ts";
@@ -88,7 +89,7 @@ function withImage(turn: KubeletTurn, worker: PodWorker, container: Container): 
     return waits(worker, name, "ImagePullBackOff", pullBackoffMessage(image, wait), turn.now + left);
   }
   const request = { kind: "pullImage", podUid: worker.uid, image } as const;
-  return turn.call(worker, name, request);
+  return turn.call(worker, containerHash(container), request);
 }
 
 /** The message repeats the last pull error (image_manager.go, pullImage). */
@@ -108,15 +109,17 @@ export function create(turn: KubeletTurn, worker: PodWorker, container: Containe
   const sandbox = usableSandbox(snapshot);
   if (sandbox === null) return worker;
   turn.note(note.containerStarts);
+  const attempt = nextAttempt(turn, worker, container);
   const request = {
     kind: "createContainer",
     podUid: worker.uid,
     sandboxId: sandbox.id,
     container: container.name,
-    attempt: nextAttempt(turn, worker, container),
+    attempt,
     image: container.image ?? "",
     hash: containerHash(container),
     ...endOf(worker.pod, container),
+    ...probeFailuresOf(worker.pod, attempt),
   } as const;
   return turn.call(worker, container.name, request);
 }

@@ -1,5 +1,6 @@
 import type { Micros } from "../kernel/index.ts";
 import type { Pod } from "../machinery/kinds/index.ts";
+import { isSidecar } from "../machinery/pods.ts";
 import type { RuntimeContainer } from "../runtime/types.ts";
 import type { Kill } from "./actions.ts";
 import { runPreStop } from "./hooks.ts";
@@ -32,6 +33,17 @@ export function stopContainers(
     stopping = runPreStop(turn, stopping, container, graceUs) ?? stopContainer(turn, stopping, container.id, graceUs);
   }
   return stopping;
+}
+
+/**
+ * Whose turn it is when a whole pod stops: the main containers together, then the sidecars one by one in reverse order
+ * (kuberuntime_termination_order.go).
+ */
+export function nextToStop({ pod }: PodWorker, running: readonly RuntimeContainer[]): readonly RuntimeContainer[] {
+  const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
+  const others = running.filter(({ container }) => !sidecars.includes(container));
+  if (others.length > 0) return others;
+  return running.toSorted((a, b) => sidecars.indexOf(b.container) - sidecars.indexOf(a.container)).slice(0, 1);
 }
 
 /** Stops a container whose preStop hook is over, or that has none. */

@@ -1,14 +1,16 @@
 import type { Micros } from "../kernel/index.ts";
 import { copyWith } from "../kernel/index.ts";
+import { mayRestartAll } from "../machinery/restarts.ts";
 import { wallOf } from "../machinery/time.ts";
 import type { RuntimeContainer } from "../runtime/types.ts";
-import { type Kill, type PodActions, podActions, usableSandbox } from "./actions.ts";
+import { causesOfRestartAll, type Kill, type PodActions, podActions, usableSandbox } from "./actions.ts";
+import { isRestartingAll } from "./conditions.ts";
 import { note } from "./notes.ts";
 import { latestOf, updatedProbes } from "./probes.ts";
 import { report } from "./reports.ts";
 import { crashBackoff, earlier, makeSandbox, startNext } from "./start.ts";
 import { generateStatus } from "./status.ts";
-import { stopContainers, stopSandboxes } from "./stop.ts";
+import { nextToStop, stopContainer, stopContainers, stopSandboxes } from "./stop.ts";
 import { beginTermination, syncTerminated, syncTerminating } from "./termination.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
@@ -41,11 +43,24 @@ export function syncPod(turn: KubeletTurn, uid: string): void {
 function syncActive(turn: KubeletTurn, given: PodWorker): void {
   if (given.calls.length > 0 || given.waitsFor.some((uid) => !hasTerminated(turn, uid))) return;
   const worker = turn.keep(copyWith(withDeadline(turn, given), { dueNow: 0 }));
-  if (!worker.isMidway && endOrReport(turn, worker)) return;
+  if (beginsSync(turn, worker) && endOrReport(turn, worker)) return;
   const after = act(turn, worker);
   const isMidway = after.calls.length > 0;
   const kept = turn.keep(copyWith(after, { isMidway, dueNow: earlier(after.dueNow, deadlineOf(turn, after)) }));
   if (!isMidway && (worker.isMidway || after.waiting !== worker.waiting)) endOrReport(turn, kept);
+}
+
+/**
+ * Whether the real kubelet would begin another sync here, and so compute the status: the sandbox of a pod that has ended
+ * was stopped, or the restart of all containers begins or has ended.
+ */
+function beginsSync(turn: KubeletTurn, worker: PodWorker): boolean {
+  if (!worker.isMidway) return true;
+  const snapshot = turn.snapshot(worker.uid);
+  if (snapshot.sandboxes[0]?.state === "notReady" && generateStatus(turn, worker).hasEnded) return true;
+  if (!mayRestartAll(worker.pod.spec)) return false;
+  const restartsAll = causesOfRestartAll(worker.pod, snapshot).length > 0;
+  return restartsAll !== isRestartingAll(turn.statusOf(worker));
 }
 
 function hasTerminated(turn: KubeletTurn, uid: string): boolean {
@@ -87,7 +102,7 @@ function act(turn: KubeletTurn, worker: PodWorker): PodWorker {
   if (actions.removes.length > 0) return resetAll(turn, worker, actions.removes);
   if (actions.killsPod) {
     const running = snapshot.containers.filter(({ state }) => state === "running");
-    if (running.length > 0) return stopContainers(turn, worker, running);
+    if (running.length > 0) return stopContainers(turn, worker, nextToStop(worker, running));
     const ready = snapshot.sandboxes.filter(({ state }) => state === "ready");
     if (ready.length > 0) return stopSandboxes(turn, worker, ready);
     return actions.createsSandbox ? makeSandbox(turn, worker, actions.attempt) : worker;
@@ -105,12 +120,12 @@ function act(turn: KubeletTurn, worker: PodWorker): PodWorker {
 }
 
 /**
- * Stops all containers of the pod, then removes one after another. The pod then starts from the beginning in its
- * sandbox.
+ * Stops all containers of the pod without hooks or a grace period, then removes one after another. The pod then starts
+ * from the beginning in its sandbox (kuberuntime_manager.go, SyncPod, ContainersToReset).
  */
 function resetAll(turn: KubeletTurn, worker: PodWorker, containers: readonly RuntimeContainer[]): PodWorker {
   const running = containers.filter(({ state }) => state === "running");
-  if (running.length > 0) return stopContainers(turn, worker, running);
+  if (running.length > 0) return running.reduce((stopping, { id }) => stopContainer(turn, stopping, id, 0), worker);
   turn.note(note.allRestart);
   const containerId = containers[0]!.id;
   return turn.call(worker, containerId, { kind: "removeContainer", podUid: worker.uid, containerId });
@@ -118,7 +133,7 @@ function resetAll(turn: KubeletTurn, worker: PodWorker, containers: readonly Run
 
 /**
  * With a runtime that restarts whole pods, one container to restart means to kill the pod and start it again (rkt.go,
- * SyncPod).
+ * SyncPod). Init containers and sidecars restart alone.
  */
 function inRestartUnits(turn: KubeletTurn, worker: PodWorker, actions: PodActions): PodActions {
   if (turn.state.runtime.restartUnit === "container" || actions.killsPod || actions.removes.length > 0) return actions;
@@ -132,7 +147,8 @@ function inRestartUnits(turn: KubeletTurn, worker: PodWorker, actions: PodAction
       crashBackoff(turn, worker, container, latest) === 0
     );
   });
-  if (actions.kills.length === 0 && again.length === 0) return actions;
+  const killsMain = actions.kills.some(({ container }) => worker.pod.spec.containers.includes(container));
+  if (!killsMain && again.length === 0) return actions;
   turn.note(note.podRestarts);
   return copyWith(actions, { killsPod: true, createsSandbox: true, attempt: sandbox.attempt + 1 });
 }

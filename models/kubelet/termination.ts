@@ -1,13 +1,12 @@
 import { type Micros, mapEach } from "../kernel/index.ts";
 import type { Uid } from "../machinery/kinds/index.ts";
-import { isSidecar } from "../machinery/pods.ts";
 import type { RuntimeContainer } from "../runtime/types.ts";
 import { dueOf } from "./agenda.ts";
 import { runPreStop } from "./hooks.ts";
 import { note } from "./notes.ts";
 import { deleteWhenOver, report } from "./reports.ts";
 import { generateStatus } from "./status.ts";
-import { requestedGrace, stopContainer, stopSandboxes } from "./stop.ts";
+import { nextToStop, requestedGrace, stopContainer, stopSandboxes } from "./stop.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker, TerminationCause } from "./types.ts";
 import { workerWith } from "./worker-with.ts";
@@ -86,19 +85,16 @@ export function syncTerminating(turn: KubeletTurn, worker: PodWorker): void {
 }
 
 /**
- * Stops the main containers together, then the sidecars one by one in reverse order (kuberuntime_termination_order.go).
- * The preStop hooks of all of them begin at once (kuberuntime_container.go, killContainer).
+ * Stops the containers whose turn it is, or all of them once the grace period is over (waitForTurn). The preStop hooks
+ * of all of them begin at once (kuberuntime_container.go, killContainer).
  */
 function stopInOrder(turn: KubeletTurn, worker: PodWorker, running: readonly RuntimeContainer[]): PodWorker {
-  const sidecars = (worker.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
-  const others = running.filter(({ container }) => !sidecars.includes(container));
-  const last = [...running].sort((a, b) => sidecars.indexOf(b.container) - sidecars.indexOf(a.container))[0]!;
   const leftUs = worker.killNow + worker.graceUs - turn.now;
   let stopping = worker;
   for (const container of running)
     if (!worker.preStops.some(({ containerId }) => containerId === container.id))
       stopping = runPreStop(turn, stopping, container, leftUs) ?? stopping;
-  for (const { id } of others.length > 0 ? others : [last])
+  for (const { id } of leftUs > 0 ? nextToStop(worker, running) : running)
     if (!turn.isBusyWith(stopping, id)) stopping = stopContainer(turn, stopping, id, leftUs);
   return stopping;
 }

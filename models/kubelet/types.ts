@@ -130,7 +130,7 @@ export interface CriCall {
     | "probe"
     | "postStart"
     | "preStop";
-  /** A container's name or id, a sandbox's id, or a block of addresses, as `what` needs it; empty: none. */
+  /** A container's name, hash or id, a sandbox's id, or a block of addresses, as `what` needs it; empty: none. */
   readonly about: string;
   /** For a hook that sleeps, its end: the kubelet only waits, and has called nobody. */
   readonly deadlineNow: Micros;

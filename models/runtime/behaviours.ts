@@ -34,9 +34,13 @@ export function ownEnd(
   if (stated !== undefined) return stated.afterUs === 0 ? 0 : now + stated.afterUs;
   const { exitsAfterUs, exitsTimes } = behaviour;
   if (exitsAfterUs > 0 && (exitsTimes === 0 || attempt < exitsTimes)) return now + exitsAfterUs;
-  const ends =
-    mustEnd === "init" || (mustEnd === "job" && (behaviour === DEFAULT_BEHAVIOUR || behaviour.image === "*"));
-  return ends && exitsAfterUs === 0 ? now + sleepsUs : 0;
+  const isTask = mustEnd === "job" && (behaviour === DEFAULT_BEHAVIOUR || behaviour.image === "*");
+  return mustEnd === "init" || (isTask && exitsAfterUs === 0) ? now + sleepsUs : 0;
+}
+
+/** The exit code of a container that ends by itself. An init container succeeds after its first attempts have failed. */
+export function ownExitCode({ exitCode, exitsTimes }: Behaviour, { attempt, mustEnd, ends }: RuntimeContainer): number {
+  return ends?.exitCode ?? (mustEnd === "init" && exitsTimes > 0 && attempt >= exitsTimes ? 0 : exitCode);
 }
 
 /** The outcome of a probe. `hangs`: it gets no answer. */

@@ -1,5 +1,5 @@
 import type { ProcessId, RequestId } from "../kernel/index.ts";
-import { behaviourOf, ownEnd, probeOutcome } from "./behaviours.ts";
+import { behaviourOf, ownEnd, ownExitCode, probeOutcome } from "./behaviours.ts";
 import { breakHooks } from "./hooks.ts";
 import { note } from "./notes.ts";
 import { dueAfter, type RuntimeTurn } from "./turn.ts";
@@ -79,7 +79,7 @@ export function endCreate(
   for (const existing of turn.state.containers.filter((container) => container.name === name))
     forget(turn, existing.id);
   const containerId = turn.newId();
-  const { mustEnd, sleepsUs, ends } = request;
+  const { mustEnd, sleepsUs, ends, probesFail } = request;
   turn.keepContainer({
     id: containerId,
     name,
@@ -94,6 +94,7 @@ export function endCreate(
     ...(mustEnd === undefined ? {} : { mustEnd }),
     ...(sleepsUs === undefined ? {} : { sleepsUs }),
     ...(ends === undefined ? {} : { ends }),
+    ...(probesFail === undefined ? {} : { probesFail }),
     state: "created",
     createdAt: turn.wall,
     startedAt: 0,
@@ -143,7 +144,7 @@ export function startContainer(
     memoryBytes: behaviour.memoryBytes,
     startedNow: turn.now,
     endsNow: ownEnd(behaviour, container, turn.now),
-    endsWith: container.ends?.exitCode ?? behaviour.exitCode,
+    endsWith: ownExitCode(behaviour, container),
   });
   turn.note(note.started);
   turn.answer(from, id, { kind: "done" }, container.podUid);
@@ -283,5 +284,7 @@ export function probe(
     return;
   }
   turn.note(note.probed);
-  turn.answer(from, id, { kind: "probed", success: outcome === "success" });
+  const age = turn.now - container.startedNow;
+  const fails = container.probesFail?.some(({ fromUs, toUs }) => fromUs <= age && age < toUs) === true;
+  turn.answer(from, id, { kind: "probed", success: outcome === "success" && !fails });
 }

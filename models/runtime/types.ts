@@ -100,8 +100,14 @@ export interface ProgramEnd {
   readonly ends?: { readonly afterUs: Micros; readonly exitCode: number };
 }
 
+/** What a pod says about the probes of a container. Only the simulation needs this. */
+export interface ProbeFailures {
+  /** Its probes fail in these spans after its start, whatever the image does. */
+  readonly probesFail?: readonly { readonly fromUs: Micros; readonly toUs: Micros }[];
+}
+
 /** A container (CRI Container and ContainerStatus). It can be running while the daemon is down. */
-export interface RuntimeContainer extends ProgramEnd {
+export interface RuntimeContainer extends ProgramEnd, ProbeFailures {
   readonly id: ContainerId;
   /** Unique on the node: `k8s_<container>_<pod>_<namespace>_<uid>_<attempt>`. */
   readonly name: string;
@@ -166,15 +172,16 @@ export type CriRequest =
   | { readonly kind: "stopPodSandbox"; readonly podUid: Uid; readonly sandboxId: SandboxId }
   /** Removes a sandbox with all of its containers. Idempotent. */
   | { readonly kind: "removePodSandbox"; readonly podUid: Uid; readonly sandboxId: SandboxId }
-  | (ProgramEnd & {
-      readonly kind: "createContainer";
-      readonly podUid: Uid;
-      readonly sandboxId: SandboxId;
-      readonly container: string;
-      readonly attempt: number;
-      readonly image: ImageName;
-      readonly hash: string;
-    })
+  | (ProgramEnd &
+      ProbeFailures & {
+        readonly kind: "createContainer";
+        readonly podUid: Uid;
+        readonly sandboxId: SandboxId;
+        readonly container: string;
+        readonly attempt: number;
+        readonly image: ImageName;
+        readonly hash: string;
+      })
   | { readonly kind: "startContainer"; readonly podUid: Uid; readonly containerId: ContainerId }
   /** Sends SIGTERM, and SIGKILL after the grace period. The answer follows the container's end. Idempotent. */
   | {
