@@ -1,10 +1,21 @@
-import type { LifecycleHandler, PodSpec } from "../../models/machinery/kinds/index.ts";
+import { sleepOf } from "../../models/machinery/commands.ts";
+import type {
+  Container,
+  LifecycleHandler,
+  PodSpec,
+  PodTemplateSpec,
+  Probe,
+} from "../../models/machinery/kinds/index.ts";
 import type { Behaviour } from "../../models/runtime/types.ts";
 import type { ClusterContext, ClusterProcess } from "./cluster-property.ts";
+import { isSidecar, restartsAfter } from "./containers.ts";
 import { sharedByRun } from "./shared.ts";
 
-/** No run waits longer than this for a program to become ready. */
-const READY_US = 600_000_000;
+/** No run waits longer than this for a program to become ready, or to end. */
+const WAIT_US = 600_000_000;
+
+/** The conditions that become true on a healthy pod. Nothing in a run opens a readiness gate of another type. */
+const BUILT_IN_GATES = ["PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady"];
 
 /** How the programs of a run behave by its scenario, and so whether a pod can ever become ready, or end. */
 export class Programs {
@@ -15,28 +26,69 @@ export class Programs {
     this.#processes = processes;
   }
 
-  /** Whether some program of a pod can never be pulled, never gets ready, or ends again and again. */
-  neverReady({ containers, initContainers = [] }: PodSpec): boolean {
+  /** Whether some program of a pod can never be pulled, never gets ready, or ends or is killed again and again. */
+  neverReady({ containers, initContainers = [], readinessGates = [] }: PodSpec): boolean {
     return (
-      containers.some(({ image = "", readinessProbe, lifecycle }) => {
-        const behaviour = this.#of(image);
-        if (behaviour === undefined) return false;
-        if (behaviour.pullFails || behaviour.hangsAfterUs > 0 || endsAlways(behaviour)) return true;
-        if (lifecycle?.postStart !== undefined && postStartFails(behaviour, lifecycle.postStart)) return true;
-        return readinessProbe !== undefined && behaviour.readyAfterUs > READY_US;
-      }) || initContainers.some(({ image = "" }) => this.#of(image)?.pullFails === true)
+      readinessGates.some(({ conditionType }) => !BUILT_IN_GATES.includes(conditionType)) ||
+      containers.some((container) => this.#neverServes(container)) ||
+      initContainers.some((one) => (isSidecar(one) ? this.#neverServes(one) : this.#neverSucceeds(one)))
     );
   }
 
-  /** Whether some program of a pod never ends by itself. */
-  neverEnds({ containers }: PodSpec): boolean {
-    return containers.some(({ image = "" }) => {
-      const behaviour = this.#of(image);
-      return behaviour === undefined || behaviour.pullFails || behaviour.exitsAfterUs === 0;
-    });
+  /**
+   * Whether the pod of a Job may neither end nor count as failed, because a program never starts, never ends by itself,
+   * or is always restarted.
+   *
+   * @param metadata of the pod; without it, a program that the scenario does not describe may run for ever
+   */
+  neverEnds(spec: PodSpec, metadata?: PodTemplateSpec["metadata"]): boolean {
+    if ((spec.activeDeadlineSeconds ?? Infinity) * 1_000_000 < WAIT_US) return false;
+    const neverStarts = (one: Container) => this.#of(one)?.pullFails === true || one.imagePullPolicy === "Never";
+    return (
+      (spec.initContainers ?? []).some(neverStarts) ||
+      spec.containers.some((one) => neverStarts(one) || this.#runsOn(spec, one, metadata))
+    );
   }
 
-  #of(image: string): Behaviour | undefined {
+  #neverServes(container: Container): boolean {
+    if (container.imagePullPolicy === "Never") return true;
+    const behaviour = this.#of(container);
+    if (behaviour === undefined) return false;
+    const { startupProbe, livenessProbe, readinessProbe, lifecycle } = container;
+    const { pullFails, startsAfterUs, readyAfterUs, hangsAfterUs } = behaviour;
+    if (pullFails || endsAlways(behaviour)) return true;
+    if (hangsAfterUs > 0 && (startupProbe ?? livenessProbe ?? readinessProbe) !== undefined) return true;
+    if (lifecycle?.postStart !== undefined && postStartFails(behaviour, lifecycle.postStart)) return true;
+    if (startsAfterUs > patienceUs(startupProbe ?? livenessProbe)) return true;
+    return readinessProbe !== undefined && Math.max(startsAfterUs, readyAfterUs) > WAIT_US;
+  }
+
+  #neverSucceeds(init: Container): boolean {
+    const behaviour = this.#of(init);
+    if (init.imagePullPolicy === "Never" || behaviour?.pullFails === true) return true;
+    return behaviour !== undefined && behaviour.exitCode !== 0 && behaviour.exitsTimes === 0;
+  }
+
+  #runsOn(spec: PodSpec, container: Container, metadata: PodTemplateSpec["metadata"]): boolean {
+    const end = this.#endOf(container, metadata);
+    if (end === null) return true;
+    if (!restartsAfter(spec, container, end.exitCode)) return false;
+    // A Job counts restarts against its backoff limit only if the pod's own policy is OnFailure.
+    return end.exitsTimes > 0 || spec.restartPolicy !== "OnFailure";
+  }
+
+  /** How the program of a Job ends by itself; null: it may not. */
+  #endOf(container: Container, metadata: PodTemplateSpec["metadata"]) {
+    const { "exits.seatrial/after-seconds": seconds, "exits.seatrial/code": code } = metadata?.annotations ?? {};
+    const within = (us: number, exitCode: number, exitsTimes = 0) =>
+      us > 0 && us < WAIT_US ? { exitCode, exitsTimes } : null;
+    if (seconds !== undefined) return within(Number(seconds) * 1_000_000, Number(code) || 0);
+    const { image = "*", exitsAfterUs = 0, exitCode = 0, exitsTimes } = this.#of(container) ?? {};
+    if (exitsAfterUs > 0 || image !== "*" || metadata === undefined) return within(exitsAfterUs, exitCode, exitsTimes);
+    return within(Math.max(1, sleepOf([...(container.command ?? []), ...(container.args ?? [])])), exitCode);
+  }
+
+  #of({ image = "" }: Container): Behaviour | undefined {
     this.#behaviours ??= behavioursOf(this.#processes);
     return this.#behaviours.find(({ image: named }) =>
       named.endsWith("*") ? image.startsWith(named.slice(0, -1)) : image === named,
@@ -49,6 +101,13 @@ function behavioursOf(processes: readonly ClusterProcess[]): readonly Behaviour[
   for (const { config } of processes)
     if (config.kind === "runtime" && config.behaviours !== undefined) return config.behaviours;
   return [];
+}
+
+/** The earliest age at which a probe that always fails kills its container. */
+function patienceUs(probe: Probe | undefined): number {
+  if (probe === undefined) return Infinity;
+  const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;
+  return (initialDelaySeconds + (failureThreshold - 1) * periodSeconds) * 1_000_000;
 }
 
 /** The program does not listen yet when it is asked, or the image does not have the command. */

@@ -2,6 +2,7 @@ import type { KubeletConfig } from "../../models/kubelet/types.ts";
 import type { RuntimeContainer } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import { backoffUs } from "./kubelet/pods.ts";
 import { lastBefore } from "./restarts-follow-policy.ts";
 
 /**
@@ -11,28 +12,36 @@ import { lastBefore } from "./restarts-follow-policy.ts";
 export const crashLoopsBackOff: ClusterProperty = {
   id: "node/crash-loops-back-off",
   kind: "always",
-  summary: "A container that ends again and again waits before each restart, from 10 s up to 5 min.",
+  summary:
+    "A container that ends again and again waits before each restart, twice as long each time, from 10 s up to 5 min.",
   source: "kubernetes concepts, Pod Lifecycle: CrashLoopBackOff; pkg/kubelet/kuberuntime, doBackOff; kubernetes#4121",
   monitor(context) {
     const running = runningLedgerOf(context);
     const kubelets = new Map<string, KubeletConfig>();
     for (const { config, host } of context.processes) if (config.kind === "kubelet") kubelets.set(host, config);
-    /** By host, then by pod and container: the number of restarts since the kubelet started. */
-    const restarts = new Map<string, Map<string, number>>();
+    /** By host, then by pod and container: the latest restart since the kubelet started. */
+    const restarts = new Map<string, Map<string, Restart>>();
+    const bootedAt = new Map<string, number>();
     running.listen({
       started({ process, container }) {
         const config = kubelets.get(process.host);
         if (config === undefined || process.state.kind !== "runtime" || process.state.config.runtime === "rkt") return;
+        // An earlier kubelet may have made the decision.
+        if (container.createdAt < (bootedAt.get(process.host) ?? -Infinity)) return;
         const before = lastBefore(process.state, container);
         if (before?.state !== "exited" || before.hash !== container.hash) return;
-        const counts = restarts.get(process.host) ?? new Map<string, number>();
+        const counts = restarts.get(process.host) ?? new Map<string, Restart>();
         restarts.set(process.host, counts);
         const key = `${container.podUid}/${container.container}`;
-        const count = (counts.get(key) ?? 0) + 1;
-        counts.set(key, count);
+        const last = counts.get(key);
+        const count = last === undefined || mayBeForgotten(last, before, container, config) ? 1 : last.count + 1;
+        counts.set(key, {
+          count,
+          dueAt: before.finishedAt + backoffUs(count - 1, config.backoffUs, config.backoffMaxUs),
+        });
         const waitedUs = container.createdAt - before.finishedAt;
         // A negative wait means that the calendar clock was set back.
-        if (count < 2 || hasRunWell(before, config) || waitedUs < 0 || waitedUs >= config.backoffUs) return;
+        if (waitedUs < 0 || container.createdAt >= counts.get(key)!.dueAt) return;
         context.violate(
           `restart ${count} of container ${container.container} of pod ${container.podNamespace}/${container.podName} at ${process.id} comes only ${waitedUs / 1000} ms after its end`,
           { uid: container.podUid, attempt: container.attempt },
@@ -41,13 +50,27 @@ export const crashLoopsBackOff: ClusterProperty = {
     });
     return running.with({
       onBoot({ host, state }) {
-        if (state.kind === "kubelet") restarts.delete(host);
+        if (state.kind !== "kubelet") return;
+        restarts.delete(host);
+        bootedAt.set(host, state.bootedWall);
       },
     });
   },
 };
 
-/** A run of twice the longest backoff resets the count. Half of that is enough here, so that borderline cases pass. */
-function hasRunWell({ createdAt, finishedAt }: RuntimeContainer, { backoffMaxUs }: KubeletConfig): boolean {
-  return finishedAt - createdAt >= backoffMaxUs;
+interface Restart {
+  readonly count: number;
+  /** When its backoff ended. */
+  readonly dueAt: number;
+}
+
+/** A backoff is forgotten after twice the longest one. A calendar clock that is set has the same effect. */
+function mayBeForgotten(
+  last: Restart,
+  before: RuntimeContainer,
+  now: RuntimeContainer,
+  config: KubeletConfig,
+): boolean {
+  const hasJumped = before.startedAt - before.startedNow !== now.startedAt - now.startedNow;
+  return hasJumped || before.finishedAt - last.dueAt > 2 * config.backoffMaxUs;
 }

@@ -2,10 +2,7 @@ import { mapDifference, mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { requestOf } from "../cluster/objects.ts";
-
-/** The lowest priority of critical pods, which are never evicted. */
-const CRITICAL_PRIORITY = 2_000_000_000;
+import { isCritical, requestedBy } from "./kubelet/pods.ts";
 
 export const evictionTakesTheFirst: ClusterProperty = {
   id: "node/eviction-takes-the-first",
@@ -55,7 +52,7 @@ function firstOf(kubelet: KubeletState, uid: Uid): PodWorker | null {
   let first: PodWorker | null = null;
   mapEach(kubelet.workers, "", null, (worker) => {
     if (worker.uid === uid || worker.phase !== "sync" || worker.source !== "api") return;
-    if (priorityOf(worker) < CRITICAL_PRIORITY && isBefore(rankOf(kubelet, worker), victim)) first ??= worker;
+    if (!isCritical(worker.pod) && isBefore(rankOf(kubelet, worker), victim)) first ??= worker;
   });
   return first;
 }
@@ -69,7 +66,7 @@ interface Rank {
 function rankOf({ runtime }: KubeletState, worker: PodWorker): Rank {
   let used = 0;
   for (const { memoryBytes } of mapGet(runtime.pods, worker.uid)?.containers ?? []) used += memoryBytes;
-  return { priority: priorityOf(worker), aboveBytes: used - requestOf(worker.pod, "memory") };
+  return { priority: priorityOf(worker), aboveBytes: used - requestedBy(worker.pod, "memory") };
 }
 
 function isBefore(one: Rank, other: Rank): boolean {

@@ -3,6 +3,7 @@ import type { RuntimeContainer, RuntimeDurable, RuntimeState } from "../../model
 import type { Revision } from "../../models/store/types.ts";
 import { type CallLedger, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
+import { restartsAfter } from "../cluster/containers.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
@@ -68,12 +69,8 @@ function checkPolicy(
   if (policy === "Always" || container === undefined || mayRestartAll(pod)) return;
   const before = lastBefore(process.state, now);
   if (before === undefined || before.state !== "exited" || before.startedAt === 0) return;
-  if (policy === "OnFailure" && before.exitCode !== 0) return;
-  const isRuled = (container.restartPolicyRules ?? []).some(({ exitCodes }) => {
-    const isListed = exitCodes?.values.includes(before.exitCode) === true;
-    return exitCodes?.operator === "NotIn" ? !isListed : isListed;
-  });
-  if (isRuled) return;
+  // A container with a new image restarts whatever its policy.
+  if (before.image !== now.image || restartsAfter(pod.spec, container, before.exitCode)) return;
   context.violate(
     `container ${now.container} of pod ${now.podNamespace}/${now.podName} restarts at ${process.id} after exit code ${before.exitCode}, but ${container.restartPolicy === undefined ? "the pod's" : "its"} restartPolicy is ${policy}`,
     { uid: now.podUid, attempt: now.attempt },

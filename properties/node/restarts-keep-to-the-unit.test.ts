@@ -9,7 +9,7 @@ const sandbox = (state: string, attempt = 0): Loose => ({ id: `Pod-a-${attempt}`
 function drill(runtime: string, sandboxes: readonly Loose[], phase = "sync"): ClusterDrill {
   const run = new ClusterDrill(restartsKeepToTheUnit);
   const { config }: Loose = run.process("runtime-1");
-  const workers = mapSet(emptyOrderedMap<Loose>(), "Pod-a", { uid: "Pod-a", phase });
+  const workers = mapSet(emptyOrderedMap<Loose>(), "Pod-a", { uid: "Pod-a", phase, pod: { spec: {} } });
   return run.step("runtime-1", { config: { ...config, runtime }, sandboxes }).step("kubelet-1", { workers });
 }
 

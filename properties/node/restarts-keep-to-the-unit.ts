@@ -5,7 +5,7 @@ import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster
 
 /**
  * With docker and containerd, a pod may only get a new sandbox if something other than its kubelet has ended the old
- * one.
+ * one. With rkt, only the main containers restart with their pod.
  */
 export const restartsKeepToTheUnit: ClusterProperty = {
   id: "node/restarts-keep-to-the-unit",
@@ -62,7 +62,9 @@ function checkPodUnit(
 ): void {
   if (request.kind !== "startContainer") return;
   const started = containers.find(({ id }) => id === request.containerId);
-  if (started === undefined) return;
+  if (started === undefined || kubelet.state.kind !== "kubelet") return;
+  const inits = mapGet(kubelet.state.workers, started.podUid)?.pod.spec.initContainers;
+  if (inits?.some(({ name }) => name === started.container)) return;
   const before = containers.find(
     ({ id, sandboxId, container, startedAt }) =>
       id !== started.id && sandboxId === started.sandboxId && container === started.container && startedAt > 0,

@@ -1,0 +1,31 @@
+/** How properties read the containers of a pod's spec. */
+import type { Container, ContainerRestartRule, PodSpec } from "../../models/machinery/kinds/index.ts";
+
+/** Whether an init container keeps running beside the main containers. */
+export function isSidecar({ restartPolicy }: Container): boolean {
+  return restartPolicy === "Always";
+}
+
+/** All containers of a pod, init containers first. */
+export function containersOf({ initContainers, containers }: PodSpec): readonly Container[] {
+  return initContainers === undefined ? containers : [...initContainers, ...containers];
+}
+
+export function containerNamed(spec: PodSpec, name: string): Container | undefined {
+  return containersOf(spec).find((container) => container.name === name);
+}
+
+/** The action of the first restart rule that matches an exit code. */
+export function actionAfter(container: Container, exitCode: number): ContainerRestartRule["action"] | undefined {
+  return container.restartPolicyRules?.find(({ exitCodes }) => {
+    const isListed = exitCodes?.values?.includes(exitCode) === true;
+    return exitCodes?.operator === "NotIn" ? !isListed : isListed;
+  })?.action;
+}
+
+/** Whether a container restarts after an exit code: by its rules, its own policy, or else the pod's. */
+export function restartsAfter(spec: PodSpec, container: Container, exitCode: number): boolean {
+  if (actionAfter(container, exitCode) !== undefined) return true;
+  const policy = container.restartPolicy ?? spec.restartPolicy ?? "Always";
+  return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
+}

@@ -1,0 +1,84 @@
+/** What follows from the spec, the status and the containers of a pod. */
+import type { PodWorker } from "../../../models/kubelet/types.ts";
+import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../../models/machinery/kinds/index.ts";
+import type { PodSnapshot, RuntimeContainer, RuntimeSandbox } from "../../../models/runtime/types.ts";
+import { actionAfter, containersOf, isSidecar, restartsAfter } from "../../cluster/containers.ts";
+import { quantityOf, requestOf } from "../../cluster/objects.ts";
+
+export const SECOND_US = 1_000_000;
+
+/** `pod default/web`. */
+export function podText({ namespace, name }: PodWorker): string {
+  return `pod ${namespace}/${name}`;
+}
+
+/** `container main of pod default/web`. */
+export function containerText(worker: PodWorker, name: string): string {
+  return `container ${name} of ${podText(worker)}`;
+}
+
+export function secondsText(us: number): string {
+  return `${Math.round(us / 1000) / 1000} s`;
+}
+
+/** Critical pods are never evicted, and preempt others (kubelet/types/pod_update.go). */
+export function isCritical({ spec }: Pod): boolean {
+  return (spec.priority ?? 0) >= 2_000_000_000;
+}
+
+/** How much of a resource a pod requests, if it has requests of its own beside those of its containers. */
+export function requestedBy(pod: Pod, resource: string): number {
+  const own = pod.spec.resources?.requests?.[resource];
+  return own === undefined ? requestOf(pod, resource) : quantityOf(own) + quantityOf(pod.spec.overhead?.[resource]);
+}
+
+/** The wait after so many failures in a row: none at first, and then doubling up to a limit. */
+export function backoffUs(failures: number, firstUs: number, maxUs: number): number {
+  return failures <= 0 ? 0 : failures === 1 ? firstUs : Math.min(maxUs, firstUs * 2 ** (failures - 1));
+}
+
+/** The newest container of a name, in one sandbox or in any. */
+export function newest({ containers }: PodSnapshot, name: string, sandboxId?: string): RuntimeContainer | undefined {
+  return containers.findLast((one) => one.container === name && (sandboxId ?? one.sandboxId) === one.sandboxId);
+}
+
+/** The sandbox in which containers may run: the newest one, if no other is ready. */
+export function currentSandbox({ sandboxes }: PodSnapshot): RuntimeSandbox | undefined {
+  return sandboxes.every(({ state }, at) => (state === "ready") === (at === 0)) ? sandboxes[0] : undefined;
+}
+
+/** Whether a container has ended with an exit code that restarts all containers of its pod. */
+export function mustRestartAll(spec: PodSpec, snapshot: PodSnapshot): boolean {
+  return containersOf(spec).some((container) => {
+    const real = container.restartPolicyRules && newest(snapshot, container.name);
+    return real?.state === "exited" && actionAfter(container, real.exitCode) === "RestartAllContainers";
+  });
+}
+
+export function isInit(spec: PodSpec, container: Container): boolean {
+  return spec.initContainers?.includes(container) === true;
+}
+
+/** Whether a container is an init container that runs to its end. */
+export function runsToEnd(spec: PodSpec, container: Container): boolean {
+  return isInit(spec, container) && !isSidecar(container);
+}
+
+export function statusNamed(status: PodStatus | undefined, name: string): ContainerStatus | undefined {
+  const isNamed = (one: ContainerStatus) => one.name === name;
+  return status?.containerStatuses?.find(isNamed) ?? status?.initContainerStatuses?.find(isNamed);
+}
+
+/** Whether a status shows that an init container has failed, or that all main containers have ended, and none restarts. */
+export function showsEnd(spec: PodSpec, status: PodStatus | undefined): boolean {
+  const finalCode = (container: Container) => {
+    const { state, lastState } = statusNamed(status, container.name) ?? {};
+    const end = state?.running === undefined ? (state?.terminated ?? lastState?.terminated) : undefined;
+    if (end === undefined || end.reason === "RestartingAllContainers") return null;
+    return restartsAfter(spec, container, end.exitCode) ? null : end.exitCode;
+  };
+  return (
+    spec.initContainers?.some((init) => (finalCode(init) ?? 0) !== 0) === true ||
+    spec.containers.every((container) => finalCode(container) !== null)
+  );
+}

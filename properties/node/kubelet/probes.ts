@@ -1,0 +1,55 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Container, Probe } from "../../../models/machinery/kinds/index.ts";
+import type { CriRequest } from "../../../models/runtime/types.ts";
+
+type ProbeRequest = CriRequest & { readonly kind: "probe" };
+export type ProbeKind = ProbeRequest["probe"];
+
+export function probeOf(
+  { startupProbe, livenessProbe, readinessProbe }: Container,
+  kind: ProbeKind,
+): Probe | undefined {
+  return kind === "startup" ? startupProbe : kind === "liveness" ? livenessProbe : readinessProbe;
+}
+
+/** The probes of one kind that a container has had. */
+interface Probed {
+  sentNow: Micros;
+  /** When the last one ended; Infinity: it is in progress. */
+  endedNow: Micros;
+  /** How many in a row have passed, or, if negative, failed. */
+  streak: number;
+  /** Whether the last streak that reached its threshold has passed; null: none has reached it. */
+  result: boolean | null;
+}
+
+/** The probes that a kubelet has made, and what follows from their outcomes. */
+export class ProbeHistory {
+  /** How often a result has changed. */
+  changes = 0;
+  readonly #byContainer = new Map<string, Partial<Record<ProbeKind, Probed>>>();
+
+  of(containerId: string, kind: ProbeKind): Readonly<Probed> | undefined {
+    return this.#byContainer.get(containerId)?.[kind];
+  }
+
+  sent({ containerId, probe }: ProbeRequest, now: Micros): void {
+    const kinds = this.#byContainer.get(containerId) ?? {};
+    const { streak = 0, result = null } = kinds[probe] ?? {};
+    kinds[probe] = { sentNow: now, endedNow: Infinity, streak, result };
+    this.#byContainer.set(containerId, kinds);
+  }
+
+  /** @param success null: the probe could not be made, and does not count */
+  ended({ containerId, probe }: ProbeRequest, spec: Probe | undefined, success: boolean | null, now: Micros): void {
+    const probed = this.#byContainer.get(containerId)?.[probe];
+    if (probed === undefined) return;
+    probed.endedNow = now;
+    if (success === null) return;
+    probed.streak = success ? Math.max(0, probed.streak) + 1 : Math.min(0, probed.streak) - 1;
+    const threshold = success ? (spec?.successThreshold ?? 1) : (spec?.failureThreshold ?? 3);
+    if (Math.abs(probed.streak) < threshold || probed.result === success) return;
+    probed.result = success;
+    this.changes += 1;
+  }
+}

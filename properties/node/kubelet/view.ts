@@ -1,0 +1,169 @@
+import { type Micros, mapEach, mapGet } from "../../../models/kernel/index.ts";
+import type { KubeletConfig, KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
+import type { Informer } from "../../../models/machinery/client/types.ts";
+import type { Container, Node, PodStatus } from "../../../models/machinery/kinds/index.ts";
+import type { CriRequest, CriResult, PodSnapshot, RuntimeContainer } from "../../../models/runtime/types.ts";
+import type { ClusterContext, ClusterInput } from "../../cluster/cluster-property.ts";
+import { containerNamed } from "../../cluster/containers.ts";
+import { cachedObject } from "../../cluster/informers.ts";
+import { quantityOf } from "../../cluster/objects.ts";
+import { ProbeHistory, probeOf } from "./probes.ts";
+
+/** How a call to the runtime has ended. `broken`: the runtime is down, or the kubelet has withdrawn the call. */
+export type Outcome = CriResult | { readonly kind: "timeout" | "broken" };
+
+/** A container that ran this long before its kubelet started may keep the results of earlier probes (KEP-4781). */
+export const KEPT_US = 10_000_000;
+
+/** What one incarnation of a kubelet knows and has heard. Times named `…Now` are of its monotonic clock. */
+export class KubeletView {
+  readonly config: KubeletConfig;
+  readonly probes = new ProbeHistory();
+  /** Of the property that is being checked. */
+  context: ClusterContext;
+  state: KubeletState;
+  /** The state before the latest step. */
+  before: KubeletState;
+  now: Micros;
+  wall: Micros;
+  /** Whether its calendar clock was ever set. */
+  hasJumped = false;
+  /** When its timer last fired before the latest step. Everything that was due by then has been done. */
+  doneNow = -Infinity;
+  previousTickNow = -Infinity;
+  /** When it last heard from its runtime. */
+  heardNow: Micros;
+  /** Since when it has known what runs; Infinity: it does not. */
+  syncedNow = Infinity;
+  /** Since when memory has been short, or Infinity; and the last time at which it was. */
+  shortNow = Infinity;
+  lastShortNow = -Infinity;
+  readonly #id: string;
+  readonly #failedHooks = new Set<string>();
+  readonly #sightings = new Map<string, { readonly firstNow: Micros; lastNow: Micros }>();
+  readonly #memoryBytesMax: number;
+  #timerNow = -Infinity;
+
+  constructor(id: string, state: KubeletState, context: ClusterContext) {
+    this.#id = id;
+    this.context = context;
+    this.state = this.before = state;
+    this.config = state.config;
+    this.now = this.heardNow = state.bootedNow;
+    this.wall = state.bootedWall;
+    const { capacity, systemMemoryBytes, evictionMemoryBytes } = state.config;
+    this.#memoryBytesMax = quantityOf(capacity["memory"]) - systemMemoryBytes - evictionMemoryBytes;
+  }
+
+  /** Reports a violation by this kubelet. `what` continues a sentence that begins with its id. */
+  violate(what: string, worker?: PodWorker): void {
+    this.context.violate(`${this.#id} ${what}`, worker === undefined ? {} : { uid: worker.uid });
+  }
+
+  advance(state: KubeletState, input: ClusterInput, isTimer: boolean): void {
+    const { now, wall } = input;
+    if (wall - now !== this.wall - this.now) this.hasJumped = true;
+    this.before = this.state;
+    this.state = state;
+    this.now = now;
+    this.wall = wall;
+    this.doneNow = this.#timerNow;
+    if (isTimer) this.#timerNow = now;
+    if (input.kind === "receive" && input.message.kind.startsWith("cri")) this.heardNow = now;
+    this.syncedNow = state.runtime.isSynced ? Math.min(this.syncedNow, now) : Infinity;
+    if (this.shortNow !== Infinity) this.lastShortNow = now;
+    if (this.before.runtime.pods !== state.runtime.pods || this.before.workers.size !== state.workers.size)
+      this.shortNow = this.#usedBytes() > this.#memoryBytesMax ? Math.min(this.shortNow, now) : Infinity;
+  }
+
+  /** Takes the outcome of a call to the runtime. */
+  take(request: CriRequest, outcome: Outcome): void {
+    if (request.kind === "postStart" && outcome.kind !== "done") this.#failedHooks.add(request.containerId);
+    if (request.kind !== "probe") return;
+    const worker = mapGet(this.state.workers, request.podUid);
+    const spec = worker && this.containerOf(worker, request.containerId)?.spec;
+    const success = outcome.kind === "broken" ? null : outcome.kind === "probed" && outcome.success;
+    this.probes.ended(request, spec && probeOf(spec, request.probe), success, this.now);
+  }
+
+  /** For how long a condition has held at every tick. Call it at each tick at which the condition holds. */
+  heldUs(condition: string): Micros {
+    const seen = this.#sightings.get(condition);
+    if (seen === undefined || seen.lastNow < this.previousTickNow) {
+      this.#sightings.set(condition, { firstNow: this.now, lastNow: this.now });
+      return 0;
+    }
+    seen.lastNow = this.now;
+    return this.now - seen.firstNow;
+  }
+
+  get pods(): Informer | undefined {
+    return this.state.api.informers.find(({ spec }) => spec.resource === "pods");
+  }
+
+  get node(): Node | null {
+    return cachedObject(this.state, "nodes", this.config.node) as Node | null;
+  }
+
+  /** Whether its informer has the pod of a worker. */
+  isInApi({ namespace, name, uid }: PodWorker): boolean {
+    return cachedObject(this.state, "pods", `${namespace}/${name}`)?.metadata.uid === uid;
+  }
+
+  /** Whether the kubelet knows what runs, and the worker waits neither for a call nor for pods that it has preempted. */
+  isIdle({ calls, waitsFor }: PodWorker): boolean {
+    if (!this.state.runtime.isSynced || calls.length > 0) return false;
+    return waitsFor.every((uid) => (mapGet(this.state.workers, uid)?.phase ?? "terminated") === "terminated");
+  }
+
+  snapshot({ uid }: PodWorker): PodSnapshot {
+    return mapGet(this.state.runtime.pods, uid) ?? NOTHING;
+  }
+
+  statusOf({ uid }: PodWorker): PodStatus | undefined {
+    return mapGet(this.state.reports, uid)?.status;
+  }
+
+  real(podUid: string, id: string): RuntimeContainer | undefined {
+    return mapGet(this.state.runtime.pods, podUid)?.containers.find((one) => one.id === id);
+  }
+
+  /** A container of a pod by its id, with its spec. */
+  containerOf(
+    worker: PodWorker,
+    id: string,
+  ): { readonly real: RuntimeContainer; readonly spec: Container } | undefined {
+    const real = this.real(worker.uid, id);
+    const spec = real && containerNamed(worker.pod.spec, real.container);
+    return real && spec && { real, spec };
+  }
+
+  /** Whether a running container passes a probe that it has; null: an earlier kubelet has probed it, so either is right. */
+  passes(real: RuntimeContainer, probe: "startup" | "readiness"): boolean | null {
+    const result = this.probes.of(real.id, probe)?.result ?? null;
+    return result ?? (real.startedAt < this.state.bootedWall - KEPT_US ? null : false);
+  }
+
+  /** Whether a running container has started, as {@link passes}. */
+  hasStarted(spec: Container, real: RuntimeContainer): boolean | null {
+    return spec.startupProbe === undefined || this.passes(real, "startup");
+  }
+
+  /** Why a running container must be killed, whatever its pod does; null: there is no such reason. */
+  whyKill(spec: Container, { id, image }: RuntimeContainer): "image" | "liveness" | "startup" | "postStart" | null {
+    if (this.#failedHooks.has(id)) return "postStart";
+    if (image !== spec.image) return "image";
+    if (this.probes.of(id, "liveness")?.result === false) return "liveness";
+    return this.probes.of(id, "startup")?.result === false ? "startup" : null;
+  }
+
+  #usedBytes(): number {
+    let bytes = 0;
+    mapEach(this.state.workers, "", null, (worker) => {
+      if (worker.phase !== "terminated") for (const one of this.snapshot(worker).containers) bytes += one.memoryBytes;
+    });
+    return bytes;
+  }
+}
+
+const NOTHING: PodSnapshot = { podUid: "", sandboxes: [], containers: [] };

@@ -1,0 +1,150 @@
+/** Follows the kubelets of a run, and tells properties what each of them knows and does. */
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { mapDifference, mapEach, mapGet, mapHas, type RequestId } from "../../../models/kernel/index.ts";
+import type { CriCall, KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { PodStatus } from "../../../models/machinery/kinds/index.ts";
+import type { CriRequest } from "../../../models/runtime/types.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import type { ClusterContext, ClusterInput, ClusterMessage } from "../../cluster/cluster-property.ts";
+import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
+import { KubeletView, type Outcome } from "./view.ts";
+
+/** When this timer fires, a kubelet does everything that is due. */
+const TIMER = "kubelet";
+
+/** The least time between two ticks. */
+const TICK_US = 500_000;
+
+/** Listens to one kubelet until it crashes. The hooks of a step are called in this order. */
+export interface KubeletListener {
+  /** A call to the runtime has ended after `tookUs`. */
+  ended?(request: CriRequest, outcome: Outcome, tookUs: number): void;
+  /** A worker is new, or its pod, phase or verdict has changed. */
+  changed?(worker: PodWorker, old: PodWorker | undefined): void;
+  /** A worker has begun a call that changes its pod, or a hook that sleeps. */
+  began?(worker: PodWorker, call: CriCall): void;
+  /** The kubelet has computed another status of a pod. */
+  reported?(worker: PodWorker, status: PodStatus, old: PodStatus | undefined): void;
+  /** The kubelet has just done everything that was due, so whatever is due and not done is late. */
+  tick?(): void;
+  /** As `tick`, for each worker. */
+  tickOf?(worker: PodWorker): void;
+  /** The kubelet sends its runtime a request about a pod. */
+  asks?(worker: PodWorker, request: CriRequest): void;
+  /** The kubelet sends the API a request. */
+  calls?(request: ApiRequest): void;
+}
+
+type Listen = (kubelet: KubeletView) => KubeletListener;
+
+/** The monitor of one property. */
+interface Watcher {
+  readonly context: ClusterContext;
+  readonly listen: Listen;
+}
+
+/** One incarnation of a kubelet, and its listeners. */
+class Watched {
+  readonly #view: KubeletView;
+  readonly #listeners: readonly { readonly context: ClusterContext; readonly listener: KubeletListener }[];
+  readonly #open = new Map<RequestId, { readonly request: CriRequest; readonly sentNow: number }>();
+  #tickNow = -Infinity;
+
+  constructor(view: KubeletView, watchers: readonly Watcher[]) {
+    this.#view = view;
+    this.#listeners = watchers.map(({ context, listen }) => ({ context, listener: listen(view) }));
+  }
+
+  step(before: KubeletState, after: KubeletState, input: ClusterInput): void {
+    const isTimer = input.kind === "timer" && input.name === TIMER;
+    this.#view.advance(after, input, isTimer);
+    if (before.calls !== after.calls) this.#endCalls(after, input);
+    mapDifference(before.workers, after.workers, (_, old, now) => {
+      if (now !== undefined) this.#compare(now, old);
+    });
+    mapDifference(before.reports, after.reports, (uid, old, now) => {
+      const worker = mapGet(after.workers, uid);
+      if (now === undefined || worker === undefined || old?.status === now.status) return;
+      this.#tell((listener) => listener.reported?.(worker, now.status, old?.status));
+    });
+    if (isTimer && input.now - this.#tickNow >= TICK_US) this.#tick(after, input.now);
+  }
+
+  send(message: ClusterMessage): void {
+    if (message.kind === "apiCall") this.#tell((listener) => listener.calls?.(message.request));
+    if (message.kind !== "criCall" || !("podUid" in message.request)) return;
+    const { id, request } = message;
+    const worker = mapGet(this.#view.state.workers, request.podUid);
+    this.#open.set(id, { request, sentNow: this.#view.now });
+    if (worker === undefined) return;
+    this.#tell((listener) => listener.asks?.(worker, request));
+    if (request.kind === "probe") this.#view.probes.sent(request, this.#view.now);
+  }
+
+  #tell(call: (listener: KubeletListener) => void): void {
+    for (const { context, listener } of this.#listeners) {
+      this.#view.context = context;
+      call(listener);
+    }
+  }
+
+  #endCalls({ calls }: KubeletState, input: ClusterInput): void {
+    for (const [id, { request, sentNow }] of this.#open) {
+      if (mapHas(calls, id)) continue;
+      this.#open.delete(id);
+      const outcome = outcomeOf(id, input);
+      this.#view.take(request, outcome);
+      this.#tell((listener) => listener.ended?.(request, outcome, input.now - sentNow));
+    }
+  }
+
+  #compare(worker: PodWorker, old: PodWorker | undefined): void {
+    if (old?.pod !== worker.pod || old.phase !== worker.phase || old.verdict !== worker.verdict)
+      this.#tell((listener) => listener.changed?.(worker, old));
+    if (old?.calls === worker.calls) return;
+    for (const id of worker.calls) {
+      const call = old?.calls.includes(id) ? undefined : mapGet(this.#view.state.calls, id);
+      if (call !== undefined) this.#tell((listener) => listener.began?.(worker, call));
+    }
+  }
+
+  #tick({ workers }: KubeletState, now: number): void {
+    this.#view.previousTickNow = this.#tickNow;
+    this.#tickNow = now;
+    this.#tell((listener) => listener.tick?.());
+    mapEach(workers, "", null, (worker) => {
+      this.#tell((listener) => listener.tickOf?.(worker));
+    });
+  }
+}
+
+function outcomeOf(id: RequestId, input: ClusterInput): Outcome {
+  if (input.kind === "timer" && input.name === TIMER) return { kind: "timeout" };
+  const isAnswer = input.kind === "receive" && input.message.kind === "criAnswer" && input.message.id === id;
+  return isAnswer && input.message.kind === "criAnswer" ? input.message.result : { kind: "broken" };
+}
+
+const kubeletsOf = sharedByRun((context) => {
+  const watchers: Watcher[] = [];
+  const watched: (Watched | undefined)[] = [];
+  const feed = new FedOnce({
+    // A timer that changes nothing matters too: it shows what the kubelet has left undone.
+    concerns: { messages: ["criCall", "apiCall"], notes: [] },
+    onBoot({ id, index, state }) {
+      if (state.kind === "kubelet") watched[index] = new Watched(new KubeletView(id, state, context), watchers);
+    },
+    onStep({ index }, before, after, input) {
+      watched[index]?.step(before as KubeletState, after as KubeletState, input);
+    },
+    onSend: ({ index }, _to, message) => watched[index]?.send(message),
+  });
+  return { watchers, feed };
+});
+
+/** A monitor that makes a listener at each start of a kubelet. */
+export function watchKubelets(context: ClusterContext, listen: Listen): Monitor<ClusterTypes> {
+  const { watchers, feed } = kubeletsOf(context);
+  watchers.push({ context, listen });
+  return feed.with();
+}
