@@ -1,6 +1,7 @@
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
+import { weighted } from "../../shared/arbitrary.ts";
 import { onSend } from "../../shared/episode.ts";
 import {
   anyWorkload,
@@ -12,81 +13,59 @@ import {
   kubectl,
   objectRef,
 } from "../episode.ts";
+import { type PodShape, podShape } from "../pods/shapes.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
-type Fields = Readonly<Record<string, unknown>>;
-
-/** A pod that is created without a workload, directly on a node. */
-interface PodShape {
-  readonly image: string;
-  readonly spec?: Fields;
-  readonly container?: Fields;
+/**
+ * Pods without a workload run on one node. They are deleted, and some are created again with the same names.
+ *
+ * @param moreImages images beside those of `IMAGES` whose behaviours the run has
+ * @param prefix of the names of the pods
+ */
+export function barePods(
+  context: ClusterEpisodeContext,
+  moreImages: readonly string[] = [],
+  prefix = "own",
+): Arbitrary<ClusterEpisode> {
+  return onOneNode(context, prefix, fc.array(podShape(moreImages), { minLength: 1, maxLength: 4, size: "max" }));
 }
-
-const probe = { httpGet: { path: "/", port: 80 }, periodSeconds: 1, failureThreshold: 2 };
-const other = (image: string): Fields => ({ name: "other", image });
-
-/** Pods with probes, restart policies and containers that generated workloads do not have. */
-const POD_SHAPES: readonly PodShape[] = [
-  { image: IMAGES.v1, container: { readinessProbe: probe } },
-  { image: IMAGES.v1, container: { startupProbe: probe } },
-  { image: IMAGES.slow, container: { startupProbe: { ...probe, failureThreshold: 30 }, livenessProbe: probe } },
-  { image: IMAGES.hanging, container: { livenessProbe: probe }, spec: { terminationGracePeriodSeconds: 4 } },
-  { image: IMAGES.v1, spec: { otherContainers: [other(IMAGES.flaky)] } },
-  { image: IMAGES.flaky, spec: { otherContainers: [other(IMAGES.v1)], restartPolicy: "OnFailure" } },
-  { image: IMAGES.flaky, spec: { restartPolicy: "OnFailure" } },
-  { image: IMAGES.job, spec: { restartPolicy: "OnFailure", otherContainers: [other(IMAGES.flaky)] } },
-  { image: IMAGES.flaky, spec: { restartPolicy: "Never", otherContainers: [other(IMAGES.job)] } },
-  { image: IMAGES.stubborn, spec: { activeDeadlineSeconds: 3, terminationGracePeriodSeconds: 3 } },
-  { image: IMAGES.v1, spec: { initContainers: [{ name: "init", image: IMAGES.job }] } },
-  {
-    image: IMAGES.flaky,
-    spec: { initContainers: [{ name: "side", image: IMAGES.v1, restartPolicy: "Always" }], restartPolicy: "OnFailure" },
-  },
-];
-
-/** Pods without a workload run on one node. They are deleted, and some are created again with the same names. */
-export const barePods: EpisodeGenerator = (context) =>
-  onOneNode(context, fc.array(fc.constantFrom(...POD_SHAPES), { minLength: 1, maxLength: 4, size: "max" }));
 
 /** Pods exhaust their node's memory, so that some are evicted: first those above their requests, then by priority. */
 export const memoryPressure: EpisodeGenerator = (context) => {
   const one = fc
     .record({
       image: fc.constantFrom(IMAGES.hungry, IMAGES.hungry, IMAGES.greedy, IMAGES.v1),
-      memory: fc.constantFrom("64Mi", "1Gi", "2Gi"),
-      priorityClassName: fc.constantFrom("", "", PRIORITY),
-      stubborn: fc.boolean(),
+      memory: fc.constantFrom("64Mi", "1Gi", "2Gi", "3Gi"),
+      priority: fc.constantFrom({}, {}, { priorityClassName: PRIORITY }),
     })
-    .map(
-      ({ image, memory, priorityClassName }): PodShape => ({
-        image,
-        container: { resources: { requests: { cpu: "100m", memory } } },
-        spec: { terminationGracePeriodSeconds: 4, ...(priorityClassName === "" ? {} : { priorityClassName }) },
-      }),
-    );
-  return onOneNode(context, fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
+    .map(({ image, memory, priority }) => shapeOf(image, { requests: { cpu: "100m", memory } }, priority));
+  return onOneNode(context, "hungry", fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
 };
 
 const PRIORITY = "important";
 
-/** Pods request more than their node has. It refuses some, which are created again while or after another one ends. */
-export const overcommittedNode: EpisodeGenerator = (context) => {
+/**
+ * Pods request more than their node has. It refuses some, which are created again while or after another one ends. For
+ * a critical pod, it preempts others.
+ */
+export function overcommittedNode(context: ClusterEpisodeContext, prefix = "crowded"): Arbitrary<ClusterEpisode> {
   const one = fc
     .record({
       image: fc.constantFrom(IMAGES.v1, IMAGES.stubborn, IMAGES.job),
-      cpu: fc.constantFrom("1500m", "2500m"),
+      requests: fc.record({ cpu: fc.constantFrom("1", "1500m", "2"), memory: fc.constantFrom("64Mi", "64Mi", "4Gi") }),
+      isGuaranteed: fc.boolean(),
       restartPolicy: fc.constantFrom("Always", "Never"),
+      priorityClassName: weighted([4, PRIORITY], [1, "system-cluster-critical"], [1, "system-node-critical"]),
     })
-    .map(
-      ({ image, cpu, restartPolicy }): PodShape => ({
-        image,
-        container: { resources: { requests: { cpu, memory: "64Mi" } } },
-        spec: { restartPolicy, terminationGracePeriodSeconds: 4 },
-      }),
+    .map(({ image, requests, isGuaranteed, ...spec }) =>
+      shapeOf(image, { requests, limits: isGuaranteed ? requests : { cpu: "2" } }, spec),
     );
-  return onOneNode(context, fc.array(one, { minLength: 2, maxLength: 4, size: "max" }));
-};
+  return onOneNode(context, prefix, fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
+}
+
+function shapeOf(image: string, resources: ManifestSpec, spec: ManifestSpec): PodShape {
+  return { spec: { terminationGracePeriodSeconds: 4, containers: [{ name: "main", image, resources }], ...spec } };
+}
 
 /** A kubelet is cut off just before it reports the status of a pod that starts or ends. */
 export const statusLost: EpisodeGenerator = (context) =>
@@ -106,36 +85,43 @@ export const statusLost: EpisodeGenerator = (context) =>
     };
   });
 
-function onOneNode(context: ClusterEpisodeContext, shapes: Arbitrary<readonly PodShape[]>): Arbitrary<ClusterEpisode> {
-  const { cast } = context;
+function onOneNode(
+  context: ClusterEpisodeContext,
+  prefix: string,
+  shapes: Arbitrary<readonly PodShape[]>,
+): Arbitrary<ClusterEpisode> {
+  const { cast, chaosMs } = context;
   return drawEpisode({
-    atMs: episodeStart(context, 15_000),
+    atMs: episodeStart(context, 15_000, 1000),
     index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
     shapes,
     everyMs: fc.constantFrom(10, 500, 2000),
     durationMs: fc.integer({ min: 500, max: 12_000 }),
     first: fc.boolean(),
-    recreate: fc.boolean(),
+    later: fc.constantFrom("nothing", "recreate", "setImage"),
     faultKind: fc.constantFrom("none", "kubelet", "kubelet", "runtime", "host"),
-    faultMs: fc.integer({ min: 500, max: 12_000 }),
-  }).map(({ atMs, index, shapes, everyMs, durationMs, first, recreate, faultKind, faultMs }) => {
+    faultMs: fc.integer({ min: 500, max: 15_000 }),
+    downMs: fc.constantFrom(100, 500, 2000, 8000),
+  }).map(({ atMs, index, shapes, everyMs, durationMs, first, later, faultKind, faultMs, downMs }) => {
     const node = cast.nodes[index]!;
-    const pods = shapes.map((shape, at) => podOf(`own-${at + 1}`, node, shape));
-    const create = (pod: ManifestSpec, atMs: number) => kubectl.apply(atMs, 3, [PRIORITY_CLASS, pod]);
-    const remove = (i: number, atMs: number, session: number) =>
-      kubectl.delete(atMs, session, objectRef("pods", "default", `own-${i + 1}`));
-    const workload = pods.map((pod, at) => create(pod, atMs + at * everyMs));
-    const endMs = atMs + pods.length * everyMs + durationMs;
+    const names = shapes.map((_, at) => `${prefix}-${at + 1}`);
+    const [one, late] = [names[0]!, `${prefix}-late`];
+    const ref = (name: string) => objectRef("pods", "default", name);
+    const create = (name: string, shape: PodShape, atMs: number) =>
+      kubectl.apply(atMs, 3, [PRIORITY_CLASS, podOf(name, node, shape)]);
+    const workload = names.map((name, at) => create(name, shapes[at]!, atMs + at * everyMs));
+    const endMs = atMs + names.length * everyMs + durationMs;
     // The first pod makes room before the others are created.
     if (first)
       workload.push(
-        remove(0, atMs + everyMs + 1000, 2),
-        create(podOf("own-late", node, shapes[0]!), atMs + everyMs + 1500),
+        kubectl.delete(atMs + everyMs + 1000, 2, ref(one)),
+        create(late, shapes[0]!, atMs + everyMs + 1500),
       );
-    if (recreate) workload.push(remove(0, endMs - 400, 2), create(pods[0]!, endMs - 399));
-    workload.push(...pods.map((_, at) => remove(at, context.chaosMs, 3)));
-    workload.push({ ...remove(0, context.chaosMs, 3), name: "own-late" });
-    return { workload, faults: nodeFaults(faultKind, context, index, atMs + faultMs) };
+    if (later === "recreate")
+      workload.push(kubectl.delete(endMs - 400, 2, ref(one)), create(one, shapes[0]!, endMs - 399));
+    if (later === "setImage") workload.push(kubectl.setImage(endMs - 400, 2, ref(names.at(-1)!), IMAGES.v2));
+    workload.push(...[...names, ...(first ? [late] : [])].map((name) => kubectl.delete(chaosMs, 3, ref(name))));
+    return { workload, faults: nodeFaults(faultKind, context, index, atMs + faultMs, downMs) };
   });
 }
 
@@ -144,16 +130,17 @@ function nodeFaults(
   { cast }: ClusterEpisodeContext,
   index: number,
   atMs: number,
+  downMs: number,
 ): readonly Fault[] {
   switch (faultKind) {
     case "none":
       return [];
     case "kubelet":
-      return [{ kind: "kill", atMs, target: cast.kubelets[index]!, downMs: 100 }];
+      return [{ kind: "kill", atMs, target: cast.kubelets[index]!, downMs }];
     case "runtime":
-      return [{ kind: "kill", atMs, target: cast.runtimes[index]!, downMs: 500 }];
+      return [{ kind: "kill", atMs, target: cast.runtimes[index]!, downMs }];
     case "host":
-      return [{ kind: "crash", atMs, target: cast.nodes[index]!, downMs: 2000, torn: false }];
+      return [{ kind: "crash", atMs, target: cast.nodes[index]!, downMs, torn: false }];
   }
 }
 
@@ -164,17 +151,11 @@ const PRIORITY_CLASS: ManifestSpec = {
   value: 1000,
 };
 
-function podOf(name: string, nodeName: string, { image, spec = {}, container = {} }: PodShape): ManifestSpec {
-  const { otherContainers = [], ...rest } = spec as Fields & { readonly otherContainers?: readonly Fields[] };
+function podOf(name: string, nodeName: string, { metadata, spec }: PodShape): ManifestSpec {
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name, namespace: "default", labels: { app: name } },
-    spec: {
-      nodeName,
-      terminationGracePeriodSeconds: 2,
-      containers: [{ name: "main", image, ...container }, ...otherContainers],
-      ...rest,
-    },
+    metadata: { ...metadata, name, namespace: "default", labels: { app: name } },
+    spec: { ...spec, nodeName },
   };
 }

@@ -1,13 +1,7 @@
-import { fc } from "../../../harness/fast-check.ts";
-import { type FeatureTable, SERVING_KINDS } from "./feature.ts";
+import type { FeatureTable } from "./feature.ts";
+import { CONTAINER_FEATURES } from "./pods/containers.ts";
+import { NODE_FEATURES } from "./pods/nodes.ts";
+import { SPEC_FEATURES } from "./pods/spec.ts";
 
-/** Features of pods that their kubelet implements. */
-export const POD_FEATURES: FeatureTable = {
-  hooks: {
-    kinds: SERVING_KINDS,
-    forWorkload: () =>
-      fc.integer({ min: 1, max: 4 }).map((seconds) => ({
-        container: { lifecycle: { postStart: { sleep: { seconds } }, preStop: { sleep: { seconds } } } },
-      })),
-  },
-};
+/** Features of pods that their kubelet implements, and of kubelets and runtimes. */
+export const POD_FEATURES: FeatureTable = { ...CONTAINER_FEATURES, ...SPEC_FEATURES, ...NODE_FEATURES };
