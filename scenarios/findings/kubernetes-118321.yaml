@@ -11,7 +11,9 @@ edits:
         if (restartPolicy === "Never" && attempt !== 0 && snapshot.containers.length > 0)
           return { ...actions, createsSandbox: false };
     replace: |2
-        const isUnstarted = snapshot.containers.some(({ state }) => state === "created");
+        const isUnstarted =
+          snapshot.containers.some(({ state }) => state === "created") ||
+          pod.spec.containers.some(({ name }) => latestOf(snapshot, name) === null);
         if (restartPolicy === "Never" && attempt !== 0 && snapshot.containers.length > 0 && !isUnstarted)
           return { ...actions, createsSandbox: false };
   - file: models/kubelet/actions.ts
