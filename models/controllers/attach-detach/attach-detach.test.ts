@@ -27,7 +27,7 @@ const pod = (name: string, nodeName: string, more: object = {}): Pod =>
 
 function drill(accessMode = "ReadWriteOnce") {
   const made = new Drill(attachDetach);
-  const claimRef = { namespace: "default", name: "data" };
+  const claimRef = { namespace: "default", name: "data", uid: "claim" };
   const spec = { accessModes: [accessMode], csi: { driver: "csi.example.com" }, claimRef };
   made.api.put({
     apiVersion: "v1",
@@ -35,7 +35,7 @@ function drill(accessMode = "ReadWriteOnce") {
     metadata: { name: "disk" },
     spec,
   } as unknown as KubeObject);
-  const metadata = { namespace: "default", name: "data" };
+  const metadata = claimRef;
   made.api.put({
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -62,6 +62,16 @@ const attached = (d: ReturnType<typeof drill>) =>
     .map(({ spec }) => spec.nodeName);
 
 describe("a volume", () => {
+  test("is not attached for a new claim that has the name of its former one", () => {
+    const d = drill();
+    const metadata = { namespace: "default", name: "data", uid: "successor" };
+    d.api.remove("persistentvolumeclaims", "default/data");
+    d.api.put({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: {} } as KubeObject);
+    d.api.put(node("a", "True", [], []));
+    driven(d);
+    expect(attached(d)).toEqual([]);
+  });
+
   test("is attached to one node, and moves when a ready node has unmounted it", () => {
     const d = drill();
     expect(attached(d)).toEqual(["a"]);

@@ -166,9 +166,13 @@ function hasLasted(
  * The nodes with pods that use a volume. A pod that is being deleted counts until its containers are known to have ended, so
  * that a lost node keeps the volume until its pods are removed (volume/util, DetermineVolumeAction; IsPodTerminated).
  */
-function nodesOf(turn: Turn, { spec: { claimRef } }: PersistentVolume): readonly string[] {
+function nodesOf(turn: Turn, { metadata, spec: { claimRef } }: PersistentVolume): readonly string[] {
   if (claimRef?.name === undefined) return [];
-  const pods = turn.view<Pod>("pods").byIndex("byClaim", keyFor(claimRef.namespace ?? "", claimRef.name));
+  const key = keyFor(claimRef.namespace ?? "", claimRef.name);
+  // A released volume still names its claim, and a new claim may have that name (attachdetach/util, CreateVolumeSpec).
+  const claim = turn.view<PersistentVolumeClaim>("persistentvolumeclaims").byKey(key);
+  if (claim === null || claim.metadata.uid !== claimRef.uid || claim.spec.volumeName !== metadata.name) return [];
+  const pods = turn.view<Pod>("pods").byIndex("byClaim", key);
   const nodes = pods.filter((pod) => !hasEnded(pod)).map(({ spec }) => spec.nodeName ?? "");
   return [...new Set(nodes.filter((node) => node !== ""))].sort();
 }

@@ -75,7 +75,8 @@ export function writeUnknown(turn: NodeTurn, name: string): Outcome<NodeLifecycl
   const node = turn.view<Node>("nodes").get("", name);
   const health = mapGet(turn.state.health, name);
   if (node === null || health === undefined) return DONE;
-  if (!isSilent(turn, node, health.probedAt) || readyOf(node) === "Unknown") return DONE;
+  // A second attempt may find a new sign of life, as that of the real controller does (monitorNodeHealth).
+  if (!isSilent(turn, node, lookAt(turn, node).probedAt) || readyOf(node) === "Unknown") return DONE;
   turn.note(readyOf(node) === null ? note.startupGraceOver : note.graceOver);
   const conditions = unknownConditions(node, timeOf(turn.wall));
   const unknown: Node = copyWith(node, { status: copyWith(node.status ?? {}, { conditions }) });

@@ -92,6 +92,23 @@ describe("node lifecycle", () => {
     expect(cluster.drill.requests).toEqual([]);
   });
 
+  test("a sign of life between a look and the write of the status counts", () => {
+    const cluster = new Cluster(node("a"));
+    cluster.pass(49);
+    cluster.drill.advance(SECOND);
+    cluster.drill.run("monitor");
+    cluster.renew("a");
+    cluster.drill.settle();
+    expect(cluster.ready("a")).toBe("True");
+  });
+
+  test("a node that is excluded from the checks of disruption is tainted, even if it is alone in its zone", () => {
+    const labels = { "topology.kubernetes.io/zone": "b", "node.kubernetes.io/exclude-disruption": "" };
+    const cluster = new Cluster(node("a"), withMeta(node("b"), { labels }));
+    cluster.pass(60, "a");
+    expect(cluster.taints("b")).toContain("unreachable:NoExecute");
+  });
+
   test("a new node without a sign of life has 60 s", () => {
     const cluster = new Cluster(node("one", null), node("two"));
     cluster.pass(58, "two");

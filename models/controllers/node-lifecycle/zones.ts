@@ -58,7 +58,9 @@ export type Disruption = "none" | "begins" | "ends";
 export function handleDisruption(turn: NodeTurn, counts: ReadonlyMap<string, ZoneCount>): Disruption {
   const { unhealthyZonePercent } = turn.config;
   const before = turn.state.allDisrupted;
-  for (const [key] of mapEntries(turn.state.zones)) if (!counts.has(key)) dropZone(turn, key);
+  // A zone whose nodes are all excluded from these checks stays as a new one, and taints them at the normal rate.
+  for (const [key, { state }] of mapEntries(turn.state.zones))
+    if (!counts.has(key) && state !== "initial") dropZone(turn, key);
   const states = [...counts].map(([key, count]) => [key, zoneState(count, unhealthyZonePercent)] as const);
   const after = states.length > 0 && states.every(([, state]) => state === "full");
   if (after && before) return "none";

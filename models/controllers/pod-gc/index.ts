@@ -128,7 +128,7 @@ function doomed(turn: Turn, goneNodes: readonly string[]): readonly Doomed[] {
   const found: Doomed[] = [];
   for (const pod of turn.view<Pod>("pods").list()) {
     const { nodeName = "" } = pod.spec;
-    if (isPodTerminal(pod) && !isDeleting(pod)) terminated.push(pod);
+    if (isPodTerminal(pod)) terminated.push(pod);
     if (gone.has(nodeName)) {
       turn.note(note.orphaned);
       found.push(doom(pod, "PodGC: node no longer exists"));

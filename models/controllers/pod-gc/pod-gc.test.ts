@@ -66,6 +66,12 @@ describe("pod garbage collector", () => {
     expect(names(d)).toEqual(["a", "d"]);
   });
 
+  test("finished pods that are being deleted count towards the threshold", () => {
+    const held = { creationTimestamp: "2027-01-01T00:00:00Z", deletionTimestamp: "2027-01-01T00:00:00Z" };
+    const newer = withMeta(pod("b", "one", "Failed"), { ...held, finalizers: ["example.com/hold"] });
+    expect(names(drill({ terminatedThreshold: 1 }, node("one"), pod("a", "one", "Failed"), newer))).toEqual(["b"]);
+  });
+
   test("an unbound pod that is being deleted is removed", () => {
     const d = drill(
       {},

@@ -22,6 +22,8 @@ interface Eviction {
   readonly uid: Uid;
   readonly createdAt: Micros;
   readonly dueAt: Micros;
+  /** Whether its requests have begun. Answers for an earlier eviction of this key do not concern a new one. */
+  readonly isBegun?: true;
 }
 
 export interface TaintEvictionState {
@@ -142,12 +144,14 @@ function sync(turn: Turn, key: string): Result {
   const eviction = mapGet(turn.state.evictions, key);
   if (eviction === undefined) return DONE;
   if (turn.now < eviction.dueAt) return { kind: "after", us: eviction.dueAt - turn.now };
+  turn.state = { ...turn.state, evictions: mapSet(turn.state.evictions, key, { ...eviction, isBegun: true }) };
   const [namespace, name] = splitKey(key);
   return { kind: "call", request: getRequest("pods", namespace, name), task: { step: "read" } };
 }
 
 /** Continues with the condition, and then with the deletion (addConditionAndDeletePod). */
 function answered(turn: Turn, key: string, task: TaintEvictionTask, response: ApiResponse | null): Result {
+  if (mapGet(turn.state.evictions, key)?.isBegun !== true) return DONE;
   if (isNotFound(response)) return finished(turn, key);
   switch (task.step) {
     case "read": {
@@ -163,8 +167,7 @@ function answered(turn: Turn, key: string, task: TaintEvictionTask, response: Ap
 
 /** Continues with the live pod. A newer pod with the same name may stay. */
 function decided(turn: Turn, key: string, pod: Pod): Result {
-  const eviction = mapGet(turn.state.evictions, key);
-  if (eviction === undefined) return DONE;
+  const eviction = mapGet(turn.state.evictions, key)!;
   if (eviction.uid !== pod.metadata.uid) {
     turn.note(note.otherPod);
     return finished(turn, key);
@@ -186,7 +189,6 @@ const CONDITION = {
 
 /** Keeps the grace period of the pod, because it may still run on a node that is cut off. */
 function remove(turn: Turn, key: string): Result {
-  if (mapGet(turn.state.evictions, key) === undefined) return DONE;
   turn.note(note.deleted);
   const [namespace, name] = splitKey(key);
   return { kind: "call", request: deleteRequest("pods", namespace, name), task: { step: "delete" } };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { ApiRequest } from "../../machinery/api.ts";
 import type { Node, Pod, Taint, Toleration } from "../../machinery/kinds/index.ts";
 import { Drill } from "../testing/drill.ts";
 import { taintEviction } from "./index.ts";
@@ -84,6 +85,20 @@ describe("taint eviction", () => {
     d.settle();
     expect(deleting(d)).toEqual([]);
     d.advance(2 * SECOND);
+    d.settle();
+    expect(deleting(d)).toEqual(["a"]);
+  });
+
+  test("keeps the time of a new pod that comes while its predecessor is read", () => {
+    const d = drill(pod("a"));
+    d.api.edit<Node>("nodes", "one", (one) => ({ ...one, spec: { taints: [UNREACHABLE] } }));
+    d.deliver();
+    const read = d.sync("default/a") as ApiRequest;
+    d.api.remove("pods", "default/a");
+    d.api.put(pod("a", [tolerate(10)]));
+    d.deliver();
+    expect(d.answer(d.api.call(read))).toEqual({ kind: "done" });
+    d.advance(10 * SECOND);
     d.settle();
     expect(deleting(d)).toEqual(["a"]);
   });

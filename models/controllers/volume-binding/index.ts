@@ -45,7 +45,9 @@ function observe(turn: VolumeTurn, event: InformerEvent): void {
       return;
     case "persistentvolumes": {
       const { claimRef } = (object as Volume).spec;
-      if (claimRef?.name !== undefined) turn.enqueue(`claim:${keyFor(claimRef.namespace ?? "", claimRef.name)}`);
+      // A bound claim also has to notice that its volume does not name it any more.
+      for (const named of [claimRef, (event.old as Volume | null)?.spec.claimRef])
+        if (named?.name !== undefined) turn.enqueue(`claim:${keyFor(named.namespace ?? "", named.name)}`);
       if (type === "deleted") return;
       turn.enqueue(`volume:${key}`);
       if (isDeleting(object)) turn.enqueue(`protect-volume:${key}`);

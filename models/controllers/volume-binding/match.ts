@@ -18,7 +18,7 @@ export function pointsTo(volume: Volume, { metadata }: Claim): boolean {
 }
 
 /**
- * The volume that refers to the claim, or the smallest one that is large enough and fits. With `onlyReserved`, only the
+ * The volume that refers to the claim, or the best one that is large enough and fits. With `onlyReserved`, only the
  * former, because the claim waits for its consumer.
  */
 export function findMatch(claim: Claim, volumes: readonly Volume[], onlyReserved: boolean): Volume | null {
@@ -27,11 +27,22 @@ export function findMatch(claim: Claim, volumes: readonly Volume[], onlyReserved
   for (const volume of volumes) {
     if (isDeleting(volume) || (volume.spec.claimRef !== undefined && !pointsTo(volume, claim))) continue;
     if (sizeOf(volume) < wanted || modeOf(volume) !== modeOf(claim)) continue;
+    if (!hasAccessModes(volume, claim)) continue;
     if (pointsTo(volume, claim)) return volume;
     if (onlyReserved || volume.status?.phase !== "Available" || !fits(volume, claim)) continue;
-    if (best === null || sizeOf(volume) < sizeOf(best)) best = volume;
+    if (best === null || isBetter(volume, best)) best = volume;
   }
   return best;
+}
+
+/** Volumes with fewer access modes come first, and then smaller ones (persistentvolume/index.go, findByClaim). */
+function isBetter(volume: Volume, best: Volume): boolean {
+  const moreModes = (volume.spec.accessModes ?? []).length - (best.spec.accessModes ?? []).length;
+  return moreModes === 0 ? sizeOf(volume) < sizeOf(best) : moreModes < 0;
+}
+
+function hasAccessModes(volume: Volume, { spec: { accessModes = [] } }: Claim): boolean {
+  return accessModes.every((mode) => volume.spec.accessModes?.includes(mode) === true);
 }
 
 export function sizeOf(volume: Volume): number {
@@ -43,20 +54,19 @@ function modeOf({ spec }: Volume | Claim): string {
 }
 
 function fits(volume: Volume, claim: Claim): boolean {
-  const { selector, accessModes = [] } = claim.spec;
+  const { selector } = claim.spec;
   if (classOfVolume(volume) !== classOfClaim(claim)) return false;
-  if (selector !== undefined && !matchesLabels(selectorOf(selector), volume.metadata.labels)) return false;
-  return accessModes.every((mode) => volume.spec.accessModes?.includes(mode) === true);
+  return selector === undefined || matchesLabels(selectorOf(selector), volume.metadata.labels);
 }
 
 /** Checks a volume that a user has named (checkVolumeSatisfyClaim). */
 export function satisfies(volume: Volume, claim: Claim): boolean {
   const wanted = value(claim.spec.resources?.requests?.["storage"] ?? 0);
-  const { accessModes = [] } = claim.spec;
   return (
+    !isDeleting(volume) &&
     sizeOf(volume) >= wanted &&
     classOfVolume(volume) === classOfClaim(claim) &&
     modeOf(volume) === modeOf(claim) &&
-    accessModes.every((mode) => volume.spec.accessModes?.includes(mode) === true)
+    hasAccessModes(volume, claim)
   );
 }

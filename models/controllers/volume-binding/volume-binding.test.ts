@@ -72,9 +72,32 @@ describe("volume binding", () => {
     ["class", volume("v", "8Gi", { storageClassName: "other" })],
     ["volume mode", volume("v", "8Gi", { volumeMode: "Block" })],
     ["reserved for another", volume("v", "8Gi", { claimRef: { namespace: "default", name: "else" } })],
+    [
+      "access mode of a reserved volume",
+      volume("v", "8Gi", { accessModes: ["ReadOnlyMany"], claimRef: { namespace: "default", name: "data" } }),
+    ],
   ])("does not fit: %s", (_, one) => {
     const d = drill(one, claim("data"));
     expect(claimOf(d)?.status?.phase).toBe("Pending");
+  });
+
+  test("a volume with fewer access modes comes before a smaller one", () => {
+    const d = drill(volume("large", "20Gi"), volume("both", "8Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }));
+    d.api.put(claim("data"));
+    d.settle();
+    expect(claimOf(d)?.spec.volumeName).toBe("large");
+  });
+
+  test("a claim does not get the volume that it names if that is being deleted", () => {
+    const doomed = withMeta(volume("v", "8Gi"), { deletionTimestamp: timeOf(0), finalizers: ["example.com/hold"] });
+    expect(claimOf(drill(doomed, claim("data", { volumeName: "v" })))?.status?.phase).toBe("Pending");
+  });
+
+  test("a bound claim gets its volume back if the reference is removed", () => {
+    const d = drill(volume("v", "8Gi"), claim("data"));
+    d.api.edit<Volume>("persistentvolumes", "v", ({ spec: { claimRef: _, ...spec }, ...rest }) => ({ ...rest, spec }));
+    d.settle();
+    expect(volumes(d)[0]?.spec.claimRef?.name).toBe("data");
   });
 
   test("only one of two claims gets the volume", () => {
