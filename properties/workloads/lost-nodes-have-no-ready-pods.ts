@@ -4,6 +4,7 @@ import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
 import { conditionOf, isTrue, joinKey } from "../cluster/objects.ts";
+import { isCounted } from "./lifecycle/node-health.ts";
 
 /** After so many looks at all nodes, the controller must have tried to mark the pods of a lost one. */
 const LOOKS = 8;
@@ -63,8 +64,9 @@ function look(context: ClusterContext, process: ClusterProcess, acting: Map<stri
   const { lost } = known;
   const unknown = new Set<string>();
   let ready = false;
-  eachCached<Node>(process, "nodes", ({ metadata, status }) => {
-    if (isTrue(status?.conditions, "Ready")) ready = true;
+  eachCached<Node>(process, "nodes", (node) => {
+    const { metadata, status } = node;
+    if (isTrue(status?.conditions, "Ready")) ready ||= isCounted(node);
     else if (conditionOf(status?.conditions, "Ready")?.status === "Unknown") unknown.add(metadata.name);
   });
   for (const name of lost.keys()) if (!ready || !unknown.has(name)) lost.delete(name);

@@ -66,6 +66,15 @@ test("holds when a pod is marked as not ready while some node is ready", () => {
   expect(marks(story("node-1"))).toBeNull();
 });
 
+test("holds when a stale cache showed another node as ready when the last one was found unknown", () => {
+  const drill = new ClusterDrill(noEvictionInFullDisruption).put(node("node-2", false)).put(node("node-3", true));
+  const run = new ManagerStory(drill.after(1)).sees("nodes", node("node-2", true)).sees("nodes", node("node-3", true));
+  const object = node("node-3", false);
+  run.sends({ verb: "update", resource: "nodes", namespace: "", name: "node-3", subresource: "status", object });
+  drill.put(object);
+  expect(marks(run.sees("nodes", node("node-2", false)).sees("nodes", object))).toBeNull();
+});
+
 test("violated when the pods of the last ready node are marked as well", () => {
   expect(marks(story())).toBe("controller-manager-1 marks pod default/a as not ready, but no node is ready");
 });

@@ -1,11 +1,12 @@
-import { type Micros, mapEach } from "../../models/kernel/index.ts";
+import type { Micros } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Node, Pod, Taint } from "../../models/machinery/kinds/index.ts";
-import { REGION_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf, cachedObject } from "../cluster/informers.ts";
 import { conditionOf, isTrue, joinKey, keyOf } from "../cluster/objects.ts";
+import { isCounted, zoneOf } from "./lifecycle/node-health.ts";
+import { Views } from "./lifecycle/views.ts";
 import { LIFECYCLE_TAINTS } from "./recovered-nodes-are-untainted.ts";
 
 /** The share of an interval that may pass by a clock of another rate. */
@@ -17,7 +18,8 @@ const TOGETHER_US: Micros = 400_000;
  * Applies once the node lifecycle controller has seen no ready node for three of its periods.
  *
  * If the last nodes become unknown together, their pods must not be marked as not ready, or no service would have an
- * endpoint left.
+ * endpoint left. But the controller decides when it looks at all nodes, and a stale cache may show another one as ready
+ * then. A zone whose nodes are all excluded from the checks of disruption is never disrupted.
  */
 export const noEvictionInFullDisruption: ClusterProperty = {
   id: "workloads/no-eviction-in-full-disruption",
@@ -51,18 +53,27 @@ export const noEvictionInFullDisruption: ClusterProperty = {
     });
     /** By process, its start, and zone: the node tainted last, and when. */
     const tainted = new Map<string, { readonly node: string; readonly atUs: Micros }>();
+    /** By process and node: the nodes that it saw ready when it found this one unknown. */
+    const seenReady = new Map<string, readonly string[]>();
     calls.listen({
+      resources: ["nodes", "pods"],
       called({ request }, process) {
+        if (process.config.kind !== "controllerManager") return;
+        if (request.verb === "update" && request.resource === "nodes")
+          seenReady.set(`${process.id} ${request.name}`, readyNodesOf(process));
         const node = newlyTainted(process, request);
         if (node === null) {
           const pod = newlyNotReady(process, request);
           if (pod === null) return;
           const { nodeName = "" } = pod.spec;
           markedAt.set(nodeName, context.now());
-          if (together.includes(nodeName) && !seesReady(process))
+          const others = seenReady.get(`${process.id} ${nodeName}`) ?? [];
+          const isLast = together.includes(nodeName) && others.every((other) => together.includes(other));
+          if (isLast && !seesReady(process) && cachedNodesOf(process).some(isCounted))
             context.violate(`${process.id} marks pod ${keyOf(pod)} as not ready, but no node is ready`);
           return;
         }
+        if (!cachedNodesOf(process).some((other) => isCounted(other) && zoneOf(other) === zoneOf(node))) return;
         const settings = settingsOf(process);
         const now = context.now();
         const lastReady = ready.size > 0 ? now : readyAt;
@@ -82,11 +93,12 @@ export const noEvictionInFullDisruption: ClusterProperty = {
 function checkRate(
   context: ClusterContext,
   process: ClusterProcess,
-  { metadata }: Node,
+  node: Node,
   intervalUs: Micros,
   last: Map<string, { readonly node: string; readonly atUs: Micros }>,
 ): void {
-  const zone = `${metadata.labels?.[REGION_LABEL] ?? ""}/${metadata.labels?.[ZONE_LABEL] ?? ""}`;
+  const { metadata } = node;
+  const zone = zoneOf(node);
   const key = `${process.id} ${process.incarnation} ${apiOf(process.state)?.bootedAt} ${zone}`;
   const before = last.get(key);
   const now = context.now();
@@ -124,15 +136,17 @@ function evicts({ key, effect }: Taint): boolean {
   return effect === "NoExecute" && LIFECYCLE_TAINTS.includes(key);
 }
 
-function seesReady({ state }: ClusterProcess): boolean {
-  const informer = apiOf(state)?.informers.find(({ spec }) => spec.resource === "nodes");
-  let found = false;
-  if (informer !== undefined)
-    mapEach(informer.objects, "", null, (node) => {
-      found ||= isTrue((node as Node).status?.conditions, "Ready");
-      return !found;
-    });
-  return found;
+function cachedNodesOf({ state }: ClusterProcess): readonly Node[] {
+  return new Views(apiOf(state)?.informers ?? []).all<Node>("nodes");
+}
+
+function readyNodesOf(process: ClusterProcess): readonly string[] {
+  const ready = cachedNodesOf(process).filter(({ status }) => isTrue(status?.conditions, "Ready"));
+  return ready.map(({ metadata }) => metadata.name);
+}
+
+function seesReady(process: ClusterProcess): boolean {
+  return readyNodesOf(process).length > 0;
 }
 
 function settingsOf({ config }: ClusterProcess): { readonly periodUs: Micros; readonly intervalUs: Micros } {

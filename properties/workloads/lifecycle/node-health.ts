@@ -1,0 +1,162 @@
+/** What the node lifecycle controller can know of the health of nodes. */
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Lease, Node } from "../../../models/machinery/kinds/index.ts";
+import { EXCLUDE_DISRUPTION_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
+import { conditionOf } from "../../cluster/objects.ts";
+import type { Term } from "./terms.ts";
+
+export const NODE_LIFECYCLE = "node-lifecycle";
+
+/** The status of a node's Ready condition. */
+export type Readiness = "True" | "False" | "Unknown" | "none";
+
+const NEVER: Micros = Number.NEGATIVE_INFINITY;
+
+/** What was seen of a node. */
+interface Health {
+  node: Node;
+  /** The last sign of life that the controller must have counted, by the term's `nowUs`. */
+  signAt: Micros;
+  /** How often its heartbeat or its lease has changed. */
+  signs: number;
+  /** The latest renewTime of its lease. */
+  renewTime: string;
+  /** Until when it had each readiness, by the term's `awakeUs`. */
+  readonly until: Partial<Record<Readiness, Micros>>;
+  hasMoved: boolean;
+}
+
+export function readinessOf({ status }: Node): Readiness {
+  return conditionOf(status?.conditions, "Ready")?.status ?? "none";
+}
+
+export function zoneOf({ metadata: { labels } }: Node): string {
+  return `${labels?.[REGION_LABEL] ?? ""}/${labels?.[ZONE_LABEL] ?? ""}`;
+}
+
+/** Whether a node counts for the state of its zone. */
+export function isCounted({ metadata }: Node): boolean {
+  return metadata.labels?.[EXCLUDE_DISRUPTION_LABEL] === undefined;
+}
+
+/** The controller looks at all nodes once in a period, so it may act on any state that a node has had recently. */
+export class NodeHealth {
+  readonly periodUs: Micros;
+  /** Counts the changes of readiness, and of the nodes of any zone. */
+  changes = 0;
+  readonly #term: Term;
+  readonly #nodes = new Map<string, Health>();
+  /** When a node last came, went, or changed its zone. At the start of the controller, all nodes come. */
+  #regroupedAt: Micros = 0;
+  /** When a key last waited for a worker. The look at all nodes may have been among them. */
+  #backlogAt: Micros = NEVER;
+
+  constructor(term: Term) {
+    this.#term = term;
+    this.periodUs = term.setting(NODE_LIFECYCLE, "nodeMonitorPeriodUs", 5_000_000);
+    term.onSeen<Node>("nodes", (key, before, after) => this.#nodeSeen(key, before, after));
+    term.onSeen<Lease>("leases", (_key, _before, after) => this.#leaseSeen(after));
+    let isHindered = true;
+    term.onStep(() => {
+      const slot = term.slot(NODE_LIFECYCLE);
+      if (isHindered) this.#backlogAt = term.awakeUs;
+      isHindered = slot?.started !== true || slot.queue.line.size > 0;
+    });
+  }
+
+  /** How long a node may be silent. */
+  graceOf(node: Node): Micros {
+    return readinessOf(node) === "none"
+      ? this.#term.setting(NODE_LIFECYCLE, "nodeStartupGraceUs", 60_000_000)
+      : this.#term.setting(NODE_LIFECYCLE, "nodeMonitorGraceUs", 50_000_000);
+  }
+
+  /** For how long a node has given no sign of life, at most. */
+  silenceOf(name: string): Micros {
+    return this.#term.nowUs - (this.#nodes.get(name)?.signAt ?? NEVER);
+  }
+
+  signsOf(name: string): number {
+    return this.#nodes.get(name)?.signs ?? 0;
+  }
+
+  /** Whether the controller may take a node to have one of these states. A silent node may count as Unknown. */
+  mayBe(name: string, ...states: readonly Readiness[]): boolean {
+    const health = this.#nodes.get(name);
+    if (health === undefined) return true;
+    const present = this.#statesOf(health);
+    return states.some((state) => present.includes(state) || this.#isRecent(health.until[state] ?? NEVER));
+  }
+
+  /** Whether the controller must know the present nodes of all zones, and has never seen this node in another. */
+  knowsZones(name: string): boolean {
+    return !this.#isRecent(this.#regroupedAt) && this.#nodes.get(name)?.hasMoved === false;
+  }
+
+  /** Whether the controller may take all zones to be without a ready node. */
+  mayBeFullDisruption(): boolean {
+    const counted = this.#term.views.all<Node>("nodes").filter(isCounted);
+    return counted.length > 0 && counted.every(({ metadata }) => this.mayBe(metadata.name, "False", "Unknown", "none"));
+  }
+
+  #isRecent(atUs: Micros): boolean {
+    const windowUs = 2 * this.periodUs;
+    const isHeldUp = atUs !== NEVER && this.#backlogAt > atUs;
+    return this.#term.awakeUs - (isHeldUp ? this.#backlogAt : atUs) <= windowUs;
+  }
+
+  #statesOf({ node, signAt }: Health): readonly Readiness[] {
+    return this.#term.nowUs - signAt >= this.graceOf(node) ? [readinessOf(node), "Unknown"] : [readinessOf(node)];
+  }
+
+  #beforeChange(health: Health): void {
+    for (const state of this.#statesOf(health)) health.until[state] = this.#term.awakeUs;
+  }
+
+  /** A deleted node is remembered: the controller does not notice if it is created again before its next look. */
+  #nodeSeen(name: string, before: Node | undefined, after: Node | undefined): void {
+    const { nowUs, awakeUs } = this.#term;
+    const groupOf = (node: Node | undefined) => node && `${zoneOf(node)} ${isCounted(node)}`;
+    if (groupOf(before) !== groupOf(after)) this.#regroupedAt = awakeUs;
+    if (groupOf(before) !== groupOf(after) || readinessOf(before!) !== readinessOf(after!)) this.changes++;
+    if (after === undefined) return;
+    const health = this.#nodes.get(name);
+    if (health === undefined) {
+      const renewTime = this.#term.views.get<Lease>("leases", `kube-node-lease/${name}`)?.spec?.renewTime ?? "";
+      this.#nodes.set(name, { node: after, signAt: nowUs, signs: 0, renewTime, until: {}, hasMoved: false });
+      return;
+    }
+    this.#beforeChange(health);
+    if (heartbeatOf(health.node) !== heartbeatOf(after)) {
+      health.signAt = nowUs;
+      health.signs++;
+    }
+    health.hasMoved ||= zoneOf(health.node) !== zoneOf(after);
+    health.node = after;
+  }
+
+  #leaseSeen(lease: Lease | undefined): void {
+    const health = lease?.metadata.namespace === "kube-node-lease" ? this.#nodes.get(lease.metadata.name) : undefined;
+    if (health === undefined) return;
+    const { renewTime = "" } = lease!.spec ?? {};
+    this.#beforeChange(health);
+    health.signs++;
+    if (renewTime === health.renewTime) return;
+    // An earlier time is no sign of life, and the controller may have missed the later one that it replaces.
+    health.signAt = renewTime > health.renewTime ? this.#term.nowUs : NEVER;
+    if (renewTime > health.renewTime) health.renewTime = renewTime;
+  }
+}
+
+function heartbeatOf({ status }: Node): string | undefined {
+  return conditionOf(status?.conditions, "Ready")?.lastHeartbeatTime;
+}
+
+const BY_TERM = new WeakMap<Term, NodeHealth>();
+
+/** The health of nodes in a term, shared by its properties. */
+export function nodeHealthOf(term: Term): NodeHealth {
+  const health = BY_TERM.get(term) ?? new NodeHealth(term);
+  BY_TERM.set(term, health);
+  return health;
+}

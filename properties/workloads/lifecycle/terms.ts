@@ -1,0 +1,198 @@
+/** Follows each controller manager while it leads: what it sees, what its controllers request, and what they are told. */
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { ControllerManagerState, ControllerSlot } from "../../../models/controllers/types.ts";
+import { emptyOrderedMap, type Micros, mapDifference, mapHas } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
+import type { PendingCall } from "../../../models/machinery/client/types.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../../cluster/ledger.ts";
+import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
+import { isMissing, isSuccess, Sync } from "./sync.ts";
+import { Views } from "./views.ts";
+
+/** Is called when an informer shows another version of an object. Undefined: it has none under this key. */
+type Seen<O> = (key: string, before: O | undefined, after: O | undefined) => void;
+
+/** Says why a request of a controller is wrong, as a phrase that follows the manager's name; null: it is justified. */
+type Judge = (request: ApiRequest, sync: Sync) => string | null;
+
+/** Says which controller has made a call, and for which key. Calls of informers and of the election have neither. */
+type CallTag = { readonly slot?: number; readonly key: string } | null;
+
+/** A property that watches terms. */
+interface Watcher {
+  readonly context: ClusterContext;
+  readonly watch: (term: Term) => void;
+}
+
+/** The time during which one manager leads. All times are those of the manager's own clock. */
+export class Term {
+  readonly ledger: ClusterLedger;
+  views = new Views([]);
+  nowUs: Micros;
+  /** Like {@link nowUs}, but it stands still while the process is paused. Delays are measured by it. */
+  awakeUs: Micros = 0;
+  /** The context of the property that is setting up its listeners. */
+  #context: ClusterContext;
+  readonly #process: ClusterProcess;
+  #state: ControllerManagerState;
+  /** The syncs that wait for an answer, by controller and key. */
+  readonly #syncs = new Map<string, Sync>();
+  readonly #failedAt = new Map<string, Micros>();
+  readonly #seen = new Map<ResourceName, Seen<KubeObject>[]>();
+  readonly #judges = new Map<string, ((request: ApiRequest, sync: Sync) => void)[]>();
+  readonly #stepped: (() => void)[] = [];
+
+  constructor(context: ClusterContext, process: ClusterProcess, state: ControllerManagerState, nowUs: Micros) {
+    this.ledger = clusterLedgerOf(context);
+    this.#context = context;
+    this.#process = process;
+    this.#state = state;
+    this.nowUs = nowUs;
+  }
+
+  get identity(): string {
+    return this.#state.election.identity;
+  }
+
+  /** A setting of a controller, as the scenario gives it. */
+  setting<T>(controller: string, name: string, byDefault: T): T {
+    return (this.#state.config.settings[controller]?.[name] as T | undefined) ?? byDefault;
+  }
+
+  /** The work queue and the state of a controller; undefined: the manager does not run it. */
+  slot(controller: string): ControllerSlot | undefined {
+    return this.#state.slots.find(({ name }) => name === controller);
+  }
+
+  /** Whether a controller runs, waits for no answer, and has no failed key that it will try again. */
+  isIdle(controller: string): boolean {
+    const slot = this.slot(controller);
+    return slot?.started === true && slot.tasks.size === 0 && slot.queue.failures.size === 0;
+  }
+
+  /** When a request of a controller last failed, by {@link awakeUs}. */
+  failedAt(controller: string): Micros {
+    return this.#failedAt.get(controller) ?? 0;
+  }
+
+  onSeen<O extends KubeObject>(resource: ResourceName, listener: Seen<O>): void {
+    this.#seen.set(resource, [...(this.#seen.get(resource) ?? []), listener as Seen<KubeObject>]);
+  }
+
+  /** The listener is called in each step, after those of {@link onSeen}, and before requests are judged. */
+  onStep(listener: () => void): void {
+    this.#stepped.push(listener);
+  }
+
+  /** Judges each request of a controller, reads included, in the step that makes it. */
+  judge(controller: string, judge: Judge): void {
+    const violate = this.reporter();
+    const check = (request: ApiRequest, sync: Sync) => {
+      const wrong = judge(request, sync);
+      if (wrong !== null) violate(wrong);
+    };
+    this.#judges.set(controller, [...(this.#judges.get(controller) ?? []), check]);
+  }
+
+  /** Lets a property set up its listeners. */
+  watch({ context, watch }: Watcher): void {
+    this.#context = context;
+    watch(this);
+  }
+
+  /** Returns the function that reports violations of the property that is setting up its listeners. */
+  reporter(): (phrase: string) => void {
+    const context = this.#context;
+    return (phrase) => context.violate(`${this.#process.id} ${phrase}`);
+  }
+
+  step(before: ControllerManagerState, state: ControllerManagerState, input: ClusterInput): void {
+    this.#state = state;
+    // A leader that runs takes a step at least once in each retry period of its election.
+    this.awakeUs += Math.min(input.now - this.nowUs, state.config.election.retryPeriodUs);
+    this.nowUs = input.now;
+    if (state.api.informers !== this.views.informers) this.#look(new Views(state.api.informers));
+    for (const listener of this.#stepped) listener();
+    if (state.api.calls !== before.api.calls) this.#follow(before, input);
+  }
+
+  #look(views: Views): void {
+    const old = this.views;
+    this.views = views;
+    for (const [at, { spec, objects }] of views.informers.entries()) {
+      const known = old.informers[at]?.objects ?? emptyOrderedMap<KubeObject>();
+      const listeners = known === objects ? undefined : this.#seen.get(spec.resource);
+      if (listeners === undefined) continue;
+      mapDifference(known, objects, (key, before, after) => {
+        for (const listener of listeners) listener(key, before, after);
+      });
+    }
+  }
+
+  #follow(before: ControllerManagerState, input: ClusterInput): void {
+    const [ended, made]: [PendingCall[], PendingCall[]] = [[], []];
+    mapDifference(before.api.calls, this.#state.api.calls, (_id, old, call) => {
+      if (((old ?? call)!.tag as CallTag)?.slot === undefined) return;
+      if (call === undefined) ended.push(old!);
+      else if (old === undefined) made.push(call);
+    });
+    // A read that is made again after a broken connection keeps its tag.
+    const isOnce = (others: readonly PendingCall[]) => (call: PendingCall) =>
+      !others.some(({ tag }) => tag === call.tag);
+    const answered = new Map(ended.filter(isOnce(made)).map((call) => this.#end(call, input)));
+    for (const call of made.filter(isOnce(ended))) this.#begin(call, answered, before);
+  }
+
+  #end({ id, request, tag }: PendingCall, input: ClusterInput): readonly [string, Sync] {
+    const { slot, key } = tag as NonNullable<CallTag>;
+    const message = input.kind === "receive" ? input.message : null;
+    const response: ApiResponse | null = message?.kind === "apiAnswer" && message.id === id ? message.response : null;
+    if (!isSuccess(response) && !isMissing(response)) this.#failedAt.set(this.#state.slots[slot!]!.name, this.awakeUs);
+    const sync = this.#syncs.get(`${slot} ${key}`)!;
+    this.#syncs.delete(`${slot} ${key}`);
+    sync.exchanges.push({ request, response });
+    return [`${slot} ${key}`, sync];
+  }
+
+  #begin({ request, tag }: PendingCall, answered: ReadonlyMap<string, Sync>, before: ControllerManagerState): void {
+    const { slot, key } = tag as NonNullable<CallTag>;
+    const { name, queue } = this.#state.slots[slot!]!;
+    // A key that was enqueued during its sync is taken again in the step that ends this sync.
+    const isTakenAgain = mapHas(before.slots[slot!]!.queue.dirty, key) && !mapHas(queue.dirty, key);
+    const running = isTakenAgain ? undefined : answered.get(`${slot} ${key}`);
+    const sync = running ?? new Sync(this.views, mapHas(queue.failures, key));
+    this.#syncs.set(`${slot} ${key}`, sync);
+    for (const check of this.#judges.get(name) ?? []) check(request, sync);
+  }
+}
+
+const termsOf = sharedByRun((context) => {
+  const watchers: Watcher[] = [];
+  const terms = new Map<ClusterProcess, Term>();
+  const feed = new FedOnce({
+    concerns: { changes: ["slots", "informers", "election"], messages: [], notes: [] },
+    onStep(process, before, after, input) {
+      if (after.kind !== "controllerManager" || !after.election.leading) return;
+      let term = terms.get(process);
+      if (term?.identity !== after.election.identity) {
+        term = new Term(context, process, after, input.now);
+        terms.set(process, term);
+        for (const watcher of watchers) term.watch(watcher);
+      }
+      term.step(before as ControllerManagerState, after, input);
+    },
+  });
+  return { watchers, feed };
+});
+
+/** The monitor of a property about leading managers. `watch` is called at the beginning of each term. */
+export function eachTerm(watch: (term: Term) => void): (context: ClusterContext) => Monitor<ClusterTypes> {
+  return (context) => {
+    const { watchers, feed } = termsOf(context);
+    watchers.push({ context, watch });
+    return clusterLedgerOf(context).with(feed.with());
+  };
+}
