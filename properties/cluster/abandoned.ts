@@ -1,12 +1,14 @@
-import type { Eviction, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { Eviction, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import { callLedgerOf, keyOfRequest } from "./calls.ts";
 import type { ClusterContext } from "./cluster-property.ts";
 import { sharedByRun } from "./shared.ts";
 
 /**
  * Pods that were removed without a word from their kubelet: a person deleted them by force (grace period 0), or their
- * Node was deleted. "The API server will not wait for the kubelet's confirmation" (kubernetes tasks, Force Delete
- * StatefulSet Pods). Whoever does that must know that the pod has stopped. Nothing is promised about these pods.
+ * Node was deleted or declared out of service. "The API server will not wait for the kubelet's confirmation"
+ * (kubernetes tasks, Force Delete StatefulSet Pods). Whoever does that must know that the pod has stopped. Nothing is
+ * promised about these pods.
  */
 export class Abandoned {
   readonly #uids = new Set<Uid>();
@@ -29,8 +31,9 @@ export class Abandoned {
         }
       },
     });
-    ledger.on("nodes", ({ key, after }) => {
-      if (after === null) this.#nodes.add(key);
+    ledger.on<Node>("nodes", ({ key, after }) => {
+      if (after === null || after.spec?.taints?.some((taint) => taint.key === OUT_OF_SERVICE_TAINT))
+        this.#nodes.add(key);
     });
     ledger.on<Pod>("pods", ({ before }) => {
       if (before?.spec.nodeName !== undefined && this.#nodes.has(before.spec.nodeName))
@@ -42,7 +45,7 @@ export class Abandoned {
     return this.#uids.has(uid);
   }
 
-  /** Whether a Node of this name was ever deleted. */
+  /** Whether a Node of this name was ever deleted, or out of service. */
   hasNode(node: string): boolean {
     return this.#nodes.has(node);
   }

@@ -3,6 +3,7 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
+import { hasInvalidOwner } from "./lifecycle/owners.ts";
 
 /** Where Jobs come and go, some owner has always just gone. */
 const GRACE_US: Micros = 10_000_000;
@@ -23,6 +24,7 @@ export const danglingDependentsGo: ClusterProperty = {
             if (
               owners.length === 0 ||
               isDeleting(object) ||
+              hasInvalidOwner(object) ||
               context.now() - atUs <= GRACE_US ||
               hasOwner(ledger, object)
             )

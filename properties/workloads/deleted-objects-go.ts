@@ -1,9 +1,10 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { KubeObject } from "../../models/machinery/kinds/index.ts";
-import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
+import type { KubeObject, Namespace } from "../../models/machinery/kinds/index.ts";
+import { CLAIM_PROTECTION_FINALIZER, JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting } from "../cluster/objects.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { isDeleting, uidOf } from "../cluster/objects.ts";
+import { awaits, blocks, FOREGROUND, hasInvalidOwner } from "./lifecycle/owners.ts";
 
 /** Finalizers that the cluster's own controllers remove. */
 const OWN: readonly string[] = ["orphan", "foregroundDeletion", JOB_TRACKING_FINALIZER];
@@ -14,7 +15,7 @@ const GRACE_US: Micros = 10_000_000;
 export const deletedObjectsGo: ClusterProperty = {
   id: "workloads/deleted-objects-go",
   kind: "eventually",
-  summary: "A deleted object goes, unless a finalizer that is not Kubernetes' own holds it.",
+  summary: "A deleted object goes, unless a finalizer that is not Kubernetes' own holds it or what it waits for.",
   source: "kubernetes concepts, Finalizers; pkg/controller/namespace/deletion; kubernetes#77081, #36891, #109485",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
@@ -22,7 +23,7 @@ export const deletedObjectsGo: ClusterProperty = {
       pending() {
         for (const resource of ledger.resources())
           for (const { key, object, atUs } of ledger.all(resource).values())
-            if (isDeleting(object) && isOurs(object) && context.now() - atUs > GRACE_US) {
+            if (isDeleting(object) && isOurs(object) && context.now() - atUs > GRACE_US && !isHeld(ledger, object)) {
               const { finalizers = [], deletionTimestamp } = object.metadata;
               return `${resource} ${key} is being deleted${finalizers.length === 0 ? "" : `, with finalizers ${finalizers.join(", ")}`}, and should have been gone by ${deletionTimestamp}`;
             }
@@ -34,4 +35,20 @@ export const deletedObjectsGo: ClusterProperty = {
 
 function isOurs({ metadata }: KubeObject): boolean {
   return (metadata.finalizers ?? []).every((finalizer) => OWN.includes(finalizer));
+}
+
+/** Whether an object stays until somebody removes a finalizer, or corrects a reference of a dependent that blocks it. */
+function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeObject[] = []): boolean {
+  const { finalizers = [], name } = object.metadata;
+  if (finalizers.some((one) => !OWN.includes(one) && one !== CLAIM_PROTECTION_FINALIZER)) return true;
+  const holds = (other: KubeObject) => !path.includes(other) && isHeld(ledger, other, [...path, object]);
+  if (object.kind === "Namespace") {
+    const all = [...ledger.resources()].flatMap((resource) => [...ledger.all(resource).values()]);
+    const contents = all.map((stored) => stored.object).filter(({ metadata }) => metadata.namespace === name);
+    if (contents.length > 0) return contents.some(holds);
+    const { finalizers: ofSpec = [] } = (object as Namespace).spec ?? {};
+    return ofSpec.length > 0 && !ofSpec.includes("kubernetes");
+  }
+  const dependents = awaits(object, FOREGROUND) ? [...ledger.dependentsOf(uidOf(object))] : [];
+  return dependents.some(({ object: one }) => blocks(one, uidOf(object)) && (hasInvalidOwner(one) || holds(one)));
 }

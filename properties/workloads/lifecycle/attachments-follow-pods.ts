@@ -1,0 +1,130 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import { ATTACHMENTS, NO_ATTACHER, type VolumeAttachment } from "../../../models/machinery/attachments.ts";
+import type {
+  PersistentVolumeClaim as Claim,
+  Node,
+  Pod,
+  Uid,
+  PersistentVolume as Volume,
+} from "../../../models/machinery/kinds/index.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, isTerminal, uidOf } from "../../cluster/objects.ts";
+import { type Duty, expectInTime } from "./duties.ts";
+import { readinessOf } from "./node-health.ts";
+import { CLAIMS, claimKeyOf, claimUidOf, scheduledUsers, VOLUMES } from "./storage.ts";
+import { taintsOf } from "./taint-changes.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { type Views, versionOf } from "./views.ts";
+
+const CONTROLLER = "persistentvolume-attach-detach";
+const RESOURCES = [ATTACHMENTS, CLAIMS, VOLUMES, "pods", "nodes"];
+
+export const attachmentsFollowPods: ClusterProperty = {
+  id: "workloads/lifecycle/attachments-follow-pods",
+  kind: "always",
+  summary:
+    "A volume is attached to exactly the nodes whose pods use it. It is detached when it is unmounted, and by force only from a node that is out of service, or unhealthy after the wait.",
+  source:
+    "kubernetes concepts, Node Shutdowns, Forced storage detach on timeout; pkg/controller/volume/attachdetach/reconciler/reconciler.go, reconcile",
+  monitor: eachTerm((term) => {
+    if (term.slot(CONTROLLER) === undefined) return;
+    /** By attachment: since when no pod needs it, at the earliest. */
+    const unneededSince = new Map<Uid, Micros>();
+    let hasChanged = false;
+    for (const resource of [ATTACHMENTS, CLAIMS, VOLUMES, "pods"])
+      term.onSeen(resource, () => {
+        hasChanged = true;
+      });
+    term.onStep(() => {
+      if (!hasChanged) return;
+      hasChanged = false;
+      for (const attachment of term.views.all<VolumeAttachment>(ATTACHMENTS)) {
+        const uid = uidOf(attachment);
+        if (!isNeeded(term.views, attachment)) unneededSince.set(uid, unneededSince.get(uid) ?? term.nowUs);
+        else if (attachment.status?.attached === true && term.isIdle(CONTROLLER)) unneededSince.delete(uid);
+      }
+    });
+    term.judge(CONTROLLER, (request) => whyWrong(term, request, unneededSince));
+    expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term));
+  }),
+};
+
+const unmountUsOf = (term: Term) => term.setting(CONTROLLER, "unmountUs", 360_000_000);
+
+/** The nodes with pods that use a volume. A pod that is being deleted counts until its containers have ended. */
+function nodesUsing(views: Views, volume: Volume | undefined): readonly string[] {
+  const claim = volume && views.get<Claim>(CLAIMS, claimKeyOf(volume));
+  if (claim === undefined || uidOf(claim) !== claimUidOf(volume!) || claim.spec.volumeName !== volume!.metadata.name)
+    return [];
+  const runs = ({ status }: Pod) =>
+    status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
+  const users = scheduledUsers(views.all<Pod>("pods"), claim);
+  return users.filter((pod) => !isTerminal(pod) && (!isDeleting(pod) || runs(pod))).map(({ spec }) => spec.nodeName!);
+}
+
+function isNeeded(views: Views, { spec }: VolumeAttachment): boolean {
+  return nodesUsing(views, views.get<Volume>(VOLUMES, spec.source.persistentVolumeName)).includes(spec.nodeName);
+}
+
+function attachmentsOf(views: Views, volume: string): readonly VolumeAttachment[] {
+  return views.all<VolumeAttachment>(ATTACHMENTS).filter(({ spec }) => spec.source.persistentVolumeName === volume);
+}
+
+function isExclusive({ spec }: Volume): boolean {
+  return spec.csi !== undefined && !spec.accessModes?.some((mode) => mode.endsWith("Many"));
+}
+
+/** How long a volume that no pod needs must stay attached. */
+function detachWaitOf(term: Term, { spec }: VolumeAttachment): Micros {
+  const node = term.views.get<Node>("nodes", spec.nodeName);
+  if (node === undefined) return unmountUsOf(term);
+  const volume = term.views.get<Volume>(VOLUMES, spec.source.persistentVolumeName);
+  const isMounted = volume !== undefined && node.status?.volumesInUse?.includes(claimKeyOf(volume)) === true;
+  if (!isMounted || taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT)) return 0;
+  return readinessOf(node) === "True" ? Number.POSITIVE_INFINITY : unmountUsOf(term);
+}
+
+function whyWrong(term: Term, request: ApiRequest, unneededSince: ReadonlyMap<Uid, Micros>): string | null {
+  const { views } = term;
+  if (request.verb === "create") {
+    const attachment = request.object as VolumeAttachment;
+    const { nodeName, source } = attachment.spec;
+    const attaches = `attaches volume ${source.persistentVolumeName} to ${nodeName}`;
+    if (!isNeeded(views, attachment)) return `${attaches}, where no pod uses it`;
+    const other = attachmentsOf(views, source.persistentVolumeName).find(({ spec }) => spec.nodeName !== nodeName);
+    const isTaken = other !== undefined && isExclusive(views.get<Volume>(VOLUMES, source.persistentVolumeName)!);
+    return isTaken ? `${attaches}, although ${other.spec.nodeName} has it` : null;
+  }
+  const attachment = request.verb === "delete" ? views.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
+  if (attachment === undefined) return null;
+  const detaches = `detaches volume ${attachment.spec.source.persistentVolumeName} from ${attachment.spec.nodeName}`;
+  if (isNeeded(views, attachment)) return `${detaches}, where a pod uses it`;
+  const waitedUs = term.nowUs - (unneededSince.get(uidOf(attachment)) ?? term.nowUs);
+  if (waitedUs >= detachWaitOf(term, attachment)) return null;
+  return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
+}
+
+function* dutiesOf(term: Term): Iterable<Duty> {
+  const { views, ledger } = term;
+  // Any pod may have needed the volume for a moment, after which the controller waits again.
+  const podsVersion = ledger.lastRevision("pods");
+  for (const attachment of views.all<VolumeAttachment>(ATTACHMENTS)) {
+    const { attacher, nodeName, source } = attachment.spec;
+    const name = source.persistentVolumeName;
+    const version = `${versionOf(attachment)} ${podsVersion}`;
+    const driverUs = (setting: string) => (attacher === NO_ATTACHER ? 0 : term.setting(CONTROLLER, setting, 5_000_000));
+    const what = `detached volume ${name} from ${nodeName}`;
+    if (isDeleting(attachment)) yield { what, version, withinUs: driverUs("detachUs") };
+    else if (!isNeeded(views, attachment)) yield { what, version, withinUs: detachWaitOf(term, attachment) };
+    else if (attachment.status?.attached !== true && attachmentsOf(views, name).length === 1)
+      yield { what: `finished attaching volume ${name} to ${nodeName}`, version, withinUs: driverUs("attachUs") };
+  }
+  for (const volume of views.all<Volume>(VOLUMES)) {
+    const attached = attachmentsOf(views, volume.metadata.name).map(({ spec }) => spec.nodeName);
+    const node = nodesUsing(views, volume).find((one) => !attached.includes(one));
+    if (node !== undefined && (attached.length === 0 || !isExclusive(volume)))
+      yield { what: `attached volume ${volume.metadata.name} to ${node}` };
+  }
+}

@@ -1,0 +1,127 @@
+import type { UpdateRequest } from "../../../models/machinery/api.ts";
+import type {
+  PersistentVolumeClaim as Claim,
+  PersistentVolume as Volume,
+} from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { expectInTime } from "./duties.ts";
+import {
+  BINDER,
+  CLAIMS,
+  capacityOf,
+  claimKeyOf,
+  claimUidOf,
+  classNameOf,
+  isReservedFor,
+  mismatchOf,
+  provisionerOf,
+  suitableVolumes,
+  VOLUMES,
+  wasBound,
+  whyUnsuitable,
+} from "./storage.ts";
+import type { Sync } from "./sync.ts";
+import { eachTerm } from "./terms.ts";
+import { type Views, versionOf } from "./views.ts";
+
+/** Of the volumes that suit a claim, those with the fewest access modes come first, and among them the smallest. */
+export const claimsGetTheBestVolume: ClusterProperty = {
+  id: "workloads/lifecycle/claims-get-the-best-volume",
+  kind: "always",
+  summary:
+    "A claim is bound at once to the best volume that suits it, gets a new one only if none does, and reports what it has.",
+  source:
+    "kubernetes concepts, Persistent Volumes, Binding, Provisioning; pkg/controller/volume/persistentvolume: index.go, findByClaim; pv_controller.go, syncUnboundClaim, syncBoundClaim, bind",
+  monitor: eachTerm((term) => {
+    term.judge(BINDER, (request, sync) => {
+      if (request.verb === "create") return whyNotProvisioned(sync.views, request.object as Volume);
+      if (request.verb !== "update") return null;
+      if (request.object.metadata.resourceVersion === undefined)
+        return `writes ${request.resource} ${keyOf(request.object)} without naming the version that it read`;
+      return request.resource === VOLUMES ? whyNotChosen(request, sync) : whyUntrue(request, sync);
+    });
+    expectInTime(term, BINDER, [CLAIMS, VOLUMES, "storageclasses", "pods"], function* () {
+      for (const claim of term.views.all<Claim>(CLAIMS)) {
+        const what = isDeleting(claim) ? null : bindingDue(term.views, claim);
+        if (what !== null) yield { what, version: versionOf(claim) };
+      }
+    });
+  }),
+};
+
+function bindingDue(views: Views, claim: Claim): string | null {
+  const key = keyOf(claim);
+  if (!wasBound(claim)) {
+    const [volume] = suitableVolumes(views, claim);
+    if (volume !== undefined) return `bound claim ${key}, which volume ${volume.metadata.name} suits`;
+    return provisionerOf(views, claim) === null ? null : `provisioned a volume for claim ${key}`;
+  }
+  const volume = views.get<Volume>(VOLUMES, claim.spec.volumeName ?? "");
+  if (hasLost(claim, volume)) return claim.status?.phase === "Lost" ? null : `marked claim ${key} as lost`;
+  const isComplete = claimUidOf(volume!) === uidOf(claim) && claim.status?.phase === "Bound";
+  return isComplete ? null : `completed the binding of claim ${key}`;
+}
+
+function hasLost(claim: Claim, volume: Volume | undefined): boolean {
+  return volume === undefined || (volume.spec.claimRef !== undefined && claimUidOf(volume) !== uidOf(claim));
+}
+
+function whyNotProvisioned(views: Views, volume: Volume): string | null {
+  const claim = views.get<Claim>(CLAIMS, claimKeyOf(volume));
+  const provisions = `provisions a volume for claim ${claimKeyOf(volume)}`;
+  if (claim === undefined || claimUidOf(volume) !== uidOf(claim) || wasBound(claim))
+    return `${provisions}, which does not wait for one`;
+  const storageClass = provisionerOf(views, claim);
+  if (storageClass === null) return `${provisions}, although its class does not allow that now`;
+  const [suitable] = suitableVolumes(views, claim);
+  if (suitable !== undefined) return `${provisions}, although volume ${suitable.metadata.name} suits it`;
+  if (classNameOf(volume) !== classNameOf(claim)) return `${provisions} that has another class`;
+  if (volume.spec.persistentVolumeReclaimPolicy !== (storageClass.reclaimPolicy ?? "Delete"))
+    return `${provisions} without the reclaim policy of its class`;
+  const mismatch = mismatchOf(volume, claim);
+  return mismatch === null ? null : `${provisions} that ${mismatch}`;
+}
+
+/** Judges a write that gives a volume to a claim. */
+function whyNotChosen({ object, name }: UpdateRequest, sync: Sync): string | null {
+  const { views } = sync;
+  const [volume, written] = [sync.known<Volume>(VOLUMES, name), object as Volume];
+  if (volume === undefined || ["", claimUidOf(volume)].includes(claimUidOf(written))) return null;
+  const claim = views.get<Claim>(CLAIMS, claimKeyOf(written));
+  const gives = `gives claim ${claimKeyOf(written)} the volume ${name}`;
+  if (claim === undefined || uidOf(claim) !== claimUidOf(written)) return `${gives}, but has not seen that claim`;
+  // A bound claim gets its volume back if somebody has removed the reference.
+  if (wasBound(claim)) return claim.spec.volumeName === name && !hasLost(claim, volume) ? null : `${gives} of another`;
+  const unsuitable = whyUnsuitable(views, volume, claim);
+  if (unsuitable !== null) return `${gives}, which ${unsuitable}`;
+  const better = suitableVolumes(views, claim).find((other) => isBetter(other, volume, claim));
+  return better === undefined ? null : `${gives}, although ${better.metadata.name} suits it better`;
+}
+
+function isBetter(one: Volume, two: Volume, claim: Claim): boolean {
+  const modesOf = ({ spec }: Volume) => (spec.accessModes ?? []).toSorted();
+  if (isReservedFor(two, claim)) return false;
+  if (!same(modesOf(one), modesOf(two))) return modesOf(one).length < modesOf(two).length;
+  return isReservedFor(one, claim) || capacityOf(one) < capacityOf(two);
+}
+
+/** Judges a write of a claim by the volume that it names. */
+function whyUntrue({ object, subresource }: UpdateRequest, sync: Sync): string | null {
+  const claim = object as Claim;
+  const key = keyOf(claim);
+  const { volumeName = "" } = claim.spec;
+  const volume = sync.known<Volume>(VOLUMES, volumeName);
+  const isItsOwn = volume !== undefined && claimUidOf(volume) === uidOf(claim);
+  if (subresource !== "status") {
+    const before = sync.known<Claim>(CLAIMS, key);
+    if (before === undefined || (wasBound(before) === wasBound(claim) && same(before.spec, claim.spec))) return null;
+    return isItsOwn ? null : `binds claim ${key} to volume ${volumeName}, which does not refer to it`;
+  }
+  const { phase, capacity, accessModes } = claim.status ?? {};
+  if (phase === "Lost") return wasBound(claim) && hasLost(claim, volume) ? null : `marks claim ${key} as lost`;
+  if (phase !== "Bound") return wasBound(claim) ? `marks the bound claim ${key} as ${phase}` : null;
+  if (!isItsOwn || !wasBound(claim)) return `marks claim ${key} as bound before it and its volume refer to each other`;
+  const isTrue = same(capacity, volume.spec.capacity) && same(accessModes, volume.spec.accessModes);
+  return isTrue ? null : `reports for claim ${key} another capacity or other access modes than its volume has`;
+}

@@ -1,0 +1,134 @@
+import type { ApiRequest, DeleteRequest } from "../../../models/machinery/api.ts";
+import type { KubeObject, ObjectMeta, OwnerReference, Uid } from "../../../models/machinery/kinds/index.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { same, uidOf } from "../../cluster/objects.ts";
+import {
+  awaits,
+  blocks,
+  dependentsIn,
+  FOREGROUND,
+  GARBAGE_COLLECTOR,
+  nameOf,
+  ORPHAN,
+  ownersOf,
+  placeOfOwner,
+} from "./owners.ts";
+import { isMissing, type Sync } from "./sync.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { hasFinalizer, type Views, versionOf } from "./views.ts";
+
+/** A waiting owner is being deleted in the foreground. An unconfirmed one exists, or could, and was not read. */
+type OwnerState = "solid" | "waiting" | "absent" | "unconfirmed";
+
+/** Only dependents that the collector has seen can hold up their owner (kubernetes concepts, Garbage Collection). */
+export const collectionFollowsPolicy: ClusterProperty = {
+  id: "workloads/lifecycle/collection-follows-policy",
+  kind: "always",
+  summary:
+    "The garbage collector deletes an object, or takes an owner from it, only as its owners and their propagation policies demand, and lets an owner go only after its dependents.",
+  source:
+    "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/garbagecollector.go, attemptToDeleteItem, processDeletingDependentsItem, attemptToOrphanWorker",
+  monitor: eachTerm((term) => {
+    term.judge(GARBAGE_COLLECTOR, (request, sync) => {
+      if (request.verb === "delete") return whyNotGarbage(term, request, sync);
+      if (request.verb !== "patch") return null;
+      const { metadata } = request.patch as unknown as { readonly metadata: Partial<ObjectMeta> };
+      if (metadata.uid === undefined)
+        return `changes ${request.resource} ${keyOfRequest(request)} without naming its UID`;
+      if (metadata.finalizers !== undefined) return whyStillHeld(term, request, metadata, sync);
+      const removed = (metadata.ownerReferences ?? []).filter((reference) => "$patch" in reference);
+      return removed.map(({ uid }) => whyStillOwner(term, request, uid, sync)).find((why) => why !== null) ?? null;
+    });
+  }),
+};
+
+function stateOf({ ledger }: Term, sync: Sync, item: KubeObject, reference: OwnerReference): OwnerState {
+  const place = placeOfOwner(item, reference);
+  if (place === null) return "unconfirmed";
+  const response = sync.answerTo("get", place.resource, place.key);
+  if (response?.kind === "object" && uidOf(response.object) === reference.uid)
+    return awaits(response.object, FOREGROUND) ? "waiting" : "solid";
+  if (response?.kind === "object" || isMissing(response)) return "absent";
+  return ledger.get(place.resource, place.key)?.object.metadata.uid === reference.uid ? "unconfirmed" : "absent";
+}
+
+/** The object as the sync has read it first. It decides on this version. */
+function itemOf({ exchanges: [first] }: Sync, request: ApiRequest): KubeObject | undefined {
+  const isIt = first?.request.resource === request.resource && keyOfRequest(first.request) === keyOfRequest(request);
+  return isIt && first.response?.kind === "object" ? first.response.object : undefined;
+}
+
+function whyNotGarbage(term: Term, request: DeleteRequest, sync: Sync): string | null {
+  const { resource, options } = request;
+  const key = keyOfRequest(request);
+  const item = itemOf(sync, request);
+  if (item === undefined || options.preconditions?.uid !== uidOf(item))
+    return `collects ${resource} ${key} without naming the UID of the object that it has read`;
+  const owners = ownersOf(item);
+  if (owners.length === 0) return `collects ${nameOf(item)}, which has no owners`;
+  if (sync.answerTo("delete", resource, key) !== null) {
+    const uidsOf = (object: KubeObject) => ownersOf(object).map(({ uid }) => uid);
+    const areSame = same(uidsOf(sync.told(resource, key)!), uidsOf(item));
+    return areSame ? null : `collects ${nameOf(item)} after a conflict, although its owners have changed`;
+  }
+  if (options.preconditions.resourceVersion === undefined)
+    return `collects ${nameOf(item)} in whatever version, although it may have got another owner`;
+  const states = owners.map((reference) => stateOf(term, sync, item, reference));
+  const live = owners.find((_, at) => states[at] === "solid" || states[at] === "unconfirmed");
+  if (live !== undefined) return `collects ${nameOf(item)} without knowing that its owner ${live.name} is gone`;
+  const allowed = policiesFor(term, item, states.includes("waiting"), sync);
+  if (allowed.includes(options.propagationPolicy ?? "")) return null;
+  return `collects ${nameOf(item)} with the policy ${options.propagationPolicy}, not ${allowed.join(" or ")}`;
+}
+
+/** A foreground deletion passes on to dependents that have their own. Otherwise the object's finalizers decide. */
+function policiesFor(term: Term, item: KubeObject, isAwaited: boolean, sync: Sync): readonly string[] {
+  const own = hasFinalizer(item, ORPHAN) ? "Orphan" : hasFinalizer(item, FOREGROUND) ? "Foreground" : "Background";
+  if (!isAwaited) return [own];
+  return unchangedDependents(term, sync.views, uidOf(item)).length > 0 ? ["Foreground"] : ["Foreground", own];
+}
+
+/** The dependents that the informers showed, and that are still stored in this version. */
+function unchangedDependents({ ledger }: Term, views: Views, owner: Uid): readonly KubeObject[] {
+  return dependentsIn(views, owner).filter((one) => ledger.byUid(uidOf(one))?.revision === versionOf(one));
+}
+
+function whyStillOwner(term: Term, request: ApiRequest, owner: Uid, sync: Sync): string | null {
+  const item = itemOf(sync, request);
+  const of = `${request.resource} ${keyOfRequest(request)}`;
+  if (item === undefined) {
+    const stored = term.ledger.byUid(owner);
+    if (stored === undefined || stored.object.metadata.deletionTimestamp !== undefined) return null;
+    return `orphans ${of}, although its owner ${nameOf(stored.object)} is not being deleted`;
+  }
+  const states = new Map(ownersOf(item).map((reference) => [reference, stateOf(term, sync, item, reference)]));
+  const named = [...states].filter(([{ uid }]) => uid === owner);
+  if (named.every(([, state]) => state === "solid" || state === "unconfirmed"))
+    return `removes the reference of ${of} to its live owner ${named[0]?.[0].name ?? owner}`;
+  return [...states.values()].includes("solid") ? null : `removes the last owners of ${of} instead of deleting it`;
+}
+
+function whyStillHeld(term: Term, request: ApiRequest, patch: Partial<ObjectMeta>, sync: Sync): string | null {
+  const owner = sync.told(request.resource, keyOfRequest(request));
+  if (owner === undefined || patch.resourceVersion !== owner.metadata.resourceVersion)
+    return `replaces the finalizers of ${request.resource} ${keyOfRequest(request)} without naming the version that it read`;
+  const removed = (owner.metadata.finalizers ?? []).filter((one) => patch.finalizers?.includes(one) !== true);
+  const foreign = removed.find((one) => one !== ORPHAN && one !== FOREGROUND);
+  if (foreign !== undefined) return `removes the finalizer ${foreign} of ${nameOf(owner)}`;
+  const dependents = unchangedDependents(term, sync.views, uidOf(owner));
+  const left = dependents.find(
+    (one) => removed.includes(ORPHAN) || (blocks(one, uidOf(owner)) && !waitsFor(sync.views, one, uidOf(owner))),
+  );
+  if (left === undefined || removed.length === 0) return null;
+  return `removes the finalizer ${removed[0]} of ${nameOf(owner)}, which still has the dependent ${nameOf(left)}`;
+}
+
+/** Whether the foreground deletion of an object waits for that of another. In such a cycle, one has to go first. */
+function waitsFor(views: Views, object: KubeObject, other: Uid, visited = new Set<Uid>()): boolean {
+  const uid = uidOf(object);
+  if (uid === other) return true;
+  if (visited.has(uid) || !awaits(object, FOREGROUND)) return false;
+  visited.add(uid);
+  return dependentsIn(views, uid).some((one) => blocks(one, uid) && waitsFor(views, one, other, visited));
+}

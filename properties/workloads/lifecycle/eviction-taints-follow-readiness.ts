@@ -1,0 +1,119 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Node, Taint } from "../../../models/machinery/kinds/index.ts";
+import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { LIFECYCLE_TAINTS } from "../recovered-nodes-are-untainted.ts";
+import { type Duty, expectInTime } from "./duties.ts";
+import { isCounted, NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, readinessOf, zoneOf } from "./node-health.ts";
+import { nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { versionOf } from "./views.ts";
+
+/** `workloads/no-eviction-in-full-disruption` covers the normal rate, and taints while no node is ready. */
+export const evictionTaintsFollowReadiness: ClusterProperty = {
+  id: "workloads/lifecycle/eviction-taints-follow-readiness",
+  kind: "always",
+  summary:
+    "A node has the NoExecute taint of its Ready condition, as soon as the state of its zone allows and no sooner.",
+  source:
+    "kubernetes concepts, Nodes, Rate limits on eviction; Taints and Tolerations, Taint based Evictions; pkg/controller/nodelifecycle, processTaintBaseEviction, handleDisruption",
+  monitor: eachTerm((term) => {
+    const health = nodeHealthOf(term);
+    const whyTooSoon = partialDisruptionLimit(term, health);
+    term.judge(NODE_LIFECYCLE, (request, sync) => {
+      const change = sync.isFirstRequest ? taintChangeOf(request, sync) : null;
+      if (change === null) return null;
+      const { name } = change.node.metadata;
+      const [added, removed] = [change.added.find(evicts), change.removed.find(evicts)];
+      if (added !== undefined) {
+        if (!health.mayBe(name, added.key === NOT_READY_TAINT ? "False" : "Unknown"))
+          return `gives node ${name} the taint ${nameOfTaint(added)}, but its Ready condition is ${readinessOf(change.node)}`;
+        if (removed !== undefined) return null;
+        return taintsOf(change.node).some(evicts)
+          ? `gives node ${name} both taints that evict`
+          : whyTooSoon(change.node);
+      }
+      // A node that is new to the controller loses its taints, too.
+      if (removed === undefined || sync.isRetry || !health.knowsZones(name)) return null;
+      if (health.mayBe(name, "True") || health.mayBeFullDisruption()) return null;
+      return `removes the taint ${nameOfTaint(removed)} of node ${name}, which is still not ready`;
+    });
+    /** The nodes that were tainted when the controller last certainly knew of a ready node. */
+    let tainted: readonly string[] = [];
+    expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
+      const nodes = term.views.all<Node>("nodes");
+      const withTaint = nodes.filter((node) => taintsOf(node).some(evicts));
+      const isAnyReady = !health.mayBeFullDisruption();
+      const areAllLost = !isAnyReady && nodes.filter(isCounted).every((node) => readinessOf(node) !== "True");
+      if (isAnyReady) tainted = withTaint.map(({ metadata }) => metadata.name);
+      for (const node of withTaint) {
+        const { name } = node.metadata;
+        const readiness = readinessOf(node);
+        const duty = { version: `${versionOf(node)} ${health.changes}`, withinUs: health.periodUs };
+        const wrong = { False: UNREACHABLE_TAINT, Unknown: NOT_READY_TAINT, True: "", none: "" }[readiness];
+        if (readiness === "True" && !health.mayBe(name, "Unknown"))
+          yield { ...duty, what: `removed the NoExecute taint of the ready node ${name}` };
+        else if (areAllLost && tainted.includes(name) && isCounted(node))
+          yield { ...duty, what: `removed the NoExecute taint of node ${name} in a full disruption` };
+        else if (isAnyReady && taintsOf(node).some((taint) => evicts(taint) && taint.key === wrong))
+          if (!health.mayBe(name, readiness === "False" ? "Unknown" : "False"))
+            yield { ...duty, what: `replaced the taint ${wrong}:NoExecute of node ${name}` };
+      }
+      if (isAnyReady) yield* taintsDue(term, health, nodes);
+    });
+  }),
+};
+
+function evicts({ key, effect }: Taint): boolean {
+  return effect === "NoExecute" && LIFECYCLE_TAINTS.includes(key);
+}
+
+/** Whether a zone with so many nodes, of which so many are not ready, is partially disrupted. */
+function isPartial(term: Term, lost: number, size: number): boolean {
+  return lost > 2 && lost < size && lost * 100 >= size * term.setting(NODE_LIFECYCLE, "unhealthyZonePercent", 55);
+}
+
+/** The time between two taints in a partially disrupted zone. A small one gets none. */
+function reducedIntervalOf(term: Term, size: number): Micros {
+  const isLarge = size > term.setting(NODE_LIFECYCLE, "largeClusterThreshold", 50);
+  return isLarge ? term.setting(NODE_LIFECYCLE, "secondaryEvictionIntervalUs", 100_000_000) : Number.POSITIVE_INFINITY;
+}
+
+/** Returns a function that says why a node must not be tainted now, if its zone is certainly partially disrupted. */
+function partialDisruptionLimit(term: Term, health: NodeHealth): (node: Node) => string | null {
+  const last = new Map<string, { readonly name: string; readonly atUs: Micros; readonly changes: number }>();
+  return (node) => {
+    const { name } = node.metadata;
+    const zone = zoneOf(node);
+    const peers = term.views.all<Node>("nodes").filter((one) => isCounted(one) && zoneOf(one) === zone);
+    const lost = peers.filter(({ metadata }) => !health.mayBe(metadata.name, "True")).length;
+    const hasReady = peers.some(({ metadata }) => !health.mayBe(metadata.name, "False", "Unknown", "none"));
+    if (!health.knowsZones(name) || !hasReady || !isPartial(term, lost, peers.length)) return null;
+    const intervalUs = reducedIntervalOf(term, peers.length);
+    const before = last.get(zone);
+    last.set(zone, { name, atUs: term.nowUs, changes: health.changes });
+    const state = `${lost} of the ${peers.length} nodes of its zone are not ready`;
+    if (intervalUs === Number.POSITIVE_INFINITY) return `taints node ${name} to evict its pods, but ${state}`;
+    if (before?.changes !== health.changes || before.name === name || term.nowUs - before.atUs >= intervalUs)
+      return null;
+    return `taints node ${name} ${Math.round((term.nowUs - before.atUs) / 1_000)} ms after ${before.name}, but ${state}`;
+  };
+}
+
+/** In each zone with nodes that wait for their taint, one of them has to get it. */
+function* taintsDue(term: Term, health: NodeHealth, nodes: readonly Node[]): Iterable<Duty> {
+  const isLost = (node: Node) => readinessOf(node) === "False" || readinessOf(node) === "Unknown";
+  const waiting = nodes.filter((node) => isLost(node) && !taintsOf(node).some(evicts));
+  for (const zone of new Set(waiting.map(zoneOf))) {
+    const members = nodes.filter((node) => zoneOf(node) === zone);
+    const peers = members.filter(isCounted);
+    const lost = peers.filter((node) => readinessOf(node) !== "True").length;
+    const normalUs = term.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
+    const intervalUs = isPartial(term, lost, peers.length) ? reducedIntervalOf(term, peers.length) : normalUs;
+    const names = waiting.filter((node) => members.includes(node)).map(({ metadata }) => metadata.name);
+    // A deleted node uses up a turn, and so does one that a stale cache shows without its taint.
+    const turns = 2 + members.filter((node) => taintsOf(node).some(evicts)).length;
+    const withinUs = turns * intervalUs + health.periodUs;
+    yield { what: `tainted any of the lost nodes ${names.join(", ")}`, version: health.changes, withinUs };
+  }
+}

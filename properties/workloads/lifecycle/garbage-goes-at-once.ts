@@ -1,0 +1,69 @@
+import type { KubeObject, Uid } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
+import { type Duty, expectInTime } from "./duties.ts";
+import {
+  awaits,
+  blocks,
+  COLLECTED,
+  dependentsIn,
+  FOREGROUND,
+  GARBAGE_COLLECTOR,
+  hasInvalidOwner,
+  nameOf,
+  ORPHAN,
+  ownersOf,
+  placeOfOwner,
+} from "./owners.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { type Views, versionOf } from "./views.ts";
+
+/** A dependent that comes after its owner's foreground deletion has begun may stay until that owner is gone. */
+export const garbageGoesAtOnce: ClusterProperty = {
+  id: "workloads/lifecycle/garbage-goes-at-once",
+  kind: "always",
+  summary:
+    "The garbage collector does not rest while an object names an owner that is gone or waits for it, or while a deletion waits only for the collector.",
+  source:
+    "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/graph_builder.go, processGraphChanges",
+  monitor: eachTerm((term) => {
+    /** By owner: what the informers showed when its foreground deletion began. */
+    const waiting = new Map<Uid, Views>();
+    for (const resource of COLLECTED)
+      term.onSeen(resource, (_key, before, after) => {
+        const isWaiting = after !== undefined && awaits(after, FOREGROUND);
+        if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), term.views);
+        else if (!isWaiting && before !== undefined) waiting.delete(uidOf(before));
+      });
+    expectInTime(term, GARBAGE_COLLECTOR, COLLECTED, function* () {
+      for (const resource of COLLECTED)
+        for (const object of term.views.all(resource)) {
+          const what = isDeleting(object) ? deletionDue(term, object) : collectionDue(term, resource, object, waiting);
+          if (what !== null) yield { what, version: versionOf(object) } satisfies Duty;
+        }
+    });
+  }),
+};
+
+function deletionDue({ views }: Term, object: KubeObject): string | null {
+  if (awaits(object, ORPHAN)) return `orphaned the dependents of ${nameOf(object)}`;
+  const uid = uidOf(object);
+  if (!awaits(object, FOREGROUND) || dependentsIn(views, uid).some((one) => blocks(one, uid))) return null;
+  return `ended the foreground deletion of ${nameOf(object)}, which no dependent blocks`;
+}
+
+function collectionDue(
+  { ledger }: Term,
+  resource: string,
+  object: KubeObject,
+  waiting: ReadonlyMap<Uid, Views>,
+): string | null {
+  const owners = ownersOf(object);
+  const lost = owners.find(
+    ({ uid }) => ledger.byUid(uid) === undefined || waiting.get(uid)?.get(resource, keyOf(object)) === object,
+  );
+  if (lost === undefined || hasInvalidOwner(object)) return null;
+  // The collector has no informers for other kinds of owners.
+  if (!COLLECTED.includes(placeOfOwner(object, lost)!.resource)) return null;
+  return `collected ${nameOf(object)}, or removed its reference to ${lost.kind} ${lost.name}`;
+}

@@ -1,0 +1,96 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts";
+import type { Namespace, Pod } from "../../../models/machinery/kinds/index.ts";
+import { RESOURCES } from "../../../models/machinery/resources.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, isTrue, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { type Duty, expectInTime } from "./duties.ts";
+import type { Sync } from "./sync.ts";
+import { eachTerm, type Term } from "./terms.ts";
+
+const CONTROLLER = "namespace";
+const FINALIZER = "kubernetes";
+const BUILT_IN: readonly ResourceName[] = RESOURCES.filter(({ namespaced }) => namespaced).map(({ name }) => name);
+
+export const namespacesEmptyInOrder: ClusterProperty = {
+  id: "workloads/lifecycle/namespaces-empty-in-order",
+  kind: "always",
+  summary:
+    "A deleted namespace is emptied after its grace period, pods first; it says what remains, and is finalized when nothing does.",
+  source:
+    "kubernetes pkg/controller/namespace: namespaceDeletionGracePeriod; deletion/namespaced_resources_deleter.go, Delete, deleteAllContent; KEP-5080, Ordered Namespace Deletion",
+  monitor: eachTerm((term) => {
+    const graceUs = term.setting(CONTROLLER, "gracePeriodUs", 5_000_000);
+    const resources = [...BUILT_IN, ...term.setting<readonly ResourceName[]>(CONTROLLER, "customResources", [])];
+    /** By name, as the work queue has it: when a namespace was first seen being deleted. */
+    const deletedAt = new Map<string, Micros>();
+    term.onSeen("namespaces", (name, before, after) => {
+      // One batch of events may show a deletion and the end of it.
+      const mayBeDeleted = after === undefined || isDeleting(after) || (before && uidOf(before) !== uidOf(after));
+      if (mayBeDeleted && !deletedAt.has(name)) deletedAt.set(name, term.nowUs);
+    });
+    term.judge(CONTROLLER, (request, sync) => {
+      if (request.verb === "update") return whyUntrue(request, sync, resources);
+      if (request.verb !== "deletecollection") return null;
+      const { resource, namespace: name } = request;
+      const namespace = sync.told<Namespace>("namespaces", name);
+      if (namespace === undefined || !isDeleting(namespace) || namespace.status?.phase !== "Terminating")
+        return `deletes the ${resource} of namespace ${name}, which is not terminating`;
+      const passedUs = term.nowUs - (deletedAt.get(name) ?? Number.NEGATIVE_INFINITY);
+      if (passedUs < graceUs) return `empties namespace ${name} ${Math.round(passedUs / 1_000)} ms after its deletion`;
+      const hasAsked = sync.exchanges.some(({ request: { verb, resource } }) => verb === "list" && resource === "pods");
+      if (resource === "pods" || (hasAsked && (sync.listed("pods") ?? []).length === 0)) return null;
+      return `deletes the ${resource} of namespace ${name} before its pods are gone`;
+    });
+    /** The controller comes back after half of the longest time that anything may take to go. */
+    let longestSeconds = term.setting(CONTROLLER, "finalizerEstimateSeconds", 15);
+    term.onSeen<Pod>("pods", (_key, _before, pod) => {
+      longestSeconds = Math.max(longestSeconds, pod?.spec.terminationGracePeriodSeconds ?? 0);
+    });
+    expectInTime(term, CONTROLLER, ["namespaces"], function* (): Iterable<Duty> {
+      const withinUs = Math.max(graceUs, (longestSeconds / 2 + 1) * 1_000_000);
+      for (const namespace of term.views.all<Namespace>("namespaces")) {
+        const isHeld = isDeleting(namespace) && namespace.spec?.finalizers?.includes(FINALIZER) === true;
+        const duty = isHeld ? nextStep(term, namespace.metadata.name, resources) : null;
+        if (duty !== null) yield { what: duty.what, version: `${uidOf(namespace)} ${duty.version}`, withinUs };
+      }
+    });
+  }),
+};
+
+/** The next thing that is due in a terminating namespace; null: it waits for objects that are being deleted. */
+function nextStep({ ledger }: Term, namespace: string, resources: readonly ResourceName[]): Duty | null {
+  const inside = (resource: ResourceName) =>
+    [...ledger.all(resource).values()].filter(({ object }) => object.metadata.namespace === namespace);
+  const left = inside("pods").length > 0 ? inside("pods") : resources.flatMap(inside);
+  const lastChange = (resource: ResourceName) =>
+    [...ledger.lastChanges(resource)].flatMap(([key, { revision }]) =>
+      key.startsWith(`${namespace}/`) ? revision : [],
+    );
+  const version = Math.max(0, ...resources.flatMap(lastChange));
+  if (left.length === 0) return { what: `finalized the empty namespace ${namespace}`, version };
+  const kept = left.find(({ object }) => !isDeleting(object));
+  return kept === undefined ? null : { what: `deleted ${kept.resource} ${kept.key} with its namespace`, version };
+}
+
+/** Judges the finalization of a namespace, and its conditions, by the lists that the sync has made. */
+function whyUntrue(request: ApiRequest & { verb: "update" }, sync: Sync, all: readonly ResourceName[]): string | null {
+  const { spec, status } = request.object as Namespace;
+  const { name } = request;
+  const lists = sync.exchanges.filter(({ request: r }) => r.verb === "list" && r.namespace === name);
+  const left = lists.flatMap(({ response }) => (response?.kind === "list" ? response.items : []));
+  if (request.subresource === "finalize") {
+    if (left.length > 0) return `finalizes namespace ${name}, which still has ${left[0]!.kind} ${keyOf(left[0]!)}`;
+    const unknown = all.find((resource) => sync.listed(resource) === null);
+    if (unknown !== undefined) return `finalizes namespace ${name} without having seen that it has no ${unknown}`;
+    const others = sync.told<Namespace>("namespaces", name)?.spec?.finalizers?.filter((one) => one !== FINALIZER);
+    return same(spec?.finalizers ?? [], others ?? []) ? null : `does not remove exactly its own finalizer of ${name}`;
+  }
+  if (lists.length === 0) return null;
+  const facts = [
+    ["NamespaceContentRemaining", left.length > 0],
+    ["NamespaceFinalizersRemaining", left.some(({ metadata }) => (metadata.finalizers ?? []).length > 0)],
+  ] as const;
+  const wrong = facts.find(([type, holds]) => isTrue(status?.conditions, type) !== holds);
+  return wrong === undefined ? null : `reports ${wrong[0]} of namespace ${name} as ${wrong[1] ? "False" : "True"}`;
+}

@@ -1,0 +1,39 @@
+import type { ConfigMap, Namespace } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, same } from "../../cluster/objects.ts";
+import { expectInTime } from "./duties.ts";
+import { eachTerm } from "./terms.ts";
+
+const PUBLISHER = "root-ca-certificate-publisher";
+
+/** The controllers, and the objects that they keep in each namespace. */
+const KEPT = [
+  { controller: "serviceaccount", resource: "serviceaccounts", name: "default" },
+  { controller: PUBLISHER, resource: "configmaps", name: "kube-root-ca.crt" },
+] as const;
+
+export const namespacesHaveTheirContents: ClusterProperty = {
+  id: "workloads/lifecycle/namespaces-have-their-contents",
+  kind: "always",
+  summary: "Each active namespace gets its default service account and the root certificate, and no other does.",
+  source:
+    "kubernetes pkg/controller/serviceaccount/serviceaccounts_controller.go, syncNamespace; pkg/controller/certificates/rootcacertpublisher/publisher.go, syncNamespace",
+  monitor: eachTerm((term) => {
+    for (const { controller, resource, name } of KEPT) {
+      const data = controller === PUBLISHER ? { "ca.crt": term.setting(PUBLISHER, "authority", "") } : undefined;
+      term.judge(controller, (request) => {
+        const namespace = term.views.get<Namespace>("namespaces", request.namespace);
+        if (namespace !== undefined && !isDeleting(namespace)) return null;
+        return `writes ${resource} ${name} in namespace ${request.namespace}, which is not active`;
+      });
+      expectInTime(term, controller, ["namespaces", resource], function* () {
+        for (const namespace of term.views.all<Namespace>("namespaces")) {
+          const key = `${namespace.metadata.name}/${name}`;
+          const present = term.views.get<ConfigMap>(resource, key);
+          if (isDeleting(namespace) || (present !== undefined && same(present.data, data))) continue;
+          yield { what: `${present === undefined ? "created" : "restored"} ${resource} ${key}` };
+        }
+      });
+    }
+  }),
+};

@@ -1,0 +1,138 @@
+import { describe, expect, test } from "vitest";
+import { type Loose, objectOf, podOf } from "../../cluster/testing.ts";
+import { evictionTaintsFollowReadiness } from "./eviction-taints-follow-readiness.ts";
+import { podGcTakesWhatIsDue } from "./pod-gc-takes-what-is-due.ts";
+import { podReadinessFollowsNodes } from "./pod-readiness-follows-nodes.ts";
+import { silentNodesBecomeUnknown } from "./silent-nodes-become-unknown.ts";
+import { taintsFollowConditions } from "./taints-follow-conditions.ts";
+import { deleting, nodeOf, TermStory } from "./testing.ts";
+import { tolerationsLastTheirTime } from "./tolerations-last-their-time.ts";
+
+const CONTROLLER = "node-lifecycle";
+const QUICK = { nodeMonitorPeriodUs: 1_000_000, evictionIntervalUs: 2_000_000 };
+const UNREACHABLE = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" };
+
+function setsTaints(story: TermStory, node: Loose, taints: readonly Loose[]): string | null {
+  const { resourceVersion } = story.cached(node).metadata;
+  return story.asks("patch", node, { patch: { metadata: { resourceVersion }, spec: { taints } } }).violated;
+}
+
+describe("silent-nodes-become-unknown", () => {
+  const story = () => new TermStory(silentNodesBecomeUnknown, CONTROLLER).put(nodeOf("a", "True"));
+  const conditions = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].map((type) => ({
+    type,
+    status: "Unknown",
+  }));
+  const marks = (run: TermStory) =>
+    run.asks("update", { ...run.cached(nodeOf("a", "True")), status: { conditions } }).violated;
+  const lease = objectOf("Lease", "a", { metadata: { namespace: "kube-node-lease" }, spec: { renewTime: "1" } });
+
+  test("holds after the grace period, which a renewed lease starts again", () => {
+    expect(marks(story().after(50))).toBeNull();
+    expect(marks(story().after(30).put(lease).after(49))).toBe("marks node a as unknown 49000 ms after a sign of life");
+  });
+
+  test("violated when a silent node stays ready", () => {
+    expect(story().after(55).violated).toBeNull();
+    expect(story().after(65).violated).toMatch(/^has not marked the silent node a as unknown/);
+  });
+});
+
+describe("pod-readiness-follows-nodes", () => {
+  const pod = podOf("web", { node: "a" });
+  const story = () =>
+    new TermStory(podReadinessFollowsNodes, CONTROLLER, QUICK)
+      .put(nodeOf("a", "True"), nodeOf("b", "True"), pod)
+      .after(5);
+  const marks = (run: TermStory) => run.asks("update", podOf("web", { node: "a", ready: false })).violated;
+
+  test("only the pods of a node that is or just was not ready may be marked", () => {
+    expect(marks(story().put(nodeOf("a", "False")))).toBeNull();
+    expect(marks(story().put(nodeOf("a", "False"), nodeOf("a", "True")))).toBeNull();
+    expect(marks(story())).toBe("marks pod default/web as not ready, but its node a is ready");
+  });
+
+  test("violated when they stay ready", () => {
+    expect(story().put(nodeOf("a", "False")).after(5).violated).toMatch(/^has not marked pod default\/web/);
+  });
+});
+
+describe("taints-follow-conditions", () => {
+  const cordon = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
+  const story = (spec: Loose) => new TermStory(taintsFollowConditions, CONTROLLER).put(nodeOf("a", "True", { spec }));
+  const node = nodeOf("a", "True");
+
+  test("a taint needs its cause, and those of others stay", () => {
+    expect(setsTaints(story({ unschedulable: true }), node, [cordon])).toBeNull();
+    expect(setsTaints(story({}), node, [cordon])).toMatch(/without a cause/);
+    expect(setsTaints(story({ taints: [{ key: "mine", effect: "NoSchedule" }] }), node, [])).toMatch(/not its own/);
+  });
+
+  test("violated when a taint is missing", () => {
+    expect(story({ unschedulable: true, taints: [cordon] }).after(5).violated).toBeNull();
+    expect(story({ unschedulable: true }).after(5).violated).toMatch(/^has not set the taint/);
+  });
+});
+
+describe("eviction-taints-follow-readiness", () => {
+  const story = (...states: readonly string[]) =>
+    new TermStory(evictionTaintsFollowReadiness, CONTROLLER, QUICK)
+      .put(...states.map((state, i) => nodeOf(`n${i}`, state)))
+      .after(3);
+  const first = nodeOf("n0", "Unknown");
+
+  test("a lost node may be tainted, unless its small zone is partially disrupted", () => {
+    expect(setsTaints(story("Unknown", "Unknown", "True"), first, [UNREACHABLE])).toBeNull();
+    expect(setsTaints(story("Unknown", "Unknown", "Unknown", "True"), first, [UNREACHABLE])).toMatch(
+      /3 of the 4 nodes/,
+    );
+    expect(setsTaints(story("True", "True"), first, [UNREACHABLE])).toMatch(/its Ready condition is True/);
+  });
+
+  test("violated when it gets no taint, unless no node is ready", () => {
+    expect(story("Unknown", "Unknown").after(10).violated).toBeNull();
+    expect(story("Unknown", "True").after(10).violated).toMatch(/^has not tainted any of the lost nodes n0/);
+  });
+});
+
+describe("tolerations-last-their-time", () => {
+  const tolerations = [{ key: UNREACHABLE.key, operator: "Exists", tolerationSeconds: 10 }];
+  const pod = podOf("web", { node: "a", spec: { tolerations } });
+  const tainted = nodeOf("a", "Unknown", { spec: { taints: [UNREACHABLE] } });
+  const story = () => new TermStory(tolerationsLastTheirTime, "taint-eviction").put(pod, tainted);
+
+  test("an eviction begins when the toleration ends, which a removed taint starts again", () => {
+    expect(story().after(10).asks("get", pod).violated).toBeNull();
+    const again = story().after(5).put(nodeOf("a", "True"), tainted).after(9);
+    expect(again.asks("get", pod).violated).toMatch(/after 9000 of the 10000 ms/);
+  });
+
+  test("violated when the pod stays, or goes without its condition", () => {
+    expect(story().after(15).violated).toMatch(/^has not evicted pod default\/web/);
+    expect(story().after(10).asks("get", pod).asks("delete", pod).violated).toMatch(/without the condition/);
+  });
+});
+
+describe("pod-gc-takes-what-is-due", () => {
+  const story = (...objects: readonly Loose[]) =>
+    new TermStory(podGcTakesWhatIsDue, "pod-garbage-collector", { terminatedThreshold: 1 }).put(...objects);
+  const removes = (run: TermStory, pod: Loose) =>
+    run.asks("delete", pod, { options: { gracePeriodSeconds: 0 } }).violated;
+  const finished = (name: string, second: number) =>
+    podOf(name, { node: "a", phase: "Succeeded", metadata: { creationTimestamp: `2026-01-01T00:00:0${second}Z` } });
+  const [older, newer, node] = [finished("older", 1), finished("newer", 2), nodeOf("a", "True")];
+
+  test("the oldest finished pod goes", () => {
+    expect(removes(story(node, older, newer), older)).toBeNull();
+    expect(removes(story(node, older, newer), newer)).toMatch(/neither orphaned/);
+  });
+
+  test("the pod of a missing node goes after the quarantine", () => {
+    expect(removes(story(older).after(40).asks("get", node), older)).toBeNull();
+    expect(removes(story(older).after(39).asks("get", node), older)).toMatch(/39000 ms after its node went/);
+  });
+
+  test("violated when a terminating pod without a node stays", () => {
+    expect(story(deleting(podOf("web"))).after(25).violated).toMatch(/^has not removed the terminating pod/);
+  });
+});

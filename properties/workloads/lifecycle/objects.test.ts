@@ -1,0 +1,112 @@
+import { describe, expect, test } from "vitest";
+import { RESOURCES } from "../../../models/machinery/resources.ts";
+import { type Loose, objectOf, podOf } from "../../cluster/testing.ts";
+import { collectionFollowsPolicy } from "./collection-follows-policy.ts";
+import { garbageGoesAtOnce } from "./garbage-goes-at-once.ts";
+import { namespacesEmptyInOrder } from "./namespaces-empty-in-order.ts";
+import { namespacesHaveTheirContents } from "./namespaces-have-their-contents.ts";
+import { operatorStepsAreJustified } from "./operator-steps-are-justified.ts";
+import { deleting, TermStory } from "./testing.ts";
+
+const owner = objectOf("ConfigMap", "owner");
+const reference = { apiVersion: "v1", kind: "ConfigMap", name: "owner", uid: owner.metadata.uid };
+const dependent = (blockOwnerDeletion: boolean) =>
+  objectOf("ConfigMap", "dependent", { metadata: { ownerReferences: [{ ...reference, blockOwnerDeletion }] } });
+
+describe("collection-follows-policy", () => {
+  const story = (...objects: readonly Loose[]) =>
+    new TermStory(collectionFollowsPolicy, "garbage-collector").put(...objects);
+
+  test("an object is collected in the version that was read, when its owner is gone", () => {
+    const item = dependent(false);
+    const collects = (run: TermStory, propagationPolicy: string) => {
+      const { uid, resourceVersion } = run.cached(item).metadata;
+      const options = { preconditions: { uid, resourceVersion }, propagationPolicy };
+      return run.asks("get", item).asks("delete", item, { options }).violated;
+    };
+    expect(collects(story(item), "Background")).toBeNull();
+    expect(collects(story(item), "Orphan")).toMatch(/with the policy Orphan, not Background/);
+    expect(collects(story(item, owner), "Background")).toMatch(/without knowing that its owner owner is gone/);
+  });
+
+  test("a foreground deletion ends after the dependents that block it", () => {
+    const ends = (blocks: boolean) => {
+      const run = story(dependent(blocks), deleting(owner, "foregroundDeletion"));
+      const { uid, resourceVersion } = run.cached(owner).metadata;
+      const patch = { metadata: { uid, resourceVersion, finalizers: [] } };
+      return run.asks("get", owner).asks("patch", owner, { patch }).violated;
+    };
+    expect(ends(false)).toBeNull();
+    expect(ends(true)).toMatch(/which still has the dependent ConfigMap default\/dependent/);
+  });
+});
+
+test("garbage-goes-at-once is violated when the collector rests before its work is done", () => {
+  const rests = (...objects: readonly Loose[]) =>
+    new TermStory(garbageGoesAtOnce, "garbage-collector").put(...objects).after(3).violated;
+  expect(rests(owner, dependent(true))).toBeNull();
+  expect(rests(deleting(dependent(true), "example.com/hold"), deleting(owner, "foregroundDeletion"))).toBeNull();
+  expect(rests(dependent(true))).toMatch(/^has not collected ConfigMap default\/dependent/);
+  expect(rests(deleting(owner, "foregroundDeletion"))).toMatch(/^has not ended the foreground deletion/);
+});
+
+describe("namespaces-empty-in-order", () => {
+  const namespace = deleting(
+    objectOf("Namespace", "team", { spec: { finalizers: ["kubernetes"] }, status: { phase: "Terminating" } }),
+  );
+  const story = (seconds: number) => new TermStory(namespacesEmptyInOrder, "namespace").put(namespace).after(seconds);
+  const empties = (run: TermStory, resource: string) =>
+    run.asks("deletecollection", owner, { resource, namespace: "team" }).violated;
+
+  test("pods go after the grace period, and other objects after them", () => {
+    expect(empties(story(5).asks("get", namespace).lists("pods", "team", []), "secrets")).toBeNull();
+    expect(empties(story(4).asks("get", namespace), "pods")).toMatch(/4000 ms after its deletion/);
+    expect(
+      empties(
+        story(5)
+          .asks("get", namespace)
+          .lists("pods", "team", [podOf("web")]),
+        "secrets",
+      ),
+    ).toMatch(/before its pods/);
+  });
+
+  test("it is finalized in time, after every resource was found empty", () => {
+    const finalizes = (skipped: string) => {
+      const run = story(5).asks("get", namespace);
+      for (const { name, namespaced } of RESOURCES) if (namespaced && name !== skipped) run.lists(name, "team", []);
+      return run.asks("update", { ...namespace, spec: {} }, { subresource: "finalize" }).violated;
+    };
+    expect(finalizes("")).toBeNull();
+    expect(finalizes("jobs")).toMatch(/without having seen that it has no jobs/);
+    expect(story(15).violated).toMatch(/^has not finalized the empty namespace team/);
+  });
+});
+
+test("namespaces-have-their-contents is violated when the root certificate stays changed", () => {
+  const rests = (text: string) =>
+    new TermStory(namespacesHaveTheirContents, "root-ca-certificate-publisher", { authority: "right" })
+      .put(objectOf("Namespace", "default"), objectOf("ConfigMap", "kube-root-ca.crt", { data: { "ca.crt": text } }))
+      .after(3).violated;
+  expect(rests("right")).toBeNull();
+  expect(rests("wrong")).toMatch(/^has not restored configmaps default\/kube-root-ca.crt/);
+});
+
+test("operator-steps-are-justified is violated when an instance restarts while another is not ready", () => {
+  const spec = { replicas: 2, image: "web:2", storage: "1Gi" };
+  const database = objectOf(
+    "Database",
+    "db",
+    { metadata: { finalizers: ["example.com/claims"] }, spec },
+    "example.com/v1",
+  );
+  const claim = (name: string) =>
+    objectOf("PersistentVolumeClaim", name, { spec: { resources: { requests: { storage: "1Gi" } } } });
+  const first = podOf("db-0", { owner: database });
+  const restarts = (ready: boolean) =>
+    new TermStory(operatorStepsAreJustified, "database-operator")
+      .put(database, claim("data-db-0"), claim("data-db-1"), first, podOf("db-1", { owner: database, ready }))
+      .asks("delete", first, { options: { preconditions: { uid: first.metadata.uid } } }).violated;
+  expect(restarts(true)).toBeNull();
+  expect(restarts(false)).toBe("deletes pod default/db-0 while instance db-1 is not ready");
+});

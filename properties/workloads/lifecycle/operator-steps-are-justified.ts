@@ -1,0 +1,99 @@
+import { DATABASES, type Database } from "../../../models/controllers/database-operator/types.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machinery/kinds/index.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, isDeleting, isReady, isTerminal, joinKey, keyOf, quantityOf } from "../../cluster/objects.ts";
+import { CLAIMS } from "./storage.ts";
+import type { Sync } from "./sync.ts";
+import { eachTerm } from "./terms.ts";
+import { hasFinalizer, type Views } from "./views.ts";
+
+const FINALIZER = "example.com/claims";
+
+/** An instance of a database, as the informers show it. */
+interface Instance {
+  readonly name: string;
+  readonly pod: Pod | undefined;
+  readonly claim: Claim | undefined;
+}
+
+export const operatorStepsAreJustified: ClusterProperty = {
+  id: "workloads/lifecycle/operator-steps-are-justified",
+  kind: "always",
+  summary:
+    "An operator creates only what its database lacks, disturbs one instance at a time, deletes a claim after its pod, and lets the database go after its claims.",
+  source:
+    "models/controllers/README.md, An operator of databases; Kubernetes documentation, Operator pattern, Finalizers",
+  monitor: eachTerm((term) => {
+    term.judge("database-operator", (request, sync) => {
+      if (request.verb === "get" || request.verb === "list") return null;
+      return request.resource === DATABASES ? whyUntrue(request, sync) : whyUnjustified(request, sync);
+    });
+  }),
+};
+
+function instanceOf(views: Views, database: Database, ordinal: number): Instance {
+  const { namespace, uid } = database.metadata;
+  const name = `${database.metadata.name}-${ordinal}`;
+  const pod = views.get<Pod>("pods", joinKey(namespace, name));
+  const claim = views.get<Claim>(CLAIMS, joinKey(namespace, `data-${name}`));
+  return { name, pod: pod && controllerOf(pod)?.uid === uid ? pod : undefined, claim };
+}
+
+function wantedInstances(views: Views, database: Database): readonly Instance[] {
+  return Array.from({ length: database.spec.replicas }, (_, ordinal) => instanceOf(views, database, ordinal));
+}
+
+function sizeOf({ spec }: Claim): number {
+  return quantityOf(spec.resources?.requests?.["storage"]);
+}
+
+function whyUntrue(request: ApiRequest, sync: Sync): string | null {
+  if (request.verb !== "update") return null;
+  const database = request.object as Database;
+  if (request.subresource === "status") {
+    const ready = wantedInstances(sync.views, database).filter(({ pod }) => pod !== undefined && isReady(pod)).length;
+    const { readyReplicas } = database.status ?? {};
+    return readyReplicas === ready
+      ? null
+      : `reports ${readyReplicas} ready instances of ${keyOf(database)}, not ${ready}`;
+  }
+  if (hasFinalizer(database, FINALIZER) || (isDeleting(database) && sync.listed(CLAIMS)?.length === 0)) return null;
+  return `lets database ${keyOf(database)} go without having seen that it has no claims`;
+}
+
+function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
+  const { views } = sync;
+  const key = keyOfRequest(request);
+  const [, name = "", ordinal = ""] = /\/(?:data-)?(.*)-(\d+)$/.exec(key) ?? [];
+  const database = views.get<Database>(DATABASES, joinKey(request.namespace, name));
+  const does = `${request.verb}s ${request.resource === "pods" ? "pod" : "claim"} ${key}`;
+  if (database === undefined || !hasFinalizer(database, FINALIZER))
+    return `${does}, but no finalizer holds its database`;
+  const { pod, claim, name: instance } = instanceOf(views, database, Number(ordinal));
+  const isWanted = !isDeleting(database) && Number(ordinal) < database.spec.replicas;
+  if (request.verb === "create") {
+    if (!isWanted) return `${does}, which its database does not want`;
+    return request.resource === "pods" && (claim === undefined || isDeleting(claim)) ? `${does} without a claim` : null;
+  }
+  if (request.verb === "delete" && request.options.preconditions?.uid === undefined)
+    return `${does} without naming its UID`;
+  if (request.verb === "delete" && request.resource === CLAIMS) {
+    if (pod !== undefined) return `${does} before its pod is gone`;
+    const live = sync.told<Database>(DATABASES, keyOf(database));
+    const isConfirmed = isDeleting(database) || (live !== undefined && Number(ordinal) >= live.spec.replicas);
+    return isConfirmed ? null : `${does} without having read that its database does not want it`;
+  }
+  if (request.verb === "delete" && (!isWanted || (pod !== undefined && isTerminal(pod)))) return null;
+  if (pod === undefined || claim === undefined) return `${does} of an incomplete instance`;
+  const isSmall = sizeOf(claim) < quantityOf(database.spec.storage);
+  const isOld =
+    pod.spec.containers[0]?.image !== database.spec.image ||
+    quantityOf(pod.metadata.annotations?.["example.com/storage"]) !== sizeOf(claim);
+  if (!isSmall && (request.verb === "update" || !isOld)) return `${does}, which is as its database wants it`;
+  const down = wantedInstances(views, database).find(
+    (other) => other.name !== instance && !(other.pod && isReady(other.pod)),
+  );
+  return down === undefined ? null : `${does} while instance ${down.name} is not ready`;
+}

@@ -1,0 +1,54 @@
+/** Owners and dependents, as the informers of the garbage collector show them. */
+import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { KubeObject, OwnerReference, Uid } from "../../../models/machinery/kinds/index.ts";
+import { RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
+import { isDeleting, joinKey, keyOf } from "../../cluster/objects.ts";
+import { hasFinalizer, type Views } from "./views.ts";
+
+export const GARBAGE_COLLECTOR = "garbage-collector";
+export const FOREGROUND = "foregroundDeletion";
+export const ORPHAN = "orphan";
+
+/** The resources that the collector watches, without leases: those change all the time. */
+export const COLLECTED: readonly ResourceName[] = RESOURCES.map(({ name }) => name).filter(
+  (name) => name !== "events" && name !== "leases",
+);
+
+export function ownersOf({ metadata }: KubeObject): readonly OwnerReference[] {
+  return metadata.ownerReferences ?? [];
+}
+
+/** Whether an object is being deleted, and waits for the collector to remove this finalizer. */
+export function awaits(object: KubeObject, finalizer: string): boolean {
+  return isDeleting(object) && hasFinalizer(object, finalizer);
+}
+
+export function dependentsIn(views: Views, owner: Uid): readonly KubeObject[] {
+  return COLLECTED.flatMap((resource) => views.all(resource).filter((one) => referenceTo(one, owner) !== undefined));
+}
+
+export function referenceTo(dependent: KubeObject, owner: Uid): OwnerReference | undefined {
+  return dependent.metadata.ownerReferences?.find(({ uid }) => uid === owner);
+}
+
+export function blocks(dependent: KubeObject, owner: Uid): boolean {
+  return referenceTo(dependent, owner)?.blockOwnerDeletion === true;
+}
+
+/** Where a reference says that the owner is; null: a cluster-scoped dependent cannot name a namespaced owner. */
+export function placeOfOwner(
+  { metadata: { namespace = "" } }: KubeObject,
+  { apiVersion, kind, name }: OwnerReference,
+): { readonly resource: ResourceName; readonly key: string } | null {
+  const { name: resource, namespaced } = resourceOfKind(apiVersion, kind);
+  return namespaced && namespace === "" ? null : { resource, key: joinKey(namespaced ? namespace : "", name) };
+}
+
+/** The collector neither deletes such an object nor changes its references (kubernetes concepts, Garbage Collection). */
+export function hasInvalidOwner(object: KubeObject): boolean {
+  return ownersOf(object).some((reference) => placeOfOwner(object, reference) === null);
+}
+
+export function nameOf(object: KubeObject): string {
+  return `${object.kind} ${keyOf(object)}`;
+}

@@ -1,0 +1,124 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { conditionOf, isDeleting, isTerminal, keyOf, uidOf } from "../../cluster/objects.ts";
+import { type Duty, expectInTime } from "./duties.ts";
+import { readinessOf } from "./node-health.ts";
+import { isMissing, type Sync } from "./sync.ts";
+import { taintsOf } from "./taint-changes.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { type Views, versionOf } from "./views.ts";
+
+const CONTROLLER = "pod-garbage-collector";
+
+export const podGcTakesWhatIsDue: ClusterProperty = {
+  id: "workloads/lifecycle/pod-gc-takes-what-is-due",
+  kind: "always",
+  summary:
+    "The pod garbage collector fails and removes, in time, exactly the pods of nodes that are gone, terminating pods that no kubelet will end, and the oldest finished pods above its threshold.",
+  source: "kubernetes concepts, Pod Lifecycle, Garbage collection of Pods; pkg/controller/podgc/gc_controller.go, gc",
+  monitor: eachTerm((term) => {
+    const quarantineUs = term.setting(CONTROLLER, "quarantineUs", 40_000_000);
+    const threshold = term.setting<number>(CONTROLLER, "terminatedThreshold", 12_500);
+    /** When each node was first missing: deleted, or named by a pod without being known. */
+    const missingSince = new Map<string, Micros>();
+    const miss = (name: string) => {
+      if (name !== "" && !missingSince.has(name) && term.views.get("nodes", name) === undefined)
+        missingSince.set(name, term.nowUs);
+    };
+    let nodeChanges = 0;
+    term.onSeen<Pod>("pods", (_key, _before, after) => miss(after?.spec.nodeName ?? ""));
+    term.onSeen<Node>("nodes", (name, before, after) => {
+      if (before === undefined || after === undefined) nodeChanges++;
+      // The first list of pods may come before that of nodes.
+      if (term.slot(CONTROLLER)?.started !== true) missingSince.delete(name);
+      miss(name);
+    });
+
+    /** What the informers showed when a sync chose its pods: after it had asked for the missing nodes. */
+    const chosenIn = new WeakMap<Sync, Views>();
+    term.judge(CONTROLLER, (request, sync) => {
+      if (request.resource !== "pods") return null;
+      const views = chosenIn.get(sync) ?? term.views;
+      chosenIn.set(sync, views);
+      const key = keyOfRequest(request);
+      const pod = views.get<Pod>("pods", key);
+      if (pod === undefined) return `collects pod ${key}, which it has not seen`;
+      const { nodeName = "" } = pod.spec;
+      const isOrphan = isMissing(sync.answerTo("get", "nodes", nodeName));
+      const missedUs = term.nowUs - (missingSince.get(nodeName) ?? term.nowUs);
+      if (!isStranded(views, pod) && !isSurplus(views, pod, threshold)) {
+        if (!isOrphan) return `collects pod ${key}, which is neither orphaned, nor stranded, nor above the threshold`;
+        if (missedUs < quarantineUs)
+          return `collects pod ${key} ${Math.round(missedUs / 1_000)} ms after its node went`;
+      }
+      return whyImproper(term, request, sync, isOrphan);
+    });
+    const periodUs = term.setting(CONTROLLER, "periodUs", 20_000_000);
+    expectInTime(term, CONTROLLER, ["nodes", "pods"], function* (): Iterable<Duty> {
+      const { views } = term;
+      const pods = views.all<Pod>("pods").filter((pod) => !isRemoved(pod));
+      for (const pod of pods) {
+        const { nodeName = "" } = pod.spec;
+        const node = views.get<Node>("nodes", nodeName);
+        const version = `${uidOf(pod)} ${node === undefined ? nodeChanges : versionOf(node)}`;
+        if (isStranded(views, pod))
+          yield { what: `removed the terminating pod ${keyOf(pod)}`, version, withinUs: periodUs };
+        else if (nodeName !== "" && node === undefined)
+          yield {
+            what: `removed pod ${keyOf(pod)}, whose node is gone`,
+            version,
+            withinUs: quarantineUs + 2 * periodUs,
+          };
+      }
+      const finished = pods.filter(isTerminal);
+      if (threshold === 0 || finished.length <= threshold) return;
+      const what = `reduced ${finished.length} finished pods to ${threshold}`;
+      yield { what, version: finished.map(uidOf).join(), withinUs: periodUs };
+    });
+  }),
+};
+
+/** Only finalizers keep it. */
+function isRemoved(pod: Pod): boolean {
+  return isTerminal(pod) && pod.metadata.deletionGracePeriodSeconds === 0;
+}
+
+/** It is being deleted, and has no node, or one that is not ready and out of service. */
+function isStranded(views: Views, pod: Pod): boolean {
+  const { nodeName = "" } = pod.spec;
+  if (!isDeleting(pod) || nodeName === "") return isDeleting(pod);
+  const node = views.get<Node>("nodes", nodeName);
+  if (node === undefined || readinessOf(node) === "True") return false;
+  return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
+}
+
+/** It has finished, and enough other finished pods may stay in its place. Evicted pods go first, then older ones. */
+function isSurplus(views: Views, pod: Pod, threshold: number): boolean {
+  if (threshold === 0 || !isTerminal(pod)) return false;
+  const rank = ({ status, metadata }: Pod) => `${status?.reason === "Evicted" ? 0 : 1} ${metadata.creationTimestamp}`;
+  const later = views
+    .all<Pod>("pods")
+    .filter((other) => other !== pod && isTerminal(other) && rank(other) >= rank(pod));
+  return later.length >= threshold;
+}
+
+/** Controllers that count pods must see an end, and only the loss of a node is a disruption. */
+function whyImproper({ views }: Term, request: ApiRequest, sync: Sync, isOrphan: boolean): string | null {
+  const key = keyOfRequest(request);
+  const cached = views.get<Pod>("pods", key);
+  if (request.verb === "patch") {
+    const { status } = request.patch as Partial<Pod>;
+    if (cached !== undefined && isTerminal(cached)) return `marks pod ${key} as failed, which has already finished`;
+    const isDisrupted = conditionOf(status?.conditions, "DisruptionTarget")?.reason === "DeletionByPodGC";
+    if (isDisrupted === isOrphan) return null;
+    return `marks pod ${key} as failed ${isOrphan ? "without" : "with"} the condition DisruptionTarget`;
+  }
+  if (request.verb !== "delete") return null;
+  if (request.options.gracePeriodSeconds !== 0) return `collects pod ${key} with a grace period`;
+  const hasEnded = [cached, sync.told<Pod>("pods", key)].some((pod) => pod !== undefined && isTerminal(pod));
+  return hasEnded ? null : `removes pod ${key} before it has marked it as failed`;
+}

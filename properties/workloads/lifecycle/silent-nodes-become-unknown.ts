@@ -1,0 +1,42 @@
+import type { Node } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { conditionOf } from "../../cluster/objects.ts";
+import { expectInTime } from "./duties.ts";
+import { NODE_LIFECYCLE, nodeHealthOf, readinessOf } from "./node-health.ts";
+import { eachTerm } from "./terms.ts";
+
+const OF_KUBELET: readonly string[] = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
+
+/** A sign of life is a new heartbeat in the status, or a renewed lease. The end of a full disruption is one for all. */
+export const silentNodesBecomeUnknown: ClusterProperty = {
+  id: "workloads/lifecycle/silent-nodes-become-unknown",
+  kind: "always",
+  summary: "A node's conditions become Unknown when it has given no sign of life for the grace period, and not before.",
+  source:
+    'kube-controller-manager, --node-monitor-grace-period: "Amount of time which we allow running Node to be unresponsive before marking it unhealthy"; pkg/controller/nodelifecycle, tryUpdateNodeHealth',
+  monitor: eachTerm((term) => {
+    const health = nodeHealthOf(term);
+    term.judge(NODE_LIFECYCLE, (request) => {
+      if (request.verb !== "update" || request.resource !== "nodes") return null;
+      const cached = term.views.get<Node>("nodes", request.name);
+      const silenceUs = health.silenceOf(request.name);
+      if (cached !== undefined && silenceUs < health.graceOf(cached))
+        return `marks node ${request.name} as unknown ${Math.round(silenceUs / 1_000)} ms after a sign of life`;
+      const { status, metadata } = request.object as Node;
+      if (metadata.resourceVersion === undefined) return `marks node ${request.name} as unknown in whatever version`;
+      const kept = OF_KUBELET.find((type) => conditionOf(status?.conditions, type)?.status !== "Unknown");
+      return kept === undefined ? null : `marks node ${request.name} as unknown, but not its condition ${kept}`;
+    });
+    expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
+      for (const node of term.views.all<Node>("nodes")) {
+        if (readinessOf(node) === "Unknown") continue;
+        const { name } = node.metadata;
+        yield {
+          what: `marked the silent node ${name} as unknown`,
+          version: `${health.signsOf(name)} ${health.changes}`,
+          withinUs: health.graceOf(node) + 2 * health.periodUs,
+        };
+      }
+    });
+  }),
+};

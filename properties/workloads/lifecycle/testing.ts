@@ -1,0 +1,121 @@
+import { emptyOrderedMap, mapDelete, mapGet, mapSet, type OrderedMap } from "../../../models/kernel/index.ts";
+import { EMPTY_QUEUE } from "../../../models/machinery/client/workqueue.ts";
+import { RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { keyOf } from "../../cluster/objects.ts";
+import { ClusterDrill, type Loose, objectOf, withMeta } from "../../cluster/testing.ts";
+
+const MANAGER = "controller-manager-1";
+const WATCHED = [...RESOURCES.map(({ name }) => name), "volumeattachments.storage.k8s.io", "databases.example.com"];
+const NOT_FOUND = { kind: "status", status: { status: "Failure", reason: "NotFound" } };
+
+/** A leading manager with one controller, whose informers see each write at once. */
+export class TermStory {
+  readonly #drill: ClusterDrill;
+  readonly #controller: string;
+  readonly #settings: Loose;
+  #objects = new Map<string, OrderedMap<Loose>>();
+  #calls = emptyOrderedMap<Loose>();
+  /** The answer to its last request. It arrives in the step of the next one, which continues the sync. */
+  #answer: Loose = null;
+  #ids = 0;
+
+  constructor(property: ClusterProperty, controller: string, settings: Loose = {}) {
+    this.#drill = new ClusterDrill(property, undefined, { [MANAGER]: { api: { calls: this.#calls } } });
+    this.#controller = controller;
+    this.#settings = { [controller]: settings };
+    this.#step();
+  }
+
+  /** Objects are written. */
+  put(...objects: readonly Loose[]): this {
+    for (const object of objects) {
+      this.#drill.put(object);
+      const versioned = withMeta(object, { resourceVersion: String(this.#drill.revision) });
+      this.#change(object, (map) => mapSet(map, keyOf(object), versioned));
+    }
+    return this;
+  }
+
+  remove(object: Loose): this {
+    this.#drill.remove(object);
+    return this.#change(object, (map) => mapDelete(map, keyOf(object)));
+  }
+
+  /** The version of an object that the informer shows. */
+  cached(object: Loose): Loose {
+    const stored = this.#stored(resourceOfKind(object.apiVersion, object.kind).name, keyOf(object));
+    return stored ?? object;
+  }
+
+  /** The controller requests something for an object. It is told the stored object, unless `response` says otherwise. */
+  asks(verb: string, object: Loose, more: Loose = {}, response?: Loose): this {
+    const { name, namespace = "" } = object.metadata;
+    const resource = resourceOfKind(object.apiVersion, object.kind).name;
+    const request = { verb, resource, namespace, name, subresource: "", object, options: {}, ...more };
+    const id = `call-${++this.#ids}`;
+    this.#calls = mapSet(emptyOrderedMap(), id, { id, request, tag: { slot: 0, key: "key" } });
+    this.#step();
+    const stored = this.#stored(request.resource, keyOfRequest(request));
+    const found = stored === undefined ? NOT_FOUND : { kind: "object", object: stored };
+    this.#answer = { kind: "apiAnswer", id, response: response ?? found };
+    return this;
+  }
+
+  lists(resource: string, namespace: string, items: readonly Loose[]): this {
+    return this.asks("list", objectOf("Pod", ""), { resource, namespace }, { kind: "list", items });
+  }
+
+  /** Time passes, and the controller has no open request. */
+  after(seconds: number): this {
+    this.#calls = emptyOrderedMap();
+    for (let i = 0; i < seconds; i++) {
+      this.#drill.after(1);
+      this.#step();
+    }
+    return this;
+  }
+
+  /** The first violation, without the name of the manager. */
+  get violated(): string | null {
+    return this.#drill.violated?.slice(MANAGER.length + 1) ?? null;
+  }
+
+  #stored(resource: string, key: string): Loose {
+    return mapGet(this.#objects.get(resource) ?? emptyOrderedMap(), key);
+  }
+
+  #change({ apiVersion, kind }: Loose, change: (map: OrderedMap<Loose>) => OrderedMap<Loose>): this {
+    const { name } = resourceOfKind(apiVersion, kind);
+    this.#objects = new Map(this.#objects).set(name, change(this.#objects.get(name) ?? emptyOrderedMap()));
+    this.#step();
+    return this;
+  }
+
+  #step(): void {
+    const { now, revision } = this.#drill;
+    const informers = WATCHED.map((resource) => ({
+      spec: { resource },
+      objects: this.#objects.get(resource) ?? emptyOrderedMap(),
+      resourceVersion: String(revision),
+    }));
+    const state = {
+      config: { settings: this.#settings, election: { retryPeriodUs: 2_000_000 } },
+      election: { identity: MANAGER, leading: true },
+      api: { informers, calls: this.#calls },
+      slots: [{ name: this.#controller, started: true, queue: EMPTY_QUEUE, tasks: this.#calls }],
+    };
+    const input = this.#answer === null ? { kind: "timer" } : { kind: "receive", message: this.#answer };
+    this.#drill.step(MANAGER, state, { ...input, now } as Loose);
+  }
+}
+
+export function nodeOf(name: string, ready: string, more: Loose = {}): Loose {
+  return objectOf("Node", name, { spec: {}, status: { conditions: [{ type: "Ready", status: ready }] }, ...more });
+}
+
+/** An object whose deletion has begun. */
+export function deleting(object: Loose, ...finalizers: readonly string[]): Loose {
+  return withMeta(object, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers });
+}

@@ -1,0 +1,132 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { Node, Pod, Taint, Uid } from "../../../models/machinery/kinds/index.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { tolerates } from "../../cluster/desired.ts";
+import { conditionOf, isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { expectInTime } from "./duties.ts";
+import type { Sync } from "./sync.ts";
+import { eachTerm, type Term } from "./terms.ts";
+import { versionOf } from "./views.ts";
+
+const CONTROLLER = "taint-eviction";
+const FOR_EVER: Micros = Number.POSITIVE_INFINITY;
+
+/** The time in which a pod has been, without a break, under taints that it does not tolerate for ever. */
+interface Exposure {
+  readonly sinceUs: Micros;
+  /** The shortest toleration that has applied in this time. */
+  readonly shortestUs: Micros;
+}
+
+/**
+ * The time counts from the first taint, so that it goes on when `unreachable` replaces `not-ready`. A longer toleration
+ * that comes later need not extend it (kubernetes#102993).
+ */
+export const tolerationsLastTheirTime: ClusterProperty = {
+  id: "workloads/lifecycle/tolerations-last-their-time",
+  kind: "always",
+  summary: "A pod under a NoExecute taint is evicted when its toleration ends, not sooner and not later.",
+  source:
+    'kubernetes core/v1, Toleration.TolerationSeconds: "the period of time the toleration tolerates the taint"; pkg/controller/tainteviction, processPodOnNode, addConditionAndDeletePod',
+  monitor: eachTerm((term) => {
+    const exposures = new Map<Uid, Exposure>();
+    /** By node and by pod: how often its NoExecute taints or its tolerations may have changed. */
+    const changes = new Map<string, number>();
+    const count = (key: string) => changes.set(key, (changes.get(key) ?? 0) + 1);
+    const expose = (pod: Pod, tolerated: readonly Micros[]) => {
+      const { sinceUs, shortestUs } = exposures.get(uidOf(pod)) ?? { sinceUs: term.nowUs, shortestUs: FOR_EVER };
+      if (tolerated.at(-1) === FOR_EVER) exposures.delete(uidOf(pod));
+      else exposures.set(uidOf(pod), { sinceUs, shortestUs: Math.min(shortestUs, ...tolerated) });
+    };
+    term.onSeen<Node>("nodes", (name, before, after) => {
+      const versions = [...skipped<Node>(term, "nodes", name, before, after), after].map(evictingTaints);
+      if (versions.every((taints) => same(taints, evictingTaints(before)))) return;
+      count(name);
+      for (const pod of term.views.all<Pod>("pods"))
+        if (pod.spec.nodeName === name)
+          expose(
+            pod,
+            versions.map((taints) => toleratedUs(pod, taints)),
+          );
+    });
+    term.onSeen<Pod>("pods", (key, before, after) => {
+      const taints = evictingTaints(term.views.get<Node>("nodes", after?.spec.nodeName ?? ""));
+      if (after === undefined || taints.length === 0) return;
+      const versions = [...skipped<Pod>(term, "pods", key, before, after), after];
+      if (versions.some(({ spec }) => !same(spec.tolerations, before?.spec.tolerations))) count(key);
+      expose(
+        after,
+        versions.map((pod) => toleratedUs(pod, taints)),
+      );
+    });
+    term.judge(CONTROLLER, (request, sync) =>
+      sync.isFirstRequest ? whyEarly(term, request, exposures) : whyImproper(request, sync),
+    );
+    expectInTime(term, CONTROLLER, ["nodes", "pods"], function* () {
+      if (exposures.size === 0) return;
+      for (const pod of term.views.all<Pod>("pods")) {
+        const { nodeName = "" } = pod.spec;
+        const withinUs = toleratedUs(pod, evictingTaints(term.views.get<Node>("nodes", nodeName)));
+        if (withinUs === FOR_EVER || isDeleting(pod)) continue;
+        const what = `evicted pod ${keyOf(pod)}, which tolerates the taints of ${nodeName} for ${withinUs / 1_000} ms`;
+        yield { what, version: `${uidOf(pod)} ${changes.get(nodeName)} ${changes.get(keyOf(pod))}`, withinUs };
+      }
+    });
+  }),
+};
+
+function evictingTaints(node: Node | undefined): readonly Taint[] {
+  return node?.spec?.taints?.filter(({ effect }) => effect === "NoExecute") ?? [];
+}
+
+/** For each taint, the first toleration that matches counts. */
+function toleratedUs({ spec: { tolerations = [] } }: Pod, taints: readonly Taint[]): Micros {
+  const times = taints.map((taint) => {
+    const used = tolerations.find((toleration) => tolerates([toleration], taint));
+    return used === undefined ? 0 : Math.max(0, used.tolerationSeconds ?? FOR_EVER) * 1_000_000;
+  });
+  return Math.min(...times);
+}
+
+/** The versions of an object that an informer may have shown between these two, in one batch of events. */
+function skipped<O extends Node | Pod>(
+  { ledger }: Term,
+  resource: string,
+  key: string,
+  before: O | undefined,
+  after: O | undefined,
+): readonly O[] {
+  if (after === undefined) return [];
+  const found: O[] = [];
+  let change = ledger.changeUpTo(resource, key, versionOf(after) - 1);
+  while (change?.after?.metadata.uid === uidOf(after) && change.revision > (before ? versionOf(before) : 0)) {
+    found.push(change.after as O);
+    change = ledger.changeUpTo(resource, key, change.revision - 1);
+  }
+  return found;
+}
+
+/** An eviction begins with its first request. The real controller does not stop it after that. */
+function whyEarly(term: Term, request: ApiRequest, exposures: ReadonlyMap<Uid, Exposure>): string | null {
+  const key = keyOfRequest(request);
+  const pod = term.views.get<Pod>("pods", key);
+  if (pod === undefined) return null;
+  const exposure = exposures.get(uidOf(pod));
+  if (exposure === undefined) return `begins to evict pod ${key}, which tolerates all taints of its node`;
+  const passedUs = term.nowUs - exposure.sinceUs;
+  if (passedUs >= exposure.shortestUs) return null;
+  return `begins to evict pod ${key} after ${Math.round(passedUs / 1_000)} of the ${exposure.shortestUs / 1_000} ms that it tolerates`;
+}
+
+function whyImproper(request: ApiRequest, sync: Sync): string | null {
+  const key = keyOfRequest(request);
+  const [meant, live] = [sync.views.get<Pod>("pods", key), sync.told<Pod>("pods", key)];
+  if (meant === undefined || live === undefined) return null;
+  if (uidOf(meant) !== uidOf(live)) return `evicts pod ${key} in the place of an earlier pod of that name`;
+  if (request.verb !== "delete") return null;
+  if (request.options.gracePeriodSeconds !== undefined) return `evicts pod ${key} without its own grace period`;
+  const isMarked = conditionOf(live.status?.conditions, "DisruptionTarget")?.reason === "DeletionByTaintManager";
+  return isMarked ? null : `evicts pod ${key} without the condition DisruptionTarget`;
+}

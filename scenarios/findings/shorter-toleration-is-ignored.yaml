@@ -1,0 +1,15 @@
+id: shorter-toleration-is-ignored
+title: A pod outstays its toleration of a NoExecute taint if its eviction was already planned for a later time
+reference: unreported; kubernetes#102993 reports the same for a longer toleration
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [control-plane, scheduler, network]
+properties: [workloads/lifecycle/tolerations-last-their-time]
+scenario: scenarios/control-plane/second-taint-with-a-shorter-toleration.yaml
+# processPodOnNode keeps the plan if `CreatedAt + toleration` is before `now + toleration`, which it always is.
+edits:
+  - file: models/controllers/taint-eviction/index.ts
+    find: |2
+        if (eviction !== undefined) {
+    replace: |2
+        if (eviction !== undefined && eviction.dueAt <= turn.now + seconds * 1_000_000) {
