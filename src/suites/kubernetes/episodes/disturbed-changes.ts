@@ -150,6 +150,28 @@ const duration = fc.oneof(
   { weight: 1, arbitrary: fc.integer({ min: 3000, max: 9000 }) },
 );
 
+/** One disturbance of the work that a change at this time gives a component. */
+export function disturbanceOf(
+  component: Component,
+  atMs: number,
+  context: ClusterEpisodeContext,
+  disturbances: readonly Disturbance[],
+): Arbitrary<readonly Fault[]> {
+  return fc
+    .record({
+      kind: weighted(...disturbances.map((name) => [WEIGHTS[name] ?? 1, name] as const)),
+      on: writePoint(component),
+      isAtWrite: fc.boolean(),
+      durationMs: duration,
+      resource: fc.constantFrom(...component.watches),
+      node: fc.nat(context.cast.nodes.length - 1),
+    })
+    .map(({ kind, on, isAtWrite, ...rest }) => {
+      const write = { atMs, on };
+      return DISTURBANCES[kind]({ context, component, atMs, write, start: isAtWrite ? write : { atMs }, ...rest });
+    });
+}
+
 /** Up to three changes of one workload in quick succession, with up to two faults in the work that they cause. */
 export function disturbedChange(
   operations: readonly OperationKind[],
@@ -157,22 +179,9 @@ export function disturbedChange(
   context: ClusterEpisodeContext,
 ): Arbitrary<ClusterEpisode> {
   if (context.plans.length === 0 || operations.length === 0) return EMPTY_EPISODE;
-  const kind = weighted(...disturbances.map((name) => [WEIGHTS[name] ?? 1, name] as const));
   return fc.tuple(fc.constantFrom(...context.plans), episodeStart(context, 1000)).chain(([plan, atMs]) =>
     componentFor(plan, context).chain((component) => {
-      const fault = fc
-        .record({
-          kind,
-          on: writePoint(component),
-          isAtWrite: fc.boolean(),
-          durationMs: duration,
-          resource: fc.constantFrom(...component.watches),
-          node: fc.nat(context.cast.nodes.length - 1),
-        })
-        .map(({ kind, on, isAtWrite, ...rest }) => {
-          const write = { atMs, on };
-          return DISTURBANCES[kind]({ context, component, atMs, write, start: isAtWrite ? write : { atMs }, ...rest });
-        });
+      const fault = disturbanceOf(component, atMs, context, disturbances);
       const step = fc.record({
         change: changeArbitrary(operations, { ...context, plans: [plan] }),
         afterMs: fc.oneof(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 3000 })),

@@ -1,11 +1,10 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
-import type { Fault } from "../../../simulator/faults.ts";
-import { outage } from "../../shared/episode.ts";
-import { type ClusterEpisodeContext, drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../episode.ts";
+import { fc } from "../../../harness/fast-check.ts";
+import { weighted } from "../../shared/arbitrary.ts";
+import { type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
-import { staleApiServer } from "./watch-delays.ts";
+import { disturbanceOf } from "./disturbed-changes.ts";
 
 const STORAGE_CLASS: ManifestSpec = {
   apiVersion: "storage.k8s.io/v1",
@@ -14,84 +13,58 @@ const STORAGE_CLASS: ManifestSpec = {
   provisioner: "example.com/disk",
 };
 
-/** Requests of the operator at which it may die. */
-const POINTS = [
-  "apiCall update persistentvolumeclaims",
-  "apiCall update persistentvolumeclaims",
-  "apiCall delete pods",
-  "apiCall delete persistentvolumeclaims",
-  "apiCall create pods",
-  "apiCall update databases.example.com/status",
-] as const;
+const DATABASE = objectRef("databases.example.com", "default", "orders");
+const SESSION = 1;
 
-/** A database is scaled, gets larger claims or is deleted, while its operator dies or sees stale state. */
+const OPERATOR = {
+  process: "managerLeader",
+  writes: [
+    "update persistentvolumeclaims",
+    "update persistentvolumeclaims",
+    "delete pods",
+    "delete persistentvolumeclaims",
+    "create pods",
+    "update databases.example.com/status",
+  ],
+  watches: ["pods", "persistentvolumeclaims", DATABASE.resource],
+};
+
+const DISTURBANCES = ["restart", "restart", "staleInformer", "missedEvents", "staleRestart", "lateAnswers"] as const;
+
+const image = fc.constantFrom(IMAGES.v1, IMAGES.stubborn);
+
+/** A change of a database. Its claims only grow, so their size follows from the time. */
+const change = fc.oneof(
+  { weight: 3, arbitrary: fc.nat(3).map((replicas) => () => ({ replicas })) },
+  { weight: 2, arbitrary: fc.constant((atMs: number) => ({ storage: `${1024 + atMs}Mi` })) },
+  { weight: 1, arbitrary: image.map((name) => () => ({ image: name })) },
+);
+
+/** A database is scaled, gets larger claims or another image, or is deleted, while its operator dies or sees stale state. */
 export const operatedDatabase: EpisodeGenerator = (context) =>
-  drawEpisode({
-    atMs: episodeStart(context, 20_000),
-    replicas: fc.integer({ min: 1, max: 3 }),
-    to: fc.integer({ min: 0, max: 3 }),
-    grows: fc.boolean(),
-    scalesBack: fc.boolean(),
-    deletion: fc.constantFrom("none", "none", "delete", "recreate"),
-    afterMs: fc.integer({ min: 2000, max: 9000 }),
-    faultsAt: operatorFaults(context),
-    faultMs: fc.integer({ min: 0, max: 3000 }),
-  }).map(({ atMs, replicas, to, grows, scalesBack, deletion, afterMs, faultsAt, faultMs }) => {
-    const create = (at: number) => kubectl.apply(at, 1, [STORAGE_CLASS, database(replicas, "1Gi")]);
-    const change = (at: number, spec: object): ClusterOperation => ({
-      ...DATABASE,
-      kind: "patch",
-      atMs: at,
-      session: 1,
-      type: "merge",
-      patch: { spec },
+  fc
+    .record({
+      startMs: episodeStart(context, 25_000),
+      spec: fc.record({ replicas: fc.integer({ min: 1, max: 3 }), image }),
+      changes: fc.array(fc.tuple(fc.integer({ min: 1000, max: 7000 }), change), { minLength: 1, maxLength: 4 }),
+      deletion: weighted([3, "none"], [1, "delete"], [1, "recreate"]),
+    })
+    .chain(({ startMs, spec, changes, deletion }) => {
+      let atMs = startMs;
+      const patches = changes.map(([afterMs, specAt]) => {
+        atMs += afterMs;
+        return kubectl.patch(atMs, SESSION, DATABASE, { spec: specAt(atMs) });
+      });
+      const workload = [create(startMs, spec), ...patches];
+      if (deletion !== "none") workload.push(kubectl.delete(atMs + 5000, SESSION, DATABASE, { wait: true }));
+      if (deletion === "recreate") workload.push(create(atMs + 5001, spec));
+      const faults = patches.map((patch) => disturbanceOf(OPERATOR, patch.atMs - 1, context, DISTURBANCES));
+      return fc.tuple(...faults).map((drawn) => ({ workload, faults: drawn.flat() }));
     });
-    const changedAt = atMs + afterMs;
-    const workload = [create(atMs), change(changedAt, { replicas: to, ...(grows ? { storage: "2Gi" } : {}) })];
-    if (scalesBack) workload.push(change(changedAt + 4000, { replicas }));
-    if (deletion !== "none")
-      workload.push({ ...DATABASE, kind: "delete", atMs: changedAt + 8000, session: 1, wait: true });
-    if (deletion === "recreate") workload.push(create(changedAt + 8001));
-    return { workload, faults: faultsAt(changedAt + faultMs) };
-  });
 
-const DATABASE = { resource: "databases.example.com", namespace: "default", name: "orders" } as const;
-
-function database(replicas: number, storage: string): ManifestSpec {
-  return {
-    apiVersion: "example.com/v1",
-    kind: "Database",
-    metadata: { name: "orders", namespace: "default" },
-    spec: { replicas, image: IMAGES.v1, storage },
-  };
-}
-
-/** Generates a function that returns faults which begin at a time. */
-function operatorFaults({ cast, leaseMs }: ClusterEpisodeContext): Arbitrary<(atMs: number) => readonly Fault[]> {
-  const dies = fc
-    .record({
-      detail: fc.constantFrom(...POINTS),
-      edge: fc.constantFrom("before", "after"),
-      nth: fc.integer({ min: 1, max: 3 }),
-      downMs: fc.constantFrom(200, leaseMs),
-    })
-    .map(({ detail, edge, nth, downMs }) => (atMs: number) => [
-      outage("kill", { atMs: Math.max(0, atMs - 3000), on: { effect: "send", detail, nth, edge } }, "self", downMs),
-    ]);
-  const delayed = fc.integer({ min: 1000, max: 9000 }).map(
-    (durationMs) =>
-      (atMs: number): readonly Fault[] =>
-        cast.apiServers.map((from): Fault => ({ kind: "clog", atMs, durationMs, from, to: "managerLeader" })),
-  );
-  // One API server lags, and the next controller manager may connect to it.
-  const stale = fc
-    .record({
-      index: fc.integer({ min: 0, max: cast.apiServers.length - 1 }),
-      durationMs: fc.integer({ min: 6000, max: 15_000 }),
-    })
-    .map(({ index, durationMs }) => (atMs: number): readonly Fault[] => [
-      ...staleApiServer(cast, index, atMs, durationMs),
-      { kind: "kill", atMs: atMs + Math.floor(durationMs / 2), target: "managerLeader", downMs: 50 },
-    ]);
-  return fc.oneof(dies, dies, delayed, stale);
+/** Does nothing to a database that another episode has created, whose claims may have grown. */
+function create(atMs: number, spec: object): ClusterOperation {
+  const metadata = { name: DATABASE.name, namespace: DATABASE.namespace };
+  const database = { apiVersion: "example.com/v1", kind: "Database", metadata, spec: { ...spec, storage: "1Gi" } };
+  return { kind: "create", atMs, session: SESSION, objects: [STORAGE_CLASS, database], manifests: [] };
 }

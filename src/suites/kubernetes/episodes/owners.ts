@@ -1,10 +1,11 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { onSend } from "../../shared/episode.ts";
 import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
-import { manifestsOf, resourceOf } from "../workloads.ts";
+import { manifestsOf, namespaceManifest, resourceOf } from "../workloads.ts";
 
 /** An object is deleted a second time during its deletion, with another propagation. */
 export const deletedTwice: EpisodeGenerator = (context) =>
@@ -75,30 +76,31 @@ export function lostEvent(resource: string, atMs: number, nth: number): Fault {
 export const wrongOwner: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 10_000),
-    plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "DaemonSet", "Job"),
+    plan: anyWorkload(context, ...WORKLOAD_KINDS),
     wrong: fc.constantFrom("name", "kind", "namespace", "namespace"),
     alone: fc.boolean(),
+    other: fc.constantFrom("aside", "kube-public"),
     restart: fc.boolean(),
-  }).map(({ atMs, plan, wrong, alone, restart }) => {
+  }).map(({ atMs, plan, wrong, alone, other, restart }) => {
     const { kind, namespace, name } = plan;
     const uid = `uidOf/${resourceOf(kind)}/${namespace}/${name}`;
-    const right = { apiVersion: kind === "Job" ? "batch/v1" : "apps/v1", kind, name, uid };
+    const right = { apiVersion: kind.endsWith("Job") ? "batch/v1" : "apps/v1", kind, name, uid };
     const bad = {
       ...right,
       ...(wrong === "name" ? { name: `${name}-of-old` } : {}),
       ...(wrong === "kind" ? { apiVersion: "v1", kind: "Service" } : {}),
     };
     const elsewhere = wrong === "namespace";
-    const child: ManifestSpec = {
+    const child = (where: string, ownerReferences: readonly object[]): ManifestSpec => ({
       apiVersion: "v1",
       kind: "ConfigMap",
-      metadata: {
-        name: `of-${name}`,
-        namespace: elsewhere ? "kube-public" : namespace,
-        ownerReferences: alone || elsewhere ? [bad] : [bad, right],
-      },
-    };
-    const creation = { kind: "apply", session: 1, objects: [child], manifests: [] } as const;
-    const faults: Fault[] = restart ? [{ kind: "kill", atMs: atMs + 5, target: "managerLeader", downMs: 200 }] : [];
+      metadata: { name: `of-${name}`, namespace: where, ownerReferences },
+    });
+    // Lists are sorted by namespace, so a collector that starts sees either reference first.
+    const objects = elsewhere
+      ? [namespaceManifest(other), child(other, [bad]), ...(alone ? [] : [child(namespace, [right])])]
+      : [child(namespace, alone ? [bad] : [bad, right])];
+    const creation = { kind: "apply", session: 1, objects, manifests: [] } as const;
+    const faults: Fault[] = restart ? [{ kind: "kill", atMs: atMs - 10, target: "managerLeader", downMs: 200 }] : [];
     return { faults, workload: [{ ...creation, atMs }] };
   });

@@ -1,16 +1,40 @@
-import { fc } from "../../../harness/fast-check.ts";
-import { controllerSettings, type FeatureTable } from "./feature.ts";
+import type { FeatureTable } from "./feature.ts";
+import { disturbed } from "./lifecycle/actions.ts";
+import { NAMESPACE_FEATURES } from "./lifecycle/namespaces.ts";
+import { NODE_FEATURES } from "./lifecycle/nodes.ts";
+import { OWNER_FEATURES } from "./lifecycle/owners.ts";
+import { STORAGE_FEATURES } from "./lifecycle/storage.ts";
+import { TAINT_FEATURES } from "./lifecycle/taints.ts";
+
+const COLLECTING = {
+  writes: ["delete configmaps", "patch configmaps"],
+  watches: ["configmaps", "configmaps", "secrets"],
+};
+const EMPTYING = {
+  writes: [
+    "deletecollection pods",
+    "deletecollection configmaps",
+    "update namespaces/status",
+    "update namespaces/finalize",
+  ],
+  watches: ["namespaces"],
+};
+const MONITORING = {
+  writes: ["update nodes/status", "patch nodes", "update pods/status", "patch pods/status", "delete pods"],
+  watches: ["nodes", "nodes", "leases", "pods"],
+};
+const EVICTING = { writes: ["patch pods/status", "delete pods"], watches: ["nodes", "pods"] };
+const STORAGE = ["persistentvolumes", "persistentvolumeclaims"];
+const BINDING = {
+  writes: [...STORAGE.flatMap((name) => [`update ${name}`, `update ${name}/status`]), "create persistentvolumes"],
+  watches: [...STORAGE, ...STORAGE, "pods", "volumeattachments.storage.k8s.io"],
+};
 
 /** Features of garbage collection, namespaces, the life of nodes, and volumes. */
 export const LIFECYCLE_FEATURES: FeatureTable = {
-  /** Volumes are disks, which a node has to attach before its pods can start. */
-  disks: {
-    kinds: ["StatefulSet"],
-    weight: 2,
-    forWorkload: ({ claims }) => {
-      if (claims === "none") return null;
-      const settings = { unmountUs: 40_000_000, attachUs: 500_000, detachUs: 500_000 };
-      return fc.constant({ csi: true, system: controllerSettings({ "persistentvolume-attach-detach": settings }) });
-    },
-  },
+  ...disturbed(COLLECTING, OWNER_FEATURES),
+  ...disturbed(EMPTYING, NAMESPACE_FEATURES),
+  ...disturbed(MONITORING, NODE_FEATURES),
+  ...disturbed(EVICTING, TAINT_FEATURES),
+  ...disturbed(BINDING, STORAGE_FEATURES),
 };

@@ -1,0 +1,95 @@
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { fc } from "../../../../harness/fast-check.ts";
+import { weighted } from "../../../shared/arbitrary.ts";
+import { episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { IMAGES } from "../../workloads.ts";
+import { controllerSettings, type FeatureTable } from "../feature.ts";
+import { type Action, barePod, HOLD, release, timeline } from "./actions.ts";
+
+const SESSION = 1;
+const NAMESPACE = "tenant";
+const NAMESPACE_REF = objectRef("namespaces", "", NAMESPACE);
+const metadata = { name: "content", namespace: NAMESPACE };
+
+/** Objects for a namespace, by resource. Each is named `content`. */
+const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[] = [
+  ["pods", barePod(metadata, {}, IMAGES.stubborn)],
+  ["configmaps", { apiVersion: "v1", kind: "ConfigMap", metadata }],
+  ["secrets", { apiVersion: "v1", kind: "Secret", metadata }],
+  ["services", { apiVersion: "v1", kind: "Service", metadata, spec: { ports: [{ port: 80 }] } }],
+  ["leases", { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: {} }],
+];
+
+function namespaceWith(finalizers: readonly string[]): ManifestSpec {
+  return { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE }, spec: { finalizers } };
+}
+
+const DEFINITION: ManifestSpec = {
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: "widgets.example.com" },
+  spec: {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { plural: "widgets", singular: "widget", kind: "Widget" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+  },
+};
+
+/** Features of namespaces, and of what is in them. */
+export const NAMESPACE_FEATURES: FeatureTable = {
+  /** A namespace is deleted with its objects. Finalizers hold some of them, and one comes at the last moment. */
+  namespaceDeletion: {
+    forCluster: (context) =>
+      fc
+        .record({
+          atMs: episodeStart(context, 10_000),
+          contents: fc.subarray([...CONTENTS], { minLength: 1, maxLength: 3 }),
+          held: fc.subarray(CONTENTS.map(([resource]) => resource)),
+          heldMs: fc.integer({ min: 500, max: 8000 }),
+          lateMs: fc.option(fc.integer({ min: -20, max: 20 }), { freq: 2 }),
+          // Only its owner can remove a finalizer of the spec, so that the namespace stays.
+          finalizers: weighted<readonly string[]>([7, ["kubernetes"]], [1, [HOLD, "kubernetes"]]),
+          isCustom: fc.boolean(),
+          finalizerEstimateSeconds: fc.constantFrom(1, 4),
+        })
+        .map(({ atMs, contents, held, heldMs, lateMs, finalizers, isCustom, finalizerEstimateSeconds }) => {
+          const namespace = namespaceWith(finalizers);
+          const objects = contents.map(([resource, manifest]) =>
+            held.includes(resource) ? { ...manifest, metadata: { ...metadata, finalizers: [HOLD] } } : manifest,
+          );
+          const custom = isCustom ? [DEFINITION, { apiVersion: "example.com/v1", kind: "Widget", metadata }] : [];
+          const late = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "late" } };
+          const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
+          return {
+            objects: [namespace, ...objects, ...custom],
+            system: controllerSettings({ namespace: { finalizerEstimateSeconds, discovers: isCustom } }),
+            workload: [
+              kubectl.delete(atMs, SESSION, NAMESPACE_REF),
+              ...(lateMs === null ? [] : [kubectl.apply(atMs + lateMs, SESSION + 1, [namespace, late])]),
+              ...contents
+                .filter(([resource]) => held.includes(resource))
+                .map(([resource]) => release(releasedAt, SESSION, objectRef(resource, NAMESPACE, metadata.name))),
+            ],
+          };
+        }),
+  },
+
+  /** Controllers keep a service account and the root certificate in each namespace, and people change these. */
+  namespaceContents: {
+    weight: 0.3,
+    forCluster: (context) => {
+      const certificate = objectRef("configmaps", "default", "kube-root-ca.crt");
+      const action = fc.constantFrom<Action>(
+        (atMs) => [kubectl.delete(atMs, SESSION, certificate)],
+        (atMs) => [kubectl.patch(atMs, SESSION, certificate, { data: { "ca.crt": "another" } })],
+      );
+      const system = controllerSettings({
+        serviceaccount: {},
+        "root-ca-certificate-publisher": { authority: "certificate" },
+        namespace: { customResources: ["serviceaccounts"] },
+      });
+      return timeline(context, action, 2).map((workload) => ({ system, workload }));
+    },
+  },
+};
