@@ -141,6 +141,48 @@ describe("cron job", () => {
     expect(status(d)?.lastSuccessfulTime).toBeDefined();
   });
 
+  test("keeps the times of an interval after a restart", () => {
+    const d = drill({ schedule: "@every 90s" });
+    const next = new Drill(cronJob);
+    Object.assign(next, { api: d.api });
+    next.now = d.now + MINUTE;
+    next.settle();
+    next.advance(31_000_000);
+    next.settle();
+    expect(jobs(next)).toHaveLength(1);
+  });
+
+  test("records the success of a Job that its history limit deletes", () => {
+    const d = drill({ successfulJobsHistoryLimit: 0 });
+    pass(d, 1);
+    const [job] = jobs(d);
+    finish(d, job!);
+    d.deliver();
+    const response = d.api.call(d.sync("default/tick") as never);
+    d.deliver();
+    expect(d.answer(response)).toMatchObject({ object: { status: { lastSuccessfulTime: timeOf(d.wall) } } });
+  });
+
+  test("counts a run whose Job exists and has finished", () => {
+    const d = drill();
+    pass(d, 1);
+    const { lastScheduleTime } = status(d)!;
+    finish(d, jobs(d)[0]!);
+    d.api.edit<CronJob>("cronjobs", "default/tick", (one) => ({ ...one, status: {} }));
+    d.settle();
+    expect(status(d)).toMatchObject({ active: [], lastScheduleTime });
+  });
+
+  test("does not replace a Job before its cache shows it", () => {
+    const d = drill({ concurrencyPolicy: "Replace" });
+    for (let i = 0; i < 2; i++) {
+      d.advance(MINUTE);
+      d.deliver("cronjobs");
+      d.run("default/tick");
+    }
+    expect(jobs(d)).toHaveLength(1);
+  });
+
   test("creates the Job once, even if it crashes before it writes the status", () => {
     const d = drill();
     d.advance(MINUTE);

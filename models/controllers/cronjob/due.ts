@@ -32,7 +32,24 @@ export function mostRecent(cronJob: CronJob, schedule: Schedule, wall: Micros): 
   const count = Math.floor((wall - next) / (second - next)) + 1;
   const from = count > MANY ? next + Math.max(0, count - MANY) * (second - next) : next;
   let last = next;
-  next = from === next ? next : nextAfter(schedule, from - 1);
+  // The estimate may be too high for an irregular schedule.
+  const near = from === next ? next : nextAfter(schedule, from - (second - next));
+  if (near !== null && near <= wall) next = near;
   for (; next !== null && next <= wall; next = nextAfter(schedule, next)) last = next;
   return { at: last, missed: count > MANY ? "many" : "few" };
+}
+
+/** The last missed time, even if its starting deadline has passed; null if there is none. */
+export function lastDue(cronJob: CronJob, schedule: Schedule, wall: Micros): Micros | null {
+  return mostRecent(withoutDeadline(cronJob), schedule, wall).at;
+}
+
+/** The next time of the schedule. An interval counts from the last run, not from now (nextScheduleTimeDuration). */
+export function nextRun(cronJob: CronJob, schedule: Schedule, wall: Micros): Micros | null {
+  return nextAfter(schedule, lastDue(cronJob, schedule, wall) ?? earliestTime(withoutDeadline(cronJob), wall));
+}
+
+function withoutDeadline(cronJob: CronJob): CronJob {
+  const { startingDeadlineSeconds: _, ...spec } = cronJob.spec;
+  return { ...cronJob, spec };
 }

@@ -12,9 +12,9 @@ import { timeOf, wallOf } from "../../machinery/time.ts";
 import { SCHEDULED_AT_ANNOTATION as SCHEDULED_AT } from "../../machinery/well-known.ts";
 import { type Controller, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
-import { mostRecent } from "./due.ts";
+import { lastDue, mostRecent, nextRun } from "./due.ts";
 import { note } from "./notes.ts";
-import { nextAfter, parseSchedule } from "./schedule.ts";
+import { parseSchedule } from "./schedule.ts";
 import type { ActiveJob, CronJobOutcome, CronJobTask, CronJobTurn } from "./types.ts";
 
 export { NOTE_NAMES as CRON_JOB_NOTES } from "./notes.ts";
@@ -46,7 +46,8 @@ export const cronJob: Controller<null, CronJobTask, typeof NO_SETTINGS> = {
 function sync(turn: CronJobTurn, key: string): CronJobOutcome {
   const cron = turn.view<CronJob>("cronjobs").byKey(key);
   if (cron === null) return DONE;
-  return trimNext(turn, cron, surplusJobs(turn, cron));
+  // The status learns of finished Jobs before they are deleted.
+  return trimNext(turn, withoutFinished(turn, cron), surplusJobs(turn, cron));
 }
 
 function jobsOf(turn: CronJobTurn, cron: CronJob): readonly Job[] {
@@ -93,7 +94,7 @@ function removal({ metadata }: Job) {
 // ---- What is active
 
 /** Removes finished Jobs from the active ones, and remembers the last success (first part of syncCronJob). */
-function followActive(turn: CronJobTurn, cron: CronJob): CronJobOutcome {
+function withoutFinished(turn: CronJobTurn, cron: CronJob): CronJob {
   const jobs = jobsOf(turn, cron);
   let active = cron.status?.active ?? [];
   let lastSuccess = cron.status?.lastSuccessfulTime ?? "";
@@ -106,7 +107,12 @@ function followActive(turn: CronJobTurn, cron: CronJob): CronJobOutcome {
     const completed = job.status?.completionTime ?? "";
     if (end === "Complete" && completed > lastSuccess) lastSuccess = completed;
   }
-  const next = withStatus(cron, { active, ...(lastSuccess === "" ? {} : { lastSuccessfulTime: lastSuccess }) });
+  return withStatus(cron, { active, ...(lastSuccess === "" ? {} : { lastSuccessfulTime: lastSuccess }) });
+}
+
+function followActive(turn: CronJobTurn, next: CronJob): CronJobOutcome {
+  const jobs = jobsOf(turn, next);
+  const active = next.status?.active ?? [];
   const unseen = active.filter(({ uid }) => !jobs.some((job) => job.metadata.uid === uid));
   return activeNext(turn, next, unseen);
 }
@@ -161,6 +167,7 @@ function schedule(turn: CronJobTurn, cron: CronJob): CronJobOutcome {
   }
   const { at, missed } = mostRecent(cron, parsed, turn.wall);
   if (missed === "many") turn.note(note.tooManyMissed);
+  if (at === null && lastDue(cron, parsed, turn.wall) !== null) turn.note(note.deadlineMissed);
   if (at === null) return untilNext(turn, cron);
   const { startingDeadlineSeconds, concurrencyPolicy = "Allow" } = cron.spec;
   if (startingDeadlineSeconds !== undefined && at + startingDeadlineSeconds * 1_000_000 < turn.wall) {
@@ -178,12 +185,14 @@ function schedule(turn: CronJobTurn, cron: CronJob): CronJobOutcome {
   }
   if (concurrencyPolicy !== "Replace") return create(turn, cron, at);
   const running = jobsOf(turn, cron).filter((job) => active.some(({ uid }) => uid === job.metadata.uid));
+  // The real controller reads each active Job from the API.
+  if (running.length < active.length) return retry("an active job is missing in the cache");
   return replaceNext(turn, cron, running, at);
 }
 
 function untilNext(turn: CronJobTurn, cron: CronJob): CronJobOutcome {
   const parsed = parseSchedule(cron.spec.schedule);
-  const next = parsed === null ? null : nextAfter(parsed, turn.wall);
+  const next = parsed === null ? null : nextRun(cron, parsed, turn.wall);
   return next === null ? DONE : { kind: "after", us: next + DELTA_US - turn.wall };
 }
 
@@ -247,7 +256,7 @@ function existing(
   const job = objectOf<Job>(response);
   if (job === null) return retry(errorOf(response));
   turn.note(note.existed);
-  return isControlledBy(job, cron) && endOf(job) === null ? scheduled(turn, cron, job, at) : untilNext(turn, cron);
+  return isControlledBy(job, cron) ? scheduled(turn, cron, job, at) : untilNext(turn, cron);
 }
 
 function scheduled(turn: CronJobTurn, cron: CronJob, job: Job, at: number): CronJobOutcome {

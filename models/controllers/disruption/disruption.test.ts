@@ -39,6 +39,7 @@ const status = (d: ReturnType<typeof drill>) =>
 describe("disruption", () => {
   test.each([
     [{ minAvailable: 3 }, 4, { expectedPods: 4, currentHealthy: 4, desiredHealthy: 3, disruptionsAllowed: 1 }],
+    [{}, 4, { expectedPods: 0, currentHealthy: 4, desiredHealthy: 0, disruptionsAllowed: 0 }],
     [{ minAvailable: 3 }, 3, { expectedPods: 4, currentHealthy: 3, desiredHealthy: 3, disruptionsAllowed: 0 }],
     [{ minAvailable: "30%" }, 4, { expectedPods: 4, currentHealthy: 4, desiredHealthy: 2, disruptionsAllowed: 2 }],
     [{ maxUnavailable: 1 }, 4, { expectedPods: 4, currentHealthy: 4, desiredHealthy: 3, disruptionsAllowed: 1 }],
@@ -103,7 +104,10 @@ describe("disruption", () => {
     expect(status(d)).toMatchObject({ currentHealthy: 2, disruptionsAllowed: 0 });
   });
 
-  test("DisruptionTarget is reset after 2 min without a deletion", () => {
+  test.each([
+    ["EvictionByEvictionAPI", "False"],
+    ["TerminationByKubelet", "True"],
+  ])("after 2 min without a deletion, DisruptionTarget for %s is %s", (reason, expected) => {
     const d = drill({ minAvailable: 2 }, 4);
     d.api.edit<Pod>("pods", "default/p0", (one) => ({
       ...one,
@@ -111,7 +115,7 @@ describe("disruption", () => {
         ...one.status,
         conditions: [
           ...one.status!.conditions!,
-          { type: "DisruptionTarget", status: "True", lastTransitionTime: timeOf(d.wall) },
+          { type: "DisruptionTarget", status: "True", reason, lastTransitionTime: timeOf(d.wall) },
         ],
       },
     }));
@@ -120,6 +124,6 @@ describe("disruption", () => {
     d.settle();
     expect(
       d.api.get<Pod>("pods", "default/p0")!.status!.conditions!.find(({ type }) => type === "DisruptionTarget")!.status,
-    ).toBe("False");
+    ).toBe(expected);
   });
 });

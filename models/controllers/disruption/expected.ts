@@ -38,8 +38,10 @@ export function expectedPods(
     if (typeof expected === "string") return expected;
     return { expected, desired: scaledValue(minAvailable, expected, true) };
   }
+  // A budget without a limit expects no pods, and so allows no disruption.
+  if (minAvailable === undefined) return { expected: 0, desired: 0 };
   turn.note(note.byCount);
-  return { expected: pods.length, desired: minAvailable ?? 0 };
+  return { expected: pods.length, desired: minAvailable };
 }
 
 /** Adds up the sizes of the controllers of the pods. Pods without a controller do not count (getExpectedScale). */

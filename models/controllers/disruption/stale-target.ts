@@ -20,6 +20,8 @@ export function staleTarget(turn: DisruptionTurn, pod: Pod): Micros | null {
   if (isDeleting(pod) || isPodTerminal(pod)) return null;
   const condition = findCondition(pod.status?.conditions, "DisruptionTarget");
   if (condition?.status !== "True") return null;
+  // The kubelet ends its victims without deleting them.
+  if (condition.reason === "TerminationByKubelet") return null;
   return Math.max(0, wallOf(condition.lastTransitionTime ?? "") + turn.config.staleTargetUs - turn.wall);
 }
 

@@ -11,7 +11,7 @@ import { type Controller, DONE } from "../controller.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
 import { claimAnswered } from "../shared/claim.ts";
 import { wroteClaimed } from "../shared/writes.ts";
-import { created, jobConfirmed, podsConfirmed, removed } from "./manage.ts";
+import { created, jobConfirmed, podsConfirmed, removed, untracked } from "./manage.ts";
 import { note } from "./notes.ts";
 import { observe, resolve } from "./observe.ts";
 import { isTracked, untrackRequest } from "./pods.ts";
@@ -49,6 +49,8 @@ function answered(turn: JobTurn, key: string, task: JobTask, response: ApiRespon
       return jobConfirmed(turn, task, response);
     case "confirmPods":
       return podsConfirmed(turn, task, response);
+    case "untrack":
+      return untracked(turn, task, response);
     case "delete":
       return removed(turn, task, response);
     case "create":

@@ -256,6 +256,41 @@ describe("job", () => {
     expect(condition(d)).toEqual([]);
   });
 
+  test.each([{ suspend: true }, { parallelism: 0 }])("pods that %j deletes do not count as failed", (change) => {
+    const d = drill({ backoffLimit: 0 });
+    d.api.edit<Job>("jobs", "default/work", (one) =>
+      withMeta({ ...one, spec: { ...one.spec, ...change } }, { generation: 2 }),
+    );
+    settle(d);
+    expect(live(d)).toHaveLength(0);
+    expect(status(d).failed ?? 0).toBe(0);
+    expect(condition(d)).not.toContain("FailureTarget/BackoffLimitExceeded");
+  });
+
+  test("tries an index again whose pod was deleted and has failed", () => {
+    const d = drill({ completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
+    const [pod] = live(d);
+    end(d, pod!, "Failed");
+    d.api.edit<Pod>("pods", `default/${pod!.metadata.name}`, (one) =>
+      withMeta(one, { deletionTimestamp: timeOf(d.wall) }),
+    );
+    d.advance(10 * SECOND);
+    settle(d);
+    expect(live(d)).toHaveLength(1);
+  });
+
+  test("completes the index of a pod that succeeds after it was listed as failed", () => {
+    const d = drill({ completionMode: "Indexed" });
+    const [pod] = live(d);
+    d.api.edit<Job>("jobs", "default/work", (one) => ({
+      ...one,
+      status: { ...one.status, uncountedTerminatedPods: { failed: [pod!.metadata.uid!] } },
+    }));
+    end(d, pod!, "Succeeded");
+    settle(d);
+    expect(status(d)).toMatchObject({ completedIndexes: "0", succeeded: 1 });
+  });
+
   test("has a pod for each index, the lowest first, and stores completed ones as intervals", () => {
     const d = drill({ completionMode: "Indexed", completions: 4, parallelism: 3 });
     expect(live(d).map(({ metadata }) => metadata.annotations?.["batch.kubernetes.io/job-completion-index"])).toEqual([

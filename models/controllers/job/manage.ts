@@ -13,19 +13,19 @@ import {
 import { getRequest, listRequest } from "../../machinery/client/requests.ts";
 import type { Job, Pod } from "../../machinery/kinds/index.ts";
 import { isControlledBy, isDeleting, keyOf } from "../../machinery/meta.ts";
-import { isPodActive, isPodReady } from "../../machinery/pods.ts";
+import { isPodActive, isPodReady, isPodTerminating } from "../../machinery/pods.ts";
 import { formatLabelSelector } from "../../machinery/selectors.ts";
 import { isNamespaceTerminating, isNotFound, objectOf } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { byActivity } from "../replicaset/deletion-order.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
 import { createPod, deletePod } from "../shared/pod-control.ts";
-import { wrote } from "../shared/writes.ts";
+import { wrote, wroteClaimed } from "../shared/writes.ts";
 import { remainingBackoff } from "./backoff.ts";
 import { failureCounts, indexBackoff, limitsEachIndex } from "./index-limits.ts";
 import { indexOf, isIndexed, joinIndexes, pendingIndexes } from "./indexes.ts";
 import { note } from "./notes.ts";
-import { duplicateIndexes, jobPod, onlyReplacesFailed } from "./pods.ts";
+import { duplicateIndexes, isTracked, jobPod, onlyReplacesFailed, untrackRequest } from "./pods.ts";
 import { ending, isSuspended, withJobCondition, withStatus } from "./status.ts";
 import { memoryOf, remember, syncJob } from "./sync.ts";
 import { track } from "./track.ts";
@@ -87,6 +87,9 @@ function removeNext(turn: JobTurn, task: Task<"delete">): JobOutcome {
   const { sight, left } = task;
   if (left.length > 0) {
     turn.note(note.deleting);
+    // A surplus pod loses its finalizer first, so that it does not count as failed (deleteJobPods).
+    if (!task.ending && isTracked(left[0]!))
+      return { kind: "call", request: untrackRequest(left[0]!), task: { step: "untrack", deletion: task } };
     return { kind: "call", request: deletePod(left[0]!), task };
   }
   if (!task.ending) return managed(turn, sight, true);
@@ -94,6 +97,13 @@ function removeNext(turn: JobTurn, task: Task<"delete">): JobOutcome {
   const finished = sight.active > 0 || !sight.satisfied ? null : sight.finished;
   if (finished === null) turn.note(note.finishDelayed);
   return track(turn, { ...sight, finished });
+}
+
+/** Deletes a surplus pod that has lost its finalizer. */
+export function untracked(turn: JobTurn, { deletion }: Task<"untrack">, response: ApiResponse | null): JobOutcome {
+  if (hasFailed(response)) return removed(turn, deletion, response);
+  wroteClaimed(turn, deletion.sight.job, response);
+  return { kind: "call", request: deletePod(deletion.left[0]!), task: deletion };
 }
 
 export function removed(turn: JobTurn, task: Task<"delete">, response: ApiResponse | null): JobOutcome {
@@ -163,7 +173,7 @@ function freeIndexes(
   active: readonly Pod[],
   count: number,
 ): readonly number[] {
-  const holders = onlyReplacesFailed(job) ? [...active, ...pods.filter(isDeleting)] : active;
+  const holders = onlyReplacesFailed(job) ? [...active, ...pods.filter(isPodTerminating)] : active;
   const taken = holders.map((pod) => indexOf(job, pod)).filter((index) => index !== null);
   return pendingIndexes(joinIndexes(indexes, failedIndexes), taken, count, job.spec.completions ?? 0);
 }

@@ -91,7 +91,7 @@ export function recordTerminated(sight: Sight, removed: readonly Uid[], maxUncou
     full = newIndexes.length + succeeded.length + failed.length >= maxUncounted;
     if (full) break;
   }
-  const indexes = withIndexes(sight.indexesBefore, newIndexes);
+  const indexes = withIndexes(sight.indexes, newIndexes);
   const recorded = withStatus(folded, {
     uncountedTerminatedPods: { succeeded, failed },
     ...(isIndexed(job) ? { completedIndexes: formatIndexes(indexes), succeeded: countIndexes(indexes) } : {}),

@@ -77,12 +77,21 @@ export interface Sight {
   readonly error: string;
 }
 
+interface Deletion {
+  readonly step: "delete";
+  readonly sight: Sight;
+  readonly left: readonly Pod[];
+  readonly ending: boolean;
+}
+
 export type JobTask =
   | { readonly step: "claim"; readonly job: Job; readonly satisfied: boolean; readonly claim: Claim<Pod> }
   /** Before the first creation, the API is asked for the Job and its pods. */
   | { readonly step: "confirmJob"; readonly sight: Sight }
   | { readonly step: "confirmPods"; readonly sight: Sight }
-  | { readonly step: "delete"; readonly sight: Sight; readonly left: readonly Pod[]; readonly ending: boolean }
+  | Deletion
+  /** The next pod of a deletion loses its finalizer. */
+  | { readonly step: "untrack"; readonly deletion: Deletion }
   | {
       readonly step: "create";
       readonly sight: Sight;
