@@ -1,15 +1,26 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Job, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { Job, Pod, StringMap, Uid } from "../../models/machinery/kinds/index.ts";
 import { JOB_INDEX_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, subMap } from "../cluster/ledger.ts";
-import { controllerOf, isActive, isDeleting, isTerminal, isTrue, microsOf, phaseOf } from "../cluster/objects.ts";
+import {
+  controllerOf,
+  isActive,
+  isDeleting,
+  isTerminal,
+  isTrue,
+  microsOf,
+  phaseOf,
+  selects,
+  uidOf,
+} from "../cluster/objects.ts";
 import { RecentNumbers } from "../cluster/recent.ts";
+import { indexesIn } from "./batch/job-facts.ts";
 import { creationsOf, watchingCreations } from "./creations.ts";
 import { LateCreations } from "./late-creations.ts";
 
-/** How long a sync may take that began with another parallelism. */
+/** How long a sync may take that began with another parallelism, or other completions. */
 const SYNC_US: Micros = 30_000_000;
 
 /** The leader may not have heard of younger pods yet, or a former leader has created them. */
@@ -17,7 +28,7 @@ const SETTLED_US: Micros = 4_000_000;
 
 /**
  * A Job never counts more successes than pods that succeeded, nor more failures than pods that failed or were deleted.
- * It may have more successes than completions only if a request of a former leader created a pod too many
+ * It may have more successes than completions only if it adopted pods, or a former leader created a pod too many
  * (`recordJobFinished` then sends the event TooManySucceededPods). An ended Job stays ended.
  *
  * A controller must not create too many pods right after it has begun to lead, either, and none after it has seen or
@@ -36,9 +47,14 @@ export const jobCountsOnce: ClusterProperty = {
     /** By Job: the leader that has written its end. */
     const ended = new Map<Uid, string>();
     const late = new LateCreations(calls);
+    const completions = new RecentNumbers(SYNC_US);
+    /** By Job: how many pods it has adopted. */
+    const adopted = new Map<Uid, number>();
     calls.ledger.on<Pod>("pods", (change) => {
       const owner = change.before === null ? controllerOf(change.after!) : undefined;
       if (owner?.kind === "Job") late.made(owner.uid);
+      const adopter = change.before && change.after && !controllerOf(change.before) && controllerOf(change.after);
+      if (adopter) adopted.set(adopter.uid, (adopted.get(adopter.uid) ?? 0) + 1);
       followPod(pods, change);
     });
     calls.ledger.on<Job>("jobs", (change) => {
@@ -48,11 +64,14 @@ export const jobCountsOnce: ClusterProperty = {
         pods.delete(uid);
         late.forget(uid);
         parallelism.forget(uid);
+        completions.forget(uid);
+        adopted.delete(uid);
         ended.delete(uid);
         return;
       }
       parallelism.set(uid, after.spec.parallelism ?? 1, atUs);
-      checkCounts(context, change, pods.get(uid) ?? new Map(), late.of(uid));
+      completions.set(uid, after.spec.completions ?? 0, atUs);
+      checkCounts(context, change, pods.get(uid) ?? new Map(), late.of(uid) + (adopted.get(uid) ?? 0));
     });
     calls.listen({
       resources: ["jobs"],
@@ -75,23 +94,25 @@ export const jobCountsOnce: ClusterProperty = {
       }
       const index = pod.metadata.annotations?.[JOB_INDEX_ANNOTATION];
       const { completedIndexes = "", failedIndexes = "" } = job.status ?? {};
-      if (index !== undefined && hasIndex(`${completedIndexes},${failedIndexes}`, Number(index))) {
+      if (index !== undefined && indexesIn(`${completedIndexes},${failedIndexes}`).includes(Number(index))) {
         context.violate(
           `${process.id} creates another pod for index ${index} of Job ${owner.name}, which it knows has ended`,
         );
         return;
       }
       const most = Math.max(job.spec.parallelism ?? 1, parallelism.max(owner.uid, context.now()) ?? 0);
-      const left = job.spec.completions === undefined ? most : job.spec.completions - (job.status?.succeeded ?? 0);
-      const there = settledPods(calls.ledger, owner.uid, context.now());
+      const needed = Math.max(job.spec.completions ?? 0, completions.max(owner.uid, context.now()) ?? 0);
+      const left = job.spec.completions === undefined ? most : needed - (job.status?.succeeded ?? 0);
+      const there = settledPods(calls.ledger, job, context.now());
+      const knows = known.filter(({ metadata }) => isOwn(job, metadata.labels)).length;
       if (there >= Math.min(most, left))
         context.violate(
           `${process.id} creates another pod for Job ${owner.name}, which needs ${left} more completions and runs ${most} pods at a time, but ${there} pods have existed for some time`,
           { uid: owner.uid },
         );
-      else if (known.length >= Math.min(most, left))
+      else if (knows >= Math.min(most, left))
         context.violate(
-          `${process.id} creates another pod for Job ${owner.name}, which needs ${left} more completions and runs ${most} pods at a time, but it knows of ${known.length} pods`,
+          `${process.id} creates another pod for Job ${owner.name}, which needs ${left} more completions and runs ${most} pods at a time, but it knows of ${knows} pods`,
           { uid: owner.uid },
         );
     });
@@ -100,22 +121,21 @@ export const jobCountsOnce: ClusterProperty = {
 };
 
 /** How many active pods are so old that a new leader could have heard of them before it created others. */
-function settledPods(ledger: ClusterLedger, uid: Uid, now: Micros): number {
+function settledPods(ledger: ClusterLedger, job: Job, now: Micros): number {
   let count = 0;
-  for (const { object } of ledger.controlledBy<Pod>(uid, "pods"))
-    if (isActive(object) && now - microsOf(object.metadata.creationTimestamp ?? "") > SETTLED_US) count++;
+  for (const { object } of ledger.controlledBy<Pod>(uidOf(job), "pods"))
+    if (
+      isActive(object) &&
+      isOwn(job, object.metadata.labels) &&
+      now - microsOf(object.metadata.creationTimestamp ?? "") > SETTLED_US
+    )
+      count++;
   return count;
 }
 
-/** @param indexes such as `0,2-4` */
-function hasIndex(indexes: string, index: number): boolean {
-  return indexes
-    .split(",")
-    .filter((part) => part !== "")
-    .some((part) => {
-      const [first = 0, last = first] = part.split("-").map(Number);
-      return first <= index && index <= last;
-    });
+/** A Job releases the pods that it no longer selects. */
+function isOwn({ spec }: Job, labels: StringMap | undefined): boolean {
+  return selects(spec.selector ?? {}, labels);
 }
 
 function hasEnded({ status }: Job): boolean {
@@ -151,7 +171,7 @@ function checkCounts(
   context: ClusterContext,
   { key, before, after }: Change<Job>,
   pods: ReadonlyMap<Uid, Outcome>,
-  late: number,
+  extra: number,
 ): void {
   const { spec, status } = after!;
   const succeeded = status?.succeeded ?? 0;
@@ -160,11 +180,14 @@ function checkCounts(
   let failures = 0;
   for (const outcome of pods.values()) {
     if (outcome.succeeded) successes++;
-    if (outcome.failed) failures++;
+    // A Job that fails counts the pods that it has not seen succeed.
+    if (outcome.failed || isTrue(status?.conditions, "FailureTarget")) failures++;
   }
   const evidence = { succeeded, failed, pods: pods.size, successes, failures };
   const say = (what: string) => context.violate(`Job ${key} ${what}`, evidence);
-  if (spec.completions !== undefined && succeeded > spec.completions + late)
+  // The status of an Indexed Job that shrinks follows with the next write.
+  const hasGrown = succeeded > (before?.status?.succeeded ?? 0);
+  if (hasGrown && spec.completions !== undefined && succeeded > spec.completions + extra)
     say(`counts ${succeeded} successes, but wants only ${spec.completions}`);
   else if (succeeded > successes) say(`counts ${succeeded} successes, but only ${successes} of its pods succeeded`);
   else if (failed > failures) say(`counts ${failed} failures, but only ${failures} of its pods failed or were deleted`);

@@ -26,6 +26,18 @@ test("nothing is pending when the Job has ended, is suspended, or can never end"
   expect(drill().put(job("web:1")).pending).toBeNull();
 });
 
+test("nothing is pending for a Job without parallelism, or with another controller", () => {
+  expect(drill().put(job("job:1", {}, { parallelism: 0 })).pending).toBeNull();
+  expect(drill().put(job("job:1", {}, { managedBy: "example.com/queue" })).pending).toBeNull();
+});
+
+test("pending for a Job that never ends by itself, once its deadline is near", () => {
+  const limited = job("web:1", { startTime: "2026-01-01T00:00:00Z" }, { activeDeadlineSeconds: 100 });
+  const run = drill().put(limited).step("controller-manager-1", { slots: [] });
+  expect(run.pending).toBeNull();
+  expect(run.after(80).pending).toMatch(/0 of 2 completions/);
+});
+
 test("pending while the Job runs, or a pod keeps its finalizer", () => {
   expect(drill().put(job("job:1", { succeeded: 1 })).pending).toBe(
     "Job default/sum has 1 of 2 completions, 0 failures and 0 pods",

@@ -1,24 +1,29 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Job, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { CronJob, Job, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { controllerOf, isDeleting, isTrue } from "../cluster/objects.ts";
+import { controllerOf, isDeleting, isTrue, microsOf } from "../cluster/objects.ts";
 import { programsOf } from "../cluster/programs.ts";
 import { BEHIND_US } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
+import { isManagedElsewhere } from "./batch/job-facts.ts";
 import { podsOf, whyNotReady } from "./converging.ts";
 
 /** A CronJob starts new Jobs all the time. Each has more time than six failures take. */
 const NEW_US: Micros = 20 * 60_000_000;
 
+/** A run waits for a deadline that is this near, whatever blocks the pods of the Job. */
+const NEAR_US: Micros = 30_000_000;
+
 /** How long the controller may take to remove the finalizer. */
 const KEPT_US: Micros = 10_000_000;
 
 /**
- * Suspended Jobs are exempt. So are Jobs with failures while clocks are far apart: a manager counts the backoff from the
- * end of the last failed pod, by the node's clock, which may take hours. So does the real one (backoff_utils.go).
+ * Jobs that are suspended, have no parallelism or another controller need not end. Jobs with failures are exempt while
+ * clocks are far apart: a manager counts the backoff from the end of the last failed pod, by the node's clock, which may
+ * take hours. So does the real one (backoff_utils.go).
  */
 export const jobsEnd: ClusterProperty = {
   id: "workloads/jobs-end",
@@ -41,15 +46,25 @@ export const jobsEnd: ClusterProperty = {
      */
     const managers = new Map<string, Micros>();
     let furthestNode = Number.NEGATIVE_INFINITY;
-    const mayWait = ({ metadata, status }: Job) =>
+    const mayWait = ({ metadata, spec, status }: Job) =>
       furthestNode - Math.min(...managers.values()) > BEHIND_US &&
       ((status?.failed ?? 0) > 0 ||
+        spec.podFailurePolicy !== undefined ||
         podsOf(ledger, metadata.uid ?? "").some(({ object }) => object.status?.phase === "Failed"));
-    const isNew = (job: Job) =>
-      controllerOf(job)?.kind === "CronJob" && context.now() - (createdAt.get(job.metadata.uid ?? "") ?? 0) <= NEW_US;
+    const isNew = (job: Job) => {
+      const owner = controllerOf(job);
+      if (owner?.kind !== "CronJob" || (ledger.byUid(owner.uid)?.object as CronJob)?.spec.suspend === true)
+        return false;
+      return context.now() - (createdAt.get(job.metadata.uid ?? "") ?? 0) <= NEW_US;
+    };
+    const hasNearDeadline = ({ spec: { activeDeadlineSeconds }, status: { startTime } = {} }: Job) =>
+      activeDeadlineSeconds !== undefined &&
+      startTime !== undefined &&
+      microsOf(startTime) + activeDeadlineSeconds * 1_000_000 <=
+        context.now() + Math.min(...managers.values()) + NEAR_US;
     const reasonOf = (stored: Stored): Reason | null => {
       const job = stored.object as Job;
-      if (hasEnded(job) || job.spec.suspend === true) return null;
+      if (hasEnded(job) || isOnHold(job) || hasNearDeadline(job)) return null;
       if (programs.neverEnds(job.spec.template.spec)) return "endless";
       return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
     };
@@ -68,7 +83,7 @@ export const jobsEnd: ClusterProperty = {
           for (const stored of ledger.all<Job>("jobs").values()) {
             const { key, object: job } = stored;
             const { spec, status } = job;
-            if (isDeleting(job) || isNew(job) || spec.suspend === true || hasEnded(job)) continue;
+            if (isDeleting(job) || isNew(job) || isOnHold(job) || hasEnded(job)) continue;
             if (reasonOf(stored) !== null) continue;
             const pods = podsOf(ledger, job.metadata.uid ?? "");
             const counted = `Job ${key} has ${status?.succeeded ?? 0} of ${spec.completions ?? 1} completions, ${status?.failed ?? 0} failures and ${pods.length} pods`;
@@ -81,6 +96,11 @@ export const jobsEnd: ClusterProperty = {
     );
   },
 };
+
+/** Whether the spec tells the controller to run no pods. */
+function isOnHold(job: Job): boolean {
+  return job.spec.suspend === true || job.spec.parallelism === 0 || isManagedElsewhere(job);
+}
 
 function hasEnded({ status }: Job): boolean {
   return isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed");

@@ -264,7 +264,7 @@ describe("job", () => {
     settle(d);
     expect(live(d)).toHaveLength(0);
     expect(status(d).failed ?? 0).toBe(0);
-    expect(condition(d)).not.toContain("FailureTarget/BackoffLimitExceeded");
+    expect(condition(d) ?? []).not.toContain("FailureTarget/BackoffLimitExceeded");
   });
 
   test("tries an index again whose pod was deleted and has failed", () => {

@@ -1,0 +1,115 @@
+import type { DisruptionConfig } from "../../../models/controllers/disruption/types.ts";
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { KubeObject, Pod, PodDisruptionBudget, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import {
+  conditionOf,
+  controllerOf,
+  isActive,
+  isDeleting,
+  isReady,
+  isTrue,
+  joinKey,
+  keyOf,
+  microsOf,
+  scaled,
+  selects,
+} from "../../cluster/objects.ts";
+import { watchDuties } from "./duties.ts";
+import { statusWritten, syncsOf, type View } from "./syncs.ts";
+
+type Scalable = Pick<ReplicaSet, "metadata" | "spec">;
+
+/** The controller does not watch workloads, so a change of their size alone need not change the status. */
+export const budgetStatusIsTrue: ClusterProperty = {
+  id: "workloads/batch/budget-status-is-true",
+  kind: "always",
+  summary: "A disruption budget's status has the numbers that its controller sees, and follows changes within seconds.",
+  source:
+    'kubernetes API, PodDisruptionBudgetStatus; tasks, Specifying a Disruption Budget: "Kubernetes rounds up to the nearest integer"; pkg/controller/disruption/disruption.go, trySync, failSafe',
+  monitor(context) {
+    const syncs = syncsOf(context);
+    syncs.listen("disruption", {
+      requested({ leader, key }, exchange) {
+        const { view } = exchange;
+        const written = statusWritten<PodDisruptionBudget>(exchange);
+        const cached = view.get<PodDisruptionBudget>("poddisruptionbudgets", key);
+        const flaw = written === null || cached === null ? null : flawOfWrite(written, cached, view);
+        if (flaw !== null) context.violate(`${leader.id} writes budget ${key} ${flaw}`);
+      },
+    });
+    watchDuties(context, "disruption", ["poddisruptionbudgets", "pods"], function* ({ view, timerWall }) {
+      for (const budget of view.all<PodDisruptionBudget>("poddisruptionbudgets")) {
+        const flaw = flawOfPods(budget, budget, view, timerWall);
+        if (flaw !== null) yield [keyOf(budget), `leaves budget ${keyOf(budget)} ${flaw}`];
+      }
+    });
+    return syncs.monitor();
+  },
+};
+
+function flawOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, view: View): string | null {
+  const { expectedPods, desiredHealthy, currentHealthy = 0, disruptionsAllowed = 0, conditions } = written.status ?? {};
+  if (isTrue(conditions, "DisruptionAllowed") !== disruptionsAllowed > 0)
+    return `with a condition that contradicts its ${disruptionsAllowed} allowed disruptions`;
+  const expected = expectedOf(cached, view);
+  if (expected === null) return disruptionsAllowed === 0 ? null : "with allowed disruptions, but cannot count its pods";
+  if (conditionOf(conditions, "DisruptionAllowed")?.reason === "SyncFailed") return "as failed, but can count its pods";
+  const { minAvailable = 0, maxUnavailable } = cached.spec;
+  const desired =
+    maxUnavailable === undefined
+      ? scaled(minAvailable, expected, true)
+      : Math.max(0, expected - scaled(maxUnavailable, expected, true));
+  if (expectedPods !== expected || desiredHealthy !== desired)
+    return `with ${desiredHealthy} of ${expectedPods} pods desired, but its spec implies ${desired} of ${expected}`;
+  const allowed = expected === 0 ? 0 : Math.max(0, currentHealthy - desired);
+  if (disruptionsAllowed !== allowed) return `with ${disruptionsAllowed} allowed disruptions in place of ${allowed}`;
+  return flawOfPods(written, cached, view, view.wall);
+}
+
+/** Compares the parts of a status that follow from the pods, the evictions in `cached`, and the time. */
+function flawOfPods(
+  { status }: PodDisruptionBudget,
+  cached: PodDisruptionBudget,
+  view: View,
+  wall: Micros,
+): string | null {
+  const { observedGeneration, currentHealthy, disruptedPods = {} } = status ?? {};
+  if (observedGeneration !== cached.metadata.generation) return `with a status for generation ${observedGeneration}`;
+  const { deletionTimeoutUs } = view.slot("disruption")!.config as DisruptionConfig;
+  const pods = podsOf(cached, view).filter((pod) => !isDeleting(pod));
+  const awaited = Object.entries(cached.status?.disruptedPods ?? {})
+    .filter(([name, at]) => microsOf(at) + deletionTimeoutUs > wall && pods.some((pod) => pod.metadata.name === name))
+    .map(([name]) => name);
+  const [told, right] = [Object.keys(disruptedPods).sort().join(), awaited.sort().join()];
+  if (told !== right) return `with the evictions [${told}], but waits for [${right}]`;
+  const healthy = pods.filter((pod) => isActive(pod) && isReady(pod) && !awaited.includes(pod.metadata.name)).length;
+  return currentHealthy === healthy ? null : `with ${currentHealthy} healthy pods, but sees ${healthy}`;
+}
+
+function podsOf({ metadata, spec }: PodDisruptionBudget, view: View): readonly Pod[] {
+  return view
+    .all<Pod>("pods")
+    .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
+}
+
+/** The number on which a budget is based; null: the controller of a pod has no known size. */
+function expectedOf(budget: PodDisruptionBudget, view: View): number | null {
+  const { minAvailable, maxUnavailable } = budget.spec;
+  const pods = podsOf(budget, view);
+  if (maxUnavailable === undefined && typeof minAvailable !== "string")
+    return minAvailable === undefined ? 0 : pods.length;
+  const workloads = new Set(pods.filter(controllerOf).map((pod) => workloadOf(pod, view)));
+  if (workloads.has(null)) return null;
+  return [...workloads].reduce((sum, workload) => sum + (workload!.spec.replicas ?? 1), 0);
+}
+
+/** The Deployment, StatefulSet or lone ReplicaSet above an object. */
+function workloadOf(object: KubeObject, view: View): Scalable | null {
+  const { kind, name, uid } = controllerOf(object)!;
+  const kinds = object.kind === "Pod" ? ["ReplicaSet", "StatefulSet"] : ["Deployment"];
+  const key = joinKey(object.metadata.namespace, name);
+  const owner = kinds.includes(kind) ? view.get<ReplicaSet>(`${kind.toLowerCase()}s`, key) : null;
+  if (owner?.metadata.uid !== uid) return null;
+  return kind === "ReplicaSet" && controllerOf(owner)?.kind === "Deployment" ? workloadOf(owner, view) : owner;
+}

@@ -1,0 +1,87 @@
+/** What a CronJob and its Jobs imply, by the documentation of batch/v1 CronJobSpec and the concept page "CronJob". */
+import type { Micros } from "../../../models/kernel/index.ts";
+import { parseCron, type Schedule } from "../../../models/machinery/cron.ts";
+import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
+import { calendarOf } from "../../../models/machinery/time.ts";
+import { SCHEDULED_AT_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { controllerOf, isDeleting, microsOf, uidOf } from "../../cluster/objects.ts";
+import { finalConditionOf } from "./job-facts.ts";
+import { answerOf, isAccepted, isNotFound, type Sync, type View } from "./syncs.ts";
+
+export const MINUTE_US: Micros = 60_000_000;
+
+export type ActiveJob = NonNullable<NonNullable<CronJob["status"]>["active"]>[number];
+
+/** The CronJob as a sync has read it. */
+export function cronJobOf({ key, exchanges }: Sync): CronJob | null {
+  return exchanges[0]!.view.get<CronJob>("cronjobs", key);
+}
+
+export function jobsOf(cron: CronJob, view: View): readonly Job[] {
+  return view.all<Job>("jobs").filter((job) => controllerOf(job)?.uid === uidOf(cron));
+}
+
+/** The time of the schedule for which a Job was created. */
+export function scheduledTimeOf({ metadata }: Job): Micros {
+  return microsOf(metadata.annotations?.[SCHEDULED_AT_ANNOTATION] ?? "");
+}
+
+/** The interval of `@every`; 0 for any other schedule. */
+export function intervalOf({ spec }: CronJob): Micros {
+  const schedule = parseCron(spec.schedule);
+  return typeof schedule === "string" ? 0 : schedule.everyUs;
+}
+
+/** The latest time of the schedule that has come and has had no run; null: there is none, or none may start. */
+export function latestRun(cron: CronJob, wall: Micros): Micros | null {
+  const schedule = parseCron(cron.spec.schedule);
+  if (typeof schedule === "string" || cron.spec.suspend === true || isDeleting(cron)) return null;
+  const last = microsOf(cron.status?.lastScheduleTime ?? cron.metadata.creationTimestamp ?? "");
+  const { everyUs } = schedule;
+  if (everyUs > 0) return wall - last < everyUs ? null : wall - ((wall - last) % everyUs);
+  for (let at = Math.floor(wall / MINUTE_US) * MINUTE_US; at > last; at -= MINUTE_US)
+    if (isScheduled(schedule, at)) return at;
+  return null;
+}
+
+function isScheduled(schedule: Schedule, at: Micros): boolean {
+  const { minute, hour, day, month, weekday } = calendarOf(at);
+  const days = [schedule.days.includes(day), schedule.weekdays.includes(weekday)];
+  const isDay = schedule.anyDay || schedule.anyWeekday ? !days.includes(false) : days.includes(true);
+  return isDay && schedule.minutes.includes(minute) && schedule.hours.includes(hour) && schedule.months.includes(month);
+}
+
+export function isTooLate({ spec }: CronJob, at: Micros, wall: Micros): boolean {
+  return wall - at > (spec.startingDeadlineSeconds ?? Infinity) * 1_000_000;
+}
+
+/** The finished Jobs beyond the history limits: those that started first. */
+export function beyondHistory(cron: CronJob, jobs: readonly Job[]): readonly Job[] {
+  const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cron.spec;
+  const startOf = ({ status }: Job) => (status?.startTime === undefined ? Infinity : microsOf(status.startTime));
+  const newestFirst = jobs
+    .filter((job) => !isDeleting(job))
+    .sort((one, two) => startOf(one) - startOf(two) || 0)
+    .reverse();
+  const withEnd = (type: string) => newestFirst.filter((job) => finalConditionOf(job)?.type === type);
+  return [...withEnd("Complete").slice(successfulJobsHistoryLimit), ...withEnd("Failed").slice(failedJobsHistoryLimit)];
+}
+
+/** When the last of these Jobs succeeded, or the earlier success that the status has; empty: never. */
+export function lastSuccessOf(cron: CronJob, jobs: readonly Job[]): string {
+  const times = jobs.map(({ status }) => status?.completionTime ?? "");
+  return [cron.status?.lastSuccessfulTime ?? "", ...times].sort().at(-1)!;
+}
+
+/** Whether a sync has evidence that an active Job no longer runs. */
+export function isOver({ exchanges }: Sync, { name, uid }: ActiveJob): boolean {
+  const hasFinished = (job: Job) => job.metadata.uid === uid && finalConditionOf(job) !== undefined;
+  return exchanges.some((exchange) => {
+    const { request, view } = exchange;
+    if (view.all<Job>("jobs").some(hasFinished)) return true;
+    if ((request.verb !== "get" && request.verb !== "delete") || request.name !== name) return false;
+    if (isNotFound(exchange) || (request.verb === "delete" && isAccepted(exchange))) return true;
+    const live = answerOf<Job>(exchange);
+    return live !== null && (live.metadata.uid !== uid || hasFinished(live));
+  });
+}

@@ -1,0 +1,55 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
+import { timeOf } from "../../../models/machinery/time.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, same, selects } from "../../cluster/objects.ts";
+import { cronJobOf, intervalOf, isOver, isTooLate, latestRun, scheduledTimeOf } from "./cron-facts.ts";
+import { type Sync, syncsOf } from "./syncs.ts";
+
+/** Concurrency is judged by the active Jobs in the status, which is all that the real controller promises. */
+export const cronStartsDueJobs: ClusterProperty = {
+  id: "workloads/batch/cron-starts-due-jobs",
+  kind: "always",
+  summary:
+    "A CronJob starts a Job only for its latest due time, within the deadline, and as its concurrency policy allows.",
+  source:
+    "kubernetes API, CronJobSpec: schedule, startingDeadlineSeconds, concurrencyPolicy, suspend, jobTemplate; pkg/controller/cronjob/cronjob_controllerv2.go, syncCronJob",
+  monitor(context) {
+    const syncs = syncsOf(context);
+    syncs.listen("cronjob", {
+      requested(sync, { request }) {
+        const cron = cronJobOf(sync);
+        if (request.verb !== "create" || cron === null) return;
+        const flaw = flawOf(sync, cron, request.object as Job);
+        if (flaw !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} starts a Job ${flaw}`);
+      },
+    });
+    return syncs.monitor();
+  },
+};
+
+function flawOf(sync: Sync, cron: CronJob, job: Job): string | null {
+  const { suspend, concurrencyPolicy = "Allow", jobTemplate } = cron.spec;
+  if (suspend === true) return "although it is suspended";
+  const at = scheduledTimeOf(job);
+  if (!sync.exchanges.some(({ view }) => isDue(cron, at, view.wall)))
+    return `for ${timeOf(at)}, which is not the run that is due`;
+  const running = cron.status?.active?.find((entry) => !isOver(sync, entry));
+  if (concurrencyPolicy !== "Allow" && running !== undefined)
+    return `beside ${running.name}, although its policy is ${concurrencyPolicy}`;
+  const { labels = {}, annotations = {} } = jobTemplate.metadata ?? {};
+  const followsTemplate =
+    same(job.spec, jobTemplate.spec) &&
+    selects({ matchLabels: labels }, job.metadata.labels) &&
+    selects({ matchLabels: annotations }, job.metadata.annotations);
+  if (!followsTemplate) return "that differs from its template";
+  return controllerOf(job)?.uid === cron.metadata.uid ? null : "that it does not control";
+}
+
+function isDue(cron: CronJob, at: Micros, wall: Micros): boolean {
+  const latest = latestRun(cron, wall);
+  if (latest === null || isTooLate(cron, at, wall)) return false;
+  // After a missed deadline, the intervals of `@every` count from another time.
+  const mayShift = cron.spec.startingDeadlineSeconds !== undefined;
+  return at === latest || (mayShift && at <= wall && wall - at < intervalOf(cron));
+}

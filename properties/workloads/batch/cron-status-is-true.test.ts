@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { cronStatusIsTrue } from "./cron-status-is-true.ts";
+import { activeRun, at, cronOf, runOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(cronStatusIsTrue, "cronjob");
+
+test("a new Job must be listed", () => {
+  const started = () => story().sees(cronOf()).creates(runOf(1)).told(runOf(1));
+  expect(started().writes(cronOf(), activeRun(1)).violated).toBeNull();
+  expect(started().writes(cronOf(), {}).violated).toMatch(/does not list/);
+});
+
+test("a Job leaves the list when it has finished, and leaves the time of its success", () => {
+  const cron = cronOf({}, activeRun(1));
+  const writes = (job: object, more = {}) =>
+    story()
+      .sees(cron, job)
+      .writes(cron, { lastScheduleTime: at(60), ...more });
+  expect(writes(runOf(1, "Complete"), { lastSuccessfulTime: at(60) }).violated).toBeNull();
+  expect(writes(runOf(1, "Complete")).violated).toMatch(/last success/);
+  expect(writes(runOf(1)).violated).toMatch(/forgets Job work-1/);
+});

@@ -1,0 +1,54 @@
+import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, microsOf } from "../../cluster/objects.ts";
+import { cronJobOf, isOver, jobsOf, lastSuccessOf, scheduledTimeOf } from "./cron-facts.ts";
+import { answerOf, type Sync, statusWritten, syncsOf } from "./syncs.ts";
+
+export const cronStatusIsTrue: ClusterProperty = {
+  id: "workloads/batch/cron-status-is-true",
+  kind: "always",
+  summary:
+    "A CronJob's status lists the Jobs that it started until they end, and the times of its last run and success.",
+  source: "kubernetes API, CronJobStatus: active, lastScheduleTime, lastSuccessfulTime",
+  monitor(context) {
+    const syncs = syncsOf(context);
+    syncs.listen("cronjob", {
+      requested(sync, exchange) {
+        const [cron, written] = [cronJobOf(sync), statusWritten<CronJob>(exchange)];
+        const flaw = cron === null || written === null ? null : flawOf(sync, cron, written);
+        if (flaw !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} ${flaw}`);
+      },
+    });
+    return syncs.monitor();
+  },
+};
+
+function flawOf(sync: Sync, cron: CronJob, { status = {} }: CronJob): string | null {
+  const { active = [], lastScheduleTime, lastSuccessfulTime = "" } = status;
+  const { active: before = [], lastScheduleTime: scheduledBefore } = cron.status ?? {};
+  const dropped = before.find((entry) => !active.some(({ uid }) => uid === entry.uid) && !isOver(sync, entry));
+  if (dropped !== undefined) return `forgets Job ${dropped.name}, which may still run`;
+  if (new Set(active.map(({ uid }) => uid)).size < active.length) return "lists an active Job twice";
+  const success = lastSuccessOf(cron, jobsOf(cron, sync.exchanges[0]!.view));
+  if (lastSuccessfulTime !== success) return `writes the last success "${lastSuccessfulTime}", but sees "${success}"`;
+  const run = runOf(sync, cron);
+  const added = active.find(({ uid }) => uid !== run?.uid && !before.some((entry) => entry.uid === uid));
+  if (added !== undefined) return `lists Job ${added.name}, which it has not started`;
+  if (run === null)
+    return lastScheduleTime === scheduledBefore ? null : "changes the time of the last run without a run";
+  if (!active.some(({ uid }) => uid === run.uid)) return "does not list the Job that it has started";
+  return microsOf(lastScheduleTime ?? "") === run.at ? null : `writes ${lastScheduleTime} for a run of another time`;
+}
+
+/** The Job that a sync has created, or has found to be its own when its name was taken. */
+function runOf({ exchanges }: Sync, cron: CronJob) {
+  const creation = exchanges.findIndex(({ request }) => request.verb === "create");
+  const request = exchanges[creation]?.request;
+  if (request?.verb !== "create") return null;
+  const job = exchanges
+    .slice(creation)
+    .map(answerOf<Job>)
+    .find((one) => one !== null);
+  if (!job || controllerOf(job)?.uid !== cron.metadata.uid) return null;
+  return { uid: job.metadata.uid, at: scheduledTimeOf(request.object as Job) };
+}

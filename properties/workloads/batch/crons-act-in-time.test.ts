@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { cronsActInTime } from "./crons-act-in-time.ts";
+import { activeRun, cronOf, runOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(cronsActInTime, "cronjob");
+const idle = (spec: object, job = runOf(1)) =>
+  story()
+    .sees(cronOf(spec, activeRun(1)), job)
+    .idles(130).violated;
+
+test("holds if no run may start", () => {
+  expect(idle({ suspend: true })).toBeNull();
+  expect(idle({ concurrencyPolicy: "Forbid" })).toBeNull();
+  expect(idle({ startingDeadlineSeconds: 1 })).toBeNull();
+  expect(idle({ schedule: "@every 5s", concurrencyPolicy: "Forbid" })).toBeNull();
+});
+
+test("violated by a run that does not start, or a finished Job that stays active", () => {
+  expect(idle({})).toMatch(/without its run of 2026-01-01T00:02:00Z/);
+  expect(idle({}, runOf(1, "Failed"))).toMatch(/active Job work-1, which has ended/);
+});

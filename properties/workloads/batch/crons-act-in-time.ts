@@ -1,0 +1,57 @@
+import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
+import { timeOf } from "../../../models/machinery/time.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, keyOf } from "../../cluster/objects.ts";
+import {
+  beyondHistory,
+  isTooLate,
+  jobsOf,
+  lastSuccessOf,
+  latestRun,
+  MINUTE_US,
+  scheduledTimeOf,
+} from "./cron-facts.ts";
+import { mayHaveMissedEvents, type Poll, wasRefused, watchDuties } from "./duties.ts";
+import { finalConditionOf } from "./job-facts.ts";
+import { syncsOf } from "./syncs.ts";
+
+/** Jobs are named after the minute of their run, so a run is not due while a Job of the same minute exists. */
+export const cronsActInTime: ClusterProperty = {
+  id: "workloads/batch/crons-act-in-time",
+  kind: "always",
+  summary: "Within seconds, a CronJob starts the run that is due, notes finished Jobs, and trims its history.",
+  source:
+    'kubernetes concepts, CronJob: "A CronJob creates a Job object approximately once per execution time of its schedule"; pkg/controller/cronjob/utils.go, nextScheduleTimeDuration',
+  monitor(context) {
+    watchDuties(context, "cronjob", ["cronjobs", "jobs"], function* (poll) {
+      for (const cron of poll.view.all<CronJob>("cronjobs")) {
+        const jobs = jobsOf(cron, poll.view);
+        const omission = isDeleting(cron) ? null : (overdueCleanup(cron, jobs, poll) ?? overdueRun(cron, jobs, poll));
+        if (omission !== null) yield [keyOf(cron), `leaves CronJob ${keyOf(cron)} ${omission}`];
+      }
+    });
+    return syncsOf(context).monitor();
+  },
+};
+
+function overdueCleanup(cron: CronJob, jobs: readonly Job[], poll: Poll): string | null {
+  const [old] = beyondHistory(cron, jobs);
+  if (old !== undefined) return `with Job ${old.metadata.name} beyond its history limit`;
+  const ended = cron.status?.active?.find(({ uid }) => {
+    const job = poll.view.all<Job>("jobs").find(({ metadata }) => metadata.uid === uid);
+    if (job === undefined) return !mayHaveMissedEvents(poll.lastSync(keyOf(cron)));
+    return jobs.includes(job) && finalConditionOf(job) !== undefined;
+  });
+  if (ended !== undefined) return `with the active Job ${ended.name}, which has ended`;
+  return lastSuccessOf(cron, jobs) === lastSuccessOf(cron, []) ? null : "without the time of its last success";
+}
+
+function overdueRun(cron: CronJob, jobs: readonly Job[], { view, timerWall, lastSync }: Poll): string | null {
+  const at = latestRun(cron, view.wall);
+  if (at === null || latestRun(cron, timerWall) === null || isTooLate(cron, at, view.wall)) return null;
+  const active = cron.status?.active ?? [];
+  if (cron.spec.concurrencyPolicy === "Forbid" && active.length > 0) return null;
+  const isUnseen = active.some(({ uid }) => !jobs.some(({ metadata }) => metadata.uid === uid));
+  const isTaken = jobs.some((job) => Math.floor(scheduledTimeOf(job) / MINUTE_US) === Math.floor(at / MINUTE_US));
+  return isUnseen || isTaken || wasRefused(lastSync(keyOf(cron))) ? null : `without its run of ${timeOf(at)}`;
+}

@@ -1,0 +1,44 @@
+import type { DisruptionConfig } from "../../../models/controllers/disruption/types.ts";
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { conditionOf, isActive, keyOf, microsOf } from "../../cluster/objects.ts";
+import { watchDuties } from "./duties.ts";
+import { syncsOf, type View } from "./syncs.ts";
+
+export const disruptionTargetsExpire: ClusterProperty = {
+  id: "workloads/batch/disruption-targets-expire",
+  kind: "always",
+  summary:
+    "A pod that was not disrupted after all loses the condition DisruptionTarget after a timeout, and no other does.",
+  source:
+    'kubernetes concepts, Disruptions: "If the Pod doesn\'t get deleted for some time, the Pod disruption condition will be cleared"; pkg/controller/disruption/disruption.go, syncStalePodDisruption',
+  monitor(context) {
+    const syncs = syncsOf(context);
+    syncs.listen("disruption", {
+      requested({ leader }, { request, view }) {
+        const pod = request.resource === "pods" ? view.get<Pod>("pods", keyOfRequest(request)) : null;
+        if (pod !== null && expiryOf(pod, view) > view.wall)
+          context.violate(
+            `${leader.id} clears the condition DisruptionTarget of pod ${keyOf(pod)}, which is not stale`,
+          );
+      },
+    });
+    watchDuties(context, "disruption", ["pods"], ({ view, timerWall }) =>
+      view
+        .all<Pod>("pods")
+        .filter((pod) => expiryOf(pod, view) <= timerWall)
+        .map((pod) => [`stale:${keyOf(pod)}`, `leaves pod ${keyOf(pod)} with a stale condition DisruptionTarget`]),
+    );
+    return syncs.monitor();
+  },
+};
+
+/** The kubelet's condition stays, because it ends its victims without deleting them. */
+function expiryOf(pod: Pod, view: View): Micros {
+  const target = conditionOf(pod.status?.conditions, "DisruptionTarget");
+  if (target?.status !== "True" || target.reason === "TerminationByKubelet" || !isActive(pod)) return Infinity;
+  const { staleTargetUs } = view.slot("disruption")!.config as DisruptionConfig;
+  return microsOf(target.lastTransitionTime ?? "") + staleTargetUs;
+}

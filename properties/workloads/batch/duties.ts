@@ -1,0 +1,89 @@
+/** Finds work that a controller leaves undone although its own caches and clock call for it. */
+import { type Micros, mapHas } from "../../../models/kernel/index.ts";
+import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
+import type { ClusterContext } from "../../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
+
+/** How long a controller may be idle with a duty, beyond the time for which it collects changes. */
+const GRACE_US: Micros = 2_000_000;
+
+/** A paused process loses time but not polls, so a duty must also last for this many of them. */
+const GRACE_POLLS = 4;
+
+/** A leader at one poll. */
+export interface Poll {
+  readonly leader: Leader;
+  readonly view: View;
+  /** The calendar time that its timers have certainly reached: its clock without the jumps forward. */
+  readonly timerWall: Micros;
+  /** The latest sync of a key that made a request. */
+  lastSync(key: string): Sync | undefined;
+}
+
+/** The key in the controller's queue, and what the controller fails to do, as in `does not delete Job x`. */
+export type Duty = readonly [key: string, omission: string];
+
+interface Waiting {
+  readonly omission: string;
+  readonly sync: Sync | undefined;
+  readonly since: Micros;
+  readonly polls: number;
+}
+
+/**
+ * Reports a violation if a duty lasts while the controller neither works on its key nor waits to retry it. The time
+ * counts from a moment at which the caches of these resources were up to date, so lag is never held against it.
+ */
+export function watchDuties(
+  context: ClusterContext,
+  controller: string,
+  resources: readonly ResourceName[],
+  dutiesAt: (poll: Poll) => Iterable<Duty>,
+): void {
+  const ledger = clusterLedgerOf(context);
+  const waitingOf = new Map<Leader, ReadonlyMap<string, Waiting>>();
+  syncsOf(context).listen(controller, {
+    polled(leader, view, now) {
+      const slot = view.slot(controller);
+      if (slot?.started !== true) return;
+      const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
+      const isFresh = (resource: ResourceName) =>
+        Number(view.informer(resource)?.resourceVersion) >= ledger.lastRevision(resource);
+      const { batchUs = 0 } = slot.config as { readonly batchUs?: Micros };
+      const waiting = new Map<string, Waiting>();
+      for (const [key, omission] of dutiesAt({ leader, view, timerWall: now + leader.leastOffsetUs, lastSync })) {
+        if (isBusy(slot.queue, key)) continue;
+        const sync = lastSync(key);
+        const old = waitingOf.get(leader)?.get(key);
+        if (old?.omission !== omission || old.sync !== sync) {
+          if (resources.every(isFresh)) waiting.set(key, { omission, sync, since: now, polls: 1 });
+          continue;
+        }
+        waiting.set(key, { ...old, polls: old.polls + 1 });
+        if (old.polls + 1 >= GRACE_POLLS && now - old.since > GRACE_US + batchUs)
+          context.violate(`${leader.id} ${omission}`, { idleMs: Math.round((now - old.since) / 1000) });
+      }
+      waitingOf.set(leader, waiting);
+    },
+  });
+}
+
+function isBusy({ dirty, processing, failures }: WorkQueue, key: string): boolean {
+  return mapHas(dirty, key) || mapHas(processing, key) || mapHas(failures, key);
+}
+
+/** Whether an informer has listed since a sync began, and so may have skipped the events that the sync caused. */
+export function mayHaveMissedEvents(sync: Sync | undefined): boolean {
+  return sync !== undefined && sync.leader.lists > sync.lists;
+}
+
+/** Whether the API refused a creation of a sync for a reason after which controllers do not retry. */
+export function wasRefused(sync: Sync | undefined): boolean {
+  return (sync?.exchanges ?? []).some(({ request, response }) => {
+    if (request.verb !== "create" || response?.kind !== "status") return false;
+    const { reason, details } = response.status;
+    return reason === "AlreadyExists" || details?.causes?.some((one) => one.reason === "NamespaceTerminating") === true;
+  });
+}

@@ -1,0 +1,46 @@
+import { expect, test } from "vitest";
+import { ClusterDrill, objectOf, podOf } from "../../cluster/testing.ts";
+import { evictionsAskTheBudget } from "./evictions-ask-the-budget.ts";
+import { at, conditions } from "./testing.ts";
+
+const budget = (status: object, spec = {}) =>
+  objectOf("PodDisruptionBudget", "web", {
+    spec: { selector: {}, ...spec },
+    status: { observedGeneration: 1, desiredHealthy: 2, currentHealthy: 1, disruptionsAllowed: 0, ...status },
+  });
+
+function asked(...objects: readonly object[]) {
+  const drill = new ClusterDrill(evictionsAskTheBudget);
+  for (const object of objects) drill.put(object);
+  const request = { verb: "create", resource: "pods", subresource: "eviction", namespace: "default", name: "a" };
+  return { drill, id: drill.call("kubectl", request) };
+}
+
+function evicted(drill: ClusterDrill, ready: boolean): string | null {
+  const status = { conditions: conditions("DisruptionTarget", ...(ready ? ["Ready"] : [])) };
+  return drill.put(podOf("a", { status })).put(podOf("a", { status, deleting: true })).violated;
+}
+
+test("a ready pod needs a disruption of its budget, and the mark", () => {
+  const open = () => asked(podOf("a"), budget({ disruptionsAllowed: 1 })).drill;
+  expect(evicted(open().put(budget({ disruptedPods: { a: at(0) } })), true)).toBeNull();
+  expect(evicted(open(), true)).toMatch(/without the consent of budget default\/web/);
+  expect(open().put(podOf("a", { deleting: true })).violated).toMatch(/without the condition/);
+});
+
+test("the policy decides on a pod that is not ready", () => {
+  const pod = podOf("a", { ready: false });
+  expect(evicted(asked(pod, budget({}, { unhealthyPodEvictionPolicy: "AlwaysAllow" })).drill, false)).toBeNull();
+  expect(evicted(asked(pod, budget({ currentHealthy: 2 })).drill, false)).toBeNull();
+  expect(evicted(asked(pod, budget({})).drill, false)).toMatch(/without the consent/);
+});
+
+test("a refusal needs an exhausted budget", () => {
+  const refused = (disruptionsAllowed: number) => {
+    const { drill, id } = asked(podOf("a"), budget({ disruptionsAllowed }));
+    const status = { code: 429, details: { causes: [{ reason: "DisruptionBudget" }] } };
+    return drill.answer(id, { kind: "status", status } as never).violated;
+  };
+  expect(refused(0)).toBeNull();
+  expect(refused(1)).toMatch(/although budget web allows it/);
+});

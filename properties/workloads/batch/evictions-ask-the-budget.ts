@@ -1,0 +1,105 @@
+import type { RequestId } from "../../../models/kernel/index.ts";
+import type { Status } from "../../../models/machinery/api.ts";
+import type { Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
+import type { Revision } from "../../../models/store/types.ts";
+import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { type Change, type ClusterLedger, subMap } from "../../cluster/ledger.ts";
+import { isActive, isDeleting, isReady, isTrue, keyOf, namespaceOf, phaseOf, selects } from "../../cluster/objects.ts";
+
+const BUDGETS = "poddisruptionbudgets";
+
+/**
+ * The server reads pod and budgets at some moment after the request. So a deletion is right if any such moment allows
+ * it, and a refusal is judged only if nothing changed meanwhile.
+ */
+export const evictionsAskTheBudget: ClusterProperty = {
+  id: "workloads/batch/evictions-ask-the-budget",
+  kind: "always",
+  summary:
+    "An eviction marks and deletes a pod if its budget allows that or does not protect it, and is refused otherwise.",
+  source:
+    "kubernetes concepts, API-initiated Eviction; API, PodDisruptionBudgetSpec.unhealthyPodEvictionPolicy; pkg/registry/core/pod/storage/eviction.go, Create",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    const { ledger } = calls;
+    /** By pod: the evictions that may still take effect, with the revisions at which they were sent. */
+    const attempts = new Map<string, Map<RequestId, Revision>>();
+    /** Pods that somebody has asked to delete in another way. */
+    const deleted = new Set<string>();
+    calls.listen({
+      resources: ["pods"],
+      called(call) {
+        const { request } = call;
+        if (isEviction(call)) subMap(attempts, keyOfRequest(request)).set(call.id, call.sentAt);
+        else if (request.verb === "delete") deleted.add(keyOfRequest(request));
+      },
+      answered(call, response) {
+        if (!isEviction(call) || response.kind !== "status") return;
+        const key = keyOfRequest(call.request);
+        if (response.status.code < 500) attempts.get(key)?.delete(call.id);
+        const flaw = flawOfRefusal(ledger, key, call.sentAt, response.status);
+        if (flaw !== null) context.violate(`${call.server} refuses to evict pod ${key}, ${flaw}`);
+      },
+    });
+    ledger.on<Pod>("pods", ({ key, before, after }) => {
+      const sent = attempts.get(key);
+      if (!sent?.size || before === null || isDeleting(before) || (after !== null && !isDeleting(after))) return;
+      attempts.delete(key);
+      if (deleted.has(key)) return;
+      const flaw = flawOfEviction(ledger, before, Math.min(...sent.values()));
+      if (flaw !== null) context.violate(`pod ${key} is evicted ${flaw}`);
+    });
+    return calls.with();
+  },
+};
+
+function isEviction({ request }: ApiCall): boolean {
+  return request.verb === "create" && request.subresource === "eviction" && !request.dryRun;
+}
+
+function flawOfEviction(ledger: ClusterLedger, pod: Pod, since: Revision): string | null {
+  const versions = ledger.changesBetween("pods", since, ledger.revision).filter(({ key }) => key === keyOf(pod));
+  const isMarked = (one: Pod | null) => isTrue(one?.status?.conditions, "DisruptionTarget");
+  if (!versions.some(({ before }) => isMarked(before as Pod | null))) return "without the condition DisruptionTarget";
+  // The budgets may have been chosen by earlier labels.
+  const labels = JSON.stringify(pod.metadata.labels);
+  if (versions.some(({ before }) => JSON.stringify(before?.metadata.labels) !== labels)) return null;
+  const changes = ledger.changesBetween(BUDGETS, since, ledger.revision) as readonly Change<PodDisruptionBudget>[];
+  const isPaid = changes.some(({ before, after }) => {
+    if (after?.status?.disruptedPods?.[pod.metadata.name] === undefined) return false;
+    return after.status.disruptionsAllowed === (before?.status?.disruptionsAllowed ?? 0) - 1;
+  });
+  const moments = [since, ...changes.map(({ revision }) => revision)].map((at) => budgetsAt(ledger, pod, at));
+  if (moments.some((budgets) => isUnprotected(pod, budgets) || (budgets.length === 1 && isPaid))) return null;
+  return `without the consent of budget ${moments[0]!.map(keyOf).join(" and ")}`;
+}
+
+function flawOfRefusal(ledger: ClusterLedger, key: string, since: Revision, { code, details }: Status): string | null {
+  if (code !== 429 || !details?.causes?.some(({ reason }) => reason === "DisruptionBudget")) return null;
+  const stored = ledger.get<Pod>("pods", key);
+  if (stored === undefined || stored.revision > since || ledger.lastRevision(BUDGETS) > since) return null;
+  const budgets = budgetsAt(ledger, stored.object, since);
+  if (isUnprotected(stored.object, budgets)) return "which no budget protects";
+  const { metadata, status } = budgets[0]!;
+  const allows = status?.observedGeneration === metadata.generation && (status?.disruptionsAllowed ?? 0) > 0;
+  return budgets.length === 1 && allows ? `although budget ${metadata.name} allows it` : null;
+}
+
+function budgetsAt(ledger: ClusterLedger, { metadata }: Pod, revision: Revision): readonly PodDisruptionBudget[] {
+  return [...ledger.lastChanges(BUDGETS).keys()]
+    .filter((key) => namespaceOf(key) === metadata.namespace)
+    .flatMap((key) => (ledger.changeUpTo(BUDGETS, key, revision)?.after as PodDisruptionBudget | undefined) ?? [])
+    .filter(({ spec }) => selects(spec.selector, metadata.labels));
+}
+
+/** Whether a pod may be evicted without using up a disruption. */
+function isUnprotected(pod: Pod, budgets: readonly PodDisruptionBudget[]): boolean {
+  const [budget] = budgets;
+  if (!isActive(pod) || phaseOf(pod) === "Pending" || budget === undefined) return true;
+  if (budgets.length > 1 || isReady(pod)) return false;
+  const { currentHealthy = 0, desiredHealthy = 0 } = budget.status ?? {};
+  return (
+    budget.spec.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy)
+  );
+}

@@ -1,0 +1,46 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Job } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, keyOf, microsOf } from "../../cluster/objects.ts";
+import { watchDuties } from "./duties.ts";
+import { finalConditionOf } from "./job-facts.ts";
+import { answerOf, syncsOf } from "./syncs.ts";
+
+const CONTROLLER = "ttl-after-finished";
+
+/** The time to live may change, so the controller must read the Job from the API before it deletes it. */
+export const finishedJobsExpire: ClusterProperty = {
+  id: "workloads/batch/finished-jobs-expire",
+  kind: "always",
+  summary: "A finished Job is deleted with its pods when its time to live is over, neither earlier nor much later.",
+  source:
+    'kubernetes API, JobSpec.ttlSecondsAfterFinished: "ttlSecondsAfterFinished after the Job finishes, it is eligible to be automatically deleted"; pkg/controller/ttlafterfinished, processJob',
+  monitor(context) {
+    const syncs = syncsOf(context);
+    syncs.listen(CONTROLLER, {
+      requested({ leader, key, exchanges }, { request, view }) {
+        if (request.verb !== "delete") return;
+        const say = (flaw: string) => context.violate(`${leader.id} deletes Job ${key} ${flaw}`);
+        const live = exchanges.map(answerOf<Job>).findLast((job) => job !== null);
+        if (!live) say("without reading its current time to live");
+        else if (expiryOf(live) > view.wall) say("before its time to live is over");
+        else if (request.options.preconditions?.uid !== live.metadata.uid) say("without naming its UID");
+        else if (request.options.propagationPolicy !== "Foreground") say("before its pods");
+      },
+    });
+    watchDuties(context, CONTROLLER, ["jobs"], ({ view, timerWall }) =>
+      view
+        .all<Job>("jobs")
+        .filter((job) => expiryOf(job) <= timerWall)
+        .map((job) => [keyOf(job), `keeps Job ${keyOf(job)} although its time to live is over`]),
+    );
+    return syncs.monitor();
+  },
+};
+
+function expiryOf(job: Job): Micros {
+  const { ttlSecondsAfterFinished } = job.spec;
+  const finishedAt = finalConditionOf(job)?.lastTransitionTime;
+  if (ttlSecondsAfterFinished === undefined || finishedAt === undefined || isDeleting(job)) return Infinity;
+  return microsOf(finishedAt) + ttlSecondsAfterFinished * 1_000_000;
+}

@@ -1,0 +1,51 @@
+/** When a Job may replace failed pods: "an exponential back-off delay (10s, 20s, 40s ...)" (concepts, Jobs). */
+import type { JobConfig } from "../../../models/controllers/job/types.ts";
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import { INDEX_FAILURES_ANNOTATION, INDEX_IGNORED_FAILURES_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { conditionOf, microsOf } from "../../cluster/objects.ts";
+import { type JobFacts, numberIn } from "./job-facts.ts";
+import type { View } from "./syncs.ts";
+
+/** The failures that one leader has seen since the last success. */
+export interface Streak {
+  readonly failures: number;
+  readonly lastAt: Micros;
+}
+
+export const NO_STREAK: Streak = { failures: 0, lastAt: -Infinity };
+
+/** A streak after the pods that have newly finished. */
+export function streakAfter(streak: Streak, { newSuccesses, newFailures }: JobFacts): Streak {
+  const successAt = Math.max(...newSuccesses.map(finishTimeOf));
+  const times = newFailures.map(finishTimeOf).filter((at) => at > successAt);
+  const before = newSuccesses.length > 0 ? NO_STREAK : streak;
+  return times.length === 0 ? before : { failures: before.failures + times.length, lastAt: Math.max(...times) };
+}
+
+/** When the backoff for the next pod ends. An index with several failed pods has a time for each. */
+export function backoffEnds(facts: JobFacts, streak: Streak, index: number | null, view: View): readonly Micros[] {
+  const { podBackoffUs, podBackoffMaxUs } = view.slot("job")!.config as JobConfig;
+  const streaks = facts.limitsEachIndex ? facts.predecessorsOf(index).map(streakOfIndex) : [streak];
+  if (streaks.length === 0) return [-Infinity];
+  return streaks.map(({ failures, lastAt }) => lastAt + Math.min(podBackoffMaxUs, podBackoffUs * 2 ** (failures - 1)));
+}
+
+function streakOfIndex(pod: Pod): Streak {
+  const earlier = numberIn(pod, INDEX_FAILURES_ANNOTATION) + numberIn(pod, INDEX_IGNORED_FAILURES_ANNOTATION);
+  return { failures: earlier + 1, lastAt: finishTimeOf(pod) };
+}
+
+/** The best evidence of when a pod ended (backoff_utils.go, getFinishedTime). */
+function finishTimeOf({ metadata, spec, status }: Pod): Micros {
+  const isSidecar = (name: string) => spec.initContainers?.find((one) => one.name === name)?.restartPolicy === "Always";
+  const sidecars = (status?.initContainerStatuses ?? []).filter(({ name }) => isSidecar(name));
+  const containers = [...(status?.containerStatuses ?? []), ...sidecars];
+  const ends = containers.flatMap(({ state }) => state?.terminated?.finishedAt ?? []);
+  if (ends.length > 0 && ends.length === containers.length) return Math.max(...ends.map(microsOf));
+  const ready = conditionOf(status?.conditions, "Ready");
+  if (ready?.status === "False" && ready.lastTransitionTime !== undefined) return microsOf(ready.lastTransitionTime);
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp = "" } = metadata;
+  if (deletionTimestamp === undefined) return microsOf(creationTimestamp);
+  return microsOf(deletionTimestamp) - deletionGracePeriodSeconds * 1_000_000;
+}

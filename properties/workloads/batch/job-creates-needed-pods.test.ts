@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { jobCreatesNeededPods } from "./job-creates-needed-pods.ts";
+import { jobOf, jobPodOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(jobCreatesNeededPods, "job");
+const fresh = jobPodOf("new");
+
+test("holds up to the number of missing pods, and is violated by one more", () => {
+  const sync = story().sees(jobOf(), jobPodOf("a")).creates(fresh).told(fresh);
+  expect(sync.violated).toBeNull();
+  expect(sync.creates(fresh).violated).toMatch(/creates a pod too many: 2 beside 1 active/);
+});
+
+test.each([
+  [{ suspend: true }, [], /suspended/],
+  [{ managedBy: "example.com/queue" }, [], /manages the Job/],
+  [{ backoffLimit: 0 }, [jobPodOf("a", { exitCode: 1 })], /ends with BackoffLimitExceeded/],
+  [{ completions: undefined }, [jobPodOf("a", { exitCode: 0 })], /wants 0/],
+  [{ parallelism: 1, podReplacementPolicy: "Failed" }, [jobPodOf("a", { deleting: true })], /1 terminating/],
+])("violated with %j", (spec, pods, message) => {
+  expect(
+    story()
+      .sees(jobOf(spec), ...pods)
+      .creates(fresh).violated,
+  ).toMatch(message);
+});
+
+test("demands a free index, and the failures of its predecessor", () => {
+  const job = jobOf({ completionMode: "Indexed", backoffLimitPerIndex: 2 });
+  const seen = () => story().sees(job, jobPodOf("a", { index: 0 }), jobPodOf("b", { index: 1, exitCode: 1 }));
+  const annotations = { "batch.kubernetes.io/job-index-failure-count": "1" };
+  expect(seen().creates(jobPodOf("c", { index: 1, annotations })).violated).toBeNull();
+  expect(seen().creates(jobPodOf("c", { index: 0 })).violated).toMatch(/next free indexes are \[1\]/);
+  expect(seen().creates(jobPodOf("c", { index: 1 })).violated).toMatch(/index 1 has 1 counted/);
+});

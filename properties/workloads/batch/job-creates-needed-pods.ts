@@ -1,0 +1,63 @@
+import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import {
+  INDEX_FAILURES_ANNOTATION as FAILURES,
+  INDEX_IGNORED_FAILURES_ANNOTATION as IGNORED_FAILURES,
+  JOB_INDEX_ANNOTATION,
+} from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, selects } from "../../cluster/objects.ts";
+import { finalConditionOf, isManagedElsewhere, isTracked, type JobFacts, numberIn } from "./job-facts.ts";
+import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
+
+export const jobCreatesNeededPods: ClusterProperty = {
+  id: "workloads/batch/job-creates-needed-pods",
+  kind: "always",
+  summary:
+    "A Job creates a pod only while it runs and lacks one, for the lowest free indexes, with their failure counts.",
+  source:
+    'kubernetes API, JobSpec: parallelism, completions, suspend, podReplacementPolicy, backoffLimitPerIndex, managedBy; concepts, Jobs: "once any Pod has exited with success, no other Pod should still be doing any work"; pkg/controller/job/job_controller.go, manageJob',
+  monitor: (context) =>
+    jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+      const pod = podCreated(exchange);
+      const flaw = pod === undefined ? null : (whyUnneeded(jobSync) ?? flawOfPod(jobSync, pod));
+      return flaw && `creates a pod ${flaw}`;
+    }),
+};
+
+function whyUnneeded({ sync, facts, ending }: JobSync): string | null {
+  const { job, missing, wanted, active, terminating } = facts;
+  if (isManagedElsewhere(job)) return `although ${job.spec.managedBy} manages the Job`;
+  if (isDeleting(job)) return "although the Job is being deleted";
+  if (job.spec.suspend === true) return "although the Job is suspended";
+  const end = finalConditionOf(job) ?? ending;
+  if (end !== null) return `although the Job ends with ${end.reason}`;
+  const count = sync.exchanges.filter(podCreated).length;
+  if (count <= missing) return null;
+  return `too many: ${count} beside ${active.length} active and ${terminating.length} terminating ones, but the Job wants ${wanted}`;
+}
+
+function flawOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
+  const { job, nextIndexes } = facts;
+  if (!isTracked(pod)) return "without the tracking finalizer";
+  if (!selects(job.spec.selector, pod.metadata.labels)) return "that the Job does not select";
+  if (!facts.isIndexed) return null;
+  const index = facts.indexOf(pod);
+  if (index === null || !nextIndexes.includes(index))
+    return `for index ${index}, but the next free indexes are [${nextIndexes.join(", ")}]`;
+  const created = sync.exchanges.flatMap((one) => podCreated(one) ?? []);
+  if (created.filter((one) => facts.indexOf(one) === index).length > 1) return `for index ${index} twice`;
+  if (
+    pod.spec.hostname !== `${job.metadata.name}-${index}` ||
+    pod.metadata.labels?.[JOB_INDEX_ANNOTATION] !== `${index}`
+  )
+    return `whose hostname or label lacks its index ${index}`;
+  return facts.limitsEachIndex ? flawOfCounts(facts, pod, index) : null;
+}
+
+function flawOfCounts(facts: JobFacts, pod: Pod, index: number): string | null {
+  const countsOf = (one: Pod, failures = 0, ignored = 0) =>
+    `${numberIn(one, FAILURES) + failures} counted and ${numberIn(one, IGNORED_FAILURES) + ignored} ignored`;
+  const after = facts.predecessorsOf(index).map((one) => (facts.counts(one) ? countsOf(one, 1) : countsOf(one, 0, 1)));
+  const right = after.length > 0 ? after : ["0 counted and 0 ignored"];
+  return right.includes(countsOf(pod)) ? null : `with ${countsOf(pod)} failures, but index ${index} has ${right[0]}`;
+}

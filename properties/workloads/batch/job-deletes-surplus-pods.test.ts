@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { jobDeletesSurplusPods } from "./job-deletes-surplus-pods.ts";
+import { jobOf, jobPodOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(jobDeletesSurplusPods, "job");
+const [running, pending] = [jobPodOf("a"), jobPodOf("b", { phase: "Pending" })];
+const seen = (spec: object) => story().sees(jobOf(spec), running, pending);
+
+test("holds for the least advanced surplus pod, and for any pod of a Job that fails", () => {
+  expect(seen({ parallelism: 1 }).untracks(pending).told(pending).deletes(pending).violated).toBeNull();
+  expect(seen({ activeDeadlineSeconds: 0 }).deletes(running).violated).toBeNull();
+});
+
+test("violated by a needed pod, the wrong one, or one that keeps its finalizer", () => {
+  expect(seen({}).untracks(pending).told(pending).deletes(pending).violated).toMatch(/but the Job wants 2/);
+  expect(seen({ parallelism: 1 }).untracks(running).told(running).deletes(running).violated).toMatch(/keeps b/);
+  expect(seen({ suspend: true }).deletes(running).violated).toMatch(/will count as failed/);
+});

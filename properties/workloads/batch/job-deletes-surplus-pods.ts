@@ -1,0 +1,48 @@
+import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, isReady, phaseOf } from "../../cluster/objects.ts";
+import { isManagedElsewhere, isTracked } from "./job-facts.ts";
+import { type JobSync, jobSyncsOf, podDeleted, podUntracked } from "./job-syncs.ts";
+import { type Exchange, isAccepted } from "./syncs.ts";
+
+export const jobDeletesSurplusPods: ClusterProperty = {
+  id: "workloads/batch/job-deletes-surplus-pods",
+  kind: "always",
+  summary:
+    "A Job that goes on deletes only surplus pods, the least advanced first, and does not let them count as failures.",
+  source:
+    'kubernetes API, JobSpec.suspend: "the Job controller will delete all active Pods"; pkg/controller/job/job_controller.go, activePodsForRemoval, deleteJobPods',
+  monitor: (context) => jobSyncsOf(context).judging(context, flawOfDeletion),
+};
+
+function flawOfDeletion(jobSync: JobSync, exchange: Exchange): string | null {
+  const { sync, facts, ending } = jobSync;
+  if (exchange.request.verb !== "delete") return null;
+  const deletes = `deletes pod ${exchange.request.name}`;
+  const pod = podDeleted(facts, exchange);
+  if (pod === undefined || !facts.active.includes(pod)) return `${deletes}, which is no active pod of the Job`;
+  if (isManagedElsewhere(facts.job)) return `${deletes} although ${facts.job.spec.managedBy} manages the Job`;
+  if (ending !== null) return null;
+  if (isDeleting(facts.job)) return `${deletes} although the Job is being deleted`;
+  if (isTracked(pod) && !sync.exchanges.some((one) => podUntracked(facts, one) === pod && isAccepted(one)))
+    return `${deletes} with its finalizer, so that it will count as failed`;
+  const flaw = facts.job.spec.suspend === true ? null : whyNeeded(jobSync, pod);
+  return flaw && `${deletes} ${flaw}`;
+}
+
+function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {
+  const chosen = sync.exchanges.map((one) => podDeleted(facts, one) ?? podUntracked(facts, one));
+  const left = facts.active.filter((one) => !chosen.includes(one));
+  const index = facts.indexOf(pod);
+  const hasTwin = left.some((one) => facts.indexOf(one) === index && progressOf(one) >= progressOf(pod));
+  if (facts.isIndexed && (index === null || hasTwin)) return null;
+  if (left.length < facts.wanted) return `and leaves ${left.length} active pods, but the Job wants ${facts.wanted}`;
+  const behind = left.find((one) => progressOf(one) < progressOf(pod));
+  return behind === undefined ? null : `and keeps ${behind.metadata.name}, which is less advanced`;
+}
+
+/** The first three criteria of controller_utils.go, ActivePods: a node, the phase, readiness. */
+function progressOf(pod: Pod): number {
+  const phase = ["Pending", "Unknown", "Running"].indexOf(phaseOf(pod));
+  return (pod.spec.nodeName ? 6 : 0) + 2 * phase + (isReady(pod) ? 1 : 0);
+}

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { jobEndsForItsReason } from "./job-ends-for-its-reason.ts";
+import { conditions, jobOf, jobPodOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(jobEndsForItsReason, "job");
+const deadline = jobOf({ activeDeadlineSeconds: 5 });
+const exceeded = { conditions: conditions("FailureTarget/DeadlineExceeded") };
+
+test("holds at the deadline, and is violated before it", () => {
+  expect(story().sees(deadline).idles(5).writes(deadline, exceeded).violated).toBeNull();
+  expect(story().sees(deadline).idles(4).writes(deadline, exceeded).violated).toMatch(/and no reason/);
+});
+
+test("the first matching rule of a failure policy decides", () => {
+  const rule = (action: string, code: number) => ({ action, onExitCodes: { operator: "In", values: [code] } });
+  const job = jobOf({ podFailurePolicy: { rules: [rule("Ignore", 1), rule("FailJob", 1), rule("FailJob", 2)] } });
+  const fails = (exitCode: number) =>
+    story()
+      .sees(job, jobPodOf("a", { exitCode }))
+      .writes(job, { conditions: conditions("FailureTarget/PodFailurePolicy") });
+  expect(fails(2).violated).toBeNull();
+  expect(fails(1).violated).toMatch(/0 failures and no reason/);
+});
+
+test("violated if the Job finishes while a pod terminates", () => {
+  const sync = story()
+    .sees(deadline, jobPodOf("a", { deleting: true }))
+    .idles(5);
+  const failed = { conditions: conditions("Failed/DeadlineExceeded") };
+  expect(sync.writes(deadline, failed).violated).toMatch(/before pod a has ended/);
+});

@@ -1,0 +1,53 @@
+import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { isActive, uidOf } from "../../cluster/objects.ts";
+import { announcedEnding, type Ending, finalConditionOf } from "./job-facts.ts";
+import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
+import { answerOf, type Leader, statusWritten, syncsOf } from "./syncs.ts";
+
+const COMPLETIONS_REACHED: Ending = { type: "SuccessCriteriaMet", reason: "CompletionsReached" };
+
+export const jobEndsForItsReason: ClusterProperty = {
+  id: "workloads/batch/job-ends-for-its-reason",
+  kind: "always",
+  summary: "A Job ends only when a limit or policy of its spec says so, names that reason, and waits for all its pods.",
+  source:
+    "kubernetes API, JobSpec: completions, backoffLimit, activeDeadlineSeconds, podFailurePolicy, maxFailedIndexes, successPolicy; concepts, Jobs, Terminal Job conditions; kubernetes#109485",
+  monitor(context) {
+    const ledger = clusterLedgerOf(context);
+    /** By UID of the pod: the leader that was told that it has created it. */
+    const creators = new Map<string, Leader>();
+    syncsOf(context).listen("job", {
+      answered({ leader }, exchange) {
+        const pod = podCreated(exchange) && answerOf<Pod>(exchange);
+        if (pod) creators.set(uidOf(pod), leader);
+      },
+    });
+    return jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+      const job = statusWritten<Job>(exchange);
+      if (job === null) return null;
+      const flaw = flawOfReason(jobSync, job);
+      if (flaw !== null || finalConditionOf(job) === undefined) return flaw;
+      const { sync, view, facts } = jobSync;
+      const unseen = ledger
+        .podsOf(uidOf(job))
+        .filter(({ key, object }) => creators.get(uidOf(object)) === sync.leader && view.get("pods", key) === null);
+      const [left] = [...facts.active, ...facts.terminating, ...unseen.map(({ object }) => object).filter(isActive)];
+      return left === undefined ? null : `finishes the Job before pod ${left.metadata.name} has ended`;
+    });
+  },
+};
+
+function flawOfReason({ facts, ending }: JobSync, job: Job): string | null {
+  const final = finalConditionOf(job);
+  const told: Ending | null =
+    final === undefined
+      ? announcedEnding(job)
+      : { type: final.type === "Complete" ? "SuccessCriteriaMet" : "FailureTarget", reason: final.reason ?? "" };
+  if (told === null) return null;
+  const right = ending ?? (facts.hasEnoughSuccesses && !job.status?.active ? COMPLETIONS_REACHED : null);
+  if (told.type === right?.type && told.reason === right.reason) return null;
+  const seen = right === null ? `${facts.succeeded} successes, ${facts.failed} failures and no reason` : right.reason;
+  return `ends the Job with ${told.type} for ${told.reason}, but sees ${seen}`;
+}

@@ -1,0 +1,52 @@
+import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
+import { keyOfRequest } from "../../cluster/calls.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { controllerOf, isDeleting, keyOf } from "../../cluster/objects.ts";
+import { announcedEnding, finalConditionOf, hasSucceeded, indexesIn, isListed } from "./job-facts.ts";
+import { type JobSync, jobSyncsOf, podUntracked, removesFinalizer } from "./job-syncs.ts";
+import { answerOf, statusWritten, syncsOf } from "./syncs.ts";
+
+export const jobPodsStayUntilCounted: ClusterProperty = {
+  id: "workloads/batch/job-pods-stay-until-counted",
+  kind: "always",
+  summary: "A pod keeps its Job's finalizer until the status has recorded it, unless the Job no longer needs it.",
+  source:
+    'kubernetes concepts, Jobs, Job tracking with finalizers: "The controller removes the finalizer only after the Pod has been accounted for in the Job status"; KEP-3850',
+  monitor(context) {
+    const ledger = clusterLedgerOf(context);
+    // Outside the sync of its Job, a pod may lose the finalizer only if the Job is gone or finished. Both are final.
+    syncsOf(context).listen("job", {
+      requested({ leader, key }, exchange) {
+        const pod = removesFinalizer(exchange) ? exchange.view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
+        if (pod === null || !key.endsWith(`:${keyOf(pod)}`)) return;
+        const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
+        if (job?.kind === "Job" && finalConditionOf(job) === undefined)
+          context.violate(`Job ${keyOf(job)}: ${leader.id} takes pod ${pod.metadata.name} for an orphan`);
+      },
+    });
+    return jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+      const pod = podUntracked(jobSync.facts, exchange);
+      const flaw = pod === undefined ? null : whyTracked(jobSync, pod);
+      return flaw && `removes the finalizer of pod ${pod!.metadata.name}, ${flaw}`;
+    });
+  },
+};
+
+function whyTracked({ sync, facts, ending }: JobSync, pod: Pod): string | null {
+  const written = sync.exchanges.flatMap((one) => (statusWritten(one) === null ? [] : (answerOf<Job>(one) ?? [])));
+  const job = written.at(-1) ?? facts.job;
+  const isOver = isDeleting(job) || announcedEnding(job) !== null;
+  if (!hasSucceeded(pod) && !facts.hasFailed(pod)) {
+    const isSurplus = job.spec.suspend === true || facts.isIndexed || facts.active.length > facts.wanted;
+    return isOver || (ending === null && isSurplus && facts.active.includes(pod)) ? null : "which has not finished";
+  }
+  const index = facts.indexOf(pod);
+  const predecessors = facts.predecessorsOf(index);
+  if (!isOver && predecessors.length === 1 && predecessors[0] === pod) return "before its index has a new pod";
+  if (!facts.unrecorded.includes(pod) || isListed(job, pod)) return null;
+  const isRecorded = hasSucceeded(pod)
+    ? index !== null && indexesIn(job.status?.completedIndexes).includes(index)
+    : !facts.counts(pod);
+  return isRecorded ? null : "which the status has not recorded";
+}

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { jobStatusIsTrue } from "./job-status-is-true.ts";
+import { at, conditions, jobOf, jobPodOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(jobStatusIsTrue, "job");
+const right = { startTime: at(0), active: 1, ready: 1, uncountedTerminatedPods: { succeeded: ["Pod-b"] } };
+const writes = (changes: object) =>
+  story()
+    .sees(jobOf(), jobPodOf("a"), jobPodOf("b", { exitCode: 0 }))
+    .writes(jobOf(), { ...right, ...changes });
+
+test("holds for the status that the caches imply", () => {
+  expect(writes({}).violated).toBeNull();
+});
+
+test.each([
+  [{ ready: 0 }, /0 ready pods, but knows of 1/],
+  [{ uncountedTerminatedPods: {} }, /0 successes, but knows of 1/],
+  [{ failed: 1 }, /1 failures, but knows of 0/],
+  [{ startTime: at(1) }, /in place of/],
+  [{ conditions: conditions("Suspended") }, /Suspended=true/],
+])("violated by %j", (changes, message) => {
+  expect(writes(changes).violated).toMatch(message);
+});

@@ -1,0 +1,81 @@
+import type { JobConfig } from "../../../models/controllers/job/types.ts";
+import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
+import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf } from "./job-facts.ts";
+import { type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
+import { isAccepted, isNotFound, statusWritten } from "./syncs.ts";
+
+export const jobStatusIsTrue: ClusterProperty = {
+  id: "workloads/batch/job-status-is-true",
+  kind: "always",
+  summary: "The counts, indexes, start time and suspension in a Job's status are those that its controller sees.",
+  source:
+    'kubernetes API, JobStatus: active, ready, terminating, succeeded, failed, completedIndexes, failedIndexes; startTime "is reset every time a Job is resumed from suspension"',
+  monitor: (context) =>
+    jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+      const job = statusWritten<Job>(exchange);
+      if (job === null) return null;
+      if (isManagedElsewhere(job)) return `writes a status although ${job.spec.managedBy} manages the Job`;
+      const flaw = flawOfPods(jobSync, job) ?? flawOfTotals(jobSync, job) ?? flawOfStart(jobSync, job);
+      return flaw && `writes ${flaw}`;
+    }),
+};
+
+function flawOfPods(jobSync: JobSync, { status = {} }: Job): string | null {
+  const { sync, facts } = jobSync;
+  const left = facts.active.filter((pod) => !wasRemoved(jobSync, pod));
+  const right = {
+    active: left.length + sync.exchanges.filter((one) => podCreated(one) !== undefined && isAccepted(one)).length,
+    ready: left.filter(isReady).length,
+    terminating: facts.terminating.length + facts.active.length - left.length,
+  };
+  const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== right[field]);
+  return wrong === undefined ? null : `${status[wrong] ?? 0} ${wrong} pods, but knows of ${right[wrong]}`;
+}
+
+/** Whether the sync has deleted an active pod, or found it gone when it began to. */
+function wasRemoved({ sync, facts, ending }: JobSync, pod: Pod): boolean {
+  const first = sync.exchanges.find((one) => podUntracked(facts, one) === pod);
+  if (ending === null && !isDeleting(facts.job) && first !== undefined && isNotFound(first)) return true;
+  return sync.exchanges.some((one) => podDeleted(facts, one) === pod && (isAccepted(one) || isNotFound(one)));
+}
+
+function flawOfTotals({ facts, view }: JobSync, job: Job): string | null {
+  for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
+    const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
+    if (told !== right) return `${field} [${told}], but knows of [${right}]`;
+  }
+  // A Job that fails counts its unfinished pods as failed. Otherwise a failed pod may wait for its successor.
+  const type = announcedEnding(job)?.type;
+  const counted = facts.unrecorded.filter((pod) => facts.counts(pod) && !hasSucceeded(pod));
+  const stopped = type === "FailureTarget" ? counted.filter((pod) => !facts.hasFailed(pod)).length : 0;
+  const waiting = counted.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).includes(pod)).length;
+  // One write lists only so many pods.
+  const { maxUncountedPods } = view.slot("job")!.config as JobConfig;
+  const mayBeCut = facts.pods.length >= maxUncountedPods;
+  const [succeeded, failed] = [totalOf(job, "succeeded"), totalOf(job, "failed")];
+  if (succeeded > facts.succeeded || (succeeded < facts.succeeded && !mayBeCut))
+    return `${succeeded} successes, but knows of ${facts.succeeded}`;
+  if (failed > facts.failed + stopped || (failed < facts.failed - waiting && !mayBeCut))
+    return `${failed} failures, but knows of ${facts.failed}`;
+  return null;
+}
+
+function flawOfStart({ sync, facts }: JobSync, { spec, status = {} }: Job): string | null {
+  const old = facts.job.status ?? {};
+  const [was, is] = [isTrue(old.conditions, "Suspended"), isTrue(status.conditions, "Suspended")];
+  const suspend = spec.suspend === true;
+  if (is !== was && is !== suspend) return `Suspended=${is}, but the spec says ${suspend}`;
+  const { startTime } = status;
+  // The API demands a start time of every finished Job.
+  if (suspend && (isTrue(status.conditions, "Complete") || isTrue(status.conditions, "Failed"))) return null;
+  if (is && !was) return startTime === undefined ? null : "a start time with the suspension";
+  if (suspend || (old.startTime !== undefined && is === was))
+    return startTime === old.startTime ? null : `the start time ${startTime} in place of ${old.startTime}`;
+  // The clock may have jumped during the sync.
+  const walls = sync.exchanges.map(({ view }) => view.wall);
+  const at = startTime === undefined ? Number.NaN : microsOf(startTime);
+  const isNow = at > Math.min(...walls) - 1_000_000 && at <= Math.max(...walls);
+  return isNow ? null : `the start time ${startTime} for a Job that starts now`;
+}

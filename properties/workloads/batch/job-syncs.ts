@@ -1,0 +1,140 @@
+/** The syncs of the Job controller, each with the facts on which it must decide. */
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import type { ClusterContext } from "../../cluster/cluster-property.ts";
+import { isActive, selects, uidOf } from "../../cluster/objects.ts";
+import { sharedByRun } from "../../cluster/shared.ts";
+import { cachedPods } from "../creations.ts";
+import { NO_STREAK, type Streak, streakAfter } from "./job-backoff.ts";
+import { type Ending, JobFacts } from "./job-facts.ts";
+import { type Exchange, isAccepted, type Leader, type Sync, statusWritten, syncsOf, type View } from "./syncs.ts";
+
+/** A sync of a Job, as of the moment at which it read its caches. */
+export interface JobSync {
+  readonly sync: Sync;
+  readonly view: View;
+  readonly facts: JobFacts;
+  readonly ending: Ending | null;
+  /** Null: unknown. */
+  readonly streak: Streak | null;
+}
+
+/** What a leader has learnt about a Job from the answers to its own requests. */
+interface Memory {
+  readonly released: Set<Uid>;
+  streak: Streak | null;
+}
+
+/** Says what is wrong with a request, as in `creates a pod although…`; null: nothing is. */
+type Judge = (jobSync: JobSync, exchange: Exchange) => string | null;
+
+class JobSyncs {
+  readonly #context: ClusterContext;
+  readonly #judges: ((jobSync: JobSync, exchange: Exchange) => void)[] = [];
+  readonly #memories = new Map<Leader, Map<Uid, Memory>>();
+  /** By manager and key. */
+  readonly #latest = new Map<string, JobSync>();
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+    syncsOf(context).listen("job", {
+      requested: (sync, exchange) => this.#requested(sync, exchange),
+      answered: (sync, exchange) => this.#answered(sync, exchange),
+    });
+  }
+
+  /**
+   * The monitor of a property that judges each request. A sync that adopts or releases pods is not judged, because its
+   * caches do not show which pods it owns; the next one is.
+   */
+  judging(context: ClusterContext, judge: Judge): Monitor<ClusterTypes> {
+    this.#judges.push((jobSync, exchange) => {
+      const { leader, key } = jobSync.sync;
+      const flaw = judge(jobSync, exchange);
+      if (flaw !== null) context.violate(`Job ${key}: ${leader.id} ${flaw}`);
+    });
+    return syncsOf(this.#context).monitor();
+  }
+
+  /** The facts of a Job by the caches of a leader. */
+  factsOf(leader: Leader, view: View, job: Job): Pick<JobSync, "facts" | "streak"> {
+    const { released, streak } = this.#memoryOf(leader, job);
+    const informer = view.informer("pods");
+    const controlled = informer === undefined ? [] : cachedPods(informer, uidOf(job));
+    const pods = controlled.filter(({ metadata }) => selects(job.spec.selector, metadata.labels));
+    const facts = new JobFacts(job, pods, released);
+    return { facts, streak: streak && streakAfter(streak, facts) };
+  }
+
+  #requested(sync: Sync, exchange: Exchange): void {
+    const { leader, key, exchanges } = sync;
+    const name = `${leader.id} ${key}`;
+    // After it has listed the pods, the controller reads its caches again.
+    if (exchanges.length === 1 || exchanges.at(-2)?.request.verb === "list") {
+      const { view } = exchange;
+      const job = view.get<Job>("jobs", key);
+      if (job === null) return;
+      const { facts, streak } = this.factsOf(leader, view, job);
+      this.#latest.set(name, { sync, view, facts, streak, ending: facts.endingAt(view.wall) });
+    }
+    const jobSync = this.#latest.get(name);
+    if (jobSync?.sync !== sync) return;
+    if (exchanges.some(changesOwner)) this.#memoryOf(leader, jobSync.facts.job).streak = null;
+    else for (const judge of this.#judges) judge(jobSync, exchange);
+  }
+
+  #answered(sync: Sync, exchange: Exchange): void {
+    const jobSync = this.#latest.get(`${sync.leader.id} ${sync.key}`);
+    if (jobSync?.sync !== sync || !isAccepted(exchange)) return;
+    const { facts, streak } = jobSync;
+    const memory = this.#memoryOf(sync.leader, facts.job);
+    const pod = podUntracked(facts, exchange);
+    if (pod !== undefined) memory.released.add(uidOf(pod));
+    if (statusWritten(exchange) === null || memory.streak === null) return;
+    // The controller remembers failures with the write that precedes the removal of their finalizers.
+    const untracked = sync.exchanges.flatMap((one) => podUntracked(facts, one) ?? []);
+    if (untracked.every(isActive)) memory.streak = streak;
+  }
+
+  #memoryOf(leader: Leader, job: Job): Memory {
+    const memories = this.#memories.get(leader) ?? new Map<Uid, Memory>();
+    const memory = memories.get(uidOf(job)) ?? { released: new Set(), streak: NO_STREAK };
+    this.#memories.set(leader, memories.set(uidOf(job), memory));
+    return memory;
+  }
+}
+
+export const jobSyncsOf: (context: ClusterContext) => JobSyncs = sharedByRun((context) => new JobSyncs(context));
+
+function patchesMetadata({ request }: Exchange, field: string): boolean {
+  if (request.verb !== "patch" || request.resource !== "pods") return false;
+  return field in ((request.patch as { readonly metadata?: object }).metadata ?? {});
+}
+
+function changesOwner(exchange: Exchange): boolean {
+  return patchesMetadata(exchange, "ownerReferences");
+}
+
+export function removesFinalizer(exchange: Exchange): boolean {
+  return patchesMetadata(exchange, "$deleteFromPrimitiveList/finalizers");
+}
+
+/** The pod of the Job whose finalizer a request removes. */
+export function podUntracked(facts: JobFacts, exchange: Exchange): Pod | undefined {
+  return removesFinalizer(exchange) ? podNamed(facts, exchange) : undefined;
+}
+
+/** The pod of the Job that a request deletes. */
+export function podDeleted(facts: JobFacts, exchange: Exchange): Pod | undefined {
+  return exchange.request.verb === "delete" ? podNamed(facts, exchange) : undefined;
+}
+
+function podNamed({ pods }: JobFacts, { request }: Exchange): Pod | undefined {
+  return pods.find(({ metadata }) => "name" in request && metadata.name === request.name);
+}
+
+/** The pod that a request creates. */
+export function podCreated({ request }: Exchange): Pod | undefined {
+  return request.verb === "create" && request.resource === "pods" ? (request.object as Pod) : undefined;
+}

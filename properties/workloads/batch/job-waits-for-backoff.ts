@@ -1,0 +1,19 @@
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { backoffEnds, NO_STREAK } from "./job-backoff.ts";
+import { jobSyncsOf, podCreated } from "./job-syncs.ts";
+
+/** Failures count as far as the leader has seen them: a new one starts with those that are not recorded yet. */
+export const jobWaitsForBackoff: ClusterProperty = {
+  id: "workloads/batch/job-waits-for-backoff",
+  kind: "always",
+  summary: "A Job replaces a failed pod only after a delay that doubles with each failure of the Job, or of the index.",
+  source:
+    'kubernetes concepts, Jobs: failed pods "are recreated by the Job controller with an exponential back-off delay"; pkg/controller/job/backoff_utils.go',
+  monitor: (context) =>
+    jobSyncsOf(context).judging(context, ({ facts, streak, view }, exchange) => {
+      const pod = podCreated(exchange);
+      if (pod === undefined) return null;
+      const leftUs = Math.min(...backoffEnds(facts, streak ?? NO_STREAK, facts.indexOf(pod), view)) - view.wall;
+      return leftUs > 0 ? `replaces a failed pod ${Math.ceil(leftUs / 1000)} ms before its backoff ends` : null;
+    }),
+};

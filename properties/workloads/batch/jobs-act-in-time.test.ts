@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { jobsActInTime } from "./jobs-act-in-time.ts";
+import { jobOf, jobPodOf, SyncStory } from "./testing.ts";
+
+const story = () => new SyncStory(jobsActInTime, "job");
+const running = () =>
+  story().sees(jobOf({ parallelism: 1, activeDeadlineSeconds: 10 }, { active: 1, ready: 1 }), jobPodOf("a"));
+
+test("violated some seconds after the deadline, and not before", () => {
+  expect(running().idles(12).violated).toBeNull();
+  expect(running().idles(15).violated).toMatch(/with active pods although it must end with DeadlineExceeded/);
+});
+
+test("holds while the controller waits to retry, or its timer has missed a jump of the clock", () => {
+  expect(running().ends({ failed: true }).idles(30).violated).toBeNull();
+  expect(running().jumps(60).idles(9).violated).toBeNull();
+});
+
+test("violated by a missing pod, unless the cache is behind the store", () => {
+  expect(story().sees(jobOf()).idles(6).violated).toMatch(/0 active pods, but it wants 2/);
+  const lagging = story().ends({ failed: true }).sees(jobOf());
+  lagging.drill.put(jobPodOf("a"));
+  expect(lagging.ends().idles(30).violated).toBeNull();
+});

@@ -1,0 +1,83 @@
+import type { Job } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, isReady, isTrue, keyOf } from "../../cluster/objects.ts";
+import { mayHaveMissedEvents, type Poll, wasRefused, watchDuties } from "./duties.ts";
+import { backoffEnds, type Streak } from "./job-backoff.ts";
+import { announcedEnding, finalConditionOf, isManagedElsewhere, type JobFacts } from "./job-facts.ts";
+import { jobSyncsOf, podCreated } from "./job-syncs.ts";
+import { type Sync, syncsOf } from "./syncs.ts";
+
+/**
+ * If a list may have hidden the creation of a pod, the controller waits for it for minutes (its expectations). It must
+ * then still stop the pods of a Job that ends, and keep the counts.
+ */
+export const jobsActInTime: ClusterProperty = {
+  id: "workloads/batch/jobs-act-in-time",
+  kind: "always",
+  summary:
+    "Within seconds, a Job ends at its deadline or limit, follows its spec with its pods, and updates its status.",
+  source:
+    'kubernetes concepts, Jobs: "Once a Job reaches activeDeadlineSeconds, all of its running Pods are terminated"; pkg/controller/job/job_controller.go, syncJob; kubernetes#110239',
+  monitor(context) {
+    const jobSyncs = jobSyncsOf(context);
+    /** By manager and key: the last sync that created a pod. */
+    const creations = new Map<string, Sync>();
+    syncsOf(context).listen("job", {
+      requested(sync, exchange) {
+        if (podCreated(exchange) !== undefined) creations.set(`${sync.leader.id} ${sync.key}`, sync);
+      },
+    });
+    watchDuties(context, "job", ["jobs", "pods"], function* (poll) {
+      for (const job of poll.view.all<Job>("jobs")) {
+        if (finalConditionOf(job) !== undefined || isDeleting(job) || isManagedElsewhere(job)) continue;
+        const key = keyOf(job);
+        const { facts, streak } = jobSyncs.factsOf(poll.leader, poll.view, job);
+        const creation = creations.get(`${poll.leader.id} ${key}`);
+        const mayWait = creation?.leader === poll.leader && mayHaveMissedEvents(creation);
+        const omission = overdueAlways(facts, poll) ?? (mayWait ? null : overdueUnlessWaiting(facts, streak, poll));
+        if (omission !== null) yield [key, `leaves Job ${key} ${omission}`];
+      }
+    });
+    return syncsOf(context).monitor();
+  },
+};
+
+function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
+  const { job, active, terminating, newSuccesses, newFailures } = facts;
+  const { status = {} } = job;
+  const ending = facts.endingAt(timerWall);
+  if (ending !== null && active.length > 0) return `with active pods although it must end with ${ending.reason}`;
+  const seen = { active: active.length, ready: active.filter(isReady).length, terminating: terminating.length };
+  const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== seen[field]);
+  if (wrong !== undefined) return `with ${status[wrong] ?? 0} ${wrong} pods in its status, but sees ${seen[wrong]}`;
+  const [finished] = [
+    ...newSuccesses,
+    ...newFailures.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).length === 0),
+  ];
+  if (finished !== undefined) return `without counting pod ${finished.metadata.name}`;
+  return job.spec.suspend !== true && status.startTime === undefined ? "without a start time" : null;
+}
+
+function overdueUnlessWaiting(facts: JobFacts, streak: Streak | null, poll: Poll): string | null {
+  const { job, active, terminating, wanted } = facts;
+  const ending = facts.endingAt(poll.timerWall);
+  if (ending !== null || (facts.hasEnoughSuccesses && active.length === 0)) {
+    const reason = ending?.reason ?? "CompletionsReached";
+    if (announcedEnding(job) === null) return `running although it must end with ${reason}`;
+    return terminating.length === 0 ? "unfinished although all its pods have ended" : null;
+  }
+  // After a jump of its clock, the controller may already be past the deadline.
+  if (facts.endingAt(poll.view.wall) !== null) return null;
+  const suspend = job.spec.suspend === true;
+  if (isTrue(job.status?.conditions, "Suspended") !== suspend) return `without the condition Suspended=${suspend}`;
+  if (active.length > (suspend ? 0 : wanted))
+    return `with ${active.length} active pods, but it wants ${suspend ? 0 : wanted}`;
+  const indexes = new Set(active.map((pod) => facts.indexOf(pod)));
+  if (facts.isIndexed && (indexes.has(null) || indexes.size < active.length))
+    return "with a pod for no index of its own";
+  if (suspend || facts.missing <= 0 || streak === null || wasRefused(poll.lastSync(keyOf(job)))) return null;
+  const isDue = (index: number | null) => Math.max(...backoffEnds(facts, streak, index, poll.view)) <= poll.timerWall;
+  return (facts.isIndexed ? facts.nextIndexes : [null]).some(isDue)
+    ? `with ${active.length} active pods, but it wants ${wanted} and no backoff is left`
+    : null;
+}

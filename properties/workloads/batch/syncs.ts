@@ -1,0 +1,194 @@
+/** Follows the syncs of the controllers of this folder: their requests, the answers, and their caches at each request. */
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { ControllerManagerState, ControllerSlot } from "../../../models/controllers/types.ts";
+import { type Micros, mapEntries, mapHas, type ProcessId } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
+import type { Informer, PendingCall } from "../../../models/machinery/client/types.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import type { ClusterContext, ClusterInput } from "../../cluster/cluster-property.ts";
+import { cachedObject } from "../../cluster/informers.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
+
+/** The time between two looks at what a leader has left undone, by its own clock. */
+const POLL_US: Micros = 1_000_000;
+
+/** What a controller manager knows at one step. */
+export class View {
+  readonly state: ControllerManagerState;
+  /** Its calendar clock. */
+  readonly wall: Micros;
+
+  constructor(state: ControllerManagerState, wall: Micros) {
+    this.state = state;
+    this.wall = wall;
+  }
+
+  informer(resource: ResourceName): Informer | undefined {
+    return this.state.api.informers.find(({ spec }) => spec.resource === resource);
+  }
+
+  get<O extends KubeObject>(resource: ResourceName, key: string): O | null {
+    return cachedObject(this.state, resource, key) as O | null;
+  }
+
+  all<O extends KubeObject>(resource: ResourceName): readonly O[] {
+    const objects = this.informer(resource)?.objects;
+    return objects === undefined || objects.size === 0 ? [] : Array.from(mapEntries(objects), ([, one]) => one as O);
+  }
+
+  slot(controller: string): ControllerSlot | undefined {
+    return this.state.slots.find(({ name }) => name === controller);
+  }
+}
+
+/** A request of a sync. */
+export interface Exchange {
+  readonly request: ApiRequest;
+  readonly view: View;
+  /** Null until the controller has an answer, and if it gives up waiting. */
+  response: ApiResponse | null;
+}
+
+/** One pass of a controller over a key of its queue. */
+export interface Sync {
+  readonly leader: Leader;
+  readonly key: string;
+  /** In their order. There is at least one. */
+  readonly exchanges: Exchange[];
+  /** The value of {@link Leader.lists} when it began. */
+  readonly lists: number;
+}
+
+/** A controller manager from its election until it exits. */
+export interface Leader {
+  readonly id: ProcessId;
+  /** The latest sync that made a request, by the name of its controller and its key. */
+  readonly syncs: Map<string, Sync>;
+  /** How many lists its informers have taken. A list skips the events before it. */
+  lists: number;
+  /** The least by which its calendar clock was ahead of its monotonic one. Timers do not notice a jump forward. */
+  leastOffsetUs: Micros;
+  polledAt: Micros;
+}
+
+export interface SyncListener {
+  /** The exchange is the last one of the sync. */
+  requested?(sync: Sync, exchange: Exchange): void;
+  answered?(sync: Sync, exchange: Exchange): void;
+  /** Called about once a second for each leader. `now` is its monotonic clock. */
+  polled?(leader: Leader, view: View, now: Micros): void;
+}
+
+class Syncs {
+  readonly #context: ClusterContext;
+  readonly #leaders = new Map<ProcessId, Leader>();
+  readonly #listeners = new Map<string, SyncListener[]>();
+  readonly #feed = new FedOnce({
+    concerns: { changes: ["slots"], received: ["apiAnswer"], messages: [], notes: [] },
+    onStep: ({ id }, before, after, input) => {
+      if (after.kind === "controllerManager") this.#step(id, before as ControllerManagerState, after, input);
+    },
+    onCrash: ({ id }) => void this.#leaders.delete(id),
+  });
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+  }
+
+  /** @param controller its name in the controller manager */
+  listen(controller: string, listener: SyncListener): void {
+    this.#listeners.set(controller, [...(this.#listeners.get(controller) ?? []), listener]);
+  }
+
+  /** The monitor of a property that listens. */
+  monitor(): Monitor<ClusterTypes> {
+    return clusterLedgerOf(this.#context).with(this.#feed.with());
+  }
+
+  #step(id: ProcessId, before: ControllerManagerState, after: ControllerManagerState, input: ClusterInput): void {
+    if (after.phase !== "leading") {
+      this.#leaders.delete(id);
+      return;
+    }
+    const leader = this.#leaderOf(id);
+    leader.leastOffsetUs = Math.min(leader.leastOffsetUs, input.wall - input.now);
+    const answer = input.kind === "receive" && input.message.kind === "apiAnswer" ? input.message : null;
+    if (answer?.response.kind === "list" && before.api.informers !== after.api.informers) leader.lists++;
+    if (before.slots !== after.slots)
+      after.slots.forEach((slot, at) => {
+        const listeners = slot.tasks === before.slots[at]?.tasks ? undefined : this.#listeners.get(slot.name);
+        if (listeners === undefined) return;
+        for (const [key, call] of callsOnlyIn(before, after, at)) {
+          const sync = leader.syncs.get(`${slot.name} ${key}`);
+          const exchange = sync?.exchanges.at(-1);
+          if (sync === undefined || exchange === undefined) continue;
+          exchange.response = answer?.id === call.id ? answer.response : null;
+          for (const listener of listeners) listener.answered?.(sync, exchange);
+        }
+        for (const [key, { request }] of callsOnlyIn(after, before, at)) {
+          const sync = syncOf(leader, key, before.slots[at]!, slot);
+          const exchange = { request, view: new View(after, input.wall), response: null };
+          sync.exchanges.push(exchange);
+          for (const listener of listeners) listener.requested?.(sync, exchange);
+        }
+      });
+    if (input.now - leader.polledAt < POLL_US) return;
+    leader.polledAt = input.now;
+    const view = new View(after, input.wall);
+    for (const listeners of this.#listeners.values())
+      for (const listener of listeners) listener.polled?.(leader, view, input.now);
+  }
+
+  #leaderOf(id: ProcessId): Leader {
+    let leader = this.#leaders.get(id);
+    if (leader === undefined) {
+      leader = { id, syncs: new Map(), lists: 0, leastOffsetUs: Infinity, polledAt: -Infinity };
+      this.#leaders.set(id, leader);
+    }
+    return leader;
+  }
+}
+
+/** The calls of the controller in a slot that one state has and the other has not, with their keys. */
+function callsOnlyIn(one: ControllerManagerState, other: ControllerManagerState, at: number) {
+  const calls: [key: string, call: PendingCall][] = [];
+  for (const [id, call] of mapEntries(one.api.calls)) {
+    const tag = call.tag as { readonly slot?: number; readonly key: string } | null;
+    if (tag?.slot === at && !mapHas(other.api.calls, id)) calls.push([tag.key, call]);
+  }
+  return calls;
+}
+
+/** The sync that makes a request in this step. It is a new one if the step has taken the key from the queue. */
+function syncOf(leader: Leader, key: string, before: ControllerSlot, after: ControllerSlot): Sync {
+  const isTakenAgain = mapHas(before.queue.dirty, key) && !mapHas(after.queue.dirty, key);
+  const name = `${after.name} ${key}`;
+  const known = leader.syncs.get(name);
+  if (known !== undefined && mapHas(before.queue.processing, key) && !isTakenAgain) return known;
+  const sync = { leader, key, exchanges: [], lists: leader.lists };
+  leader.syncs.set(name, sync);
+  return sync;
+}
+
+/** The syncs of the run that a monitor watches. */
+export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun((context) => new Syncs(context));
+
+/** The object with which a request was answered, or null. */
+export function answerOf<O extends KubeObject>({ response }: Exchange): O | null {
+  return response?.kind === "object" ? (response.object as O) : null;
+}
+
+export function isAccepted({ response }: Exchange): boolean {
+  return response !== null && (response.kind !== "status" || response.status.status === "Success");
+}
+
+export function isNotFound({ response }: Exchange): boolean {
+  return response?.kind === "status" && response.status.reason === "NotFound";
+}
+
+/** The object whose status a request writes, or null. */
+export function statusWritten<O extends KubeObject>({ request }: Exchange): O | null {
+  return request.verb === "update" && request.subresource === "status" ? (request.object as O) : null;
+}
