@@ -1,18 +1,7 @@
-import { fc } from "../../../harness/fast-check.ts";
+import { BUDGET_FEATURES } from "./batch/budgets.ts";
+import { CRON_JOB_FEATURES } from "./batch/cron-jobs.ts";
+import { JOB_FEATURES } from "./batch/jobs.ts";
 import type { FeatureTable } from "./feature.ts";
 
-/** Features of Jobs and CronJobs. */
-export const BATCH_FEATURES: FeatureTable = {
-  indexes: {
-    kinds: ["Job"],
-    forWorkload: () =>
-      fc.tuple(fc.integer({ min: 0, max: 2 }), fc.boolean()).map(([backoffLimitPerIndex, needsOne]) => ({
-        job: {
-          backoffLimit: null,
-          completionMode: "Indexed",
-          backoffLimitPerIndex,
-          ...(needsOne && { successPolicy: { rules: [{ succeededCount: 1 }] } }),
-        },
-      })),
-  },
-};
+/** Features of Jobs, CronJobs and disruption budgets. */
+export const BATCH_FEATURES: FeatureTable = { ...JOB_FEATURES, ...CRON_JOB_FEATURES, ...BUDGET_FEATURES };

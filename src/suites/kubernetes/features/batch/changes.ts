@@ -1,0 +1,37 @@
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
+import { kubectl, type objectRef, session } from "../../episode.ts";
+import type { FeatureContext } from "../feature.ts";
+
+/** The time between two steps of a feature: within one sync, within one batch of changes, or long after it. */
+export const pauseMs = fc.constantFrom(20, 300, 1100, 2500, 4000, 7000);
+
+/** A time from which on the first Jobs of a run have pods, and before most of them have finished. */
+export function whileJobsRun({ chaosMs }: FeatureContext): Arbitrary<number> {
+  return fc.integer({ min: Math.min(3000, chaosMs), max: Math.min(14_000, chaosMs) });
+}
+
+/** Patches the spec of an object with each of these values in turn. */
+export function specChanges(
+  context: FeatureContext,
+  object: ReturnType<typeof objectRef>,
+  specs: Arbitrary<readonly ManifestSpec[]>,
+): Arbitrary<readonly ClusterOperation[]> {
+  return fc
+    .tuple(specs, whileJobsRun(context), session, pauseMs)
+    .map(([drawn, fromMs, session, everyMs]) =>
+      drawn.map((spec, i) => kubectl.patch(Math.min(fromMs + i * everyMs, context.chaosMs), session, object, { spec })),
+    );
+}
+
+/** Up to this many values. */
+export function upTo<T>(maxLength: number, value: Arbitrary<T>, minLength = 0): Arbitrary<T[]> {
+  return fc.array(value, { minLength, maxLength, size: "max" });
+}
+
+/** Turns `suspend` over several times, beginning with the opposite of its first value. */
+export function suspensions(isSuspended: boolean): Arbitrary<readonly ManifestSpec[]> {
+  const counts = isSuspended ? fc.constantFrom(0, 1, 1, 1, 3) : fc.constantFrom(1, 2, 2, 2, 4);
+  return counts.map((length) => Array.from({ length }, (_, i) => ({ suspend: (i % 2 === 1) === isSuspended })));
+}
