@@ -1,21 +1,162 @@
-import { fc } from "../../../harness/fast-check.ts";
-import type { FeatureTable } from "./feature.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { anyOf, episodeStart, kubectl, objectRef, session } from "../episode.ts";
+import { IMAGES, manifestsOf } from "../workloads.ts";
+import {
+  changingPolicy,
+  changingQuota,
+  DEFAULT_PRIORITY_CLASS,
+  defaultPriorityClass,
+  namespaced,
+  quotaScope,
+  someAmounts,
+} from "./admission/policies.ts";
+import { tenant } from "./admission/tenant.ts";
+import type { ClusterPart, FeatureContext, FeatureTable } from "./feature.ts";
 
-const metadata = { name: "team", namespace: "default" };
+/** Numbers near that of the pods with which the workloads begin, and one with much room. */
+function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
+  const pods = plans.reduce(
+    (sum, { kind, replicas }) => sum + (kind === "DaemonSet" ? cast.nodes.length : replicas),
+    0,
+  );
+  return [pods - 1, pods, pods + 1, pods + 2, pods + 20];
+}
+
+function settings(apiServer: Arbitrary<object>, client: object = {}): Arbitrary<ClusterPart> {
+  return apiServer.map((drawn) => ({ system: { config: { apiServer: drawn, client } } }));
+}
+
+/** A pod that ignores SIGTERM is deleted several times, with any grace periods. */
+function repeatedDeletions(context: FeatureContext): Arbitrary<ClusterPart> {
+  const deletion = fc.record({
+    afterMs: fc.nat(2500),
+    by: session,
+    seconds: fc.constantFrom(undefined, -1, 0, 1, 2, 4, 8),
+  });
+  const containers = [
+    { name: "main", image: IMAGES.stubborn, resources: { requests: { cpu: "10m", memory: "16Mi" } } },
+  ];
+  const pod = namespaced("Pod", "default", "lingering", { spec: { containers, terminationGracePeriodSeconds: 3 } });
+  return fc
+    .tuple(episodeStart(context), fc.array(deletion, { minLength: 2, maxLength: 4 }))
+    .map(([atMs, deletions]) => ({
+      workload: [
+        kubectl.apply(Math.max(0, atMs - 2000), 0, [pod]),
+        ...deletions.map(({ afterMs, by, seconds }) => ({
+          ...kubectl.delete(atMs + afterMs, by, objectRef("pods", "default", "lingering")),
+          ...(seconds !== undefined && { gracePeriodSeconds: seconds }),
+        })),
+      ],
+    }));
+}
+
+/** Two ReplicaSets have the same selector, and both try to adopt each pod that appears without an owner. */
+function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
+  const labels = { app: "contested" };
+  const spec = { terminationGracePeriodSeconds: 1, containers: [{ name: "main", image: IMAGES.v1 }] };
+  const rival = (name: string) => ({
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    metadata: { name, namespace: "default" },
+    spec: { replicas: 0, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  });
+  const orphan = (i: number) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: `contested-${i}`, namespace: "default", labels },
+    spec,
+  });
+  return fc.array(fc.tuple(episodeStart(context, 0), session), { minLength: 1, maxLength: 4 }).map((times) => ({
+    objects: [rival("rival-1"), rival("rival-2")],
+    workload: times.map(([atMs, by], i) => kubectl.apply(atMs, by, [orphan(i)])),
+  }));
+}
 
 /** Features of the API server and its admission plugins. */
 export const ADMISSION_FEATURES: FeatureTable = {
   podQuota: {
     weight: 0.5,
-    forCluster: () =>
-      fc.constantFrom("6", "12", "30").map((pods) => ({
-        objects: [{ apiVersion: "v1", kind: "ResourceQuota", metadata, spec: { hard: { pods } } }],
-      })),
+    groups: ["quota"],
+    forCluster: (context) => changingQuota(context, ["default", "team"], someAmounts({ pods: nearAllPods(context) })),
+  },
+  computeQuota: {
+    weight: 0.3,
+    groups: ["quota"],
+    forCluster(context) {
+      const times = (amount: number, unit: string) => nearAllPods(context).map((pods) => `${pods * amount}${unit}`);
+      const hard = someAmounts({ "requests.cpu": times(100, "m"), memory: times(64, "Mi") });
+      return changingQuota(context, ["default", "team"], hard);
+    },
+  },
+  objectQuota: {
+    weight: 0.3,
+    groups: ["quota"],
+    forCluster(context) {
+      const hard = someAmounts({
+        "count/replicasets.apps": [2, 4, 8],
+        persistentvolumeclaims: [2, 5],
+        "requests.storage": ["3Gi", "8Gi"],
+      });
+      return changingQuota(context, ["default", "team"], hard);
+    },
+  },
+  scopedQuota: {
+    weight: 0.3,
+    forCluster: (context) =>
+      quotaScope([DEFAULT_PRIORITY_CLASS]).chain((scope) =>
+        changingQuota(context, ["default", "scoped"], someAmounts({ pods: nearAllPods(context) }), scope),
+      ),
   },
   limitRange: {
-    forCluster: () => {
-      const limits = [{ type: "Container", default: { cpu: "1" }, max: { cpu: "2" } }];
-      return fc.constant({ objects: [{ apiVersion: "v1", kind: "LimitRange", metadata, spec: { limits } }] });
+    forCluster(context) {
+      const ranges = fc
+        .constantFrom<object[]>(
+          { default: { cpu: "1" }, defaultRequest: { cpu: "10m" }, max: { cpu: "2" } },
+          { defaultRequest: { cpu: "10m", memory: "16Mi" } },
+          { min: { cpu: "100m" } },
+        )
+        .map((item) =>
+          namespaced("LimitRange", "default", "team", { spec: { limits: [{ type: "Container", ...item }] } }),
+        );
+      return changingPolicy(context, "limitranges", ranges);
+    },
+  },
+  defaultPriority: {
+    groups: ["defaultPriority"],
+    forCluster: (context) => changingPolicy(context, "priorityclasses", defaultPriorityClass),
+  },
+  tenant: { weight: 1.5, forCluster: tenant },
+  smallWatchCache: {
+    // Watches end every few seconds, and begin again at versions that the ring may have dropped.
+    forCluster: () =>
+      settings(
+        fc.record({
+          ringEventsMin: fc.constantFrom(1, 2, 4),
+          ringEventsMax: fc.constantFrom(4, 16),
+          historyMs: fc.constantFrom(200, 2000),
+        }),
+        { watchTimeoutMs: 10_000 },
+      ),
+  },
+  frequentCompaction: {
+    forCluster: () => settings(fc.record({ compactionIntervalMs: fc.constantFrom(1000, 2000, 5000) })),
+  },
+  fewRequestsInFlight: {
+    weight: 0.5,
+    forCluster: () =>
+      settings(fc.record({ readsInFlightMax: fc.constantFrom(2, 4, 400), writesInFlightMax: fc.constantFrom(6, 12) })),
+  },
+  repeatedDeletions: { forCluster: repeatedDeletions },
+  rivalOwners: { weight: 0.5, forCluster: rivalOwners },
+  replacedWorkload: {
+    forCluster(context) {
+      const plan = anyOf(context.plans.filter(({ kind }) => kind !== "Job"));
+      if (plan === null) return null;
+      return fc.tuple(plan, episodeStart(context, 0), session).map(([replaced, atMs, by]) => {
+        const replace: ClusterOperation = { kind: "replace", atMs, session: by, object: manifestsOf(replaced)[0]! };
+        return { workload: [replace] };
+      });
     },
   },
 };
