@@ -47,7 +47,12 @@ export function refuserOf(policies: Policies, resource: ResourceName, sent: Kube
   if (object.kind === "Pod") {
     if (policies.ranges.length > 0 && requestsExceedLimits(object as Pod)) return "limit range";
     const { priorityClassName: name = "" } = (object as Pod).spec;
-    if (name !== "" && !policies.priorityClasses.some(({ metadata }) => metadata.name === name))
+    // The classes of the system count even before they are stored.
+    if (
+      name !== "" &&
+      !/^system-(cluster|node)-critical$/.test(name) &&
+      !policies.priorityClasses.some(({ metadata }) => metadata.name === name)
+    )
       return "priority class";
   }
   return policies.quotas.some((quota) => quotaViolationOf(quota, resource, object) !== null) ? "quota" : null;

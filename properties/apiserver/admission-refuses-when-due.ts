@@ -1,0 +1,49 @@
+import type { Pod } from "../../models/machinery/kinds/index.ts";
+import { type Policies, refuserOf } from "../cluster/admission.ts";
+import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isDeleting } from "../cluster/objects.ts";
+import { type Admission, admissionListenersOf } from "./admissions.ts";
+import { versionsSince } from "./history.ts";
+
+/** `apiserver/quotas-are-charged` says what a quota must refuse. */
+export const admissionRefusesWhenDue: ClusterProperty = {
+  id: "apiserver/admission-refuses-when-due",
+  kind: "always",
+  summary:
+    "A new object is forbidden if its namespace is being deleted, or a limit range or a missing priority class refuses it; and otherwise only by a quota.",
+  source: "kubernetes reference, Admission Control: NamespaceLifecycle, LimitRanger, Priority, ResourceQuota",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    admissionListenersOf(context).push((admission) => {
+      const { call, request, response, knownFrom, policies } = admission;
+      const namespaces = versionsSince(calls.ledger, "namespaces", request.namespace, knownFrom);
+      if (namespaces === null) return;
+      const name = keyOfRequest(request) + (request.object.metadata.generateName ?? "");
+      const what = `${request.resource} ${name} of ${call.from}`;
+      const refuser = (known: Policies) => refuserOf(known, request.resource, request.object);
+      if (response.kind === "object") {
+        const refusers = policies.map((known) => refuser({ ...known, quotas: [] }));
+        if (namespaces.every(({ object }) => object === null || isDeleting(object)))
+          context.violate(`${call.server} admits ${what}, although its namespace is being deleted or gone`);
+        else if (!refusers.includes(null))
+          context.violate(`${call.server} admits ${what}, although a ${refusers[0]} refuses it`);
+      } else if (
+        isForbiddenByPolicy(admission) &&
+        !namespaces.some(({ object }) => object !== null && isDeleting(object))
+      ) {
+        // The server takes the defaults from its cache, and may read a quota from the store later.
+        if (!policies.some((cached) => policies.some(({ quotas }) => refuser({ ...cached, quotas }) !== null)))
+          context.violate(`${call.server} forbids ${what}, although no quota, limit range or class refuses it`);
+      }
+    });
+    return calls.with();
+  },
+};
+
+/** A kubelet may create only some objects, and a pod that states its priority must agree with its class. */
+function isForbiddenByPolicy({ call, request, response }: Admission): boolean {
+  if (response.kind !== "status" || response.status.code !== 403 || call.user.startsWith("system:node:")) return false;
+  const spec = request.resource === "pods" ? (request.object as Pod).spec : undefined;
+  return spec?.priority === undefined && spec?.preemptionPolicy === undefined;
+}

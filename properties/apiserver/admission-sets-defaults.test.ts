@@ -1,0 +1,14 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../cluster/testing.ts";
+import { admissionSetsDefaults } from "./admission-sets-defaults.ts";
+import { creating, pod, range } from "./testing.ts";
+
+test("a pod gets what it lacks, and keeps what it has", () => {
+  const stored = (resources: Loose) => {
+    const { run, id } = creating(admissionSetsDefaults, range({ default: { cpu: "1" }, defaultRequest: { cpu: "1" } }));
+    return run.done(id, pod(resources)).violated;
+  };
+  expect(stored({ requests: { cpu: "100m" }, limits: { cpu: "1" } })).toBeNull();
+  expect(stored({ requests: { cpu: "100m" } })).toMatch(/other limits for container main/);
+  expect(stored({ requests: { cpu: "1" }, limits: { cpu: "1" } })).toMatch(/other requests/);
+});

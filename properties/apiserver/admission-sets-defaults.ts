@@ -1,0 +1,66 @@
+import type { KubeObject, PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
+import { CLAIM_PROTECTION_FINALIZER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../models/machinery/well-known.ts";
+import { type Policies, withDefaults } from "../cluster/admission.ts";
+import { callLedgerOf } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { keyOf, same } from "../cluster/objects.ts";
+import { containersOf, milliOf } from "../cluster/quota-usage.ts";
+import { admissionListenersOf } from "./admissions.ts";
+
+export const admissionSetsDefaults: ClusterProperty = {
+  id: "apiserver/admission-sets-defaults",
+  kind: "always",
+  summary:
+    "A new pod or claim gets the default resources, classes, tolerations and protection, and keeps what it states itself.",
+  source:
+    "kubernetes reference, Admission Control: LimitRanger, Priority, DefaultStorageClass, DefaultTolerationSeconds, StorageObjectInUseProtection",
+  monitor(context) {
+    admissionListenersOf(context).push(({ request, response, policies }) => {
+      if (response.kind !== "object" || !["pods", "persistentvolumeclaims"].includes(request.resource)) return;
+      const differences = policies.map((known) => differenceOf(known, request.object, response.object));
+      if (!differences.includes(null))
+        context.violate(`the new ${response.object.kind} ${keyOf(response.object)} has ${differences[0]}`);
+    });
+    return callLedgerOf(context).with();
+  },
+};
+
+function differenceOf(policies: Policies, sent: KubeObject, stored: KubeObject): string | null {
+  const due = withDefaults(policies, sent);
+  if (stored.kind === "Pod") return podDifference(policies, due as Pod, stored as Pod);
+  const [wanted, given] = [due, stored].map((claim) => (claim as PersistentVolumeClaim).spec.storageClassName);
+  if (wanted !== given) return `the storage class ${given ?? "none"}, where ${wanted ?? "none"} is due`;
+  return stored.metadata.finalizers?.includes(CLAIM_PROTECTION_FINALIZER) ? null : "no protection";
+}
+
+function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): string | null {
+  const given = containersOf(stored);
+  for (const [i, { name, resources }] of containersOf(due).entries())
+    for (const side of ["requests", "limits"] as const)
+      if (!same(amountsOf(resources?.[side]), amountsOf(given[i]?.resources?.[side])))
+        return `other ${side} for container ${name} than ${JSON.stringify(resources?.[side])}`;
+  const { priorityClassName = "", priority = 0, preemptionPolicy = "PreemptLowerPriority" } = stored.spec;
+  if (priorityClassName !== due.spec.priorityClassName)
+    return `the priority class ${priorityClassName || "none"}, where ${due.spec.priorityClassName || "none"} is due`;
+  const own = priorityClasses.find(({ metadata }) => metadata.name === priorityClassName);
+  const isBuiltIn = own === undefined && priorityClassName !== "";
+  if (
+    !isBuiltIn &&
+    (priority !== (own?.value ?? 0) || preemptionPolicy !== (own?.preemptionPolicy ?? "PreemptLowerPriority"))
+  )
+    return `the priority ${priority} with ${preemptionPolicy}, which is not that of its class`;
+  const { tolerations = [] } = due.spec;
+  const added = [NOT_READY_TAINT, UNREACHABLE_TAINT]
+    .filter(
+      (taint) =>
+        !tolerations.some(({ key, effect }) => (key || taint) === taint && (effect || "NoExecute") === "NoExecute"),
+    )
+    .map((key) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }));
+  return same(stored.spec.tolerations?.slice(tolerations.length) ?? [], added)
+    ? null
+    : "other default tolerations than are due";
+}
+
+function amountsOf(list: Readonly<Record<string, string | number>> = {}): object {
+  return Object.fromEntries(Object.entries(list).map(([name, quantity]) => [name, milliOf(quantity)]));
+}

@@ -1,0 +1,76 @@
+/** The creates of a run with their answers, and the policies that their server could know. */
+import type { RequestId } from "../../models/kernel/index.ts";
+import type { ApiResponse, CreateRequest, ResourceName } from "../../models/machinery/api.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import type { Revision } from "../../models/store/types.ts";
+import type { Policies } from "../cluster/admission.ts";
+import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
+import type { ClusterContext } from "../cluster/cluster-property.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+import { sharedByRun } from "../cluster/shared.ts";
+import { objectsAt, remember } from "./history.ts";
+
+const POLICIES = ["limitranges", "resourcequotas", "priorityclasses", "storageclasses"] as const;
+const WEBHOOKS = ["validating", "mutating"].map((kind) => `${kind}webhookconfigurations.admissionregistration.k8s.io`);
+
+/** An answered create of an object in a namespace. */
+export interface Admission {
+  readonly call: ApiCall;
+  readonly request: CreateRequest;
+  readonly response: ApiResponse;
+  /** The revision of the server's caches when the request was sent. */
+  readonly knownFrom: Revision;
+  /** The policies of the namespace at each revision since then. */
+  readonly policies: readonly Policies[];
+}
+
+/** Listeners of the admissions of a run. Their monitor must feed the ledger of calls. Clusters with webhooks have none. */
+export const admissionListenersOf: (context: ClusterContext) => ((admission: Admission) => void)[] = sharedByRun(
+  (context) => {
+    const listeners: ((admission: Admission) => void)[] = [];
+    const calls = callLedgerOf(context);
+    const { ledger } = calls;
+    const known = new Map<RequestId, Revision>();
+    calls.listen({
+      called({ id, server, request }) {
+        if (request.verb !== "create" || request.subresource !== "" || request.namespace === "") return;
+        if (request.resource === "events" || request.dryRun) return;
+        const state = context.processes.find((process) => process.id === server)?.state;
+        remember(known, id, state?.kind === "apiServer" ? state.reflector.revision : 0);
+      },
+      answered(call, response) {
+        const knownFrom = known.get(call.id);
+        if (knownFrom === undefined) return;
+        known.delete(call.id);
+        const request = call.request as CreateRequest;
+        const policies = policiesSince(ledger, request.namespace, knownFrom);
+        if (policies === null || WEBHOOKS.some((resource) => ledger.lastRevision(resource) > 0)) return;
+        for (const listener of listeners) listener({ call, request, response, knownFrom, policies });
+      },
+    });
+    return listeners;
+  },
+);
+
+/** Null: the ledger has forgotten some of them. */
+function policiesSince(ledger: ClusterLedger, namespace: string, from: Revision): readonly Policies[] | null {
+  if (from > 0 && from < ledger.knownFrom - 1) return null;
+  const changes = POLICIES.flatMap((resource) => ledger.changesBetween(resource, from, ledger.revision));
+  let isForgotten = false;
+  const at = <O extends KubeObject>(resource: ResourceName, revision: Revision): O[] => {
+    const objects = objectsAt(ledger, resource, revision);
+    isForgotten ||= objects === null;
+    return [...(objects?.values() ?? [])]
+      .map(({ object }) => object as O)
+      .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace);
+  };
+  const policies = [from, ...changes.map(({ revision }) => revision)].map(
+    (revision): Policies => ({
+      ranges: at("limitranges", revision),
+      quotas: at("resourcequotas", revision),
+      priorityClasses: at("priorityclasses", revision),
+      storageClasses: at("storageclasses", revision),
+    }),
+  );
+  return isForgotten ? null : policies;
+}

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { deleteRequest, updateRequest } from "../../models/machinery/client/requests.ts";
+import { conflict, notFound, statusResponse } from "../../models/machinery/status.ts";
+import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { conflictsAreDue } from "./conflicts-are-due.ts";
+import { at, podA } from "./testing.ts";
+
+test("an answer fits some version during the request", () => {
+  const answered = (request: Loose, status: Loose) => {
+    const run = new ClusterDrill(conflictsAreDue).put(podA).put(podA);
+    const id = run.call("kubectl", request);
+    return (status === null ? run.done(id, podA) : run.answer(id, statusResponse(status))).violated;
+  };
+  expect(answered(updateRequest(at(podA, 2)), conflict("pods", "a"))).toBeNull();
+  expect(answered(updateRequest(at(podA, 3)), conflict("pods", "a"))).toMatch(/with Conflict/);
+  expect(answered(updateRequest(at(podA, 3)), notFound("pods", "a"))).toMatch(/with NotFound/);
+  const deletion = (resourceVersion: string) =>
+    deleteRequest("pods", "default", "a", { preconditions: { resourceVersion } });
+  expect(answered(deletion("3"), null)).toBeNull();
+  expect(answered(deletion("2"), null)).toMatch(/with Success/);
+});

@@ -1,0 +1,67 @@
+import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
+import type { ObjectMeta } from "../../models/machinery/kinds/index.ts";
+import { resourceNamed } from "../../models/machinery/resources.ts";
+import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+import { type Version, versionsSince } from "./history.ts";
+
+/** The cache of a server may be old, but only the store can refuse a write. */
+export const conflictsAreDue: ClusterProperty = {
+  id: "apiserver/conflicts-are-due",
+  kind: "always",
+  summary:
+    "A write is refused as not found, as existing or as a conflict only if it was so, and succeeds only if its preconditions held.",
+  source:
+    "kubernetes apiserver storage/etcd3/store.go, GuaranteedUpdate: origStateIsCurrent, Preconditions.Check; api-conventions, Concurrency Control and Consistency",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    calls.listen({
+      answered(call, response) {
+        const why = whyUndue(calls.ledger, call, response);
+        if (why === null) return;
+        const { server, from, request } = call;
+        context.violate(
+          `${server} answers the ${request.verb} of ${request.resource} ${keyOfRequest(request)} by ${from} ${why}`,
+        );
+      },
+    });
+    return calls.with();
+  },
+};
+
+function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
+  const reason =
+    response.kind === "status" && response.status.status === "Failure" ? response.status.reason : "Success";
+  const isExplainedBy = explanationOf(request, reason);
+  if (isExplainedBy === null) return null;
+  const isPlaced = resourceNamed(request.resource).namespaced;
+  const key = keyOfRequest(isPlaced ? request : { ...request, namespace: "" });
+  if (versionsSince(ledger, request.resource, key, sentAt)?.some(isExplainedBy) !== false) return null;
+  return `with ${reason}, which fits no version of the object since revision ${sentAt}`;
+}
+
+/** The versions of the object that explain an answer. Null: the answer is about something else. */
+function explanationOf(request: ApiRequest, reason: string): ((version: Version) => boolean) | null {
+  if (request.verb === "create") {
+    const isNamed = request.subresource === "" && request.object.metadata.name !== "";
+    return isNamed && reason === "AlreadyExists" ? ({ object }) => object !== null : null;
+  }
+  const named = preconditionsOf(request);
+  if (named === null) return null;
+  const holds = ({ object, revision }: Version) =>
+    object !== null &&
+    (!named.uid || named.uid === object.metadata.uid) &&
+    (!named.resourceVersion || Number(named.resourceVersion) === revision);
+  if (reason === "NotFound") return ({ object }) => object === null;
+  if (reason === "Conflict") return (version) => !holds(version);
+  return reason === "Success" ? holds : null;
+}
+
+/** Null: an apply may create its object, or conflict with another manager of a field. */
+function preconditionsOf(request: ApiRequest): Pick<ObjectMeta, "uid" | "resourceVersion"> | null {
+  if (request.verb === "delete") return request.options.preconditions ?? {};
+  if (request.verb === "update") return request.object.metadata;
+  if (request.verb !== "patch" || request.type === "apply" || request.type === "json") return null;
+  return (request.patch as { readonly metadata?: ObjectMeta } | null)?.metadata ?? {};
+}

@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { deleteRequest } from "../../models/machinery/client/requests.ts";
+import { ClusterDrill, type Loose, withMeta } from "../cluster/testing.ts";
+import { deletionsFollowOptions } from "./deletions-follow-options.ts";
+import { podA, podB } from "./testing.ts";
+
+test("grace period and propagation are those of a request", () => {
+  const marked = (seconds: number, finalizers: readonly string[] = []) =>
+    withMeta(podA, { deletionTimestamp: "2026-01-01T00:00:30Z", deletionGracePeriodSeconds: seconds, finalizers });
+  const deleting = (options: Loose) => {
+    const run = new ClusterDrill(deletionsFollowOptions).put(podA);
+    run.call("kubectl", deleteRequest("pods", "default", "a", options));
+    return run;
+  };
+  expect(deleting({}).put(marked(30)).violated).toBeNull();
+  expect(deleting({ gracePeriodSeconds: 5 }).put(marked(30)).violated).toMatch(/where 5 s are due/);
+  expect(deleting({ propagationPolicy: "Orphan" }).put(marked(30)).violated).toMatch(/where orphan is due/);
+  expect(deleting({}).put(marked(30)).put(marked(0)).violated).toMatch(/from 30 s to 0 s/);
+  expect(deleting({}).put(marked(30)).remove(podA).violated).toMatch(/during its grace period/);
+  expect(deleting({}).put(podB).remove(podB).violated).toMatch(/nobody asked/);
+});

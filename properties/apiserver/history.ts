@@ -1,0 +1,82 @@
+/** What the store had while a request was on its way. */
+import type { ResourceName, Selection } from "../../models/machinery/api.ts";
+import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
+import type { Revision } from "../../models/store/types.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+
+/** A key at some time. `object` null: it does not exist. */
+export interface Version<O extends KubeObject = KubeObject> {
+  readonly object: O | null;
+  readonly revision: Revision;
+}
+
+/** The versions of a key from a revision until now, newest first; null: some are forgotten. */
+export function versionsSince<O extends KubeObject>(
+  ledger: ClusterLedger,
+  resource: ResourceName,
+  key: string,
+  from: Revision,
+): readonly Version<O>[] | null {
+  const versions: Version<O>[] = [];
+  for (let upTo = ledger.revision; ; ) {
+    const change = ledger.changeUpTo(resource, key, upTo);
+    if (change === undefined) return null;
+    versions.push({ object: (change?.after ?? null) as O | null, revision: change?.revision ?? 0 });
+    if (change === null || change.revision <= from) return versions;
+    upTo = change.revision - 1;
+  }
+}
+
+/** The objects of a resource at a revision, by key; null: some are forgotten. */
+export function objectsAt(
+  ledger: ClusterLedger,
+  resource: ResourceName,
+  revision: Revision,
+): ReadonlyMap<string, Version & { readonly object: KubeObject }> | null {
+  const objects = new Map<string, Version & { readonly object: KubeObject }>();
+  for (const key of ledger.lastChanges(resource).keys()) {
+    const change = ledger.changeUpTo(resource, key, revision);
+    if (change === undefined) return null;
+    if (change?.after) objects.set(key, { object: change.after, revision: change.revision });
+  }
+  return objects;
+}
+
+export type Filter = (object: KubeObject) => boolean;
+
+const FIELDS: Readonly<Record<string, (object: KubeObject) => string>> = {
+  "metadata.name": ({ metadata }) => metadata.name,
+  "metadata.namespace": ({ metadata }) => metadata.namespace ?? "",
+  "spec.nodeName": (pod) => (pod as Pod).spec.nodeName ?? "",
+  "status.phase": (pod) => (pod as Pod).status?.phase ?? "",
+};
+
+/** The filter of a list or watch. Null: it has a selector other than `=` and `!=`, or of a field that is not above. */
+export function filterOf(request: Selection & { readonly namespace: string }): Filter | null {
+  const { namespace, labelSelector, fieldSelector } = request;
+  const filters = [
+    ...termsOf(labelSelector, (name) => (object) => object.metadata.labels?.[name]),
+    ...termsOf(fieldSelector, (name) => FIELDS[name]),
+  ];
+  if (filters.includes(null)) return null;
+  return (object) =>
+    (namespace === "" || (object.metadata.namespace ?? namespace) === namespace) &&
+    filters.every((filter) => filter!(object));
+}
+
+function termsOf(
+  selector: string,
+  readerOf: (name: string) => ((object: KubeObject) => string | undefined) | undefined,
+): readonly (Filter | null)[] {
+  return (selector === "" ? [] : selector.split(",")).map((term) => {
+    const [, name, operator, value] = /^([\w./-]+)(==?|!=)([\w.-]*)$/.exec(term) ?? [];
+    const read = name === undefined ? undefined : readerOf(name);
+    return read === undefined ? null : (object) => (read(object) === value) === (operator !== "!=");
+  });
+}
+
+/** Sets a key of a map that keeps only its newest entries: requests whose answer never comes must not pile up. */
+export function remember<K, V>(map: Map<K, V>, key: K, value: V): void {
+  map.set(key, value);
+  if (map.size > 4_096) map.delete(map.keys().next().value!);
+}

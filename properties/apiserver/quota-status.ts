@@ -1,0 +1,50 @@
+/** What the status of a quota should say. */
+import type { ControllerSlot } from "../../models/controllers/types.ts";
+import type { ResourceName } from "../../models/machinery/api.ts";
+import type { KubeObject, ResourceQuota } from "../../models/machinery/kinds/index.ts";
+import type { ClusterState } from "../cluster/cluster-property.ts";
+import { isDeleting } from "../cluster/objects.ts";
+import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
+
+/** The quota controller of a manager that leads. */
+export function quotaControllerOf(state: ClusterState | null): ControllerSlot | undefined {
+  if (state?.kind !== "controllerManager" || state.phase !== "leading") return undefined;
+  return state.slots.find(({ name, started }) => name === "resourcequota" && started);
+}
+
+/** Why the status of a quota does not have the limits of its spec; null: it has. */
+export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
+  const [wanted, told] = [spec?.hard ?? {}, status?.hard ?? {}];
+  const name = Object.keys({ ...wanted, ...told }).find(
+    (one) => !(one in wanted && one in told) || milliOf(wanted[one]) !== milliOf(told[one]),
+  );
+  return name === undefined
+    ? null
+    : `limits ${name} to ${told[name] ?? "nothing"}, and its spec to ${wanted[name] ?? "nothing"}`;
+}
+
+/**
+ * Why the status of a quota does not have the usage of these objects; null: it has. A pod that is being deleted may
+ * count or not: it is released a grace period after its deletion was due, by the controller's clock.
+ */
+export function whyOtherUsage(
+  quota: ResourceQuota,
+  objects: readonly (readonly [ResourceName, KubeObject])[],
+): string | null {
+  const own = objects.filter(
+    ([resource, object]) =>
+      resource !== "events" && object.metadata.namespace === quota.metadata.namespace && isInScope(quota, object),
+  );
+  for (const name of Object.keys(quota.spec?.hard ?? {})) {
+    let [least, most] = [0, 0];
+    for (const [resource, object] of own) {
+      const usage = usageOf(name, resource, object) ?? 0;
+      most += usage;
+      if (resource !== "pods" || name === "count/pods" || !isDeleting(object)) least += usage;
+    }
+    const told = quota.status?.used?.[name];
+    if (milliOf(told) < least || milliOf(told) > most)
+      return `says that ${told ?? "no"} ${name} are in use, but ${most / 1000} are`;
+  }
+  return null;
+}

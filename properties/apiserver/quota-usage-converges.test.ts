@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { EMPTY_QUEUE } from "../../models/machinery/client/workqueue.ts";
+import { ClusterDrill } from "../cluster/testing.ts";
+import { quotaUsageConverges } from "./quota-usage-converges.ts";
+import { MANAGER, manager, pod, quota } from "./testing.ts";
+
+test("the status converges, unless its recount is far away", () => {
+  const run = (resyncUs: number) =>
+    new ClusterDrill(quotaUsageConverges, undefined, { [MANAGER]: manager([], EMPTY_QUEUE, resyncUs) }).put(
+      quota("100m"),
+    );
+  expect(run(10_000_000).put(pod()).pending).toBeNull();
+  expect(run(10_000_000).pending).toMatch(/100m cpu are in use, but 0 are/);
+  expect(run(300_000_000).pending).toBeNull();
+  expect(run(300_000_000).exemptions).toMatchObject([{ object: "ResourceQuota default/team" }]);
+});

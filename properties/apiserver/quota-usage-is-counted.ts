@@ -1,0 +1,89 @@
+import { mapDifference, mapEach, mapGet, mapHas } from "../../models/kernel/index.ts";
+import type { ResourceName } from "../../models/machinery/api.ts";
+import type { Informer } from "../../models/machinery/client/types.ts";
+import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
+import { callLedgerOf } from "../cluster/calls.ts";
+import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
+import { apiOf } from "../cluster/informers.ts";
+import { isTerminal, keyOf, same } from "../cluster/objects.ts";
+import { usageOf } from "../cluster/quota-usage.ts";
+import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
+
+/** The periodic recount would hide a missed release after five minutes, so this looks at the controller's queue. */
+export const quotaUsageIsCounted: ClusterProperty = {
+  id: "apiserver/quota-usage-is-counted",
+  kind: "always",
+  summary:
+    "The quota controller writes the usage that its caches show, and counts again as soon as it sees a release or new limits.",
+  source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, syncResourceQuota, replenishQuota",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    calls.listen({
+      resources: ["resourcequotas"],
+      called({ request }, { id, state }) {
+        if (request.verb !== "update" || request.subresource !== "status" || state?.kind !== "controllerManager")
+          return;
+        const why = whyWrong(request.object as ResourceQuota, state);
+        if (why !== null) context.violate(`${id} writes a status for quota ${keyOf(request.object)} that ${why}`);
+      },
+    });
+    return calls.with({
+      concerns: { changes: ["informers"], messages: [], notes: [] },
+      onStep({ id }, before, after) {
+        if (after.kind !== "controllerManager" || calls.ledger.lastRevision("resourcequotas") === 0) return;
+        const queue = quotaControllerOf(after)?.queue;
+        if (queue === undefined || quotaControllerOf(before) === undefined) return;
+        for (const quota of quotasToCount(apiOf(before)!.informers, after.api.informers)) {
+          const key = keyOf(quota);
+          const why = mapHas(queue.dirty, key) || mapHas(queue.processing, key) ? null : whyWrong(quota, after);
+          if (why !== null) context.violate(`${id} sees a change for quota ${key}, and leaves a status that ${why}`);
+        }
+      },
+    });
+  },
+};
+
+function whyWrong(quota: ResourceQuota, state: ClusterState): string | null {
+  const cached = apiOf(state)!.informers.flatMap((informer) =>
+    objectsIn(informer).map((object): [ResourceName, KubeObject] => [informer.spec.resource, object]),
+  );
+  return whyOtherLimits(quota) ?? whyOtherUsage(quota, cached);
+}
+
+function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
+  const objects: KubeObject[] = [];
+  if (informer !== undefined) mapEach(informer.objects, "", null, (object) => void objects.push(object));
+  return objects;
+}
+
+/** The quotas that are new or have new limits, and those that count an object which is gone or has ended. */
+function quotasToCount(before: readonly Informer[], after: readonly Informer[]): readonly ResourceQuota[] {
+  const quotas = () => objectsIn(after.find(({ spec }) => spec.resource === "resourcequotas")) as ResourceQuota[];
+  const found: ResourceQuota[] = [];
+  after.forEach(({ spec: { resource }, objects }, i) => {
+    const earlier = before[i]?.objects ?? objects;
+    if (earlier === objects || resource === "events") return;
+    mapDifference(earlier, objects, (key) => {
+      const [old, now] = [mapGet(earlier, key), mapGet(objects, key)] as ResourceQuota[];
+      if (resource === "resourcequotas" && now !== undefined) {
+        if (old === undefined || !same(old.spec?.hard, now.spec?.hard)) found.push(now);
+      } else if (old !== undefined && (now === undefined || hasEnded(old, now))) {
+        const counts = ({ metadata, status }: ResourceQuota) =>
+          metadata.namespace === old.metadata.namespace &&
+          Object.keys(status?.hard ?? {}).some((name) => usageOf(name, resource, old) !== null);
+        found.push(...quotas().filter(counts));
+      }
+    });
+  });
+  return found;
+}
+
+/** A pod that is being deleted may have been released before it ends. */
+function hasEnded(old: KubeObject, now: KubeObject): boolean {
+  return (
+    old.kind === "Pod" &&
+    old.metadata.deletionTimestamp === undefined &&
+    !isTerminal(old as Pod) &&
+    isTerminal(now as Pod)
+  );
+}

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { getRequest, listRequest } from "../../models/machinery/client/requests.ts";
+import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { readsAreFreshAndComplete } from "./reads-are-fresh-and-complete.ts";
+import { at, podA, podB } from "./testing.ts";
+
+const drill = () => new ClusterDrill(readsAreFreshAndComplete).put(podA).put(podB).put(podA);
+
+test("a get must not be older than its request", () => {
+  const got = (revision: number) => {
+    const run = drill();
+    return run.done(run.call("kubectl", getRequest("pods", "default", "a")), podA, revision).violated;
+  };
+  expect(got(4)).toBeNull();
+  expect(got(2)).toMatch(/version 2 of default\/a, which was out of date/);
+});
+
+test("a list has exactly the selected objects of a fresh version", () => {
+  const listed = (version: number, items: readonly Loose[]) => {
+    const run = drill();
+    const id = run.call("kubectl", listRequest("pods", { fieldSelector: "spec.nodeName=node-1" }));
+    const resourceVersion = String(version);
+    return run.answer(id, { kind: "list", items, resourceVersion, continue: "", remainingItemCount: -1 }).violated;
+  };
+  expect(listed(4, [at(podA, 4)])).toBeNull();
+  expect(listed(3, [at(podA, 2)])).toMatch(/at least 4 is due/);
+  expect(listed(4, [])).toMatch(/without default\/a/);
+  expect(listed(4, [at(podA, 4), at(podB, 3)])).toMatch(/default\/b of version 3, which does not belong/);
+});

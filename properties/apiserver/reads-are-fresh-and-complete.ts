@@ -1,0 +1,78 @@
+import type { RequestId } from "../../models/kernel/index.ts";
+import type { ApiResponse, GetRequest, ListRequest } from "../../models/machinery/api.ts";
+import { resourceNamed } from "../../models/machinery/resources.ts";
+import type { Revision } from "../../models/store/types.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { joinKey, keyOf } from "../cluster/objects.ts";
+import { filterOf, objectsAt, remember, versionsSince } from "./history.ts";
+
+/** Of a list in pages, each page must be fresh, and have only objects that belong to the list. */
+export const readsAreFreshAndComplete: ClusterProperty = {
+  id: "apiserver/reads-are-fresh-and-complete",
+  kind: "always",
+  summary: "A get or list is as recent as its client asked, and has exactly the selected objects of that version.",
+  source: "kubernetes api-concepts, Semantics for get and list: Most Recent, Not older than",
+  monitor(context) {
+    const ledger = clusterLedgerOf(context);
+    /** `oldest`: the earliest revision that may answer it. */
+    const reads = new Map<RequestId, { readonly request: GetRequest | ListRequest; readonly oldest: Revision }>();
+    return ledger.with({
+      concerns: { changes: [], messages: ["apiCall", "apiAnswer"], notes: [] },
+      onSend({ id: server }, client, message) {
+        if (message.kind === "apiCall") {
+          const { id, request } = message;
+          if ((request.verb !== "get" && request.verb !== "list") || reads.has(id)) return;
+          const isLatest = request.resourceVersion === "" && (request.verb === "get" || request.continue === "");
+          remember(reads, id, { request, oldest: isLatest ? ledger.revision : Number(request.resourceVersion) });
+        } else if (message.kind === "apiAnswer") {
+          const { request, oldest = 0 } = reads.get(message.id) ?? {};
+          if (request === undefined) return;
+          reads.delete(message.id);
+          const why =
+            request.verb === "get"
+              ? whyWrongGet(ledger, request, oldest, message.response)
+              : whyWrongList(ledger, request, oldest, message.response);
+          if (why !== null)
+            context.violate(`${server} answers a ${request.verb} of ${request.resource} by ${client} ${why}`);
+        }
+      },
+    });
+  },
+};
+
+function whyWrongGet(ledger: ClusterLedger, request: GetRequest, oldest: Revision, response: ApiResponse) {
+  const isMissing = response.kind === "status" && response.status.code === 404;
+  if (oldest === 0 || (response.kind !== "object" && !isMissing)) return null;
+  const key = joinKey(resourceNamed(request.resource).namespaced ? request.namespace : "", request.name);
+  const told = response.kind === "object" ? Number(response.object.metadata.resourceVersion) : null;
+  const versions = versionsSince(ledger, request.resource, key, oldest);
+  if (versions?.some(({ object, revision }) => (object === null ? null : revision) === told) !== false) return null;
+  return `with ${told === null ? "no" : `version ${told} of`} ${key}, which was out of date at revision ${oldest}`;
+}
+
+function whyWrongList(ledger: ClusterLedger, request: ListRequest, oldest: Revision, response: ApiResponse) {
+  if (response.kind !== "list") return null;
+  const version = Number(response.resourceVersion);
+  if (version < oldest) return `with version ${version}, where at least ${oldest} is due`;
+  const filter = filterOf(request);
+  const stored = objectsAt(ledger, request.resource, version);
+  if (filter === null || stored === null) return null;
+  const listed = new Set<string>();
+  for (const item of response.items) {
+    const key = keyOf(item);
+    const { object, revision } = stored.get(key) ?? {};
+    if (
+      object === undefined ||
+      !filter(object) ||
+      listed.has(key) ||
+      revision !== Number(item.metadata.resourceVersion)
+    )
+      return `with ${key} of version ${item.metadata.resourceVersion}, which does not belong to the list at version ${version}`;
+    listed.add(key);
+  }
+  if (request.continue !== "" || response.continue !== "") return null;
+  for (const [key, { object }] of stored)
+    if (!listed.has(key) && filter(object)) return `without ${key}, which belongs to the list at version ${version}`;
+  return null;
+}

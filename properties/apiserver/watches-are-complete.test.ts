@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { listRequest } from "../../models/machinery/client/requests.ts";
+import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { at, podA } from "./testing.ts";
+import { watchesAreComplete } from "./watches-are-complete.ts";
+
+test("each selected change comes once, with its type", () => {
+  const watched = (...events: readonly (readonly [type: string, revision: number])[]) => {
+    const request = { ...listRequest("pods", { fieldSelector: "spec.nodeName=node-1" }), resourceVersion: "1" };
+    const sent = events.map(([type, revision]) => ({ type, object: at(podA, revision) }));
+    return new ClusterDrill(watchesAreComplete)
+      .put(podOf("a"))
+      .put(podA)
+      .put(podA)
+      .send("kubelet-1", "api-1", { kind: "apiWatch", watchId: "w", request } as Loose)
+      .send("api-1", "kubelet-1", { kind: "apiWatchEvents", watchId: "w", events: sent } as Loose).violated;
+  };
+  expect(watched(["ADDED", 3], ["MODIFIED", 4], ["BOOKMARK", 4])).toBeNull();
+  expect(watched(["MODIFIED", 3])).toMatch(/where ADDED is due/);
+  expect(watched(["MODIFIED", 4])).toMatch(/skips the change of default\/a at version 3/);
+  expect(watched(["ADDED", 3], ["BOOKMARK", 4])).toMatch(/skips/);
+  expect(watched(["ADDED", 3], ["ADDED", 3])).toMatch(/after version 3/);
+});
