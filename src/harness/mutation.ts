@@ -63,6 +63,8 @@ export interface TestedMutant extends Mutant {
   /** How many runs of the campaign reach its code, and how many of them were repeated with it. */
   readonly runsReaching: number;
   readonly runsTried: number;
+  /** For a survivor: the required `sometimes` properties that the campaign reaches only without it. */
+  readonly lostSituations: readonly string[];
   readonly seconds: number;
 }
 

@@ -27,6 +27,7 @@ function resultOf(outcomes: readonly MutantOutcome[], more: Partial<MutationResu
     outcome,
     runsReaching: 9,
     runsTried: 2,
+    lostSituations: [],
     seconds: 1,
   }));
   return {

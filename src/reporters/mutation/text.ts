@@ -9,7 +9,7 @@ import {
   withOutcome,
 } from "../../harness/mutation.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
-import { printable, truncate, truncateMiddle } from "../../narration/text.ts";
+import { joinNames, printable, truncate, truncateMiddle } from "../../narration/text.ts";
 import { fraction, percent } from "../coverage/share.ts";
 import { formatTable } from "../format.ts";
 import type { Colors } from "../text.ts";
@@ -39,7 +39,7 @@ export function describeChange(mutant: Mutant): string {
 }
 
 /** The evidence for an outcome, in one line. */
-export function describeOutcome({ outcome, runsReaching, runsTried }: TestedMutant): string {
+export function describeOutcome({ outcome, runsReaching, runsTried, lostSituations }: TestedMutant): string {
   const reaching = `${pluralize(runsReaching, "run")} that ${runsReaching === 1 ? "reaches" : "reach"} it`;
   const tried = runsTried < runsReaching ? `time was up after ${formatCount(runsTried)} of ${reaching}` : reaching;
   switch (outcome.kind) {
@@ -47,7 +47,8 @@ export function describeOutcome({ outcome, runsReaching, runsTried }: TestedMuta
       return `violates ${outcome.property} in run ${outcome.run} of ${outcome.suite}`;
     case "changed": {
       const what = outcome.difference === null ? "only the trace hash differs" : `${outcome.difference.output} differ`;
-      return `${what} in run ${outcome.run} of ${outcome.suite} (${tried})`;
+      const lost = lostSituations.length > 0 ? `; no run reaches ${joinNames(lostSituations)} any more` : "";
+      return `${what} in run ${outcome.run} of ${outcome.suite} (${tried})${lost}`;
     }
     case "unchanged":
       return `no difference (${tried})`;

@@ -31,8 +31,11 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
       sums.get(suite)!.add(hits);
       // A run that shows a known finding cannot tell what a mutant does.
       const holds = batch !== null && batch.violations.length + batch.known.length + batch.unknown.length === 0;
-      for (const run of holds ? batch.hashes : [])
-        reach.get(suite)!.addRun({ ...run, plan, events: batch!.sums.events }, hits);
+      if (holds)
+        for (const run of batch.hashes) {
+          const { events, reached } = batch.sums;
+          reach.get(suite)!.addRun({ ...run, plan, events, reached: Object.keys(reached) }, hits);
+        }
       return batch;
     };
     reach.get(suite)!.addLoading(await pool.run("loadingHits", { suite }));

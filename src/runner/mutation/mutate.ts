@@ -16,8 +16,8 @@ import { WorkerSlot } from "./worker-slot.ts";
 export async function testMutants(
   given: readonly string[],
   plan: MutationPlan,
-  { reach }: Baseline,
-  context: Omit<TrialContext, "worker" | "modules">,
+  { reach, result: { suites } }: Baseline,
+  context: Omit<TrialContext, "worker" | "modules" | "suites">,
 ): Promise<MutationResult> {
   const { mutants, modules, findings, population } = plan;
   const { options, progress } = context;
@@ -30,7 +30,7 @@ export async function testMutants(
     try {
       for (const mutant of waiting) {
         const runs = interleave(plan.suitesOf(mutant).map((suite) => reach.get(suite)!.runsOf(mutant)));
-        const result = await new Trial(mutant, runs, { ...context, signal, modules, worker }).test();
+        const result = await new Trial(mutant, runs, { ...context, signal, modules, worker, suites }).test();
         if (result === null) return;
         tested.set(mutant, result);
         if (runs.length > 0) progress.say(`${tested.size}/${mutants.length} ${mutant.id}: ${describeOutcome(result)}`);

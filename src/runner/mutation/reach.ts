@@ -12,6 +12,8 @@ export interface BaselineRun {
   readonly run: number;
   readonly hash: string;
   readonly events: number;
+  /** The `sometimes` properties that it reaches. */
+  readonly reached: readonly string[];
 }
 
 /** For each counter that a mutant depends on, the runs that incremented it. */

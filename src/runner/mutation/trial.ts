@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { FoundViolation } from "../../harness/campaign.ts";
 import { type MutantOutcome, OUTPUTS, type TestedMutant } from "../../harness/mutation.ts";
+import type { SuiteResult } from "../../harness/result.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { SHRINK_BUDGET } from "../bug-search/search.ts";
 import type { Session } from "../campaign/suite-run.ts";
@@ -23,6 +24,8 @@ export interface TrialContext extends Session {
   /** The directory for counterexamples. */
   readonly directory: string;
   readonly worker: WorkerSlot;
+  /** The results of the campaign without mutants. */
+  readonly suites: readonly SuiteResult[];
 }
 
 /** After this many runs that crash or time out, a mutant is given up. Until then, another run may still kill it. */
@@ -39,6 +42,8 @@ export class Trial {
   readonly #longSeconds: number;
   readonly #loaded = new Set<string>();
   readonly #tried: BaselineRun[] = [];
+  /** The `sometimes` properties that each tried run reaches with the mutant, if it holds. */
+  readonly #reached = new Map<BaselineRun, readonly string[]>();
   #bug: PatchedBug | undefined;
   /** The run that the worker is busy with. */
   #current: BaselineRun | null = null;
@@ -60,7 +65,18 @@ export class Trial {
     const outcome: MutantOutcome = this.#runs.length === 0 ? { kind: "unreached" } : await this.#decide();
     if (this.#context.signal.aborted) return null;
     const figures = { runsReaching: this.#runs.length, runsTried: this.#tried.length, seconds: this.#seconds };
-    return { ...this.#mutant, outcome, ...figures };
+    const lostSituations = outcome.kind === "changed" ? this.#lostSituations() : [];
+    return { ...this.#mutant, outcome, ...figures, lostSituations };
+  }
+
+  #lostSituations(): readonly string[] {
+    return this.#context.suites.flatMap(({ suite, properties, reached }) => {
+      const repeated = [...this.#reached].filter(([{ plan }]) => plan.suite === suite);
+      const isLost = (id: string) =>
+        repeated.filter(([before]) => before.reached.includes(id)).length === reached[id] &&
+        !repeated.some(([, after]) => after.includes(id));
+      return properties.filter(({ id, required }) => required && reached[id]! > 0 && isLost(id)).map(({ id }) => id);
+    });
   }
 
   async #decide(): Promise<MutantOutcome> {
@@ -95,6 +111,7 @@ export class Trial {
       this.#tried.push(baseline);
       const result = await worker.run("runMutant", task, options.runTimeout);
       this.#seconds += secondsSince(started);
+      if (result.kind === "holds") this.#reached.set(baseline, result.reached);
       if (result.kind === "violated") {
         const kill = { suite, bug: this.#bug!, found: result.found, patch: plainPatchOf(this.#mutant) };
         if (await worker.run("isKill", kill, this.#longSeconds)) return this.#saveKill(baseline, result.found);

@@ -18,7 +18,7 @@ interface RunTask {
 }
 
 export type MutantRun =
-  | { readonly kind: "holds"; readonly hash: string }
+  | { readonly kind: "holds"; readonly hash: string; readonly reached: readonly string[] }
   | { readonly kind: "violated"; readonly found: FoundViolation }
   | { readonly kind: "crashed" | "timedOut"; readonly reason: string };
 
@@ -34,8 +34,8 @@ export async function runMutant(
   const scenario = scenarioOf(original, plan, run);
   const redact = (text: string) => redactorFor(original, scenario).text(text);
   try {
-    const { verdict, hash, events } = runAfresh(suite, scenario, { eventsMax });
-    if (verdict.kind === "holds") return { kind: "holds", hash };
+    const { verdict, hash, events, reached } = runAfresh(suite, scenario, { eventsMax });
+    if (verdict.kind === "holds") return { kind: "holds", hash, reached };
     if (verdict.kind === "unknown") return { kind: "timedOut", reason: redact(verdict.reason) };
     const found = { run, scenario, violation: verdict.violation, hash, events };
     return { kind: "violated", found: redactCounterexample(original, found) };
