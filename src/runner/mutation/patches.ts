@@ -16,7 +16,7 @@ export function mutatedSource({ file: { source }, start, end, replacement }: Mut
 }
 
 /** The lines of a mutant, with as many lines around them as it takes to occur only once. */
-export function editOf(mutant: Mutant): Edit {
+function editOf(mutant: Mutant): Edit {
   const { path, source } = mutant.file;
   const mutated = mutatedSource(mutant);
   const lineStart = (at: number) => (at <= 0 ? 0 : source.lastIndexOf("\n", at - 1) + 1);

@@ -100,12 +100,15 @@ const DEFINES_PROPERTIES = new RegExp(
 );
 
 async function projectFilesOf(suite: AnySuite, module: string): Promise<readonly Omit<Candidate, "suites">[]> {
-  const programs = listProgramFiles(suite).filter((file) => !file.includes(`${sep}node_modules${sep}`));
-  if (programs.length > 0)
-    throw new UsageError(
-      `${module}: suite ${suite.name} runs a program in the sandbox (${joinNames(programs.map(displayPath), 3)}). Only machines can be mutated, not programs`,
-    );
   const selection = new FileSelection(readCoverageSettings());
+  const programs = listProgramFiles(suite);
+  if (programs.length > 0) {
+    const own = programs.filter((file) => selection.select(file)?.origin === "project");
+    const names = joinNames((own.length > 0 ? own : programs).map(displayPath), 3);
+    throw new UsageError(
+      `${module}: suite ${suite.name} runs a program in the sandbox (${names}). Only machines can be mutated, not programs`,
+    );
+  }
   const imports = await listImports([module]).catch((error: Error) => {
     throw new UsageError(`${module}: its imports cannot be followed: ${error.message}`);
   });
