@@ -404,3 +404,15 @@ describe("trouble", () => {
     expect(podsOf(drill)).toEqual([]);
   });
 });
+
+test("a pod that is being deleted is replaced as soon as it has ended", () => {
+  const drill = drillOf(1);
+  settle(drill);
+  const [key, now] = [keyOf(podsOf(drill)[0]!), timeOf(drill.wall)];
+  drill.api.edit<Pod>("pods", key, (pod) => withMeta(pod, { deletionTimestamp: now }));
+  drill.settle();
+  expect(drill.api.list("pods")).toHaveLength(1);
+  drill.api.edit<Pod>("pods", key, (pod) => inPhase(pod, "Succeeded", now));
+  drill.settle();
+  expect(drill.api.list("pods")).toHaveLength(2);
+});

@@ -2,7 +2,7 @@ import { type Micros, mapGet, mapSet } from "../../kernel/index.ts";
 import { scaledValue } from "../../machinery/int-or-string.ts";
 import type { DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
 import { isDeleting, keyOf } from "../../machinery/meta.ts";
-import { isPodAvailable, isPodReady } from "../../machinery/pods.ts";
+import { isPodAvailable, isPodReady, isPodTerminal } from "../../machinery/pods.ts";
 import { REVISION_HASH_LABEL as HASH_LABEL } from "../../machinery/well-known.ts";
 import { fitnessOf, targetNodeOf } from "./nodes.ts";
 import { note } from "./notes.ts";
@@ -12,14 +12,14 @@ import type { DaemonSetTurn, NodePlan, Sight } from "./types.ts";
 export type PodsOnNodes = ReadonlyMap<string, readonly Pod[]>;
 
 /**
- * Pods that are not bound yet count for the node to which they are limited (daemon_controller.go,
- * getNodesToDaemonPods).
+ * Pods that are not bound yet count for the node to which they are limited. Those that have ended and are
+ * being deleted do not count (daemon_controller.go, getNodesToDaemonPods).
  */
 export function podsOnNodes(pods: readonly Pod[]): PodsOnNodes {
   const found = new Map<string, Pod[]>();
   for (const pod of pods) {
     const node = targetNodeOf(pod);
-    if (node === "") continue;
+    if (node === "" || (isPodTerminal(pod) && isDeleting(pod))) continue;
     const others = found.get(node);
     if (others === undefined) found.set(node, [pod]);
     else others.push(pod);

@@ -350,3 +350,26 @@ describe("status", () => {
     expect(verbs(other)).toEqual(["update replicasets", "get replicasets", "update replicasets"]);
   });
 });
+
+test("a set without a controller does not count the pods that share a node", () => {
+  const drill = drillOf({ replicas: 3 });
+  drill.settle();
+  runAll(drill);
+  const [alone] = drill.api.list<Pod>("pods");
+  drill.api.edit<Pod>("pods", keyOf(alone!), (pod) => onNode(pod, "node-2"));
+  drill.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 2 } }));
+  drill.settle();
+  expect(drill.requests.filter(({ verb }) => verb === "delete")).toMatchObject([{ name: alone!.metadata.name }]);
+});
+
+test("a terminating pod counts only while the selector matches it", () => {
+  const drill = drillOf({ replicas: 2 });
+  drill.settle();
+  const deletionTimestamp = timeOf(drill.wall);
+  for (const [i, pod] of drill.api.list<Pod>("pods").entries())
+    drill.api.edit<Pod>("pods", keyOf(pod), (one) =>
+      withMeta(one, { deletionTimestamp, ...(i === 0 && { labels: {} }) }),
+    );
+  drill.settle();
+  expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status?.terminatingReplicas).toBe(1);
+});

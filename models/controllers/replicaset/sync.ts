@@ -12,7 +12,7 @@ import {
 import type { Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodActive, isPodTerminating } from "../../machinery/pods.ts";
-import { selectorOf } from "../../machinery/selectors.ts";
+import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { isNamespaceTerminating, isNotFound } from "../../machinery/status.ts";
 import { DONE } from "../controller.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
@@ -83,7 +83,8 @@ function expectationsMet(turn: ReplicaSetTurn, key: string): boolean {
 }
 
 function isTerminatingOf(set: ReplicaSet, pod: Pod): boolean {
-  return isPodTerminating(pod) && controllerOf(pod)?.uid === set.metadata.uid;
+  if (!isPodTerminating(pod) || controllerOf(pod)?.uid !== set.metadata.uid) return false;
+  return matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
 }
 
 // ---- Adoption and release
@@ -189,12 +190,13 @@ function beginDeleting(turn: ReplicaSetTurn, sight: Sight, active: readonly Pod[
 }
 
 /**
- * The pods of all ReplicaSets with the same controller, including this one (replica_set.go, getIndirectlyRelatedPods).
+ * The pods of all ReplicaSets with the same controller, including this one; none if it has no controller
+ * (replica_set.go, getIndirectlyRelatedPods).
  */
 function relatedPods(turn: ReplicaSetTurn, set: ReplicaSet): readonly Pod[] {
   const owner = controllerOf(set);
   const pods = turn.view<Pod>("pods");
-  if (owner === null) return pods.byIndex("byController", set.metadata.uid ?? "");
+  if (owner === null) return [];
   const siblings = turn.view<ReplicaSet>("replicasets").byIndex("byController", owner.uid);
   return siblings.flatMap(({ metadata }) => pods.byIndex("byController", metadata.uid ?? ""));
 }

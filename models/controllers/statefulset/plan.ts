@@ -120,6 +120,7 @@ function processReplica(planner: Planner, pod: Pod): Next {
     createMissingClaims(planner, pod);
     fixClaims(planner, pod);
   }
+  if (!isOrdered(sight.set)) return repair(planner, pod);
   if (isDeleting(pod)) {
     turn.note(note.waitsForTermination);
     return "stop";
@@ -129,9 +130,14 @@ function processReplica(planner: Planner, pod: Pod): Next {
     turn.note(note.waitsForAvailable);
     return "stop";
   }
+  return repair(planner, pod);
+}
+
+/** Restores the labels of a pod, and the owners of its claims. A Pending pod has got those already. */
+function repair(planner: Planner, pod: Pod): Next {
   const restored = withIdentity(pod);
-  if (restored !== pod) actions.push({ kind: "updatePod", pod: restored });
-  fixClaims(planner, pod);
+  if (restored !== pod) planner.actions.push({ kind: "updatePod", pod: restored });
+  if (pod.status?.phase !== "Pending") fixClaims(planner, pod);
   return "go on";
 }
 

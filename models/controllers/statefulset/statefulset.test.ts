@@ -413,3 +413,25 @@ describe("trouble", () => {
     expect(names(drill)).toEqual(["db-0", "db-a-0"]);
   });
 });
+
+test("a parallel set restores the labels of a pod that is not ready", () => {
+  const drill = drillOf({ replicas: 1, podManagementPolicy: "Parallel" });
+  drill.settle();
+  run(drill, "db-0", false);
+  const { labels } = pod(drill, "db-0").metadata;
+  const { "statefulset.kubernetes.io/pod-name": _, ...others } = labels!;
+  drill.api.edit<Pod>("pods", "default/db-0", (one) => withMeta(one, { labels: others }));
+  drill.settle();
+  expect(pod(drill, "db-0").metadata.labels).toEqual(labels);
+});
+
+test("a sync that deletes a revision still plans the next availability check", () => {
+  const drill = drillOf({ replicas: 1, revisionHistoryLimit: 1 });
+  settle(drill);
+  change(drill, { template: template("db", "image:2") });
+  settle(drill);
+  change(drill, { revisionHistoryLimit: 0, minReadySeconds: 3600 });
+  drill.deliver();
+  expect(drill.run(KEY)).toMatchObject({ kind: "after" });
+  expect(revisionsOf(drill)).toHaveLength(1);
+});

@@ -257,14 +257,19 @@ function truncate(
   turn: StatefulSetTurn,
   sight: Sight,
   error: string,
-  { readyReplicas, availableReplicas }: Task<"status">["status"],
+  status: Task<"status">["status"],
 ): StatefulSetOutcome {
   const { set, pods, revisions, current, update } = sight;
   const live = new Set([current.metadata.name, update.metadata.name, ...pods.map(podRevision)]);
   const history = revisions.filter(({ metadata }) => !live.has(metadata.name));
   const excess = history.length - (set.spec.revisionHistoryLimit ?? 10);
-  if (excess > 0) return truncateNext({ kind: "truncate", sight, left: history.slice(0, excess), error });
+  return truncateNext(turn, { kind: "truncate", sight, left: history.slice(0, Math.max(0, excess)), error, status });
+}
+
+function finish(turn: StatefulSetTurn, { sight, error, status }: Task<"truncate">): StatefulSetOutcome {
   if (error !== "") return retry(error);
+  const { set, pods } = sight;
+  const { readyReplicas, availableReplicas } = status;
   const { minReadySeconds = 0 } = set.spec;
   // "Plan the next availability check".
   if (minReadySeconds > 0 && readyReplicas !== availableReplicas) {
@@ -274,14 +279,13 @@ function truncate(
   return DONE;
 }
 
-function truncateNext(task: Task<"truncate">): StatefulSetOutcome {
-  return { kind: "call", request: deleteRevision(task.left[0]!), task };
+function truncateNext(turn: StatefulSetTurn, task: Task<"truncate">): StatefulSetOutcome {
+  const [revision] = task.left;
+  return revision === undefined ? finish(turn, task) : { kind: "call", request: deleteRevision(revision), task };
 }
 
 function truncated(turn: StatefulSetTurn, task: Task<"truncate">, response: ApiResponse | null): StatefulSetOutcome {
   if (hasFailed(response) && !isNotFound(response)) return retry(errorOf(response));
   turn.note(note.revisionDeleted);
-  const left = task.left.slice(1);
-  if (left.length > 0) return truncateNext({ ...task, left });
-  return task.error === "" ? DONE : retry(task.error);
+  return truncateNext(turn, { ...task, left: task.left.slice(1) });
 }

@@ -71,6 +71,7 @@ export type StatefulSetTask =
       readonly kind: "truncate";
       readonly sight: Sight;
       readonly left: readonly ControllerRevision[];
+      readonly status: StatefulSetStatus;
       readonly error: string;
     };
 
