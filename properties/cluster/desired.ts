@@ -75,17 +75,22 @@ export function desiredPods(ledger: ClusterLedger, canBe: (spec: PodSpec) => boo
 
 /** The nodes on which a DaemonSet wants a pod, by its selector, affinity and tolerations. */
 export function daemonNodes(ledger: ClusterLedger, { spec }: DaemonSet): readonly string[] {
-  const { nodeSelector, affinity, tolerations = [] } = spec.template.spec;
-  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const { tolerations = [] } = spec.template.spec;
   const names: string[] = [];
   for (const { key, object: node } of ledger.all<Node>("nodes").values()) {
-    const { labels } = node.metadata;
-    if (nodeSelector !== undefined && !selects({ matchLabels: nodeSelector }, labels)) continue;
-    if (required !== undefined && !required.some((term) => fits(term, node))) continue;
+    if (!selectsNode(spec.template.spec, node)) continue;
     const taints = node.spec?.taints ?? [];
     if (taints.every((taint) => DAEMONS_TOLERATE.includes(taint.key) || tolerates(tolerations, taint))) names.push(key);
   }
   return names.sort();
+}
+
+/** Whether the node name, the node selector and the required node affinity of a pod allow a node. */
+export function selectsNode({ nodeName, nodeSelector = {}, affinity }: PodSpec, node: Node): boolean {
+  const { name, labels } = node.metadata;
+  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  if ((nodeName || name) !== name || !selects({ matchLabels: nodeSelector }, labels)) return false;
+  return required?.some((term) => fits(term, node)) ?? true;
 }
 
 /** Taints that every daemon pod tolerates (daemon/util, AddOrUpdateDaemonPodTolerations). */

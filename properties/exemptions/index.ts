@@ -14,6 +14,7 @@ import { isActive, isDeleting, same, uidOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
 import { sharedByRun } from "../cluster/shared.ts";
 import { isReadyInTheFuture } from "./clocks.ts";
+import { isNameTaken } from "./names.ts";
 import { Placement } from "./placement.ts";
 import { INHERENT, REASONS, type Reason } from "./reasons.ts";
 import { Refusals } from "./refusals.ts";
@@ -68,9 +69,9 @@ export class Exemptions {
     return minReadySeconds > 0 && isReadyInTheFuture(this.ledger, this.#context.now(), pod) ? "clock" : null;
   }
 
-  /** Why a workload may lack pods, claims or ReplicaSets: admission refuses them. */
+  /** Why a workload may lack pods, claims or ReplicaSets: admission refuses them, or their name is taken. */
   ofCreation(workload: Stored): Reason | null {
-    return this.#refusals.obstacleOf(workload);
+    return this.#refusals.obstacleOf(workload) ?? (isNameTaken(this.ledger, workload) ? "name" : null);
   }
 
   /** Whether the status of a workload may be out of date until its controller retries after a refusal. */

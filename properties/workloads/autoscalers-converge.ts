@@ -1,13 +1,16 @@
-import type { Deployment, HorizontalPodAutoscaler } from "../../models/machinery/kinds/index.ts";
+import type { Deployment, HorizontalPodAutoscaler, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Stored } from "../cluster/ledger.ts";
-import { isDeleting, joinKey, namespaceOf, quantityOf } from "../cluster/objects.ts";
+import { isDeleting, isTerminal, joinKey, namespaceOf, quantityOf, selects } from "../cluster/objects.ts";
+import { isReadyInTheFuture } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
+import type { Reason } from "../exemptions/reasons.ts";
+import { requested } from "./apps/recommendation.ts";
 
 /** How much an autoscaler may be wrong because it rounds what each pod uses. */
 const ROUNDED = 0.03;
-/** An autoscaler tolerates a tenth. */
-const TOLERANCE = 0.1 + ROUNDED;
+/** Unless its behavior says otherwise, an autoscaler tolerates a tenth. */
+const TOLERANCE = 0.1;
 
 /** An annotation in the scenario sets the load. Checks only autoscalers whose one metric is CPU utilization. */
 export const autoscalersConverge: ClusterProperty = {
@@ -22,10 +25,18 @@ export const autoscalersConverge: ClusterProperty = {
       const { kind, name } = (object as HorizontalPodAutoscaler).spec.scaleTargetRef;
       return ledger.get<Deployment>(`${kind.toLowerCase()}s`, joinKey(namespaceOf(key), name));
     };
-    // Pods that do not run have no load to measure, so only the limits hold for their workload.
-    const reasonOf = (autoscaler: Stored) => {
+    const podsOf = ({ metadata, spec }: Deployment) =>
+      [...ledger.all<Pod>("pods").values()]
+        .map(({ object }) => object)
+        .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
+    // Pods that do not run, or that started in the controller's future, have no load to measure. Only the limits hold.
+    const reasonOf = (autoscaler: Stored): Reason | null => {
       const target = targetOf(autoscaler);
-      return target === undefined ? null : exemptions.ofWorkload(target);
+      if (target === undefined) return null;
+      const reasons = podsOf(target.object).map((pod) =>
+        isReadyInTheFuture(ledger, context.now(), pod) ? "clock" : exemptions.ofPod(pod),
+      );
+      return exemptions.ofWorkload(target) ?? reasons.find((reason) => reason !== null) ?? null;
     };
     return exemptions.with(
       ["horizontalpodautoscalers"],
@@ -38,7 +49,12 @@ export const autoscalersConverge: ClusterProperty = {
             // A workload without replicas is not scaled.
             if (target === undefined || isDeleting(target) || isDeleting(object) || target.spec.replicas === 0)
               continue;
-            const why = whyWrong(object, target, reasonOf(stored) !== null);
+            // Orphans and pods of other templates take a share of the load.
+            const pods = podsOf(target).filter((pod) => !isTerminal(pod));
+            const request = requested(target.spec.template, "cpu");
+            const isShared =
+              pods.length > (target.spec.replicas ?? 1) || pods.some((pod) => requested(pod, "cpu") !== request);
+            const why = whyWrong(object, target, isShared || reasonOf(stored) !== null);
             if (why !== null)
               return `${kind} ${namespaceOf(key)}/${name} has ${target.spec.replicas ?? 1} replicas, ${why}`;
           }
@@ -56,12 +72,13 @@ function whyWrong({ metadata, spec }: HorizontalPodAutoscaler, target: Deploymen
   if (replicas > maxReplicas) return `and its autoscaler allows ${maxReplicas}`;
   if (replicas < minReplicas) return `and its autoscaler wants at least ${minReplicas}`;
   const load = quantityOf(metadata.annotations?.["load.seatrial/cpu"]);
-  const utilization = metrics.length === 1 ? metrics[0]!.resource?.target.averageUtilization : undefined;
-  const requests = template.spec.containers.map(({ resources }) => quantityOf(resources?.requests?.["cpu"]));
-  const wanted = ((utilization ?? 0) / 100) * requests.reduce((sum, request) => sum + request, 0);
-  if (isBlocked || load === 0 || wanted === 0) return null;
+  const { name, target: { averageUtilization = 0 } = {} } = (metrics.length === 1 && metrics[0]!.resource) || {};
+  const wanted = name === "cpu" ? (averageUtilization / 100) * (requested(template, name) / 1000) : 0;
+  if (isBlocked || load === 0 || !(wanted > 0)) return null;
   const ratio = load / (replicas * wanted);
   const rightFor = (amount: number) => Math.min(maxReplicas, Math.max(minReplicas, Math.ceil(amount / wanted)));
   const isRight = replicas >= rightFor(load * (1 - ROUNDED)) && replicas <= rightFor(load * (1 + ROUNDED));
-  return isRight || Math.abs(ratio - 1) <= TOLERANCE ? null : `and a load for ${rightFor(load)}`;
+  const { selectPolicy, tolerance = TOLERANCE } = spec.behavior?.[ratio > 1 ? "scaleUp" : "scaleDown"] ?? {};
+  const isTolerated = selectPolicy === "Disabled" || Math.abs(ratio - 1) <= quantityOf(tolerance) + ROUNDED;
+  return isRight || isTolerated ? null : `and a load for ${rightFor(load)}`;
 }

@@ -1,71 +1,57 @@
-import type { ControllerManagerState } from "../../models/controllers/types.ts";
-import { mapGet } from "../../models/kernel/index.ts";
+import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { DaemonSet, Pod } from "../../models/machinery/kinds/index.ts";
-import { callLedgerOf } from "../cluster/calls.ts";
-import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { cachedObject } from "../cluster/informers.ts";
-import { controllerOf, isDeleting, isReady, joinKey, keyOf, scaled } from "../cluster/objects.ts";
+import { isSuccess } from "../../models/machinery/status.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isActive } from "../cluster/objects.ts";
+import { count, isAvailable } from "./apps/counts.ts";
+import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./apps/daemonsets.ts";
+import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
+import { createdBy, deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
-/** The task of a DaemonSet's controller while it deletes pods for an update, one after the other. */
-interface UpdateStep {
-  readonly kind: string;
-  readonly phase?: string;
-  readonly sight: { readonly set: DaemonSet; readonly pods: readonly Pod[] };
-  readonly doomed: readonly Pod[];
-}
-
-/** Checked against the controller's view when it decides. Pods that are not available may be deleted at any time. */
+/** Checked against the controller's view when it decides. Pods that are not available may be replaced at any time. */
 export const daemonSetUpdateWithinBounds: ClusterProperty = {
   id: "workloads/daemonset-update-within-bounds",
   kind: "always",
-  summary: "An update of a DaemonSet removes available pods only while at most maxUnavailable nodes are without one.",
+  summary:
+    "An update of a DaemonSet leaves at most maxUnavailable nodes without an available pod, and gives at most maxSurge nodes a second one.",
   source:
     'kubernetes API, RollingUpdateDaemonSet: "maxUnavailable: the maximum number of DaemonSet pods that can be unavailable during the update"; pkg/controller/daemon/update.go, rollingUpdate',
-  monitor(context) {
-    const calls = callLedgerOf(context);
-    // By process and DaemonSet: the view that was checked last. All deletions of one step share their view.
-    const judged = new Map<string, UpdateStep["sight"]>();
-    calls.listen({
-      resources: ["pods"],
-      called({ request }, process) {
-        if (request.verb !== "delete" || request.resource !== "pods" || process.config.kind !== "controllerManager")
-          return;
-        const pod = cachedObject(process.state, "pods", joinKey(request.namespace, request.name));
-        const owner = pod === null ? undefined : controllerOf(pod);
-        if (owner?.kind !== "DaemonSet") return;
-        const key = joinKey(request.namespace, owner.name);
-        const step = updateOf(process, key);
-        if (step === null || judged.get(`${process.id} ${key}`) === step.sight) return;
-        judged.set(`${process.id} ${key}`, step.sight);
-        check(context, process, step);
-      },
-    });
-    return calls.with();
-  },
+  monitor: (context) =>
+    judgeRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, judge)) }),
 };
 
-function updateOf({ state }: ClusterProcess, key: string): UpdateStep | null {
-  const slot = (state as ControllerManagerState | null)?.slots?.find(({ name }) => name === "daemonset");
-  const step = slot === undefined ? undefined : (mapGet(slot.tasks, key) as UpdateStep | undefined);
-  return step?.kind === "delete" && step.phase === "update" ? step : null;
-}
-
-function check(context: ClusterContext, process: ClusterProcess, { sight, doomed }: UpdateStep): void {
-  const { set, pods } = sight;
-  const { maxSurge = 0, maxUnavailable = 1 } = set.spec.updateStrategy?.rollingUpdate ?? {};
-  // With minReadySeconds, a pod that is ready may not be available yet.
-  if (scaled(maxSurge, 1, true) > 0 || (set.spec.minReadySeconds ?? 0) > 0) return;
-  const isAvailable = (pod: Pod): boolean => !isDeleting(pod) && isReady(pod);
-  const nodes = new Set(pods.map(nodeOf));
-  const served = new Set(pods.filter(isAvailable).map(nodeOf));
-  const lost = doomed.filter(isAvailable).length;
-  const wanted = Math.max(set.status?.desiredNumberScheduled ?? 0, nodes.size);
-  const most = Math.max(1, scaled(maxUnavailable, wanted, true));
-  const unavailable = nodes.size - served.size;
-  if (lost === 0 || unavailable + lost <= most) return;
-  context.violate(
-    `${process.id} deletes ${lost} of ${served.size} available pods of DaemonSet ${keyOf(set)} for an update: ${unavailable + lost} of ${nodes.size} nodes then have none, but maxUnavailable is ${most}`,
-    { uid: set.metadata.uid ?? "", unavailable, lost },
-  );
+function judge(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest, { wall }: Moment): string | null {
+  const { owner: set } = sync;
+  const { wanted, surges, surge, unavailable } = updateBoundsOf(set, placements);
+  const update = updateRevisionIn(sync);
+  const done = sync.exchanges.filter(({ response }) => isSuccess(response)).map((one) => one.request);
+  const gone = new Set(done.map((one) => deletedBy(one, "pods")));
+  const serves = (pod: Pod) => isActive(pod) && isAvailable(pod, set, wall) && !gone.has(pod.metadata.name);
+  const isNew = (pod: Pod) => isActive(pod) && hasRevision(set, pod, update);
+  const nodes = [...placements].map(([name, placement]) => ({ name, ...placement }));
+  const created = createdBy<Pod>(request, "pods");
+  if (created !== null) {
+    const given = new Set([...done, request].flatMap((one) => createdBy<Pod>(one, "pods") ?? []).map(nodeOf));
+    const surging = nodes.filter(
+      ({ name, pods }) =>
+        pods.some((pod) => serves(pod) && !isNew(pod)) &&
+        (given.has(name) || pods.some(isNew)) &&
+        !pods.some((pod) => serves(pod) && isNew(pod)),
+    );
+    if (surging.length <= surge || !surging.some(({ name }) => name === nodeOf(created))) return null;
+    return `gives ${nodeOf(created)} a second pod: ${surging.length} nodes then have two, but maxSurge is ${surge}`;
+  }
+  const name = deletedBy(request, "pods");
+  const pod = nodes.flatMap(({ pods }) => pods).find(({ metadata }) => metadata.name === name);
+  if (pod === undefined) return `deletes pod ${name}, which it does not know`;
+  if (!serves(pod) || isSurplus(set, placements, pod, update)) return null;
+  const { eligibility, pods } = placements.get(nodeOf(pod))!;
+  if (pods.some((other) => other !== pod && serves(other))) return null;
+  const served = nodes.filter((node) => node.pods.some(serves));
+  // A node that wants no pod gets no new one, so its old pod goes when the others are enough.
+  if (surges && eligibility !== "wanted" && served.length > wanted) return null;
+  const without = wanted - count(served, (node) => node.eligibility === "wanted") + 1;
+  if (without <= unavailable) return null;
+  return `deletes the available pod ${name}: ${without} of ${wanted} nodes then have none, but maxUnavailable is ${unavailable}`;
 }

@@ -1,56 +1,39 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, ownedBy } from "../cluster/testing.ts";
+import type { Loose } from "../cluster/testing.ts";
+import { SyncStory, web, webSet } from "./apps/testing.ts";
 import { rollingUpdateWithinBounds } from "./rolling-update-within-bounds.ts";
-import { ManagerStory } from "./testing.ts";
 
-const web = (maxSurge: number, maxUnavailable: number, replicas = 4) =>
-  objectOf("Deployment", "web", { spec: { replicas, strategy: { rollingUpdate: { maxSurge, maxUnavailable } } } });
-const set = (name: string, replicas: number, availableReplicas = replicas) =>
-  objectOf("ReplicaSet", name, { metadata: ownedBy(web(1, 0)), spec: { replicas }, status: { availableReplicas } });
-const scales = (run: ManagerStory, object: Loose) =>
-  run.sends({
-    verb: "update",
-    resource: "replicasets",
-    namespace: "default",
-    name: object.metadata.name,
-    subresource: "",
-    object,
-  }).violated;
-const story = (deployment: Loose, old: Loose, now: Loose) =>
-  new ManagerStory(new ClusterDrill(rollingUpdateWithinBounds).put(deployment))
-    .sees("deployments", deployment)
-    .sees("replicasets", old)
-    .sees("replicasets", now);
+const story = (maxSurge: number, maxUnavailable: number, ...sets: Loose[]) =>
+  new SyncStory(
+    rollingUpdateWithinBounds,
+    web("Deployment", { replicas: 4, strategy: { rollingUpdate: { maxSurge, maxUnavailable } } }),
+    sets,
+  );
 
 test("holds within the bounds, and when pods are removed that are not available", () => {
-  expect(scales(story(web(1, 0), set("old", 4), set("new", 0)), set("new", 1))).toBeNull();
-  expect(scales(story(web(1, 0), set("old", 4), set("new", 1)), set("old", 3))).toBeNull();
-  expect(scales(story(web(1, 1), set("old", 4), set("new", 1, 0)), set("old", 3))).toBeNull();
-  expect(scales(story(web(1, 0), set("old", 4, 2), set("new", 1, 0)), set("old", 2))).toBeNull();
+  expect(story(1, 0, webSet(1, 4), webSet(2, 0)).updates(webSet(2, 1)).violated).toBeNull();
+  expect(story(1, 0, webSet(1, 4), webSet(2, 1)).updates(webSet(1, 3)).violated).toBeNull();
+  expect(story(1, 1, webSet(1, 4), webSet(2, 1, 0)).updates(webSet(1, 3)).violated).toBeNull();
+  expect(story(1, 1, webSet(1, 4, 2), webSet(2, 1, 0)).updates(webSet(1, 3, 2)).violated).toBeNull();
 });
 
-test("violated by one pod too many, or one available pod too few", () => {
-  expect(scales(story(web(1, 0), set("old", 4), set("new", 0)), set("new", 2))).toBe(
-    "controller-manager-1 scales ReplicaSet new up to 2: Deployment default/web then has 6 replicas, but its maxSurge allows 5",
+test("violated by one pod too many, or one too few", () => {
+  expect(story(1, 0, webSet(1, 4), webSet(2, 0)).updates(webSet(2, 2)).violated).toBe(
+    "scales ReplicaSet web-2 up to 2, which leaves 6 replicas, but maxSurge allows 5",
   );
-  expect(scales(story(web(1, 0), set("old", 4), set("new", 1, 0)), set("old", 3))).toBe(
-    "controller-manager-1 scales ReplicaSet old down to 3: Deployment default/web then has 3 available pods, but its maxUnavailable demands 4",
+  expect(story(1, 0, webSet(1, 4), webSet(2, 1, 0)).updates(webSet(1, 3)).violated).toBe(
+    "scales ReplicaSet web-1 down to 3, which leaves 3 available pods, but maxUnavailable demands 4",
   );
-  expect(story(web(1, 0), set("old", 4), set("new", 0)).asks(set("third", 2), "replicasets").violated).toMatch(
-    /has 6 replicas/,
+  expect(story(1, 0, webSet(1, 4)).creates(webSet(2, 2)).violated).toMatch(/6 replicas/);
+  expect(story(1, 0, webSet(1, 4, 2), webSet(2, 1, 0)).updates(webSet(1, 2)).violated).toMatch(
+    /2 old or available pods/,
   );
 });
 
-test("ignores pods that are about to go, writes that will be refused, and scaling", () => {
-  const removed = story(web(2, 2), set("old", 2, 4), set("new", 2, 0));
-  expect(scales(removed, set("old", 0))).toMatch(/then has 0 available pods, but its maxUnavailable demands 2/);
-  const versioned = (one: Loose, resourceVersion: string) => ({
-    ...one,
-    metadata: { ...one.metadata, resourceVersion },
-  });
-  const old = story(web(2, 2), versioned(set("old", 2), "7"), set("new", 2, 0));
-  expect(scales(old, versioned(set("old", 0), "6"))).toBeNull();
-  const annotations = { "deployment.kubernetes.io/desired-replicas": "7" };
-  const former = { ...set("old", 4), metadata: { ...set("old", 4).metadata, annotations } };
-  expect(scales(story(web(1, 0), former, set("new", 3, 0)), set("old", 2))).toBeNull();
+test("ignores pods that are about to go, and scaling", () => {
+  expect(story(2, 2, webSet(1, 2, 4), webSet(2, 2, 0)).updates(webSet(1, 0)).violated).toMatch(
+    /leaves 0 available pods/,
+  );
+  const former = webSet(1, 4, 4, { "deployment.kubernetes.io/desired-replicas": "7" });
+  expect(story(1, 0, former, webSet(2, 3, 0)).updates(webSet(1, 2)).violated).toBeNull();
 });

@@ -1,33 +1,31 @@
 import { expect, test } from "vitest";
-import { microTimeOf, timeOf } from "../../models/machinery/time.ts";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import type { Loose } from "../cluster/testing.ts";
+import { READY_AT_START, SyncStory, web, webPod, webRevision } from "./apps/testing.ts";
 import { statefulSetUpdatesInTurn } from "./statefulset-updates-in-turn.ts";
-import { ManagerStory } from "./testing.ts";
 
-const SECOND = 1_000_000;
-const db = objectOf("StatefulSet", "db", { spec: { replicas: 2, minReadySeconds: 30 } });
+const pod = (ordinal: number, version: number) => webPod("StatefulSet", ordinal, version, READY_AT_START);
+const story = (spec: Loose, top: number, config: Loose = {}) =>
+  new SyncStory(
+    statefulSetUpdatesInTurn,
+    web("StatefulSet", { podManagementPolicy: "Parallel", ...spec }),
+    [webRevision("StatefulSet", 2), pod(0, 1), pod(1, 1), pod(2, top)],
+    config,
+  );
 
-/** The verdict when db-0 is deleted this many seconds after db-1 has become ready. */
-function updated(seconds: number, fault?: string, slot = 0): string | null {
-  const run = new ClusterDrill(statefulSetUpdatesInTurn).after(100);
-  const lease = { metadata: { namespace: "kube-system" }, spec: { renewTime: microTimeOf(run.now) } };
-  run.put(objectOf("Lease", "kube-controller-manager", lease));
-  if (fault !== undefined) run.fault(fault);
-  const ready = (second: number) => ({
-    conditions: [{ type: "Ready", status: "True", lastTransitionTime: timeOf(second * SECOND) }],
-  });
-  const story = new ManagerStory(run);
-  run.step("controller-manager-1", { slots: [{ name: "statefulset" }, { name: "taint-eviction" }] });
-  return story
-    .sees("statefulsets", db)
-    .sees("pods", podOf("db-0", { owner: db, status: { phase: "Running", ...ready(10) } }))
-    .sees("pods", podOf("db-1", { owner: db, status: { phase: "Running", ...ready(100 - seconds) } }))
-    .sends({ verb: "delete", resource: "pods", namespace: "default", name: "db-0", options: {} }, slot).violated;
-}
+test("the pod above must be updated, and ready for minReadySeconds", () => {
+  expect(story({ minReadySeconds: 8 }, 2).after(8).deletes(pod(1, 1)).violated).toBeNull();
+  expect(story({ minReadySeconds: 8 }, 2).after(7).deletes(pod(1, 1)).violated).toBe(
+    "updates pod web-1, but web-2 has not been ready for 8 s",
+  );
+  expect(story({}, 1).deletes(pod(1, 1)).violated).toBe("updates pod web-1 before web-2");
+});
 
-test("violated when the pod above is ready, but not available yet", () => {
-  expect(updated(31)).toBeNull();
-  expect(updated(5)).toBe("controller-manager-1 updates pod db-0 before db-1 has been ready for 30 s");
-  expect(updated(5, "clockJump")).toBeNull();
-  expect(updated(5, undefined, 1)).toBeNull();
+test("maxUnavailable counts only with its gate", () => {
+  const two = (allowsMaxUnavailable: boolean) =>
+    story({ updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } }, 1, { allowsMaxUnavailable })
+      .deletes(pod(2, 1))
+      .deletes(pod(1, 1));
+  expect(two(true).violated).toBeNull();
+  expect(two(true).deletes(pod(0, 1)).violated).toMatch(/while 2 are unavailable, and 2 may be/);
+  expect(two(false).violated).toMatch(/while 1 are unavailable, and 1 may be/);
 });

@@ -1,57 +1,55 @@
-import type { Lease, Pod, StatefulSet } from "../../models/machinery/kinds/index.ts";
-import { isPodAvailable } from "../../models/machinery/pods.ts";
-import { wallOf } from "../../models/machinery/time.ts";
-import { callLedgerOf } from "../cluster/calls.ts";
+import type { StatefulSetConfig } from "../../models/controllers/statefulset/types.ts";
+import type { ApiRequest } from "../../models/machinery/api.ts";
+import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { cachedObject } from "../cluster/informers.ts";
-import { controllerOf, joinKey } from "../cluster/objects.ts";
-import { controllerCalling } from "./leaders.ts";
+import { isDeleting, isTerminal, scaled } from "../cluster/objects.ts";
+import { count } from "./apps/counts.ts";
+import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
+import {
+  firstUnavailable,
+  isOrdered,
+  isRunningAndReady,
+  ordinalOf,
+  ordinalsOf,
+  podsIn,
+  whyUnavailable,
+} from "./apps/statefulsets.ts";
+import { deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
 
-/** Conditions have whole seconds, and the calendar time is extrapolated from the last renewal of the lease. */
-const SLACK_SECONDS = 2;
-
-/** Checked against the controller's view. After a clock has jumped or run at another rate, nothing is checked. */
+/** Checked against the view with which a sync began. A pod that has ended is deleted for another reason. */
 export const statefulSetUpdatesInTurn: ClusterProperty = {
   id: "workloads/statefulset-updates-in-turn",
   kind: "always",
-  summary: "An update of a StatefulSet takes the next pod only when the one above it is available.",
+  summary: "An update of a StatefulSet takes the next pod only when those above it are updated and available.",
   source:
     'kubernetes tutorials, StatefulSet Basics: "it will wait until an updated Pod is Running and Ready prior to updating its predecessor"; kubernetes#112307, kubernetes#119234',
-  monitor(context) {
-    const calls = callLedgerOf(context);
-    let isExempt = false;
-    calls.listen({
-      resources: ["pods"],
-      called({ id, request }, process) {
-        if (isExempt || request.verb !== "delete" || request.resource !== "pods") return;
-        if (controllerCalling(process, id) !== "statefulset") return;
-        const find = (resource: string, name: string) =>
-          cachedObject(process.state, resource, joinKey(request.namespace, name));
-        const pod = find("pods", request.name) as Pod | null;
-        const owner = pod === null ? undefined : controllerOf(pod);
-        if (owner?.kind !== "StatefulSet") return;
-        const set = find("statefulsets", owner.name) as StatefulSet | null;
-        const ordinal = Number(request.name.slice(owner.name.length + 1));
-        const next = set === null ? null : (find("pods", `${owner.name}-${ordinal + 1}`) as Pod | null);
-        // The last pod has none above it. A pod that is scaled down, or has ended, is deleted for another reason.
-        if (set === null || next === null || ordinal + 1 >= (set.spec.ordinals?.start ?? 0) + (set.spec.replicas ?? 1))
-          return;
-        if (pod!.status?.phase !== "Running" || set.metadata.uid !== owner.uid) return;
-        const { minReadySeconds = 0 } = set.spec;
-        const lease = calls.ledger.get<Lease>("leases", "kube-system/kube-controller-manager");
-        if (minReadySeconds <= SLACK_SECONDS || lease === undefined) return;
-        const wall = wallOf(lease.object.spec?.renewTime ?? "") + context.now() - lease.atUs;
-        if (next.status?.phase !== "Running" || isPodAvailable(next, minReadySeconds - SLACK_SECONDS, wall)) return;
-        if (!isPodAvailable(next, 0, wall)) return;
-        context.violate(
-          `${process.id} updates pod ${request.name} before ${next.metadata.name} has been ready for ${minReadySeconds} s`,
-        );
-      },
-    });
-    return calls.with({
-      onFault(kind) {
-        if (kind === "clockJump" || kind === "clockRate") isExempt = true;
-      },
-    });
-  },
+  monitor: (context) => judgeRequests(context, { statefulset: unlessClaimingRevisions(judge) }),
 };
+
+function judge(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): string | null {
+  const { owner: set } = sync;
+  const name = deletedBy(request, "pods");
+  if (name === null) return null;
+  const [pods, wanted, ordinal] = [podsIn(sync), ordinalsOf(set), ordinalOf(set, name)];
+  const pod = pods.get(ordinal);
+  if (pod === undefined || isTerminal(pod) || !wanted.includes(ordinal)) return null;
+  const { replacesBrokenPods, allowsMaxUnavailable } = sync.config as StatefulSetConfig;
+  if ((isOrdered(set) ? replacesBrokenPods : allowsMaxUnavailable) && !isRunningAndReady(pod)) return null;
+  const gone = new Set(sync.exchanges.map((one) => ordinalOf(set, deletedBy(one.request, "pods") ?? "")));
+  const above = wanted.filter((other) => other > ordinal);
+  const update = updateRevisionIn(sync);
+  const skipped = above.find((other) => {
+    const there = pods.get(other);
+    return there !== undefined && !isDeleting(there) && !gone.has(other) && !hasRevision(set, there, update);
+  });
+  if (skipped !== undefined) return `updates pod ${name} before ${set.metadata.name}-${skipped}`;
+  if (isOrdered(set) && pods.size > wanted.length) return `updates pod ${name} before it has scaled down`;
+  const awaited = isOrdered(set) ? wanted : allowsMaxUnavailable ? [] : above;
+  const why = firstUnavailable(set, pods, awaited, wall);
+  if (why !== null) return `updates pod ${name}, but ${why}`;
+  const isUnavailable = (other: number) => gone.has(other) || whyUnavailable(set, pods.get(other), wall) !== null;
+  const { maxUnavailable = 1 } = set.spec.updateStrategy?.rollingUpdate ?? {};
+  const most = allowsMaxUnavailable ? Math.max(1, scaled(maxUnavailable, wanted.length, false)) : 1;
+  const unavailable = count(allowsMaxUnavailable ? wanted : above, isUnavailable);
+  return unavailable < most ? null : `updates pod ${name} while ${unavailable} are unavailable, and ${most} may be`;
+}

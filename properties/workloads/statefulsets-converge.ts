@@ -4,6 +4,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, joinKey } from "../cluster/objects.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { isRolledOut } from "./apps/statefulsets.ts";
 import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
 
 /** Pods below the partition of a rolling update may have an older revision. */
@@ -79,10 +80,8 @@ function whyNotRight(ledger: ClusterLedger, set: StatefulSet, ordinal: number, p
     const claim = joinKey(metadata.namespace, `${template.metadata.name}-${pod.object.metadata.name}`);
     if (ledger.get("persistentvolumeclaims", claim) === undefined) return `has no claim ${claim}`;
   }
-  if (spec.updateStrategy?.type === "OnDelete") return null;
-  const partition = spec.updateStrategy?.rollingUpdate?.partition ?? 0;
   const revision = pod.object.metadata.labels?.[REVISION_HASH_LABEL];
-  if (ordinal >= partition && status?.updateRevision !== undefined && revision !== status.updateRevision)
+  if (isRolledOut(set, ordinal) && status?.updateRevision !== undefined && revision !== status.updateRevision)
     return `has pod ${pod.key} at revision ${revision}, where ${status.updateRevision} is wanted`;
   return null;
 }

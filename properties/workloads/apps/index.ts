@@ -1,4 +1,37 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { adoptionsAreJustified } from "./adoptions-are-justified.ts";
+import { autoscalersFollowTheirMetrics } from "./autoscalers-follow-their-metrics.ts";
+import { daemonSetChangesAreJustified } from "./daemonset-changes-are-justified.ts";
+import { deploymentChangesAreJustified } from "./deployment-changes-are-justified.ts";
+import { deploymentProgressIsReported } from "./deployment-progress-is-reported.ts";
+import { failedDaemonsBackOff } from "./failed-daemons-back-off.ts";
+import { historyIsKept } from "./history-is-kept.ts";
+import { idleDaemonSetsAreDone } from "./idle-daemonsets-are-done.ts";
+import { idleDeploymentsAreDone } from "./idle-deployments-are-done.ts";
+import { idleReplicaSetsAreDone } from "./idle-replicasets-are-done.ts";
+import { idleStatefulSetsAreDone } from "./idle-statefulsets-are-done.ts";
+import { podsMatchTheirTemplate } from "./pods-match-their-template.ts";
+import { replicaSetChangesAreJustified } from "./replicaset-changes-are-justified.ts";
+import { scaleDownOrder } from "./scale-down-order.ts";
+import { statefulSetChangesAreJustified } from "./statefulset-changes-are-justified.ts";
+import { statusesMatchTheView } from "./statuses-match-the-view.ts";
 
 /** The documented promises of Deployments, ReplicaSets, StatefulSets, DaemonSets and autoscalers. */
-export const appsProperties: readonly ClusterProperty[] = [];
+export const appsProperties: readonly ClusterProperty[] = [
+  adoptionsAreJustified,
+  podsMatchTheirTemplate,
+  replicaSetChangesAreJustified,
+  scaleDownOrder,
+  deploymentChangesAreJustified,
+  deploymentProgressIsReported,
+  statefulSetChangesAreJustified,
+  daemonSetChangesAreJustified,
+  failedDaemonsBackOff,
+  historyIsKept,
+  statusesMatchTheView,
+  autoscalersFollowTheirMetrics,
+  idleReplicaSetsAreDone,
+  idleDeploymentsAreDone,
+  idleStatefulSetsAreDone,
+  idleDaemonSetsAreDone,
+];

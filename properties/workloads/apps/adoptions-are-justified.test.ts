@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { type Loose, podOf, withMeta } from "../../cluster/testing.ts";
+import { adoptionsAreJustified } from "./adoptions-are-justified.ts";
+import { SyncStory, web, webPod } from "./testing.ts";
+
+const set = web("ReplicaSet");
+const adoption = { metadata: { uid: "Pod-stray", ownerReferences: [{}] } };
+const release = { metadata: { uid: "Pod-web-0", ownerReferences: [{ $patch: "delete" }] } };
+const story = (pod: Loose) => new SyncStory(adoptionsAreJustified, set, [pod]);
+
+test("an adoption needs a matching orphan, and an owner that the API confirms", () => {
+  const [stray, other] = [podOf("stray"), podOf("stray", { labels: {} })];
+  const successor = withMeta(set, { uid: "other" });
+  expect(story(stray).gets(set).patches(stray, adoption).violated).toBeNull();
+  expect(story(stray).gets(successor).patches(stray, adoption).violated).toMatch(/has not confirmed/);
+  expect(story(other).gets(set).patches(other, adoption).violated).toBe("adopts stray, which it does not select");
+});
+
+test("a release needs other labels", () => {
+  const [own, relabelled] = [webPod("ReplicaSet", 0), webPod("ReplicaSet", 0, 2, { labels: {} })];
+  expect(story(relabelled).patches(relabelled, release).violated).toBeNull();
+  expect(story(own).patches(own, release).violated).toBe("releases web-0, which its selector matches");
+});

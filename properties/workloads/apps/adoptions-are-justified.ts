@@ -1,0 +1,45 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import { objectOf } from "../../../models/machinery/status.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
+import { judgeRequests, type Moment, type Sync } from "./syncs.ts";
+import type { Owner } from "./view.ts";
+
+export const adoptionsAreJustified: ClusterProperty = {
+  id: "workloads/apps/adoptions-are-justified",
+  kind: "always",
+  summary:
+    "A workload adopts only orphans that it selects, after the API has confirmed that it is not being deleted, and releases only what it does not select.",
+  source: "kubernetes pkg/controller/controller_ref_manager.go, ClaimObject and RecheckDeletionTimestamp",
+  monitor: (context) =>
+    judgeRequests(context, { replicaset: judge, deployment: judge, statefulset: judge, daemonset: judge }),
+};
+
+interface OwnerPatch {
+  readonly metadata?: { readonly uid?: string; readonly ownerReferences?: readonly { readonly $patch?: string }[] };
+}
+
+function judge({ owner, exchanges }: Sync<Owner>, request: ApiRequest, { view }: Moment): string | null {
+  if (request.verb !== "patch") return null;
+  const { uid, ownerReferences: [reference] = [] } = (request.patch as OwnerPatch).metadata ?? {};
+  if (reference === undefined) return null;
+  const isRelease = reference.$patch === "delete";
+  const does = `${isRelease ? "releases" : "adopts"} ${request.name}`;
+  const object = view.get(request.resource, request.namespace, request.name);
+  if (object === undefined || uidOf(object) !== uid) return `${does} without naming the UID that it has seen`;
+  if (isDeleting(owner)) return `${does}, but the owner is being deleted`;
+  const isSelected = selects(owner.spec.selector, object.metadata.labels);
+  const controller = controllerOf(object);
+  if (isRelease) {
+    if (controller?.uid !== uidOf(owner)) return `${does}, which it does not control`;
+    return isSelected ? `${does}, which its selector matches` : null;
+  }
+  if (controller !== undefined) return `${does}, which belongs to ${controller.kind} ${controller.name}`;
+  if (!isSelected || request.namespace !== owner.metadata.namespace) return `${does}, which it does not select`;
+  if (isDeleting(object)) return `${does}, which is being deleted`;
+  const isConfirmed = exchanges.some(({ request, response }) => {
+    const live = request.verb === "get" ? objectOf(response) : null;
+    return live !== null && uidOf(live) === uidOf(owner) && !isDeleting(live);
+  });
+  return isConfirmed ? null : `${does}, but the API has not confirmed that the owner still exists`;
+}

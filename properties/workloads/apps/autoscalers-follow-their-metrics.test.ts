@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { type Loose, objectOf, podOf } from "../../cluster/testing.ts";
+import { autoscalersFollowTheirMetrics } from "./autoscalers-follow-their-metrics.ts";
+import { SyncStory, web } from "./testing.ts";
+
+const config = { downscaleStabilizationUs: 10_000_000, metricWindowUs: 0, tolerance: 0.1 };
+const target = web("Deployment", { replicas: 2 });
+const pods = ["a", "b"].map((name) => podOf(name, { status: { startTime: "2026-01-01T00:00:00Z" } }));
+
+/** Two pods share the load, and each should use 100. */
+function story(load: string, behavior?: Loose): SyncStory {
+  const metrics = [{ resource: { name: "memory", target: { averageValue: "100" } } }];
+  const metadata = { annotations: { "load.seatrial/memory": load } };
+  const autoscaler = objectOf("HorizontalPodAutoscaler", "web", {
+    metadata,
+    spec: { maxReplicas: 9, metrics, behavior },
+  });
+  return new SyncStory(autoscalersFollowTheirMetrics, autoscaler, pods, config).gets(target);
+}
+
+const scaled = (run: SyncStory, replicas: number) => run.patches(target, { spec: { replicas } }).violated;
+
+test("a load beyond the tolerance scales the target, as fast as is allowed", () => {
+  expect(story("210").ends().violated).toBeNull();
+  expect(story("230").ends().violated).toBe("leaves its target at 2 replicas, but 3 are right");
+  expect(scaled(story("900"), 4)).toBeNull();
+  const scaleUp = { policies: [{ type: "Pods", value: 1, periodSeconds: 5 }] };
+  expect(scaled(story("900", { scaleUp }), 4)).toBe("scales its target from 2 to 4 replicas, but 3 are right");
+});
+
+test("scaling down waits for the stabilization window", () => {
+  expect(scaled(story("50").ends().after(10).gets(target), 1)).toBeNull();
+  expect(scaled(story("50").ends().after(9).gets(target), 1)).toMatch(/but 2 are right/);
+});

@@ -1,0 +1,117 @@
+import type { AutoscalerConfig } from "../../../models/controllers/horizontal-pod-autoscaler/types.ts";
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { HorizontalPodAutoscaler, Pod, ReplicaSet, ScalingRules } from "../../../models/machinery/kinds/index.ts";
+import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { sum, wrongCount } from "./counts.ts";
+import { type Reading, recommendationOf } from "./recommendation.ts";
+import { sizeOf } from "./replicasets.ts";
+import { reportSync, type Sync, syncsOf, updatedBy } from "./syncs.ts";
+
+const AUTOSCALERS = "horizontalpodautoscalers";
+const SECOND_US: Micros = 1_000_000;
+
+/** The longest period of a policy. */
+const PERIOD_MAX_US: Micros = 1800 * SECOND_US;
+
+interface Sample {
+  readonly replicas: number;
+  readonly atUs: Micros;
+}
+
+/** What one leader has recommended for an autoscaler, and by how much it has scaled the target. */
+interface Past {
+  readonly uid: string;
+  recommendations: readonly Sample[];
+  changes: readonly Sample[];
+  /** The replicas that the present sync has read, and those that it should set. */
+  step: readonly [from: number, to: number];
+}
+
+/** An autoscaler that takes the name of another may inherit its past, so it is not checked until the next leader. */
+export const autoscalersFollowTheirMetrics: ClusterProperty = {
+  id: "workloads/apps/autoscalers-follow-their-metrics",
+  kind: "always",
+  summary:
+    "Each sync of an autoscaler sets exactly the replicas that its metrics, tolerance, stabilization windows, policies and limits give.",
+  source: "kubernetes pkg/controller/podautoscaler/horizontal.go, reconcileAutoscaler",
+  monitor(context) {
+    const syncs = syncsOf(context);
+    const pasts = new Map<string, Past>();
+    syncs.listen("horizontal-pod-autoscaler", (sync, request) => {
+      const { request: last, response = null } = sync.exchanges.at(-1) ?? {};
+      const { view, now, wall } = sync.moments.at(-1)!;
+      const { namespace, name } = sync.owner.metadata;
+      const autoscaler = view.get<HorizontalPodAutoscaler>(AUTOSCALERS, namespace, name);
+      if (autoscaler === undefined || !isSuccess(response)) return;
+      const key = `${sync.leader} ${keyOf(autoscaler)}`;
+      const past = pasts.get(key);
+      if (past !== undefined && past.uid !== uidOf(autoscaler)) return;
+      if (last?.verb === "patch" && past !== undefined) {
+        const recent = past.changes.filter(({ atUs }) => now - atUs < PERIOD_MAX_US);
+        past.changes = [...recent, { replicas: past.step[1] - past.step[0], atUs: now }];
+        const status = request && updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS)?.status;
+        const wrong = status && wrongCount(status, { currentReplicas: past.step[0], desiredReplicas: past.step[1] });
+        if (wrong) reportSync(context, sync, `writes that ${wrong}`);
+      }
+      if (last?.verb !== "get") return;
+      const target = objectOf<ReplicaSet>(response)!;
+      const current = sizeOf(target);
+      const pods = view
+        .list<Pod>("pods", namespace)
+        .filter((pod) => selects(target.spec.selector, pod.metadata.labels));
+      const recommendations = [{ replicas: current, atUs: now }];
+      const known: Past = past ?? { uid: uidOf(autoscaler), recommendations, changes: [], step: [0, 0] };
+      pasts.set(key, known);
+      const reading = { autoscaler, config: sync.config as AutoscalerConfig, current, pods, wall };
+      known.step = [current, rightReplicas(reading, known, now)];
+      const why = wrongScale(request, known);
+      if (why !== null) reportSync(context, sync as Sync, why);
+    });
+    return syncs.feed.with();
+  },
+};
+
+function wrongScale(request: ApiRequest | null, { step: [from, to] }: Past): string | null {
+  const set = request?.verb === "patch" ? sizeOf(request.patch as unknown as ReplicaSet) : from;
+  if (set === to) return null;
+  return `${set === from ? `leaves its target at ${from}` : `scales its target from ${from} to ${set}`} replicas, but ${to} are right`;
+}
+
+/** Also records the recommendation. A target without replicas is not scaled. */
+function rightReplicas(reading: Reading, past: Past, now: Micros): number {
+  const { autoscaler, config, current } = reading;
+  const { minReplicas = 1, maxReplicas, behavior } = autoscaler.spec;
+  if (current === 0) return 0;
+  if (current < minReplicas || current > maxReplicas) return within(minReplicas, current, maxReplicas);
+  const replicas = recommendationOf(reading);
+  if (replicas === null) return current;
+  const downSeconds = behavior?.scaleDown?.stabilizationWindowSeconds;
+  const downUs = downSeconds === undefined ? config.downscaleStabilizationUs : downSeconds * SECOND_US;
+  const upUs = (behavior?.scaleUp?.stabilizationWindowSeconds ?? 0) * SECOND_US;
+  const ofLast = (us: Micros) => past.recommendations.filter(({ atUs }) => now - atUs < us);
+  const highest = Math.max(replicas, ...ofLast(downUs).map((one) => one.replicas));
+  const lowest = Math.min(replicas, ...ofLast(upUs).map((one) => one.replicas));
+  past.recommendations = [...ofLast(Math.max(upUs, downUs)), { replicas, atUs: now }];
+  if (behavior === undefined) return within(minReplicas, highest, Math.min(maxReplicas, Math.max(2 * current, 4)));
+  const least = Math.max(minReplicas, current - allowedChange(behavior.scaleDown, -1, current, past, now));
+  const most = Math.min(maxReplicas, current + allowedChange(behavior.scaleUp, 1, current, past, now));
+  return within(least, within(lowest, current, highest), most);
+}
+
+/** By how many replicas the policies allow a target to grow (1) or shrink (-1) now. Percentages round up. */
+function allowedChange(rules: ScalingRules | undefined, sign: number, current: number, { changes }: Past, now: Micros) {
+  const { policies = [], selectPolicy } = rules ?? {};
+  if (selectPolicy === "Disabled") return 0;
+  const allowed = policies.map(({ type, value, periodSeconds }) => {
+    const changed = sum(changes, ({ replicas, atUs }) => (now - atUs < periodSeconds * SECOND_US ? replicas : 0));
+    return (type === "Pods" ? value : Math.ceil(((current - changed) * value) / 100)) - sign * changed;
+  });
+  return Math.max(0, selectPolicy === "Min" ? Math.min(...allowed) : Math.max(...allowed));
+}
+
+function within(least: number, value: number, most: number): number {
+  return Math.min(most, Math.max(least, value));
+}

@@ -1,0 +1,34 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import { conditionOf, isReady, microsOf } from "../../cluster/objects.ts";
+
+/** The numbers of a status, by their fields. */
+export type Counts = Readonly<Record<string, number>>;
+
+/** A calendar time at which every ready pod is available. */
+export const END_OF_TIME: Micros = Number.POSITIVE_INFINITY;
+
+/** Whether a pod has been ready for the `minReadySeconds` of its owner. */
+export function isAvailable(pod: Pod, owner: { readonly spec: { readonly minReadySeconds?: number } }, wall: Micros) {
+  const { minReadySeconds = 0 } = owner.spec;
+  if (minReadySeconds === 0 || !isReady(pod)) return isReady(pod);
+  const since = conditionOf(pod.status?.conditions, "Ready")?.lastTransitionTime;
+  return since !== undefined && microsOf(since) + minReadySeconds * 1_000_000 <= wall;
+}
+
+export function count<T>(values: readonly T[], counts: (value: T) => boolean): number {
+  return sum(values, (value) => (counts(value) ? 1 : 0));
+}
+
+export function sum<T>(values: readonly T[], numberOf: (value: T) => number | undefined): number {
+  return values.reduce((total, value) => total + (numberOf(value) ?? 0), 0);
+}
+
+/** The first wrong field, as in "replicas is 2 instead of 3"; null: all are right. A missing field counts as 0. */
+export function wrongCount(status: object | undefined, right: Counts): string | null {
+  for (const [field, number] of Object.entries(right)) {
+    const told = (status as Counts | undefined)?.[field] ?? 0;
+    if (told !== number) return `status.${field} is ${told} instead of ${number}`;
+  }
+  return null;
+}

@@ -1,0 +1,137 @@
+/** What the documentation of DaemonSets defines. */
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { ControllerRevision, DaemonSet, Node, Pod, Taint } from "../../../models/machinery/kinds/index.ts";
+import {
+  DISK_PRESSURE_TAINT,
+  MEMORY_PRESSURE_TAINT,
+  NETWORK_UNAVAILABLE_TAINT,
+  NOT_READY_TAINT,
+  PID_PRESSURE_TAINT,
+  UNREACHABLE_TAINT,
+  UNSCHEDULABLE_TAINT,
+} from "../../../models/machinery/well-known.ts";
+import { selectsNode, tolerates } from "../../cluster/desired.ts";
+import { isActive, isDeleting, isReady, isTerminal, scaled, uidOf } from "../../cluster/objects.ts";
+import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
+import { type Counts, count, isAvailable } from "./counts.ts";
+import { hasRevision } from "./revisions.ts";
+import { type Judge, type Moment, membersIn, type Sync } from "./syncs.ts";
+import type { View } from "./view.ts";
+
+/** The taints that all pods of a set tolerate without a time limit (concepts, DaemonSet, Taints and tolerations). */
+export function toleratedTaints({ spec }: DaemonSet): readonly Taint[] {
+  const pressures = [DISK_PRESSURE_TAINT, MEMORY_PRESSURE_TAINT, PID_PRESSURE_TAINT, UNSCHEDULABLE_TAINT];
+  if (spec.template.spec.hostNetwork === true) pressures.push(NETWORK_UNAVAILABLE_TAINT);
+  return [
+    ...[NOT_READY_TAINT, UNREACHABLE_TAINT].map((key): Taint => ({ key, effect: "NoExecute" })),
+    ...pressures.map((key): Taint => ({ key, effect: "NoSchedule" })),
+  ];
+}
+
+/** `wanted`: a node gets a pod. `kept`: it gets none, but one that it has stays. `refused`: it must have none. */
+export type Eligibility = "wanted" | "kept" | "refused";
+
+export function eligibilityOf(set: DaemonSet, node: Node): Eligibility {
+  const { spec } = set.spec.template;
+  if (!selectsNode(spec, node)) return "refused";
+  const against = (node.spec?.taints ?? []).filter(
+    (taint) =>
+      !tolerates(spec.tolerations ?? [], taint) &&
+      !toleratedTaints(set).some(({ key, effect }) => key === taint.key && effect === taint.effect),
+  );
+  if (against.length === 0) return "wanted";
+  return against.some(({ effect }) => effect === "NoExecute") ? "refused" : "kept";
+}
+
+/** A node, and the pods of one set that are on it or made for it. */
+export interface Placement {
+  /** `unknown`: the node does not exist. */
+  readonly eligibility: Eligibility | "unknown";
+  /** Bound pods first, then the oldest. Without those that have ended and are being deleted. */
+  readonly pods: readonly Pod[];
+}
+
+/** By the name of the node. */
+export type Placements = ReadonlyMap<string, Placement>;
+
+export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): Placements {
+  const placements = new Map<string, Placement>();
+  for (const node of view.list<Node>("nodes"))
+    placements.set(node.metadata.name, { eligibility: eligibilityOf(set, node), pods: [] });
+  const rank = ({ metadata, spec }: Pod) => `${spec.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
+  for (const pod of pods.toSorted((one, two) => (rank(one) < rank(two) ? -1 : 1))) {
+    if (nodeOf(pod) === "" || (isDeleting(pod) && isTerminal(pod))) continue;
+    const { eligibility = "unknown", pods: others = [] } = placements.get(nodeOf(pod)) ?? {};
+    placements.set(nodeOf(pod), { eligibility, pods: [...others, pod] });
+  }
+  return placements;
+}
+
+/**
+ * Judges by the nodes of a moment, with the pods of the beginning of the sync or of that moment. Each part of a sync
+ * reads the pods again (daemon_controller.go, getNodesToDaemonPods).
+ */
+export function byPlacements(
+  isConcerned: (request: ApiRequest) => boolean,
+  judge: (placements: Placements, ...rest: Parameters<Judge<DaemonSet>>) => string | null,
+): Judge<DaemonSet> {
+  return (sync, request, moment) => {
+    if (!isConcerned(request)) return null;
+    const judged = (pods: readonly Pod[]) => judge(placementsOf(sync.owner, pods, moment.view), sync, request, moment);
+    const why = judged(membersIn(sync, "pods"));
+    return why === null || judged(podsAt(sync, moment)) === null ? null : why;
+  };
+}
+
+/** A pod that the sync has adopted counts even while the cache shows it as an orphan. */
+function podsAt(sync: Sync<DaemonSet>, { view }: Moment): readonly Pod[] {
+  const claimed = new Set(membersIn(sync, "pods").map(uidOf));
+  const adopted = view.orphansFor<Pod>("pods", sync.owner).filter((pod) => claimed.has(uidOf(pod)));
+  return [...view.membersOf<Pod>("pods", sync.owner), ...adopted];
+}
+
+export function changesPods(request: ApiRequest): boolean {
+  return request.resource === "pods" && (request.verb === "create" || request.verb === "delete");
+}
+
+/** Whether a pod goes without regard to an update: its node refuses it, or has an older one of its sort. */
+export function isSurplus(set: DaemonSet, placements: Placements, pod: Pod, update: ControllerRevision | undefined) {
+  const { eligibility, pods } = placements.get(nodeOf(pod))!;
+  if (eligibility === "refused" || (eligibility === "unknown" && !pod.spec.nodeName)) return true;
+  const { surges } = updateBoundsOf(set, placements);
+  const isOfItsSort = (other: Pod) => !surges || hasRevision(set, other, update) === hasRevision(set, pod, update);
+  return pods.slice(0, pods.indexOf(pod)).some((other) => isActive(other) && isOfItsSort(other));
+}
+
+/** The bounds of a rolling update. Percentages of the nodes that want a pod round up. */
+export function updateBoundsOf({ spec }: DaemonSet, placements: Placements) {
+  const wanted = count([...placements.values()], ({ eligibility }) => eligibility === "wanted");
+  const isRolling = spec.updateStrategy?.type !== "OnDelete";
+  const { maxSurge = 0, maxUnavailable = 1 } = spec.updateStrategy?.rollingUpdate ?? {};
+  const surges = isRolling && scaled(maxSurge, 1, true) > 0;
+  const unavailable = surges ? 0 : Math.max(1, scaled(maxUnavailable, wanted, true));
+  return { wanted, isRolling, surges, surge: scaled(maxSurge, wanted, true), unavailable };
+}
+
+/** The first pod of each node counts. Without a revision, the updated pods are left out. */
+export function daemonSetCounts(
+  set: DaemonSet,
+  placements: Placements,
+  update: ControllerRevision | undefined,
+  wall: Micros,
+): Counts {
+  const all = [...placements.values()];
+  const wanted = all.filter(({ eligibility }) => eligibility === "wanted");
+  const pods = wanted.flatMap((one) => one.pods.slice(0, 1));
+  const numberAvailable = count(pods, (pod) => isAvailable(pod, set, wall));
+  return {
+    desiredNumberScheduled: wanted.length,
+    currentNumberScheduled: pods.length,
+    numberMisscheduled: count(all, (one) => ["kept", "refused"].includes(one.eligibility) && one.pods.length > 0),
+    numberReady: count(pods, isReady),
+    numberAvailable,
+    numberUnavailable: wanted.length - numberAvailable,
+    ...(update && { updatedNumberScheduled: count(pods, (pod) => hasRevision(set, pod, update)) }),
+  };
+}

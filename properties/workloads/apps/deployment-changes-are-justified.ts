@@ -1,0 +1,77 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import {
+  DESIRED_REPLICAS_ANNOTATION,
+  MAX_REPLICAS_ANNOTATION,
+  POD_TEMPLATE_HASH_LABEL,
+} from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, isDeleting, uidOf } from "../../cluster/objects.ts";
+import {
+  boundsOf,
+  isRecreate,
+  isScaling,
+  newSetOf,
+  oldSetInUse,
+  type Resize,
+  resizeBy,
+  revisionOf,
+  scaledSizes,
+} from "./deployments.ts";
+import { sizeOf } from "./replicasets.ts";
+import { judgeRequests, type Moment, membersIn, type Sync } from "./syncs.ts";
+
+export const deploymentChangesAreJustified: ClusterProperty = {
+  id: "workloads/apps/deployment-changes-are-justified",
+  kind: "always",
+  summary:
+    "A Deployment creates one ReplicaSet for each template, scales in proportion, does not roll out in a pause, and with Recreate waits for all old pods.",
+  source: "kubernetes pkg/controller/deployment: sync.go, scale and getNewReplicaSet; recreate.go; rolling.go",
+  monitor: (context) => judgeRequests(context, { deployment: judge }),
+};
+
+function judge(sync: Sync<Deployment>, request: ApiRequest, moment: Moment): string | null {
+  const resize = resizeBy(sync, request);
+  if (resize === null) return null;
+  const { before, after } = resize;
+  const { name } = after.metadata;
+  const why = whyNot(sync, resize, moment);
+  const does = before === undefined ? `creates ${name} with` : `scales ${name} from ${sizeOf(before)} to`;
+  return why && `${does} ${sizeOf(after)} replicas, but ${why}`;
+}
+
+function whyNot(sync: Sync<Deployment>, { sets, before, after }: Resize, { view }: Moment): string | null {
+  const { owner } = sync;
+  const [wanted, size] = [sizeOf(owner), sizeOf(after)];
+  if (isDeleting(owner)) return "the Deployment is being deleted";
+  const { [DESIRED_REPLICAS_ANNOTATION]: desired, [MAX_REPLICAS_ANNOTATION]: most } = after.metadata.annotations ?? {};
+  if (Number(desired) !== wanted || Number(most) !== boundsOf(owner).most)
+    return `records that the Deployment wants ${desired} and allows ${most}`;
+  const first = membersIn<ReplicaSet>(sync, "replicasets");
+  if (isScaling(owner, first)) {
+    if (before === undefined) return "the Deployment is paused or being scaled";
+    const right = scaledSizes(owner, first).get(after.metadata.name) ?? sizeOf(before);
+    return size === right ? null : `its share of the Deployment is ${right}`;
+  }
+  if (before !== undefined && before !== newSetOf(owner, sets)) {
+    if (isRecreate(owner)) return size === 0 ? null : "Recreate removes all old pods";
+    return size < sizeOf(before) ? null : "it has an old template";
+  }
+  if (size > wanted || (size < wanted && (isRecreate(owner) || size < (before ? sizeOf(before) : 0))))
+    return `it is the new set, and the Deployment wants ${wanted}`;
+  const used = isRecreate(owner) ? oldSetInUse(owner, sets, view) : null;
+  if (used !== null) return `pods of ${used} may still run`;
+  return before === undefined ? wrongNewSet(owner, sets, after) : null;
+}
+
+function wrongNewSet(owner: Deployment, sets: readonly ReplicaSet[], set: ReplicaSet): string | null {
+  const existing = newSetOf(owner, sets);
+  if (existing !== undefined) return `${existing.metadata.name} has its template already`;
+  if (newSetOf(owner, [set]) === undefined || controllerOf(set)?.uid !== uidOf(owner))
+    return "with another template or owner";
+  if ((set.spec.minReadySeconds ?? 0) !== (owner.spec.minReadySeconds ?? 0)) return "with other minReadySeconds";
+  if (set.spec.selector.matchLabels?.[POD_TEMPLATE_HASH_LABEL] === undefined)
+    return "its selector also matches the pods of other templates";
+  const next = Math.max(0, ...sets.map(revisionOf)) + 1;
+  return revisionOf(set) === next ? null : `as revision ${revisionOf(set)} instead of ${next}`;
+}

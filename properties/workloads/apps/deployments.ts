@@ -1,0 +1,166 @@
+/** What the documentation of Deployments defines. */
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { Deployment, DeploymentStatus, Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import { isAlreadyExists, objectOf } from "../../../models/machinery/status.ts";
+import {
+  DESIRED_REPLICAS_ANNOTATION,
+  MAX_REPLICAS_ANNOTATION,
+  REVISION_ANNOTATION,
+} from "../../../models/machinery/well-known.ts";
+import { templateOf } from "../../cluster/desired.ts";
+import { isTerminal, same, scaled, uidOf } from "../../cluster/objects.ts";
+import { type Counts, sum } from "./counts.ts";
+import { sizeOf } from "./replicasets.ts";
+import { createdBy, membersIn, type Sync, updatedBy } from "./syncs.ts";
+import type { View } from "./view.ts";
+
+export function isRecreate({ spec }: Deployment): boolean {
+  return spec.strategy?.type === "Recreate";
+}
+
+/**
+ * The most replicas of all sets, and the fewest available ones. Surge rounds up, unavailable rounds down, and if both
+ * are 0, unavailable is 1 (deployment/util, ResolveFenceposts).
+ */
+export function boundsOf(deployment: Deployment): { readonly most: number; readonly least: number } {
+  const wanted = sizeOf(deployment);
+  if (isRecreate(deployment)) return { most: wanted, least: wanted };
+  const { maxSurge = "25%", maxUnavailable = "25%" } = deployment.spec.strategy?.rollingUpdate ?? {};
+  const surge = scaled(maxSurge, wanted, true);
+  const unavailable = Math.max(scaled(maxUnavailable, wanted, false), surge === 0 ? 1 : 0);
+  return { most: wanted + surge, least: Math.max(0, wanted - unavailable) };
+}
+
+/** Sorts by creation, and then by name. */
+function byAge({ metadata: one }: ReplicaSet, { metadata: two }: ReplicaSet): number {
+  return `${one.creationTimestamp} ${one.name}` < `${two.creationTimestamp} ${two.name}` ? -1 : 1;
+}
+
+/** The oldest set with the template of the Deployment. */
+export function newSetOf({ spec }: Deployment, sets: readonly ReplicaSet[]): ReplicaSet | undefined {
+  const template = templateOf(spec.template);
+  return sets.toSorted(byAge).find((set) => same(templateOf(set.spec.template), template));
+}
+
+export function revisionOf({ metadata }: ReplicaSet | Deployment): number {
+  return Number(metadata.annotations?.[REVISION_ANNOTATION] ?? 0);
+}
+
+/** A set that was scaled down may still report pods that are about to go. These do not count. */
+export function availableOf(set: ReplicaSet): number {
+  return Math.min(set.status?.availableReplicas ?? 0, sizeOf(set));
+}
+
+/** Whether the sets are only scaled: the Deployment is paused, or has another size than one of them was scaled for. */
+export function isScaling(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
+  const wanted = String(sizeOf(deployment));
+  const isForOthers = ({ metadata }: ReplicaSet) =>
+    (metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] ?? wanted) !== wanted;
+  const active = sets.filter((set) => sizeOf(set) > 0);
+  // Recreate has no proportions, so its old sets must go whatever they were scaled for.
+  return (
+    deployment.spec.paused === true || (active.some(isForOthers) && (active.length === 1 || !isRecreate(deployment)))
+  );
+}
+
+/** The sizes that scaling gives to sets, by their names. Other sets stay as they are (deployment/sync.go, scale). */
+export function scaledSizes(deployment: Deployment, sets: readonly ReplicaSet[]): ReadonlyMap<string, number> {
+  const wanted = sizeOf(deployment);
+  const newSet = newSetOf(deployment, sets);
+  const active = sets.filter((set) => sizeOf(set) > 0);
+  if (active.length <= 1) {
+    const only = active[0] ?? newSet ?? sets.toSorted(byAge).at(-1);
+    return new Map(only === undefined ? [] : [[only.metadata.name, wanted]]);
+  }
+  const isSaturated =
+    newSet !== undefined &&
+    [sizeOf(newSet), newSet.status?.availableReplicas ?? 0].every((number) => number === wanted) &&
+    newSet.metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] === String(wanted);
+  if (isSaturated) return new Map(active.map((set) => [set.metadata.name, set === newSet ? wanted : 0]));
+  return isRecreate(deployment) ? new Map() : proportionalSizes(deployment, active);
+}
+
+/** Each set keeps its share of the allowed total, the largest first. That one also gets what rounding leaves over. */
+function proportionalSizes(deployment: Deployment, active: readonly ReplicaSet[]): ReadonlyMap<string, number> {
+  const total = sizeOf(deployment) === 0 ? 0 : boundsOf(deployment).most;
+  let left = total - sum(active, sizeOf);
+  const grows = left > 0;
+  const order = active.toSorted((one, two) => sizeOf(two) - sizeOf(one) || byAge(one, two) * (grows ? -1 : 1));
+  const sizes = order.map((set) => {
+    const before = Number(set.metadata.annotations?.[MAX_REPLICAS_ANNOTATION] ?? 0) || deployment.status?.replicas;
+    const share = total === 0 ? 0 : before ? Math.round((sizeOf(set) * total) / before) : sizeOf(set);
+    const change = left === 0 ? 0 : (grows ? Math.min : Math.max)(share - sizeOf(set), left);
+    left -= change;
+    return sizeOf(set) + change;
+  });
+  return new Map(order.map(({ metadata }, i) => [metadata.name, i === 0 ? Math.max(0, sizes[0]! + left) : sizes[i]!]));
+}
+
+/** Names an old set that has or reports pods which have not ended; null: there is none. */
+export function oldSetInUse(deployment: Deployment, sets: readonly ReplicaSet[], view: View): string | null {
+  const newSet = newSetOf(deployment, sets);
+  const hasPods = (set: ReplicaSet) => view.controlledBy<Pod>("pods", uidOf(set)).some((pod) => !isTerminal(pod));
+  const used = sets.find(
+    (set) => set !== newSet && (sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0 || hasPods(set)),
+  );
+  return used?.metadata.name ?? null;
+}
+
+/** Whether a set has no replicas, and its status confirms it. */
+export function isUnused(set: ReplicaSet): boolean {
+  const { replicas = 0, observedGeneration = 0 } = set.status ?? {};
+  return sizeOf(set) === 0 && replicas === 0 && observedGeneration >= (set.metadata.generation ?? 0);
+}
+
+export function deploymentCounts(deployment: Deployment, sets: readonly ReplicaSet[]): Counts {
+  const availableReplicas = sum(sets, ({ status }) => status?.availableReplicas);
+  return {
+    observedGeneration: deployment.metadata.generation ?? 0,
+    replicas: sum(sets, ({ status }) => status?.replicas),
+    updatedReplicas: newSetOf(deployment, sets)?.status?.replicas ?? 0,
+    readyReplicas: sum(sets, ({ status }) => status?.readyReplicas),
+    availableReplicas,
+    unavailableReplicas: Math.max(0, sum(sets, sizeOf) - availableReplicas),
+    terminatingReplicas: sum(sets, ({ status }) => status?.terminatingReplicas),
+  };
+}
+
+/** Whether a status says that all replicas are updated and available, and that no others exist. */
+export function isComplete(deployment: Deployment, status: DeploymentStatus | undefined): boolean {
+  const { replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = status ?? {};
+  return [replicas, updatedReplicas, availableReplicas].every((number) => number === sizeOf(deployment));
+}
+
+/** The sets of a sync, with the one that it has created or found under the wanted name, before it scales any. */
+export function setsIn(sync: Sync<Deployment>): ReplicaSet[] {
+  const sets = membersIn<ReplicaSet>(sync, "replicasets");
+  for (const [i, { request, response }] of sync.exchanges.entries()) {
+    const { namespace, name } = createdBy(request, "replicasets")?.metadata ?? {};
+    if (name === undefined) continue;
+    const found = isAlreadyExists(response)
+      ? sync.moments[i + 1]!.view.get<ReplicaSet>("replicasets", namespace, name)
+      : objectOf<ReplicaSet>(response);
+    if (found) return [...sets.filter(({ metadata }) => metadata.name !== name), found];
+  }
+  return sets;
+}
+
+/** A request that creates a set or changes its size. */
+export interface Resize {
+  /** The sets as they are after the earlier requests of the sync. */
+  readonly sets: readonly ReplicaSet[];
+  /** Undefined: the set is created. */
+  readonly before: ReplicaSet | undefined;
+  readonly after: ReplicaSet;
+}
+
+export function resizeBy(sync: Sync<Deployment>, request: ApiRequest): Resize | null {
+  const after = createdBy<ReplicaSet>(request, "replicasets") ?? updatedBy<ReplicaSet>(request, "replicasets");
+  if (after === null) return null;
+  const written = sync.exchanges.flatMap(({ request, response }) =>
+    updatedBy(request, "replicasets") === null ? [] : (objectOf<ReplicaSet>(response) ?? []),
+  );
+  const sets = setsIn(sync).map((set) => written.findLast((one) => uidOf(one) === uidOf(set)) ?? set);
+  const before = request.verb === "create" ? undefined : sets.find((set) => uidOf(set) === uidOf(after));
+  return before !== undefined && sizeOf(before) === sizeOf(after) ? null : { sets, before, after };
+}

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../../cluster/testing.ts";
+import { idleDaemonSetsAreDone } from "./idle-daemonsets-are-done.ts";
+import { node, SyncStory, web, webPod, webRevision } from "./testing.ts";
+
+/** The set has one old pod. */
+function left(updateStrategy: Loose, ...others: Loose[]): string | null {
+  const status = {
+    observedGeneration: 1,
+    desiredNumberScheduled: 1,
+    currentNumberScheduled: 1,
+    numberReady: 1,
+    numberAvailable: 1,
+  };
+  const seen = [webRevision("DaemonSet", 2), node(0), webPod("DaemonSet", 0, 1), ...others];
+  return new SyncStory(idleDaemonSetsAreDone, web("DaemonSet", { updateStrategy }, { status }), seen).ends().violated;
+}
+
+test("each eligible node has a pod", () => {
+  expect(left({ type: "OnDelete" }, node(1, [{ key: "busy", effect: "NoSchedule" }]))).toBeNull();
+  expect(left({ type: "OnDelete" }, node(1))).toBe("node-1 has no pod");
+});
+
+test("a rolling update goes on while it has room", () => {
+  expect(left({})).toBe("pod web-0 is due for its update");
+  expect(left({ rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } })).toBe("pod web-0 is due for its update");
+});

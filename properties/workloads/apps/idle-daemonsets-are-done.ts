@@ -1,0 +1,83 @@
+import type { ControllerRevision, DaemonSet, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isActive, isDeleting, isReady, isTerminal, phaseOf, same, uidOf } from "../../cluster/objects.ts";
+import { count, END_OF_TIME, wrongCount } from "./counts.ts";
+import { daemonSetCounts, isSurplus, type Placements, placementsOf, updateBoundsOf } from "./daemonsets.ts";
+import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { hasRevision, historyLeft, REVISIONS, updateRevisionOf } from "./revisions.ts";
+import type { View } from "./view.ts";
+
+export const idleDaemonSetsAreDone: ClusterProperty = {
+  id: "workloads/apps/idle-daemonsets-are-done",
+  kind: "always",
+  summary:
+    "A DaemonSet for which no work is planned has a pod on each eligible node and no surplus one, can take no step of its update, and has a right status and history.",
+  source: "kubernetes pkg/controller/daemon: syncDaemonSet and its event handlers; update.go, rollingUpdate",
+  monitor: (context) => judgeIdle(context, "daemonset", ["pods", "nodes", REVISIONS], workLeft),
+};
+
+function workLeft(idle: Idle<DaemonSet>): string | null {
+  const { owner: set, view, wakeAt, latest } = idle;
+  const pods = view.membersOf<Pod>("pods", set);
+  const placements = placementsOf(set, pods, view);
+  const { surges } = updateBoundsOf(set, placements);
+  for (const [node, { eligibility, pods: there }] of placements)
+    if (eligibility === "wanted" && (surges ? there.every(isDeleting) : there.length === 0))
+      return `${node} has no pod`;
+  // A node that goes, or that joins and wants no pod, enqueues nothing (daemon_controller.go, addNode).
+  const nodesIn = (one: View) => one.list("nodes").map(uidOf);
+  if (latest !== undefined && !same(nodesIn(latest.moments.at(-1)!.view), nodesIn(view))) return null;
+  const update = updateRevisionOf(set, view.membersOf<ControllerRevision>(REVISIONS, set));
+  const {
+    numberAvailable = 0,
+    numberUnavailable = 0,
+    ...counts
+  } = daemonSetCounts(set, placements, update, END_OF_TIME);
+  return (
+    unclaimed(idle, "pods") ??
+    wrongCount(set.status, { observedGeneration: set.metadata.generation ?? 0, ...counts }) ??
+    (wakeAt === null ? wrongCount(set.status, { numberAvailable, numberUnavailable }) : null) ??
+    historyLeft(idle, pods) ??
+    (update === undefined ? null : (deletionLeft(idle, placements, update) ?? updateLeft(idle, placements, update)))
+  );
+}
+
+/** A failed pod may wait for the timer of its backoff. */
+function deletionLeft({ owner: set, wakeAt }: Idle<DaemonSet>, placements: Placements, update: ControllerRevision) {
+  for (const { eligibility, pods } of placements.values())
+    for (const pod of pods) {
+      if (isDeleting(pod) || (eligibility === "unknown" && pod.spec.nodeName)) continue;
+      if (isTerminal(pod) && phaseOf(pod) === "Failed" && wakeAt !== null) continue;
+      if (isTerminal(pod)) return `pod ${pod.metadata.name} has ended`;
+      if (isSurplus(set, placements, pod, update)) return `pod ${pod.metadata.name} is surplus`;
+    }
+  return null;
+}
+
+function updateLeft({ owner: set, wakeAt }: Idle<DaemonSet>, placements: Placements, update: ControllerRevision) {
+  const { isRolling, surges, surge, unavailable } = updateBoundsOf(set, placements);
+  const nodes = [...placements.values()]
+    .filter(({ eligibility, pods }) => eligibility === "wanted" || pods.length > 0)
+    .map(({ eligibility, pods }) => ({
+      isWanted: eligibility === "wanted",
+      live: pods.filter((pod) => !isDeleting(pod)),
+    }));
+  if (!isRolling) return null;
+  // Only the first pod of an eligible node has a timer for its availability.
+  const isAvailable = (pod: Pod, isFirst: boolean) =>
+    isReady(pod) && ((set.spec.minReadySeconds ?? 0) === 0 || (isFirst && wakeAt === null));
+  const firsts = new Set([...placements.values()].map((one) => (one.eligibility === "wanted" ? one.pods[0] : null)));
+  const isServed = ({ live }: (typeof nodes)[number]) =>
+    live.length === 1 && isAvailable(live[0]!, firsts.has(live[0]));
+  const hasRoom = surges
+    ? count(nodes, ({ live }) => live.length > 1) < surge
+    : nodes.length - count(nodes, isServed) < unavailable;
+  for (const { isWanted, live } of nodes) {
+    const old = live.find((pod) => isActive(pod) && !hasRevision(set, pod, update));
+    if (old === undefined || !isWanted) continue;
+    const isReplaced = live.some((pod) => isActive(pod) && hasRevision(set, pod, update) && isAvailable(pod, false));
+    if (live.length === 1 ? hasRoom || !isReady(old) : isReplaced)
+      return `pod ${old.metadata.name} is due for its update`;
+  }
+  return null;
+}

@@ -1,0 +1,122 @@
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import { isSuccess } from "../../../models/machinery/status.ts";
+import { combineMonitors } from "../../../src/checkers/shared-monitor.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { conditionOf, isDeleting, isTrue } from "../../cluster/objects.ts";
+import { sum, wrongCount } from "./counts.ts";
+import { COMPLETE, deadlineOf, hasDeadline, PAUSED, TIMED_OUT } from "./deployment-progress-is-reported.ts";
+import {
+  availableOf,
+  boundsOf,
+  deploymentCounts,
+  isComplete,
+  isRecreate,
+  isScaling,
+  isUnused,
+  newSetOf,
+  oldSetInUse,
+  revisionOf,
+  scaledSizes,
+} from "./deployments.ts";
+import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { sizeOf } from "./replicasets.ts";
+import { wrongAvailability } from "./statuses-match-the-view.ts";
+
+/** The controller adds a second to the deadline, and the clocks of its host may drift apart. */
+const LATE_US: Micros = 3_000_000;
+
+export const idleDeploymentsAreDone: ClusterProperty = {
+  id: "workloads/apps/idle-deployments-are-done",
+  kind: "always",
+  summary:
+    "A Deployment for which no work is planned can take no step of its rollout, is scaled, has a right status and history, and has a timer for its progress deadline.",
+  source: "kubernetes pkg/controller/deployment: syncDeployment and its event handlers; requeueStuckDeployment",
+  monitor(context) {
+    let hasSteadyClocks = true;
+    const idle = judgeIdle(context, "deployment", ["replicasets", "pods"], (one) => workLeft(one, hasSteadyClocks));
+    return combineMonitors(idle, {
+      onFault(kind) {
+        if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
+      },
+    });
+  },
+};
+
+function workLeft(idle: Idle<Deployment>, hasSteadyClocks: boolean): string | null {
+  const { owner, view } = idle;
+  const sets = view.membersOf<ReplicaSet>("replicasets", owner);
+  return (
+    unclaimed(idle, "replicasets") ??
+    wrongCount(owner.status, deploymentCounts(owner, sets)) ??
+    wrongAvailability(owner, owner.status) ??
+    revisionsLeft(owner, sets) ??
+    (isScaling(owner, sets)
+      ? scalingLeft(owner, sets)
+      : (rolloutLeft(idle, sets) ?? conditionsLeft(idle, sets, hasSteadyClocks)))
+  );
+}
+
+function revisionsLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | null {
+  const newSet = newSetOf(owner, sets);
+  const old = sets.filter((set) => set !== newSet);
+  if (newSet !== undefined) {
+    const { name } = newSet.metadata;
+    if (old.some((set) => revisionOf(set) >= revisionOf(newSet))) return `${name} has not got the highest revision`;
+    if (revisionOf(owner) !== revisionOf(newSet)) return `it has not got the revision of ${name}`;
+    if ((newSet.spec.minReadySeconds ?? 0) !== (owner.spec.minReadySeconds ?? 0))
+      return `${name} has not got its minReadySeconds`;
+  }
+  const { paused, revisionHistoryLimit = 10 } = owner.spec;
+  const history = old.filter((set) => !isDeleting(set));
+  const cleansUp = paused === true || (isComplete(owner, owner.status) && !isScaling(owner, sets));
+  const isDue = cleansUp && history.length > revisionHistoryLimit && history.every(isUnused);
+  return isDue ? `it keeps ${history.length} old sets, and its limit is ${revisionHistoryLimit}` : null;
+}
+
+function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | null {
+  const sizes = scaledSizes(owner, sets);
+  const wrong = sets.find((set) => (sizes.get(set.metadata.name) ?? sizeOf(set)) !== sizeOf(set));
+  if (wrong !== undefined)
+    return `${wrong.metadata.name} has ${sizeOf(wrong)} replicas, and its share is ${sizes.get(wrong.metadata.name)}`;
+  const { reason = "" } = conditionOf(owner.status?.conditions, "Progressing") ?? {};
+  const isSilent = owner.spec.paused === true && hasDeadline(owner) && reason !== PAUSED && reason !== TIMED_OUT;
+  return isSilent ? "its status does not say that it is paused" : null;
+}
+
+function rolloutLeft({ owner, view, latest }: Idle<Deployment>, sets: readonly ReplicaSet[]): string | null {
+  const wanted = sizeOf(owner);
+  const newSet = newSetOf(owner, sets);
+  const old = sets.filter((set) => set !== newSet && sizeOf(set) > 0);
+  if (isRecreate(owner)) {
+    if (old.length > 0) return `the old set ${old[0]!.metadata.name} still has replicas`;
+    // The last old pod wakes the Deployment through the status of its set.
+    if (oldSetInUse(owner, sets, view) !== null || sets.some(({ status }) => status?.terminatingReplicas)) return null;
+    return newSet !== undefined && sizeOf(newSet) === wanted ? null : "no old pod runs, and the new ones are missing";
+  }
+  if (newSet === undefined) return "it has no set of its template";
+  const { most, least } = boundsOf(owner);
+  const [size, total] = [sizeOf(newSet), sum(sets, sizeOf)];
+  if (size > wanted || (size < wanted && total < most))
+    return `${newSet.metadata.name} has ${size} of ${wanted} replicas, and all sets have ${total} of ${most}`;
+  // A failure to scale an old set down is not retried (rolling.go, reconcileOldReplicaSets).
+  if (old.length === 0 || latest?.exchanges.some(({ response }) => !isSuccess(response))) return null;
+  if (sets.some((set) => (set.status?.availableReplicas ?? 0) > sizeOf(set))) return null;
+  const kept = sum(old, sizeOf) + availableOf(newSet);
+  return kept > least ? `its old and its available new replicas are ${kept}, and only ${least} are needed` : null;
+}
+
+function conditionsLeft({ owner, wakeAt }: Idle<Deployment>, sets: readonly ReplicaSet[], hasSteadyClocks: boolean) {
+  const { conditions } = owner.status ?? {};
+  const hasFailure = sets.some(({ status }) => isTrue(status?.conditions, "ReplicaFailure"));
+  if (isTrue(conditions, "ReplicaFailure") !== hasFailure) return "it does not mirror the ReplicaFailure of its sets";
+  const progressing = conditionOf(conditions, "Progressing");
+  if (progressing === undefined) return null;
+  const { reason } = progressing;
+  if (!hasDeadline(owner)) return `it has no deadline, and still reports ${reason}`;
+  if (reason === COMPLETE) return null;
+  if (isComplete(owner, owner.status) || reason === PAUSED) return `its status still says ${reason}`;
+  if (reason === TIMED_OUT) return null;
+  const isLate = wakeAt === null || (hasSteadyClocks && wakeAt > deadlineOf(owner, progressing) + LATE_US);
+  return isLate ? "no timer is set for its progress deadline" : null;
+}

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { type Loose, podOf } from "../../cluster/testing.ts";
+import { idleReplicaSetsAreDone } from "./idle-replicasets-are-done.ts";
+import { SyncStory, web, webPod } from "./testing.ts";
+
+const status = { observedGeneration: 1, replicas: 1, fullyLabeledReplicas: 1, readyReplicas: 1, availableReplicas: 1 };
+const story = (replicas: number, more: Loose = {}) =>
+  new SyncStory(idleReplicaSetsAreDone, web("ReplicaSet", { replicas }, { status: { ...status, ...more } }), [
+    webPod("ReplicaSet", 0),
+  ]);
+
+test("missing pods and orphans need a place in the queue", () => {
+  expect(story(1).ends().violated).toBeNull();
+  expect(story(2).enqueues().ends().violated).toBeNull();
+  expect(story(2).ends().violated).toBe("it has 1 of 2 pods");
+  expect(story(1).sees(podOf("stray")).ends().violated).toBe("it has not adopted stray");
+});
+
+test("a ready pod that is not available needs a timer", () => {
+  expect(story(1, { availableReplicas: 0 }).ends(5).violated).toBeNull();
+  expect(story(1, { availableReplicas: 0 }).ends().violated).toBe("status.availableReplicas is 0 instead of 1");
+});

@@ -1,0 +1,28 @@
+import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isActive, isTrue } from "../../cluster/objects.ts";
+import { count, END_OF_TIME, wrongCount } from "./counts.ts";
+import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { replicaSetCounts, sizeOf } from "./replicasets.ts";
+
+export const idleReplicaSetsAreDone: ClusterProperty = {
+  id: "workloads/apps/idle-replicasets-are-done",
+  kind: "always",
+  summary:
+    "A ReplicaSet for which no work is planned has its number of pods, nothing to adopt or release, and a right status.",
+  source: "kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet and its event handlers",
+  monitor: (context) => judgeIdle(context, "replicaset", ["pods"], workLeft),
+};
+
+function workLeft(idle: Idle<ReplicaSet>): string | null {
+  const { owner: set, view, wakeAt } = idle;
+  const pods = view.membersOf<Pod>("pods", set);
+  const active = count(pods, isActive);
+  if (active !== sizeOf(set)) return `it has ${active} of ${sizeOf(set)} pods`;
+  if (isTrue(set.status?.conditions, "ReplicaFailure")) return "its status still has ReplicaFailure";
+  const { availableReplicas = 0, ...counts } = replicaSetCounts(set, pods, END_OF_TIME);
+  return (
+    unclaimed(idle, "pods", isActive) ??
+    wrongCount(set.status, wakeAt === null ? { ...counts, availableReplicas } : counts)
+  );
+}

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../../cluster/testing.ts";
+import { idleStatefulSetsAreDone } from "./idle-statefulsets-are-done.ts";
+import { SyncStory, web, webPod } from "./testing.ts";
+
+/** The set has one old pod. */
+function left(spec: Loose, ready = true): string | null {
+  const counts = { replicas: 1, currentReplicas: 1, readyReplicas: Number(ready), availableReplicas: Number(ready) };
+  const status = { observedGeneration: 1, currentRevision: "v1", updateRevision: "v2", ...counts };
+  return new SyncStory(idleStatefulSetsAreDone, web("StatefulSet", spec, { status }), [
+    webPod("StatefulSet", 0, 1, { ready }),
+  ]).ends().violated;
+}
+
+test("only an ordered set waits for a pod before it creates the next", () => {
+  expect(left({}, false)).toBeNull();
+  expect(left({})).toBe("pod web-1 is missing");
+  expect(left({ podManagementPolicy: "Parallel" }, false)).toBe("pod web-1 is missing");
+});
+
+test("surplus and outdated pods go", () => {
+  expect(left({ replicas: 1, updateStrategy: { type: "OnDelete" } })).toBeNull();
+  expect(left({ replicas: 1 })).toBe("pod web-0 is due for its update");
+  expect(left({ replicas: 0 })).toBe("pod web-0 is surplus");
+});

@@ -1,0 +1,73 @@
+import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import { POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { isDeleting, isTerminal } from "../../cluster/objects.ts";
+import { count, END_OF_TIME, wrongCount } from "./counts.ts";
+import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { historyLeft, REVISIONS } from "./revisions.ts";
+import {
+  byOrdinal,
+  isOrdered,
+  isRolledOut,
+  ordinalOf,
+  ordinalsOf,
+  statefulSetCounts,
+  whyUnavailable,
+} from "./statefulsets.ts";
+
+export const idleStatefulSetsAreDone: ClusterProperty = {
+  id: "workloads/apps/idle-statefulsets-are-done",
+  kind: "always",
+  summary:
+    "A StatefulSet for which no work is planned can create, remove or update no further pod, and has a right status and history.",
+  source: "kubernetes pkg/controller/statefulset: updateStatefulSet, syncStatefulSet and its event handlers",
+  monitor: (context) => judgeIdle(context, "statefulset", ["pods", REVISIONS], workLeft),
+};
+
+/** A set with a timer may wait for a pod to become available, or for a claim to go. */
+function workLeft(idle: Idle<StatefulSet>): string | null {
+  const { owner: set, view, wakeAt } = idle;
+  const pods = byOrdinal(set, view.membersOf<Pod>("pods", set));
+  const all = [...pods.values()];
+  const { availableReplicas = 0, ...counts } = statefulSetCounts(set, all, END_OF_TIME);
+  const having = (revision: string | undefined) =>
+    count(all, (pod) => !isDeleting(pod) && revisionOf(pod) === revision);
+  const { currentRevision, updateRevision } = set.status ?? {};
+  return (
+    unclaimed(idle, "pods", ({ metadata }) => ordinalOf(set, metadata.name) >= 0) ??
+    wrongCount(set.status, {
+      ...counts,
+      currentReplicas: having(currentRevision),
+      updatedReplicas: having(updateRevision),
+    }) ??
+    historyLeft(idle, all) ??
+    (wakeAt === null ? (wrongCount(set.status, { availableReplicas }) ?? podsLeft(set, pods)) : null)
+  );
+}
+
+function revisionOf({ metadata }: Pod): string | undefined {
+  return metadata.labels?.[REVISION_HASH_LABEL];
+}
+
+function podsLeft(set: StatefulSet, pods: ReadonlyMap<number, Pod>): string | null {
+  const ordinals = ordinalsOf(set);
+  const isHealthy = (ordinal: number) => whyUnavailable(set, pods.get(ordinal), END_OF_TIME) === null;
+  for (const ordinal of ordinals) {
+    const pod = pods.get(ordinal);
+    const name = `${set.metadata.name}-${ordinal}`;
+    if (pod === undefined) return `pod ${name} is missing`;
+    if (isTerminal(pod) && !isDeleting(pod)) return `pod ${name} has ended`;
+    if (isOrdered(set) && !isHealthy(ordinal)) return null;
+    if (!isTerminal(pod) && pod.metadata.labels?.[POD_NAME_LABEL] !== name) return `pod ${name} lacks its name label`;
+  }
+  const surplus = [...pods.keys()].filter((ordinal) => !ordinals.includes(ordinal));
+  // An ordered set removes its highest pod, unless that one and a lower one are both unavailable.
+  const isNext = (ordinal: number) =>
+    ordinal === surplus.at(-1) && (isHealthy(ordinal) || surplus.slice(0, -1).every(isHealthy));
+  const next = surplus.find((ordinal) => !isDeleting(pods.get(ordinal)!) && (!isOrdered(set) || isNext(ordinal)));
+  if (next !== undefined) return `pod ${set.metadata.name}-${next} is surplus`;
+  if ((isOrdered(set) && surplus.length > 0) || !ordinals.every(isHealthy)) return null;
+  const isOutdated = (ordinal: number) => revisionOf(pods.get(ordinal)!) !== set.status?.updateRevision;
+  const due = ordinals.findLast((ordinal) => isRolledOut(set, ordinal) && isOutdated(ordinal));
+  return due === undefined ? null : `pod ${set.metadata.name}-${due} is due for its update`;
+}

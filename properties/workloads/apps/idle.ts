@@ -1,0 +1,100 @@
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { ControllerManagerState, ControllerSlot } from "../../../models/controllers/types.ts";
+import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
+import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { Expectations } from "../../../models/machinery/client/expectations.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import type { ClusterContext } from "../../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
+import { type Owner, View } from "./view.ts";
+
+/** An object that its controller neither works on nor will try again, although its caches show all writes. */
+export interface Idle<O extends KubeObject> {
+  readonly owner: O;
+  readonly view: View;
+  /** When a timer enqueues it, by the calendar clock; null: only an event will. */
+  readonly wakeAt: Micros | null;
+  /** Its latest sync that made a request, if this leader has made one. */
+  readonly latest: Sync | undefined;
+}
+
+/** How often a manager is checked at most. */
+const EVERY_US: Micros = 300_000;
+
+/**
+ * A monitor that is violated when a controller is idle and has work left. Unlike convergence, this is checked during
+ * faults too, and for workloads whose pods can never be ready.
+ *
+ * @param reads the resources that the controller reads, beside its own
+ * @param workLeft says what is due, as in "it has 2 of 3 pods"; null: nothing
+ */
+export function judgeIdle<C extends "replicaset" | "deployment" | "statefulset" | "daemonset">(
+  context: ClusterContext,
+  controller: C,
+  reads: readonly ResourceName[],
+  workLeft: (idle: Idle<Subjects[C]>) => string | null,
+): Monitor<ClusterTypes> {
+  const [ledger, syncs] = [clusterLedgerOf(context), syncsOf(context)];
+  const resources = [resourceOf(controller), ...reads];
+  syncs.listen(controller, () => {});
+  let checkedAt = Number.NEGATIVE_INFINITY;
+  let checked: readonly unknown[] = [];
+  const monitor: Monitor<ClusterTypes> = {
+    // The renewals of its lease are the clock, because a forgotten event changes no queue.
+    concerns: { changes: [], received: ["apiAnswer"], messages: [], notes: [] },
+    onStep(process, _before, state, { now, wall }) {
+      if (state.kind !== "controllerManager" || state.phase !== "leading" || context.now() - checkedAt < EVERY_US)
+        return;
+      const slot = state.slots.find(({ name }) => name === controller);
+      if (slot?.started !== true || ledger.all(resources[0]!).size === 0) return;
+      const view = new View(state.api.informers);
+      if (resources.some((one) => Number(view.informer(one)?.resourceVersion ?? 0) < ledger.lastRevision(one))) return;
+      checkedAt = context.now();
+      const inputs = [slot, ...resources.map((one) => view.informer(one)?.objects)];
+      if (inputs.every((input, i) => input === checked[i])) return;
+      checked = inputs;
+      for (const owner of view.list<Subjects[C]>(resources[0]!)) {
+        const key = keyOf(owner);
+        const namespace = ledger.get("namespaces", owner.metadata.namespace ?? "")?.object;
+        if (isBusy(slot, key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
+        const due = mapGet(slot.queue.dueOf, key);
+        const latest = ofLeader(state, syncs.latest(process, controller, key));
+        const why = workLeft({ owner, view, wakeAt: due === undefined ? null : wall + due - now, latest });
+        if (why !== null)
+          context.violate(`${process.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
+            uid: uidOf(owner),
+          });
+      }
+    },
+  };
+  return ledger.with(syncs.feed.with(monitor));
+}
+
+function ofLeader({ election }: ControllerManagerState, sync: Sync | undefined): Sync | undefined {
+  return sync?.leader === election.identity ? sync : undefined;
+}
+
+/** A controller that misses an expected event may wait until its expectations expire. */
+function isBusy({ queue, state }: ControllerSlot, key: string): boolean {
+  if (mapHas(queue.dirty, key) || mapHas(queue.processing, key) || mapHas(queue.failures, key)) return true;
+  const expectations = (state as { readonly expectations?: Expectations } | null)?.expectations;
+  const expected = expectations && mapGet(expectations, key);
+  return expected !== undefined && (expected.creations > 0 || expected.deletions > 0);
+}
+
+/** Names an object that an owner should adopt or release; null: there is none. */
+export function unclaimed<O extends KubeObject>(
+  { owner, view }: Idle<Owner>,
+  resource: ResourceName,
+  counts: (object: O) => boolean = () => true,
+): string | null {
+  const orphan = view.orphansFor<O>(resource, owner).find((one) => !isDeleting(one) && counts(one));
+  if (orphan !== undefined) return `it has not adopted ${orphan.metadata.name}`;
+  const stranger = view
+    .controlledBy<O>(resource, uidOf(owner))
+    .find((one) => !selects(owner.spec.selector, one.metadata.labels) && !isDeleting(one) && counts(one));
+  return stranger === undefined ? null : `it has not released ${stranger.metadata.name}`;
+}

@@ -1,0 +1,91 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type {
+  DaemonSet,
+  KubeObject,
+  Pod,
+  PodSpec,
+  PodTemplateSpec,
+  ReplicaSet,
+  StatefulSet,
+} from "../../../models/machinery/kinds/index.ts";
+import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { tolerates } from "../../cluster/desired.ts";
+import { controllerOf, same, selects, uidOf } from "../../cluster/objects.ts";
+import { toleratedTaints } from "./daemonsets.ts";
+import { hasRevision, revisionsIn, templateIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
+import { isRolledOut, ordinalOf } from "./statefulsets.ts";
+import { createdBy, judgeRequests, type Sync } from "./syncs.ts";
+
+export const podsMatchTheirTemplate: ClusterProperty = {
+  id: "workloads/apps/pods-match-their-template",
+  kind: "always",
+  summary:
+    "A new pod has its owner and the template of the right revision; in a StatefulSet also its identity and claims, in a DaemonSet its tolerations.",
+  source:
+    "kubernetes pkg/controller/controller_utils.go, GetPodFromTemplate; statefulset/stateful_set_utils.go, newVersionedStatefulSetPod; daemon/util/daemonset_util.go, CreatePodTemplate",
+  monitor: (context) =>
+    judgeRequests(context, {
+      replicaset: ofNewPods(({ owner }: Sync<ReplicaSet>, pod) => difference(owner, owner.spec.template, pod, [])),
+      statefulset: unlessClaimingRevisions(ofNewPods(wrongStatefulPod)),
+      daemonset: unlessClaimingRevisions(ofNewPods(wrongDaemonPod)),
+    }),
+};
+
+function ofNewPods<O extends KubeObject>(whatIsWrong: (sync: Sync<O>, pod: Pod) => string | null) {
+  return (sync: Sync<O>, request: ApiRequest): string | null => {
+    const pod = createdBy<Pod>(request, "pods");
+    const wrong = pod && whatIsWrong(sync, pod);
+    return wrong && `creates a pod with the wrong ${wrong}`;
+  };
+}
+
+/** The first part in which a pod differs from a template, apart from the fields that its controller sets. */
+function difference(owner: KubeObject, template: PodTemplateSpec, pod: Pod, set: readonly (keyof PodSpec)[]) {
+  const { labels = {}, annotations, finalizers } = template.metadata ?? {};
+  const controller = controllerOf(pod);
+  if (controller?.uid !== uidOf(owner) || controller.blockOwnerDeletion !== true) return "owner";
+  if (!selects({ matchLabels: labels }, pod.metadata.labels)) return "labels";
+  if (!same(annotations, pod.metadata.annotations)) return "annotations";
+  if (!same(finalizers, pod.metadata.finalizers)) return "finalizers";
+  const fields = Object.keys({ ...template.spec, ...pod.spec }) as (keyof PodSpec)[];
+  return fields.find((field) => !set.includes(field) && !same(template.spec[field], pod.spec[field])) ?? null;
+}
+
+/** Below the partition, a pod gets the revision that the status calls current. */
+function wrongStatefulPod(sync: Sync<StatefulSet>, pod: Pod): string | null {
+  const { owner: set } = sync;
+  const { name, labels = {} } = pod.metadata;
+  const ordinal = ordinalOf(set, name);
+  const isHeldBack = set.spec.updateStrategy?.type !== "OnDelete" && !isRolledOut(set, ordinal);
+  const current = revisionsIn(sync).find(({ metadata }) => metadata.name === set.status?.currentRevision);
+  const revision = (isHeldBack ? current : undefined) ?? updateRevisionIn(sync);
+  if (revision === undefined || !hasRevision(set, pod, revision)) return "revision";
+  if (labels[POD_NAME_LABEL] !== name || labels[POD_INDEX_LABEL] !== String(ordinal)) return "identity labels";
+  if (pod.spec.hostname !== name || (pod.spec.subdomain ?? "") !== (set.spec.serviceName ?? "")) return "host name";
+  const template = templateIn(revision);
+  const claims = (set.spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name);
+  const others = ({ volumes = [] }: PodSpec) => volumes.filter((volume) => !claims.includes(volume.name));
+  const claimOf = (volume: string) => pod.spec.volumes?.find((one) => one.name === volume)?.persistentVolumeClaim;
+  if (claims.some((volume) => claimOf(volume)?.claimName !== `${volume}-${name}`)) return "claims";
+  if (!same(others(template.spec), others(pod.spec))) return "volumes";
+  return difference(set, template, pod, ["hostname", "subdomain", "volumes"]);
+}
+
+function wrongDaemonPod(sync: Sync<DaemonSet>, pod: Pod): string | null {
+  const { owner: set } = sync;
+  const { template } = set.spec;
+  if (!hasRevision(set, pod, updateRevisionIn(sync))) return "revision";
+  const { tolerations = [], affinity } = pod.spec;
+  const lasting = tolerations.filter(({ tolerationSeconds }) => tolerationSeconds === undefined);
+  const isKept = (template.spec.tolerations ?? []).every((own) =>
+    tolerations.some((one) => same({ ...one, tolerationSeconds: 0 }, { ...own, tolerationSeconds: 0 })),
+  );
+  if (!isKept || !toleratedTaints(set).every((taint) => tolerates(lasting, taint))) return "tolerations";
+  const unpinned = (one: PodSpec["affinity"]) => ({
+    ...one,
+    nodeAffinity: one?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution,
+  });
+  if (!same(unpinned(affinity), unpinned(template.spec.affinity))) return "affinity";
+  return difference(set, template, pod, ["tolerations", "affinity"]);
+}

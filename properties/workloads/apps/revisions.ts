@@ -1,0 +1,84 @@
+/** The ControllerRevisions of StatefulSets and DaemonSets. */
+import type {
+  ControllerRevision,
+  DaemonSet,
+  Pod,
+  PodTemplateSpec,
+  StatefulSet,
+} from "../../../models/machinery/kinds/index.ts";
+import { objectOf } from "../../../models/machinery/status.ts";
+import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import { same } from "../../cluster/objects.ts";
+import type { Idle } from "./idle.ts";
+import type { Judge, Sync } from "./syncs.ts";
+
+export type Versioned = StatefulSet | DaemonSet;
+
+export const REVISIONS = "controllerrevisions";
+
+export function templateIn({ data }: ControllerRevision): PodTemplateSpec {
+  const { $patch: _, ...template } = (data as unknown as { spec: { template: { $patch?: string } } }).spec.template;
+  return template as PodTemplateSpec;
+}
+
+/** Sorts by number, then by creation, then by name. */
+export function oldestFirst(revisions: readonly ControllerRevision[]): ControllerRevision[] {
+  const age = ({ metadata }: ControllerRevision) => `${metadata.creationTimestamp} ${metadata.name}`;
+  return revisions.toSorted((one, two) => one.revision - two.revision || (age(one) < age(two) ? -1 : 1));
+}
+
+/** The latest revision with the template of its owner. */
+export function updateRevisionOf(owner: Versioned, revisions: readonly ControllerRevision[]) {
+  return oldestFirst(revisions).findLast((revision) => same(templateIn(revision), owner.spec.template));
+}
+
+/** The revisions with which a sync began. */
+export function revisionsIn({ owner, moments }: Sync<Versioned>): ControllerRevision[] {
+  return moments[0]!.view.membersOf(REVISIONS, owner);
+}
+
+/** The revision of the template that a sync has written or read, or else the one in its cache. */
+export function updateRevisionIn(sync: Sync<Versioned>): ControllerRevision | undefined {
+  const answered = sync.exchanges.flatMap(({ request, response }) =>
+    request.resource === REVISIONS && request.verb !== "delete" ? (objectOf<ControllerRevision>(response) ?? []) : [],
+  );
+  return updateRevisionOf(sync.owner, answered) ?? updateRevisionOf(sync.owner, revisionsIn(sync));
+}
+
+/** Pods of a StatefulSet have the name of their revision as a label, and those of a DaemonSet its hash. */
+export function hasRevision({ kind }: Versioned, pod: Pod, revision: ControllerRevision | undefined): boolean {
+  const label = kind === "StatefulSet" ? revision?.metadata.name : revision?.metadata.labels?.[REVISION_HASH_LABEL];
+  return label !== undefined && pod.metadata.labels?.[REVISION_HASH_LABEL] === label;
+}
+
+/** Does not judge the rest of a sync that adopts or releases revisions, because it reads its pods only after that. */
+export function unlessClaimingRevisions<O extends Versioned>(judge: Judge<O>): Judge<O> {
+  return (sync, request, moment) =>
+    sync.exchanges.some((one) => one.request.verb === "patch" && one.request.resource === REVISIONS)
+      ? null
+      : judge(sync, request, moment);
+}
+
+/** The old revisions that no pod has, the oldest first, and how many of them are beyond the history limit. */
+export function historyOf(owner: Versioned, revisions: readonly ControllerRevision[], pods: readonly Pod[]) {
+  const current = owner.kind === "StatefulSet" ? owner.status?.currentRevision : undefined;
+  const old = oldestFirst(revisions).filter((one) => !same(templateIn(one), owner.spec.template));
+  const unused = old.filter(
+    (one) => one.metadata.name !== current && !pods.some((pod) => hasRevision(owner, pod, one)),
+  );
+  // The limit of a DaemonSet includes the old revisions that are in use (daemon/update.go, cleanupHistory).
+  const counted = owner.kind === "DaemonSet" ? old : unused;
+  return { unused, excess: Math.max(0, counted.length - (owner.spec.revisionHistoryLimit ?? 10)) };
+}
+
+/** Says what is wrong with the history of an idle owner. Revisions enqueue nothing, so a sync must have seen them. */
+export function historyLeft({ owner, view, latest }: Idle<Versioned>, pods: readonly Pod[]): string | null {
+  const revisions = view.membersOf<ControllerRevision>(REVISIONS, owner);
+  const seen = latest?.moments[0]?.view.membersOf(REVISIONS, owner);
+  if (seen?.length !== revisions.length || seen.some((one, i) => one !== revisions[i])) return null;
+  const { unused, excess } = historyOf(owner, revisions, pods);
+  if (excess > 0 && unused.length > 0) return `revision ${unused[0]!.metadata.name} is beyond its history limit`;
+  const update = updateRevisionOf(owner, revisions);
+  const isBehind = update !== undefined && revisions.some(({ revision }) => revision > update.revision);
+  return isBehind ? `revision ${update.metadata.name} has its template, and not the highest number` : null;
+}

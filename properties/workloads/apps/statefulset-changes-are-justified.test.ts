@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { type Loose, objectOf, ownedBy, withMeta } from "../../cluster/testing.ts";
+import { statefulSetChangesAreJustified } from "./statefulset-changes-are-justified.ts";
+import { SyncStory, web, webPod, webRevision } from "./testing.ts";
+
+const pod = (ordinal: number, version = 2) => webPod("StatefulSet", ordinal, version);
+const story = (spec: Loose, ...others: Loose[]) =>
+  new SyncStory(statefulSetChangesAreJustified, web("StatefulSet", spec), [webRevision("StatefulSet", 2), ...others]);
+const volumeClaimTemplates = [{ metadata: { name: "data" } }];
+const claim = objectOf("PersistentVolumeClaim", "data-web-0", { metadata: { labels: { app: "web" } } });
+
+test("a pod is created within the ordinals, and after its claims", () => {
+  expect(story({ volumeClaimTemplates }).creates(claim).creates(pod(0)).violated).toBeNull();
+  expect(story({ volumeClaimTemplates }).creates(pod(0)).violated).toMatch(/before its claim data-web-0/);
+  expect(story({ ordinals: { start: 1 } }).creates(pod(0)).violated).toMatch(/outside of its ordinals/);
+});
+
+test("an update spares pods that are up to date or held back", () => {
+  const deleted = (updateStrategy: Loose, one: Loose) => story({ updateStrategy }, one).deletes(one).violated;
+  expect(deleted({ rollingUpdate: { partition: 2 } }, pod(2, 1))).toBeNull();
+  expect(deleted({ rollingUpdate: { partition: 2 } }, pod(1, 1))).toMatch(/holds back/);
+  expect(deleted({ type: "OnDelete" }, pod(2, 1))).toMatch(/holds back/);
+  expect(deleted({}, pod(2))).toMatch(/up to date/);
+});
+
+test("a claim goes with its pod only if the policy says so", () => {
+  const scaledDown = (whenScaled: string) =>
+    story({ replicas: 0, volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenScaled } }, pod(0), claim);
+  const doomed = withMeta(claim, ownedBy(pod(0)));
+  expect(scaledDown("Delete").updates(doomed).deletes(pod(0)).violated).toBeNull();
+  expect(scaledDown("Delete").deletes(pod(0)).violated).toMatch(/before its claim data-web-0 has the right owner/);
+  expect(scaledDown("Retain").updates(doomed).violated).toMatch(/against its policy/);
+});

@@ -1,0 +1,94 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import { isSuccess } from "../../../models/machinery/status.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, isDeleting, isTerminal, selects, uidOf } from "../../cluster/objects.ts";
+import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
+import { isRolledOut, ordinalOf, ordinalsOf, podsIn } from "./statefulsets.ts";
+import { createdBy, deletedBy, judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
+
+export const statefulSetChangesAreJustified: ClusterProperty = {
+  id: "workloads/apps/statefulset-changes-are-justified",
+  kind: "always",
+  summary:
+    "A StatefulSet creates only missing ordinals, after their claims. It deletes only pods that have ended, are surplus or are due for an update, and gives claims the owner that their retention policy names.",
+  source:
+    "kubernetes pkg/controller/statefulset: stateful_set_control.go, updateStatefulSet; stateful_pod_control.go, CreateStatefulPod; stateful_set_utils.go, updateClaimOwnerRefForSetAndPod",
+  monitor: (context) => judgeRequests(context, { statefulset: unlessClaimingRevisions(judge) }),
+};
+
+const CLAIMS = "persistentvolumeclaims";
+
+function judge(sync: Sync<StatefulSet>, request: ApiRequest, moment: Moment): string | null {
+  if ((request.resource !== "pods" && request.resource !== CLAIMS) || request.verb === "patch") return null;
+  if (isDeleting(sync.owner)) return `changes ${request.resource}, but the set is being deleted`;
+  const created = createdBy(request, "pods");
+  if (created !== null) return ofCreation(sync, created.metadata.name, moment);
+  const deleted = deletedBy(request, "pods");
+  if (deleted !== null) return ofDeletion(sync, deleted, moment);
+  const claim = createdBy<PersistentVolumeClaim>(request, CLAIMS) ?? updatedBy<PersistentVolumeClaim>(request, CLAIMS);
+  return claim && ofClaim(sync, claim, request.verb === "create");
+}
+
+function claimNames({ spec }: StatefulSet, pod: string): readonly string[] {
+  return (spec.volumeClaimTemplates ?? []).map(({ metadata }) => `${metadata.name}-${pod}`);
+}
+
+function ofCreation(sync: Sync<StatefulSet>, name: string, { view }: Moment): string | null {
+  const { owner: set } = sync;
+  const ordinal = ordinalOf(set, name);
+  if (!ordinalsOf(set).includes(ordinal)) return `creates pod ${name}, which is outside of its ordinals`;
+  if (podsIn(sync).has(ordinal)) return `creates pod ${name}, which exists`;
+  for (const claim of claimNames(set, name)) {
+    const isCreated = sync.exchanges.some(
+      ({ request, response }) => createdBy(request, CLAIMS)?.metadata.name === claim && isSuccess(response),
+    );
+    const seen = view.get(CLAIMS, set.metadata.namespace, claim);
+    if (seen === undefined && !isCreated) return `creates pod ${name} before its claim ${claim}`;
+    const isOfOldPod = seen?.metadata.ownerReferences?.some((owner) => owner.kind === "Pod" && owner.name === name);
+    const isDoomed = isOfOldPod && set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
+    if (seen !== undefined && (isDeleting(seen) || isDoomed)) return `creates pod ${name}, but its claim ${claim} goes`;
+  }
+  return null;
+}
+
+function ofDeletion(sync: Sync<StatefulSet>, name: string, { view }: Moment): string | null {
+  const { owner: set } = sync;
+  const ordinal = ordinalOf(set, name);
+  const pod = podsIn(sync).get(ordinal);
+  if (pod === undefined || isDeleting(pod)) return `deletes pod ${name}, which is being deleted or is not its own`;
+  if (ordinalsOf(set).includes(ordinal)) {
+    if (isTerminal(pod)) return null;
+    if (hasRevision(set, pod, updateRevisionIn(sync))) return `deletes pod ${name}, which is wanted and up to date`;
+    return isRolledOut(set, ordinal) ? null : `updates pod ${name}, which OnDelete or the partition holds back`;
+  }
+  // The owner of a claim decides whether it goes with the pod, so it must be right before the pod goes.
+  const wrong = claimNames(set, name).find((claim) => {
+    const isWritten = sync.exchanges.some(({ request }) => updatedBy(request, CLAIMS)?.metadata.name === claim);
+    const seen = isWritten ? undefined : view.get<PersistentVolumeClaim>(CLAIMS, set.metadata.namespace, claim);
+    return seen !== undefined && hasWrongOwner(sync, seen, ordinal);
+  });
+  return wrong === undefined ? null : `scales pod ${name} down before its claim ${wrong} has the right owner`;
+}
+
+function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean): string | null {
+  const { owner: set } = sync;
+  const { name, labels } = claim.metadata;
+  const ordinal = Number(name.slice(name.lastIndexOf("-") + 1));
+  if (!isNew) return hasWrongOwner(sync, claim, ordinal) ? `gives claim ${name} an owner against its policy` : null;
+  if (!ordinalsOf(set).includes(ordinal) || !claimNames(set, `${set.metadata.name}-${ordinal}`).includes(name))
+    return `creates claim ${name}, which none of its pods needs`;
+  const { matchLabels = {} } = set.spec.selector;
+  return selects({ matchLabels }, labels) ? null : `creates claim ${name} without the labels of its selector`;
+}
+
+/** A claim with another controller, such as an earlier set or pod of the same name, is left to that one. */
+function hasWrongOwner(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, ordinal: number): boolean {
+  const { owner: set } = sync;
+  const pod = podsIn(sync).get(ordinal);
+  const controller = controllerOf(claim)?.uid;
+  if (controller !== undefined && controller !== uidOf(set) && controller !== pod?.metadata.uid) return false;
+  const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
+  if (whenScaled === "Delete" && !ordinalsOf(set).includes(ordinal)) return controller !== pod?.metadata.uid;
+  return controller !== (whenDeleted === "Delete" ? uidOf(set) : undefined);
+}

@@ -1,0 +1,73 @@
+/** What the documentation of StatefulSets defines. */
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import { isDeleting, isReady, phaseOf } from "../../cluster/objects.ts";
+import { type Counts, count, isAvailable } from "./counts.ts";
+import { sizeOf } from "./replicasets.ts";
+import { membersIn, type Sync } from "./syncs.ts";
+
+/** The ordinal in the name of a pod; -1: it is not named after the set. */
+export function ordinalOf({ metadata }: StatefulSet, name: string): number {
+  const suffix = name.slice(metadata.name.length + 1);
+  return name.startsWith(`${metadata.name}-`) && /^\d+$/.test(suffix) ? Number(suffix) : -1;
+}
+
+/** The ordinals that a set wants, in ascending order. */
+export function ordinalsOf(set: StatefulSet): readonly number[] {
+  return Array.from({ length: sizeOf(set) }, (_, i) => (set.spec.ordinals?.start ?? 0) + i);
+}
+
+/** Pods by their ordinals, in ascending order. */
+export function byOrdinal(set: StatefulSet, pods: readonly Pod[]): ReadonlyMap<number, Pod> {
+  const entries = pods.map((pod) => [ordinalOf(set, pod.metadata.name), pod] as const);
+  return new Map(entries.filter(([ordinal]) => ordinal >= 0).sort(([one], [two]) => one - two));
+}
+
+export function podsIn(sync: Sync<StatefulSet>): ReadonlyMap<number, Pod> {
+  return byOrdinal(sync.owner, membersIn<Pod>(sync, "pods"));
+}
+
+export function isOrdered({ spec }: StatefulSet): boolean {
+  return spec.podManagementPolicy !== "Parallel";
+}
+
+/** Whether a rolling update replaces the pod with this ordinal. The partition counts from the first ordinal. */
+export function isRolledOut({ spec }: StatefulSet, ordinal: number): boolean {
+  const { type, rollingUpdate } = spec.updateStrategy ?? {};
+  return type !== "OnDelete" && ordinal >= (spec.ordinals?.start ?? 0) + (rollingUpdate?.partition ?? 0);
+}
+
+export function isRunningAndReady(pod: Pod): boolean {
+  return phaseOf(pod) === "Running" && isReady(pod);
+}
+
+/** Why the pod of an ordinal makes others wait, as in "is not ready"; null: it does not. */
+export function whyUnavailable(set: StatefulSet, pod: Pod | undefined, wall: Micros): string | null {
+  if (pod === undefined) return "does not exist";
+  if (isDeleting(pod)) return "is being deleted";
+  if (!isRunningAndReady(pod)) return "is not ready";
+  return isAvailable(pod, set, wall) ? null : `has not been ready for ${set.spec.minReadySeconds} s`;
+}
+
+/** Names the first of these ordinals whose pod is not available, and says why; null: all are. */
+export function firstUnavailable(
+  set: StatefulSet,
+  pods: ReadonlyMap<number, Pod>,
+  ordinals: readonly number[],
+  wall: Micros,
+): string | null {
+  for (const ordinal of ordinals) {
+    const why = whyUnavailable(set, pods.get(ordinal), wall);
+    if (why !== null) return `${set.metadata.name}-${ordinal} ${why}`;
+  }
+  return null;
+}
+
+export function statefulSetCounts(set: StatefulSet, pods: readonly Pod[], wall: Micros): Counts {
+  return {
+    observedGeneration: set.metadata.generation ?? 0,
+    replicas: pods.length,
+    readyReplicas: count(pods, isRunningAndReady),
+    availableReplicas: count(pods, (pod) => isRunningAndReady(pod) && isAvailable(pod, set, wall)),
+  };
+}

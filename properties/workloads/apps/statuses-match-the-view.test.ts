@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../../cluster/testing.ts";
+import { statusesMatchTheView } from "./statuses-match-the-view.ts";
+import { node, SyncStory, web, webPod, webRevision, webSet } from "./testing.ts";
+
+const available = (status: string) => ({ conditions: [{ type: "Available", status }] });
+
+test.each<[string, Loose[], Loose, Loose, RegExp]>([
+  [
+    "ReplicaSet",
+    [webPod("ReplicaSet", 0), webPod("ReplicaSet", 1, 2, { deleting: true })],
+    { replicas: 1, fullyLabeledReplicas: 1, readyReplicas: 1, availableReplicas: 1, terminatingReplicas: 1 },
+    { readyReplicas: 2 },
+    /readyReplicas is 2 instead of 1/,
+  ],
+  [
+    "Deployment",
+    [webSet(1, 2), webSet(2, 1, 0)],
+    {
+      replicas: 3,
+      updatedReplicas: 1,
+      readyReplicas: 2,
+      availableReplicas: 2,
+      unavailableReplicas: 1,
+      ...available("False"),
+    },
+    available("True"),
+    /Available is true with 2 available replicas/,
+  ],
+  [
+    "StatefulSet",
+    [webRevision("StatefulSet", 2), webPod("StatefulSet", 0, 2, { ready: false })],
+    { replicas: 1, currentReplicas: 1, updatedReplicas: 1, currentRevision: "v2", updateRevision: "v2" },
+    { currentRevision: "v1" },
+    /current revision is v1 instead of v2/,
+  ],
+  [
+    "DaemonSet",
+    [webRevision("DaemonSet", 2), node(0), node(1, [{ key: "busy", effect: "NoSchedule" }]), webPod("DaemonSet", 1)],
+    { desiredNumberScheduled: 1, numberUnavailable: 1, numberMisscheduled: 1 },
+    { numberReady: 1 },
+    /numberReady is 1 instead of 0/,
+  ],
+])("the status of a %s", (kind, others, right, wrong, why) => {
+  const written = (status: Loose) =>
+    new SyncStory(statusesMatchTheView, web(kind), others).updates(
+      web(kind, {}, { status: { observedGeneration: 1, ...status } }),
+    ).violated;
+  expect(written(right)).toBeNull();
+  expect(written({ ...right, ...wrong })).toMatch(why);
+});

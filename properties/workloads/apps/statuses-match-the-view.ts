@@ -1,0 +1,111 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import { isNamespaceTerminating, isNotFound, isSuccess } from "../../../models/machinery/status.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { conditionOf, isDeleting, isTrue, same } from "../../cluster/objects.ts";
+import { count, wrongCount } from "./counts.ts";
+import { byPlacements, daemonSetCounts, type Placements } from "./daemonsets.ts";
+import { boundsOf, deploymentCounts, setsIn } from "./deployments.ts";
+import { replicaSetCounts, sizeOf } from "./replicasets.ts";
+import { hasRevision, revisionsIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
+import { podsIn, statefulSetCounts } from "./statefulsets.ts";
+import { judgeRequests, type Moment, membersIn, type Sync, updatedBy } from "./syncs.ts";
+
+export const statusesMatchTheView: ClusterProperty = {
+  id: "workloads/apps/statuses-match-the-view",
+  kind: "always",
+  summary:
+    "Each status of a ReplicaSet, Deployment, StatefulSet or DaemonSet has the counts, revisions and conditions that its sync saw.",
+  source: "kubernetes API, apps/v1: ReplicaSetStatus, DeploymentStatus, StatefulSetStatus, DaemonSetStatus",
+  monitor: (context) =>
+    judgeRequests(context, {
+      replicaset: (...all) => written(ofReplicaSet(...all)),
+      deployment: (sync, request) => written(ofDeployment(sync, request)),
+      statefulset: unlessClaimingRevisions((...all) => written(ofStatefulSet(...all))),
+      daemonset: unlessClaimingRevisions(
+        byPlacements(
+          (request) => updatedBy(request, "daemonsets") !== null,
+          (...all) => written(ofDaemonSet(...all)),
+        ),
+      ),
+    }),
+};
+
+function written(wrong: string | null): string | null {
+  return wrong && `writes that ${wrong}`;
+}
+
+function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Moment): string | null {
+  const status = updatedBy<ReplicaSet>(request, "replicasets")?.status;
+  if (status === undefined) return null;
+  const hasFailed = sync.exchanges.some(({ request: { verb, resource }, response }) => {
+    if (resource !== "pods" || isSuccess(response)) return false;
+    return verb === "create" ? !isNamespaceTerminating(response) : verb === "delete" && !isNotFound(response);
+  });
+  if (isTrue(status.conditions, "ReplicaFailure") !== hasFailed)
+    return `ReplicaFailure is ${!hasFailed}, but ${hasFailed ? "a" : "no"} request for a pod has failed`;
+  // A pod whose deletion began just before its adoption is counted by the next sync.
+  const { terminatingReplicas = 0 } = replicaSetCounts(sync.owner, membersIn({ ...sync, exchanges: [] }, "pods"), wall);
+  const counts = replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall);
+  return wrongCount(status, { ...counts, terminatingReplicas });
+}
+
+/** Writes that only record a condition, a revision or a collision leave the counts as they are. */
+function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | null {
+  const { owner } = sync;
+  const status = updatedBy<Deployment>(request, "deployments")?.status;
+  if (status === undefined) return null;
+  const counted = ({ conditions, collisionCount: _, ...counts }: NonNullable<Deployment["status"]> = {}) => [
+    counts,
+    conditionOf(conditions, "Available"),
+  ];
+  if (same(counted(status), counted(owner.status))) return null;
+  return wrongCount(status, deploymentCounts(owner, setsIn(sync))) ?? wrongAvailability(owner, status);
+}
+
+/** Says whether the condition Available contradicts the counts of a status. */
+export function wrongAvailability(deployment: Deployment, status: Deployment["status"]): string | null {
+  const [available, { least }] = [status?.availableReplicas ?? 0, boundsOf(deployment)];
+  if (isTrue(status?.conditions, "Available") === available >= least) return null;
+  return `Available is ${available < least} with ${available} available replicas, where ${least} are the minimum`;
+}
+
+function ofStatefulSet(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): string | null {
+  const { owner: set } = sync;
+  const status = updatedBy<StatefulSet>(request, "statefulsets")?.status;
+  if (status === undefined) return null;
+  const pods = [...podsIn(sync).values()];
+  const update = updateRevisionIn(sync);
+  const having = (revision: typeof update) =>
+    count(pods, (pod: Pod) => !isDeleting(pod) && hasRevision(set, pod, revision));
+  const wrong = wrongCount(status, { ...statefulSetCounts(set, pods, wall), updatedReplicas: having(update) });
+  if (wrong !== null) return wrong;
+  if (status.updateRevision !== update?.metadata.name)
+    return `${status.updateRevision} is the revision of its template`;
+  const before = revisionsIn(sync).find(({ metadata }) => metadata.name === set.status?.currentRevision) ?? update;
+  const isAll = (number = 0) => number === sizeOf(set);
+  const mayBeDone =
+    set.spec.updateStrategy?.type !== "OnDelete" &&
+    [status.replicas, status.updatedReplicas, status.readyReplicas].every(isAll);
+  const isDone = mayBeDone && (isAll(status.availableReplicas) || status.currentRevision === status.updateRevision);
+  const current = isDone ? update : before;
+  if (status.currentRevision !== current?.metadata.name)
+    return `the current revision is ${status.currentRevision} instead of ${current?.metadata.name}`;
+  // Pods that this sync replaces are subtracted (stateful_set_control.go, updateStatefulSet).
+  const { currentReplicas = 0 } = status;
+  const mayUpdate = pods.some((pod) => !hasRevision(set, pod, update)) && currentReplicas < having(current);
+  const deletes = sync.exchanges.some(({ request, response }) => request.verb === "delete" || !isSuccess(response));
+  return mayUpdate && deletes ? null : wrongCount(status, { currentReplicas: having(current) });
+}
+
+/** A write that counts a collision leaves the rest as it is. With unmet expectations, the generation stays. */
+function ofDaemonSet(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest, { wall }: Moment) {
+  const { owner: set } = sync;
+  const { status } = updatedBy<DaemonSet>(request, "daemonsets")!;
+  if ((status?.collisionCount ?? 0) > (set.status?.collisionCount ?? 0)) return null;
+  const isWaiting = status?.observedGeneration === set.status?.observedGeneration;
+  return wrongCount(status, {
+    ...daemonSetCounts(set, placements, updateRevisionIn(sync), wall),
+    ...(isWaiting ? {} : { observedGeneration: set.metadata.generation ?? 0 }),
+  });
+}

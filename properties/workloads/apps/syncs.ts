@@ -1,0 +1,193 @@
+/**
+ * The syncs of workload controllers, as an observer of their work queues, caches and requests can reconstruct them. What
+ * a controller remembers during a sync is never read.
+ */
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { ControllerManagerState } from "../../../models/controllers/types.ts";
+import { type Micros, mapDifference, mapHas } from "../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
+import type { PendingCall } from "../../../models/machinery/client/types.ts";
+import type {
+  DaemonSet,
+  Deployment,
+  HorizontalPodAutoscaler,
+  KubeObject,
+  ReplicaSet,
+  StatefulSet,
+} from "../../../models/machinery/kinds/index.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import { objectAnswered } from "../../cluster/calls.ts";
+import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
+import { controllerOf, keyOf, uidOf } from "../../cluster/objects.ts";
+import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
+import { type Owner, View } from "./view.ts";
+
+/** The kind of object that each controller works on. */
+export interface Subjects {
+  readonly replicaset: ReplicaSet;
+  readonly deployment: Deployment;
+  readonly statefulset: StatefulSet;
+  readonly daemonset: DaemonSet;
+  readonly "horizontal-pod-autoscaler": HorizontalPodAutoscaler;
+}
+
+export type ControllerName = keyof Subjects;
+
+export function resourceOf(controller: ControllerName): ResourceName {
+  return `${controller.replaceAll("-", "")}s`;
+}
+
+/** What a controller could read in one step of a sync. */
+export interface Moment {
+  readonly view: View;
+  /** The monotonic clock of its host, and the calendar clock. */
+  readonly now: Micros;
+  readonly wall: Micros;
+}
+
+export interface Exchange {
+  readonly request: ApiRequest;
+  /** Null: none came. */
+  readonly response: ApiResponse | null;
+}
+
+/** A sync that makes at least one request. */
+export interface Sync<O extends KubeObject = KubeObject> {
+  readonly process: ClusterProcess;
+  /** The identity under which the manager leads. Another leader remembers nothing of this one. */
+  readonly leader: string;
+  /** The settings of the controller. */
+  readonly config: unknown;
+  /** As the cache had it when the sync began. */
+  readonly owner: O;
+  /** Its beginning, and then one for each exchange. */
+  readonly moments: Moment[];
+  readonly exchanges: Exchange[];
+}
+
+/** Is called when a sync makes a request, and with null when it ends. */
+type SyncListener<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest | null) => void;
+
+type CallTag = { readonly slot?: number; readonly key: string } | null;
+
+class Syncs {
+  readonly feed: FedOnce;
+  readonly #listeners = new Map<string, SyncListener<KubeObject>[]>();
+  /** By process, controller and key. */
+  readonly #latest = new Map<string, Sync>();
+
+  constructor() {
+    this.feed = new FedOnce({
+      concerns: { changes: ["slots"], messages: [], notes: [] },
+      onStep: (process, before, after, input) => {
+        if (before.kind === "controllerManager" && after.kind === "controllerManager" && after.phase === "leading")
+          this.#step(process, before, after, input);
+      },
+    });
+  }
+
+  listen<C extends ControllerName>(controller: C, listener: SyncListener<Subjects[C]>): void {
+    this.#listeners.set(controller, [...(this.#listeners.get(controller) ?? []), listener as SyncListener<KubeObject>]);
+  }
+
+  /** The latest sync of a key by the manager in this process. */
+  latest(process: ClusterProcess, controller: string, key: string): Sync | undefined {
+    return this.#latest.get(`${process.id} ${controller} ${key}`);
+  }
+
+  #step(process: ClusterProcess, before: ControllerManagerState, after: ControllerManagerState, input: ClusterInput) {
+    if (before.api.calls === after.api.calls) return;
+    const calls = new Map<string, { slot: number; key: string; ended?: PendingCall; made?: PendingCall }>();
+    mapDifference(before.api.calls, after.api.calls, (_id, ended, made) => {
+      const { slot, key = "" } = ((ended ?? made)!.tag as CallTag) ?? {};
+      if (slot === undefined || (ended && made) || !this.#listeners.has(after.slots[slot]!.name)) return;
+      const id = `${process.id} ${after.slots[slot]!.name} ${key}`;
+      calls.set(id, { ...calls.get(id), slot, key, ...(ended && { ended }), ...(made && { made }) });
+    });
+    if (calls.size === 0) return;
+    const moment: Moment = { view: new View(after.api.informers), now: input.now, wall: input.wall };
+    const answer = input.kind === "receive" && input.message.kind === "apiAnswer" ? input.message : null;
+    for (const [id, { slot, key, ended, made }] of calls) {
+      // The client repeats a read after a broken connection, without the controller.
+      if (ended !== undefined && ended.request === made?.request) continue;
+      const [was, { name, config, queue }] = [before.slots[slot]!.queue, after.slots[slot]!];
+      const isAnswer = answer !== null && answer.id === ended?.id;
+      // A key that was enqueued during its sync is taken again in the step that ends this sync.
+      const isTakenAgain =
+        (mapHas(was.dirty, key) && !mapHas(queue.dirty, key)) || (isAnswer && was.places !== queue.places);
+      const goesOn = ended !== undefined && made !== undefined && !isTakenAgain;
+      const sync = this.#latest.get(id);
+      if (ended !== undefined && sync !== undefined) {
+        sync.exchanges.push({ request: ended.request, response: isAnswer ? answer.response : null });
+        sync.moments.push(moment);
+        this.#tell(name, sync, goesOn ? made.request : null);
+      }
+      if (made === undefined || goesOn) continue;
+      const owner = moment.view.get(resourceOf(name as ControllerName), undefined, key)!;
+      const begun = { process, leader: after.election.identity, config, owner, moments: [moment], exchanges: [] };
+      this.#latest.set(id, begun);
+      this.#tell(name, begun, made.request);
+    }
+  }
+
+  #tell(controller: string, sync: Sync, request: ApiRequest | null): void {
+    for (const listener of this.#listeners.get(controller)!) listener(sync, request);
+  }
+}
+
+/** The syncs of a run. A monitor that uses them must come from their `feed`. */
+export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun(() => new Syncs());
+
+/** Says what is wrong with a request if it was decided at this moment, as in "deletes pod a, but …"; null: nothing. */
+export type Judge<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest, moment: Moment) => string | null;
+
+/** A monitor that is violated by a request that no moment of its sync justifies. */
+export function judgeRequests(
+  context: ClusterContext,
+  judges: { readonly [C in ControllerName]?: Judge<Subjects[C]> },
+): Monitor<ClusterTypes> {
+  const syncs = syncsOf(context);
+  for (const [controller, judge] of Object.entries(judges) as [ControllerName, Judge<KubeObject>][])
+    syncs.listen(controller, (sync, request) => {
+      if (request === null || sync.moments.some((moment) => judge(sync, request, moment) === null)) return;
+      reportSync(context, sync, judge(sync, request, sync.moments[0]!)!);
+    });
+  return syncs.feed.with();
+}
+
+export function reportSync(context: ClusterContext, { process, owner }: Sync, why: string): void {
+  context.violate(`for ${owner.kind} ${keyOf(owner)}, ${process.id} ${why}`, { uid: uidOf(owner) });
+}
+
+/**
+ * The objects that a sync works with: those that its owner controls and selects in a view, and those that the sync has
+ * adopted. Left out, the view is the one with which it began.
+ */
+export function membersIn<O extends KubeObject>(
+  { owner, moments, exchanges }: Sync<Owner>,
+  resource: ResourceName,
+  view: View = moments[0]!.view,
+): O[] {
+  const members = view.membersOf<O>(resource, owner);
+  for (const { request, response } of exchanges) {
+    const adopted = request.verb === "patch" && request.resource === resource && response && objectAnswered(response);
+    if (adopted && controllerOf(adopted)?.uid === uidOf(owner) && !members.some((one) => uidOf(one) === uidOf(adopted)))
+      members.push(adopted as O);
+  }
+  return members;
+}
+
+/** The object that a request creates, if it is of this resource. */
+export function createdBy<O extends KubeObject>(request: ApiRequest, resource: ResourceName): O | null {
+  return request.verb === "create" && request.resource === resource ? (request.object as O) : null;
+}
+
+/** The name of the object that a request deletes, if it is of this resource. */
+export function deletedBy(request: ApiRequest, resource: ResourceName): string | null {
+  return request.verb === "delete" && request.resource === resource ? request.name : null;
+}
+
+/** The object that a request writes, if it is of this resource. */
+export function updatedBy<O extends KubeObject>(request: ApiRequest, resource: ResourceName): O | null {
+  return request.verb === "update" && request.resource === resource ? (request.object as O) : null;
+}

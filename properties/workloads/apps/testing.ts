@@ -1,0 +1,169 @@
+import { emptyOrderedMap, orderedMapFrom } from "../../../models/kernel/index.ts";
+import { cacheOf, emptyCache } from "../../../models/machinery/client/cache.ts";
+import { EMPTY_QUEUE, queueAdd, queueAddAfter } from "../../../models/machinery/client/workqueue.ts";
+import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { keyOf } from "../../cluster/objects.ts";
+import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+
+const MANAGER = "controller-manager-1";
+const RESOURCES = ["pods", "nodes", "replicasets", "controllerrevisions"];
+const LABELS = { app: "web" };
+
+export const REFUSED = { kind: "status", status: { status: "Failure", reason: "Forbidden", code: 403 } };
+
+const resourceOf = ({ apiVersion, kind }: Loose) => resourceOfKind(apiVersion, kind).name;
+
+/** The controller of one object in a drill. Its caches have this object and the others that are given. */
+export class SyncStory {
+  readonly #drill: ClusterDrill;
+  readonly #key: string;
+  readonly #objects = new Map<string, Loose>();
+  #slot: Loose;
+  #call: Loose = null;
+  #answer: Loose = null;
+
+  constructor(property: ClusterProperty, owner: Loose, others: readonly Loose[] = [], config: Loose = {}) {
+    const name = owner.kind === "HorizontalPodAutoscaler" ? "horizontal-pod-autoscaler" : owner.kind.toLowerCase();
+    this.#key = keyOf(owner);
+    this.#slot = { name, config: { burstReplicas: 500, ...config }, state: null, started: true, queue: EMPTY_QUEUE };
+    const api = { calls: emptyOrderedMap(), informers: [] };
+    const state = { phase: "leading", election: { identity: "one" }, slots: [this.#slot], api };
+    this.#drill = new ClusterDrill(property, undefined, { [MANAGER]: state }).put(objectOf("Namespace", "default"));
+    this.sees(owner, ...others);
+  }
+
+  sees(...objects: Loose[]): this {
+    for (const object of objects) {
+      this.#objects.set(`${object.kind} ${keyOf(object)}`, object);
+      this.#drill.put(object);
+    }
+    return this;
+  }
+
+  after(seconds: number): this {
+    this.#drill.after(seconds);
+    return this;
+  }
+
+  /** Each request follows the answer to the one before. By default, that answer is its object. */
+  #sends(verb: string, object: Loose, more: Loose, response: Loose = { kind: "object", object }): this {
+    const request = { verb, resource: resourceOf(object), namespace: "default", name: object.metadata.name, ...more };
+    this.#step({ id: `${this.#call?.id}+`, request, tag: { slot: 0, key: this.#key } });
+    this.#answer = response;
+    return this;
+  }
+
+  gets(object: Loose): this {
+    return this.#sends("get", object, {});
+  }
+
+  creates(object: Loose, response?: Loose): this {
+    return this.#sends("create", object, { object }, response);
+  }
+
+  updates(object: Loose): this {
+    return this.#sends("update", object, { object });
+  }
+
+  patches(object: Loose, patch: Loose): this {
+    return this.#sends("patch", object, { patch });
+  }
+
+  deletes(object: Loose): this {
+    return this.#sends("delete", object, {});
+  }
+
+  /** The sync ends, and the controller is idle, maybe with a timer. */
+  ends(timerSeconds?: number): this {
+    if (timerSeconds !== undefined)
+      this.#slot = { ...this.#slot, queue: queueAddAfter(EMPTY_QUEUE, this.#key, this.#drill.now, timerSeconds * 1e6) };
+    return this.#step(null);
+  }
+
+  /** The object is in the queue. */
+  enqueues(): this {
+    this.#slot = { ...this.#slot, queue: queueAdd(EMPTY_QUEUE, this.#key) };
+    return this;
+  }
+
+  /** The violation without the names of the object and of the process. */
+  get violated(): string | null {
+    return (
+      this.#drill.violated?.replace(/^.*controller-manager-1 (has no more work planned for \S+ \S+ but )?/, "") ?? null
+    );
+  }
+
+  #step(call: Loose): this {
+    const all = [...this.#objects.values()];
+    const informers = [...new Set([...RESOURCES, ...all.map(resourceOf)])].map((resource) => ({
+      spec: { resource },
+      resourceVersion: String(this.#drill.revision),
+      ...cacheOf(
+        emptyCache([]),
+        ["byController"],
+        all.filter((one) => resourceOf(one) === resource),
+      ),
+    }));
+    const api = { informers, calls: orderedMapFrom(call === null ? [] : [[call.id, call]]) };
+    const message = { kind: "apiAnswer", id: this.#call?.id, response: this.#answer };
+    const { now } = this.#drill;
+    this.#call = call;
+    this.#drill.step(MANAGER, { api, slots: [this.#slot] }, { kind: "receive", now, wall: now, message } as Loose);
+    return this;
+  }
+}
+
+export function template(image: string): Loose {
+  return { metadata: { labels: LABELS }, spec: { containers: [{ name: "main", image }] } };
+}
+
+/** The workload `web`, with the image `web:2`. */
+export function web(kind: string, spec: Loose = {}, more: Loose = {}): Loose {
+  const all = { replicas: 3, selector: { matchLabels: LABELS }, template: template("web:2"), ...spec };
+  return objectOf(kind, "web", { spec: all, ...more });
+}
+
+/** The set of the Deployment `web` with an image and a revision of this number. */
+export function webSet(version: number, replicas: number, available = replicas, annotations: Loose = {}): Loose {
+  return objectOf("ReplicaSet", `web-${version}`, {
+    metadata: {
+      ...ownedBy(web("Deployment")),
+      labels: LABELS,
+      annotations: { "deployment.kubernetes.io/revision": String(version), ...annotations },
+    },
+    spec: { replicas, template: template(`web:${version}`) },
+    status: { replicas, readyReplicas: available, availableReplicas: available, observedGeneration: 1 },
+  });
+}
+
+/** The revision of the StatefulSet or DaemonSet `web` with an image of this number. */
+export function webRevision(kind: string, version: number): Loose {
+  const labels = { ...LABELS, [REVISION_HASH_LABEL]: `v${version}` };
+  const data = { spec: { template: template(`web:${version}`) } };
+  return objectOf("ControllerRevision", `v${version}`, {
+    metadata: { ...ownedBy(web(kind)), labels },
+    revision: version,
+    data,
+  });
+}
+
+/** The pod `web-<index>` of a revision. */
+export function webPod(kind: string, index: number, version = 2, more: Loose = {}): Loose {
+  const labels = {
+    ...LABELS,
+    [REVISION_HASH_LABEL]: `v${version}`,
+    "statefulset.kubernetes.io/pod-name": `web-${index}`,
+  };
+  return podOf(`web-${index}`, { owner: web(kind), labels, node: `node-${index}`, ...more });
+}
+
+export function node(index: number, taints: readonly Loose[] = []): Loose {
+  return objectOf("Node", `node-${index}`, { spec: { taints } });
+}
+
+/** The options of a pod that has been ready since the run began. */
+export const READY_AT_START = {
+  status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: "2026-01-01T00:00:00Z" }] },
+};

@@ -1,0 +1,10 @@
+id: A15
+title: A StatefulSet with the policy Parallel waits for each pod
+suite: control-plane
+source: kubernetes pkg/controller/statefulset/stateful_set_control.go, runForAll
+violates: [workloads/apps/idle-statefulsets-are-done]
+faults: none
+edits:
+  - file: models/controllers/statefulset/identity.ts
+    find: '=== "OrderedReady";'
+    replace: '!== undefined;'
