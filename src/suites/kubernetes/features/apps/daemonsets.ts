@@ -1,0 +1,88 @@
+import { NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
+import { fc } from "../../../../harness/fast-check.ts";
+import { anyNode, kubectl, objectRef } from "../../episode.ts";
+import type { FeatureTable } from "../feature.ts";
+import { inTurn, patchSpec, rollout, type Step, slowRollout } from "./steps.ts";
+
+const kinds = ["DaemonSet"] as const;
+
+/** Exactly one of the two must be 0. */
+const bounds = fc
+  .tuple(fc.boolean(), fc.constantFrom<(number | string)[]>(1, 2, "10%", "50%", "100%"))
+  .map(([surges, most]) => ({ maxSurge: surges ? most : 0, maxUnavailable: surges ? 0 : most }))
+  .map((rollingUpdate) => ({ updateStrategy: { type: "RollingUpdate", rollingUpdate } }));
+
+/** The label and the taint by which nodes choose their daemons. */
+const KEY = "example.com/daemons";
+
+const requiring = (operator: string) => {
+  const required = { nodeSelectorTerms: [{ matchExpressions: [{ key: KEY, operator, values: ["yes"] }] }] };
+  return { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } } };
+};
+
+export const DAEMONSET_FEATURES: FeatureTable = {
+  daemonBounds: {
+    kinds,
+    weight: 2,
+    groups: ["strategy"],
+    forWorkload: (plan, context) => {
+      const change = fc.oneof(rollout(plan), slowRollout(plan), patchSpec(plan, bounds));
+      return fc.record({ spec: bounds, workload: inTurn(context, change, change, rollout(plan)) });
+    },
+  },
+
+  /** The labels of nodes change, and the template may drop or get its selector. */
+  daemonNodes: {
+    kinds,
+    weight: 1.5,
+    forWorkload: (plan, context) => {
+      const label = fc.tuple(anyNode(context), fc.constantFrom("yes", "yes", "no")).map(
+        ([node, value]): Step =>
+          (atMs, session) =>
+            kubectl.label(atMs, session, objectRef("nodes", "", node), { [KEY]: value }),
+      );
+      const selector = fc
+        .constantFrom("yes", null)
+        .map((value) => ({ template: { spec: { nodeSelector: { [KEY]: value } } } }));
+      const change = fc.oneof(label, label, rollout(plan), patchSpec(plan, selector));
+      return fc.record({
+        pod: fc.constantFrom(
+          { nodeSelector: { [KEY]: "yes" } },
+          requiring("In"),
+          requiring("NotIn"),
+          requiring("NotIn"),
+        ),
+        workload: inTurn(context, label, label, change, change),
+      });
+    },
+  },
+
+  daemonOnOneNode: {
+    kinds,
+    weight: 0.2,
+    groups: ["nodeName"],
+    forWorkload: (_plan, context) => fc.record({ pod: fc.record({ nodeName: anyNode(context) }) }),
+  },
+
+  /** Nodes get taints, of which the template tolerates some. A time limit for an unhealthy node has no effect. */
+  daemonTaints: {
+    kinds,
+    weight: 1.5,
+    groups: ["tolerations"],
+    forWorkload: (plan, context) => {
+      const effect = fc.constantFrom("NoSchedule", "NoExecute", "PreferNoSchedule");
+      const taint = fc.record({ node: anyNode(context), effect, remove: fc.constantFrom(false, false, true) }).map(
+        (drawn): Step =>
+          (atMs, session) => ({ kind: "taint", atMs, session, key: KEY, value: "", ...drawn }),
+      );
+      const toleration = fc.oneof(
+        effect.map((effect) => ({ key: KEY, operator: "Exists", effect })),
+        fc.constant({ key: NOT_READY_TAINT, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 }),
+      );
+      return fc.record({
+        pod: toleration.map((one) => ({ tolerations: [one] })),
+        workload: inTurn(context, taint, fc.oneof(taint, rollout(plan)), taint),
+      });
+    },
+  },
+};

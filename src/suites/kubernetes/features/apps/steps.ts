@@ -1,0 +1,70 @@
+/** The operations that features of workloads bring. */
+import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { goodImage } from "../../operations.ts";
+import { IMAGES } from "../../workloads.ts";
+
+/** An operation, given its time and its session. */
+export type Step = (atMs: number, session: number) => ClusterOperation;
+
+/** From within one sync up to the start of a few pods. */
+const gapMs = fc.oneof(fc.integer({ min: 1, max: 100 }), ...[1500, 6000].map((max) => fc.integer({ min: 300, max })));
+
+/** The steps in their order, in one session. They move closer together if the fault phase is too short for them. */
+export function inTurn(context: ClusterEpisodeContext, ...steps: Arbitrary<Step>[]): Arbitrary<ClusterOperation[]> {
+  const timed = fc.tuple(...steps.map((step) => fc.tuple(gapMs, step)));
+  return fc.tuple(episodeStart(context, 4000 * steps.length), session, timed).map(([startMs, session, drawn]) => {
+    const totalMs = drawn.reduce((sum, [gap]) => sum + gap, 0);
+    const scale = Math.min(1, (context.chaosMs - startMs) / totalMs);
+    let atMs = startMs;
+    return drawn.map(([gap, step]) => {
+      atMs += Math.floor(gap * scale);
+      return step(atMs, session);
+    });
+  });
+}
+
+/** Sets an image whose pods get ready. */
+export function rollout(plan: WorkloadPlan, image: Arbitrary<string> = goodImage): Arbitrary<Step> {
+  return image.map((image) => (atMs, session) => kubectl.setImage(atMs, session, workloadRef(plan), image));
+}
+
+/** Sets an image whose pods get ready late or never. */
+export function slowRollout(plan: WorkloadPlan): Arbitrary<Step> {
+  return rollout(plan, fc.constantFrom<string[]>("slow:v2", IMAGES.broken, IMAGES.missing));
+}
+
+export function undo(plan: WorkloadPlan): Arbitrary<Step> {
+  return fc
+    .nat(2)
+    .map((toRevision) => (atMs, session) => ({ kind: "rolloutUndo", atMs, session, ...workloadRef(plan), toRevision }));
+}
+
+export function scale(plan: WorkloadPlan, replicas: Arbitrary<number> = fc.nat(6)): Arbitrary<Step> {
+  return replicas.map((replicas) => (atMs, session) => kubectl.scale(atMs, session, workloadRef(plan), replicas));
+}
+
+export function patchSpec(plan: WorkloadPlan, spec: Arbitrary<ManifestSpec>): Arbitrary<Step> {
+  return spec.map((spec) => (atMs, session) => kubectl.patch(atMs, session, workloadRef(plan), { spec }));
+}
+
+/** One of the pods of a workload. Only those of a StatefulSet have known names; of others it is the first. */
+export function anyPod({ kind, name, namespace, replicas }: WorkloadPlan) {
+  const suffix = kind === "StatefulSet" ? fc.nat(replicas - 1).map(String) : fc.constant("*");
+  return suffix.map((suffix) => objectRef("pods", namespace, `${name}-${suffix}`));
+}
+
+export function deletePod(plan: WorkloadPlan): Arbitrary<Step> {
+  return anyPod(plan).map((pod) => (atMs, session) => kubectl.delete(atMs, session, pod));
+}
+
+export function patchPod(plan: WorkloadPlan, metadata: Arbitrary<ManifestSpec>): Arbitrary<Step> {
+  return fc.tuple(anyPod(plan), metadata).map(
+    ([pod, metadata]) =>
+      (atMs, session) =>
+        kubectl.patch(atMs, session, pod, { metadata }),
+  );
+}
