@@ -11,7 +11,7 @@ const slice = (name: string, ...endpoints: readonly (readonly [string, boolean])
     endpoints: endpoints.map(([address, ready]) => ({
       addresses: [address],
       conditions: { ready },
-      targetRef: { name: "a" },
+      targetRef: { name: address === "10.0.0.2" ? "b" : "a" },
     })),
   });
 const drill = () => new ClusterDrill(endpointsFollowPods).put(service).put(pod("a", "10.0.0.1"));

@@ -33,8 +33,20 @@ export const endpointsFollowPods: ClusterProperty = {
   },
 };
 
-/** By address. `twice`: the slices list it more than once. */
-type Endpoints = Map<string, { readonly ready: boolean; readonly pod: string; readonly twice: boolean }>;
+/** By address and pod, because pods on the host's network share an address. `twice`: the slices list it more than once. */
+type Endpoints = Map<string, Endpoint>;
+
+interface Endpoint {
+  readonly address: string;
+  readonly pod: string;
+  readonly ready: boolean;
+  readonly twice: boolean;
+}
+
+function add(endpoints: Endpoints, address: string, pod: string, ready: boolean): void {
+  const key = `${address} ${pod}`;
+  endpoints.set(key, { address, pod, ready, twice: endpoints.has(key) });
+}
 
 function wantedIn(ledger: ClusterLedger): Map<string, Endpoints> {
   const wanted = new Map<string, Endpoints>();
@@ -48,7 +60,7 @@ function wantedIn(ledger: ClusterLedger): Map<string, Endpoints> {
       const address = stored.object.status?.podIP ?? "";
       if (address === "" || !selects({ matchLabels: selector }, stored.object.metadata.labels)) continue;
       const ready = publishNotReadyAddresses || (isReady(stored.object) && !isDeleting(stored.object));
-      endpoints.set(address, { ready, pod: stored.object.metadata.name, twice: false });
+      add(endpoints, address, stored.object.metadata.name, ready);
     }
     wanted.set(key, endpoints);
   }
@@ -64,26 +76,21 @@ function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
     const endpoints = told.get(service) ?? new Map();
     told.set(service, endpoints);
     for (const { addresses, conditions, targetRef } of object.endpoints ?? [])
-      for (const address of addresses)
-        endpoints.set(address, {
-          ready: conditions?.ready ?? true,
-          pod: targetRef?.name ?? "",
-          twice: endpoints.has(address),
-        });
+      for (const address of addresses) add(endpoints, address, targetRef?.name ?? "", conditions?.ready ?? true);
   }
   return told;
 }
 
 function whyDifferent(service: string, wanted: Endpoints, told: Endpoints): string | null {
-  for (const [address, { ready, pod }] of wanted) {
-    const endpoint = told.get(address);
+  for (const [key, { address, ready, pod }] of wanted) {
+    const endpoint = told.get(key);
     if (endpoint === undefined) return `service ${service} has no endpoint for pod ${pod} at ${address}`;
     if (endpoint.twice) return `service ${service} has the endpoint ${address} twice`;
     if (endpoint.ready !== ready)
       return `service ${service} lists pod ${pod} as ${endpoint.ready ? "ready" : "not ready"}, but it is${ready ? "" : " not"}`;
   }
-  for (const [address, { pod }] of told)
-    if (!wanted.has(address))
+  for (const [key, { address, pod }] of told)
+    if (!wanted.has(key))
       return `service ${service} has an endpoint ${address} for pod ${pod}, which is not one of its pods`;
   return null;
 }
