@@ -136,6 +136,8 @@ function addRun(root: Command): Command {
       durationOption,
     )
     .option("--bail", "stop at the first violation")
+    .addOption(guidedOption())
+    .option("--search-corpus <dir>", "as --guided, and keep the scenarios that did something new for the next campaign")
     .option("--scenario <path...>", "run only these scenario or failure files, or directories of them")
     .addOption(scheduleOption("how every generated run chooses its next event: by time, by PCT, or at random"))
     .option(
@@ -293,6 +295,7 @@ function addBugs(root: Command): Command {
     .option("--seed <n>", "seed of all runs", seedOption, 1)
     .option("--profile <name>", "profile for bugs whose file names none", "quick")
     .option("--no-hints", "ignore focus, properties and profile of the bugs' files: search as a user's campaign does")
+    .addOption(guidedOption().conflicts(["record", "recorded"]))
     .option("--no-shrink", "save counterexamples without shrinking them")
     .option("--record <file>", "add to this file which run found each bug")
     .option(
@@ -449,4 +452,8 @@ function addSchema(root: Command): Command {
     .argument("<format>", "scenario, failure, result, bugs, histories or bug")
     .option("--suite <name>", "for scenario: the suite", "raft")
     .addOption(suitesOption());
+}
+
+function guidedOption(): Option {
+  return new Option("--guided", "coverage-guided search: half of the runs mutate earlier ones that did something new");
 }

@@ -14,6 +14,7 @@ import { unlessAborted } from "../abort.ts";
 import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
 import { loadFindings, propertiesBroken } from "../bugs/known-findings.ts";
 import { localBackend, RUNS_UNBOUNDED } from "../campaign/batches.ts";
+import { Guide } from "../campaign/guide.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";
 import { foundRunOf } from "../failure-files.ts";
@@ -30,6 +31,7 @@ export interface BugSearchOptions {
   readonly profile: string;
   /** False: ignore each bug's `focus`, `properties` and `profile`. */
   readonly hints?: boolean;
+  readonly guided?: boolean;
   readonly shrink: boolean;
   readonly record?: string;
   readonly recorded?: string;
@@ -137,8 +139,9 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   const started = performance.now();
   const limits = { bail: true, secondsMax: options.seconds, runSecondsMax: Math.max(60, options.seconds), signal };
   const onBatch = (_: unknown, tally: BatchCollector) => progress.update(progressOf(tally, options.runs ?? null));
+  const guide = options.guided === true ? new Guide(plan) : undefined;
   const campaign = (runs: CampaignPlan) =>
-    localBackend(pool).campaign(runs, { ...limits, selfCheck: false, bug: patched, onBatch });
+    localBackend(pool).campaign(runs, { ...limits, selfCheck: false, bug: patched, onBatch, guide });
   const run = context.recorded.get(bug.id);
   // This shard has only the recorded run.
   const tried =

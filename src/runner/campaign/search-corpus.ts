@@ -31,7 +31,7 @@ export function readSearchCorpus(directory: string, suite: AnySuite): readonly S
     .map((scenario) => validateScenario(suite, scenario))
     .flatMap((checked) => (checked.kind === "fits" ? [checked.value] : []));
   const lost = scenarios.length - fitting.length;
-  if (lost > 0) warn(printable(`${file}: ${pluralize(lost, "scenario")} no longer fit the suite, and are dropped`));
+  if (lost > 0) warn(printable(`${file}: ${pluralize(lost, "scenario")} dropped: the suite has changed`));
   return fitting;
 }
 
