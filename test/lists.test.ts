@@ -74,13 +74,14 @@ function bugTable(): string {
 }
 
 function findingTable(): string {
-  const rows = findings.map(({ id, title, properties: ids, reference }) => [
+  const rows = findings.map(({ id, title, properties: ids, reference, evidence }) => [
     `[${id}](${id}.yaml)`,
     title,
     ids.map((property) => `\`${property}\``).join(", "),
     reference,
+    evidence === "reproduced" ? "reproduced" : "read in the source",
   ]);
-  return table(["finding", "description", "may violate", "reference"], ...rows);
+  return table(["finding", "description", "may violate", "reference", "real software"], ...rows);
 }
 
 /** By file, and by the name after `generated:` in its text. */

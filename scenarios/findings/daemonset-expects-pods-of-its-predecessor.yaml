@@ -2,6 +2,7 @@ id: daemonset-expects-pods-of-its-predecessor
 title: A DaemonSet that is created again under its old name waits for a pod of the deleted one
 reference: unreported; left over from kubernetes#69376 (fixed in part by kubernetes#91915)
 affects: Kubernetes 1.36.3
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/daemonsets-converge]
 scenario: scenarios/control-plane/daemonset-made-again.yaml

@@ -2,6 +2,7 @@ id: deployment-counts-pods-on-their-way-out
 title: A rolling update counts available pods that it has just deleted, and deletes the rest as well
 reference: unreported; next to kubernetes#22719
 affects: Kubernetes 1.36.3
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/rolling-update-within-bounds]
 scenario: scenarios/control-plane/rollback-rolled-over.yaml

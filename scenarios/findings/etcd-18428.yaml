@@ -4,6 +4,7 @@ id: etcd-18428
 title: A leader that is cut off renews leases that its successor has revoked
 reference: etcd#18428 (known from its review; not reported as a bug)
 affects: etcd 3.6.9, and main in August 2026; by their changelogs also later releases of 3.5 and 3.4
+evidence: reproduced
 suites: [store]
 properties: [store/lease-renewal-honest, store/lease-keys-stay, store/lock-exclusive]
 scenario: scenarios/store/lease-renewed-by-a-cut-off-leader.yaml

@@ -2,6 +2,7 @@ id: kubernetes-141354
 title: A pod with affinity to its own kind is not tried again when the last such pod, or its node, is deleted
 reference: kubernetes#141354, open; the draft fix in PR 142103 does not cover the deletion of a Node
 affects: Kubernetes 1.36.3
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/last-pod-of-its-kind-goes.yaml

@@ -2,6 +2,7 @@ id: kubernetes-142305
 title: A pod that is still starting up becomes ready when its kubelet restarts
 reference: kubernetes#142305, open; fix in PR 142303
 affects: Kubernetes 1.36.3
+evidence: source
 suites: [control-plane, scheduler, network]
 properties: [node/startup-probes-decide]
 scenario: scenarios/control-plane/kubelet-restarts-before-a-pod-is-up.yaml

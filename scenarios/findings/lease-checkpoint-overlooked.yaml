@@ -4,6 +4,7 @@ id: lease-checkpoint-overlooked
 title: A renewed lease ends early under the next leader, because a checkpoint was not applied yet
 reference: unreported; next to etcd#9924, which added checkpoints, and etcd#20813
 affects: etcd 3.6.9 with the feature gate LeaseCheckpoint, which is off by default
+evidence: reproduced
 suites: [store]
 properties: [store/lease-keys-stay, store/lease-renewal-honest, store/lock-exclusive]
 scenario: scenarios/store/lease-renewed-while-it-is-checkpointed.yaml

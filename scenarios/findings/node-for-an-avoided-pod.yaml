@@ -2,6 +2,7 @@ id: node-for-an-avoided-pod
 title: A pod that only the anti-affinity of others keeps away is not tried again when a node is added
 reference: unreported; next to kubernetes#134393, which was about the end of such others
 affects: Kubernetes 1.36.3
+evidence: source
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/node-for-an-avoided-pod.yaml

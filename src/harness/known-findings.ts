@@ -3,6 +3,17 @@ import { described, optional } from "../simulator/schema.ts";
 import { EditSchema } from "./bugs.ts";
 import type { ExemptObject, RunResult, Violation } from "./run.ts";
 
+export const FindingEvidence = optional(
+  Schema.Literals(["reproduced", "source"]),
+  "`reproduced`: the real software was run, and has the bug. `source`: the bug was only read in its source.",
+);
+
+/** The versions that have the bug, and how that is known. */
+export function describeAffected({ affects, evidence }: Pick<Finding, "affects" | "evidence">): string {
+  if (evidence === undefined) return affects;
+  return `${affects}; ${evidence === "reproduced" ? "reproduced on the real software" : "only read in its source"}`;
+}
+
 /**
  * A known finding: a bug of the real software that the models reproduce. Its edits are the fix. A run that violates one
  * of the properties, and holds with the fix, shows this finding and nothing new.
@@ -15,10 +26,7 @@ export const FindingSchema = Schema.Struct({
     "The upstream report, such as `kubernetes#141354`; or `unreported` and a related one.",
   ),
   affects: described(Schema.NonEmptyString, "The versions that have the bug."),
-  evidence: optional(
-    Schema.Literals(["reproduced", "source"]),
-    "`reproduced`: the real software was run, and has the bug. `source`: the bug was only read in its source.",
-  ),
+  evidence: FindingEvidence,
   suites: Schema.NonEmptyArray(Schema.String),
   properties: described(Schema.NonEmptyArray(Schema.String), "The properties that it may violate."),
   scenario: optional(Schema.String, "A scenario that shows it: the run violates a property, and holds with the edits."),

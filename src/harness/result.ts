@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema";
 import { described, optional, withDefault } from "../simulator/schema.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
+import { FindingEvidence } from "./known-findings.ts";
 
 const Count = Schema.Int;
 const CountsByName = Schema.Record(Schema.String, Count);
@@ -37,6 +38,7 @@ export const KnownFindingSchema = Schema.Struct({
   title: Schema.String,
   reference: Schema.String,
   affects: Schema.String,
+  evidence: FindingEvidence,
   properties: described(Texts, "The properties that the runs violated."),
   runs: described(Count, "How many generated runs show it."),
   files: described(Count, "How many files of earlier failures and named scenarios show it."),

@@ -1,3 +1,4 @@
+import { describeAffected } from "../harness/known-findings.ts";
 import type { KnownFindingRow } from "../harness/result.ts";
 import { pluralize } from "../narration/numbers.ts";
 
@@ -14,5 +15,5 @@ export function describeOccurrences({ runs, files }: Pick<KnownFindingRow, "runs
 
 /** `etcd#12345, 3 runs: A member votes twice (etcd 3.5 to 3.6.9)`. */
 export function describeFinding(finding: KnownFindingRow): string {
-  return `${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${finding.affects})`;
+  return `${nameOfFinding(finding)}, ${describeOccurrences(finding)}: ${finding.title} (${describeAffected(finding)})`;
 }

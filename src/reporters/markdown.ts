@@ -1,4 +1,5 @@
 import { isConditionError } from "../harness/condition-error.ts";
+import { describeAffected } from "../harness/known-findings.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/result.ts";
 import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
@@ -165,7 +166,7 @@ function findingsPart({ suites }: CampaignResult): string[] {
     `${pluralize(findings.length, "known finding")}: bugs of the real software, not counted as violations`,
     findings.map(
       (finding) =>
-        `- **Known finding ${text(nameOfFinding(finding))}**, ${describeOccurrences(finding)}: ${text(`${finding.title} (${finding.affects})`)}`,
+        `- **Known finding ${text(nameOfFinding(finding))}**, ${describeOccurrences(finding)}: ${text(`${finding.title} (${describeAffected(finding)})`)}`,
     ),
   );
 }

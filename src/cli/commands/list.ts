@@ -1,4 +1,5 @@
 import process from "node:process";
+import { describeAffected } from "../../harness/known-findings.ts";
 import type { Profile } from "../../harness/suite.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { formatTable, wrapText } from "../../reporters/format.ts";
@@ -49,9 +50,9 @@ function render({ suites, findings, bugs, faults }: Inventory): string {
   if (findings.length > 0)
     lines.push(
       "Known findings (bugs of the real software that the models have, too):",
-      ...findings.flatMap(({ id, title, reference, affects }) => [
+      ...findings.flatMap(({ id, title, reference, ...affected }) => [
         `    ${id}`,
-        wrapText(`${title} (${reference}; ${affects})`, 100, "        "),
+        wrapText(`${title} (${reference}; ${describeAffected(affected)})`, 100, "        "),
       ]),
       "",
     );

@@ -32,7 +32,10 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
     (suite) => coveredIn(suite, "situation").length + coveredIn(suite, "rule").length,
   );
   const chanceMax = FALSE_ALARM_RATE / Math.max(compared, 1);
+  // Any change of the code changes the feedback of guided search, and so its later runs.
   const isSamePlan =
+    result.guided !== true &&
+    baseline.guided !== true &&
     (["seed", "profile", "schedule", "manifests"] as const).every((field) => result[field] === baseline[field]) &&
     samePlainData(result.shard, baseline.shard);
   return baseline.suites

@@ -89,11 +89,11 @@ export function findingRow(
   seen: FindingCounts,
   modules: readonly string[],
 ): KnownFindingRow {
-  const { id, title, reference, affects } = finding;
+  const { id, title, reference, affects, evidence } = finding;
   const scenario = scenarioOf(finding);
   const shown = scenario ?? seen.example;
   const replay = shown === null ? null : fileReplayCommand(shown, modules);
-  return { id, title, reference, affects, ...seen, scenario, replay };
+  return { id, title, reference, affects, ...(evidence && { evidence }), ...seen, scenario, replay };
 }
 
 /** The properties that the scenarios of known findings violate, without any seeded bug. */

@@ -1,6 +1,7 @@
 import { isConditionError } from "../../harness/condition-error.ts";
 import type { Failure } from "../../harness/failure.ts";
 import type { Finding } from "../../harness/known-findings.ts";
+import { describeAffected } from "../../harness/known-findings.ts";
 import { distinctExemptions, type RunResult, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
@@ -76,7 +77,7 @@ function violationText(violation: Violation, { paint, width, known }: ReplayedRu
     `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${formatCount(event)}`,
     wrapText(printable(explanation), width, "  "),
     ...known
-      .map((finding) => `Known finding ${nameOfFinding(finding)}: ${finding.title} (${finding.affects}).`)
+      .map((finding) => `Known finding ${nameOfFinding(finding)}: ${finding.title} (${describeAffected(finding)}).`)
       .map((text) => paint.good(wrapText(printable(text), width, "  "))),
   ];
 }

@@ -1,3 +1,4 @@
+import { describeAffected } from "../../harness/known-findings.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { isLivenessUnchecked } from "../../harness/verdict.ts";
 import { describeOccurrences, nameOfFinding } from "../../reporters/known-findings.ts";
@@ -58,7 +59,7 @@ export function findingsSection({ knownFindings }: CampaignResult): Section | nu
         html`<p class="note">Seen in ${describeOccurrences(each)} of ${each.suite}. Violates ${each.properties.join(", ")}.</p>${renderCommand(each.replay)}`,
     );
     return html`<details class="item"><summary>${finding.title} <small>${nameOfFinding(finding)}</small></summary>
-<p>Affects ${finding.affects}. Reference: ${finding.reference}</p>${seen}</details>`;
+<p>Affects ${describeAffected(finding)}. Reference: ${finding.reference}</p>${seen}</details>`;
   });
   return {
     id: "findings",

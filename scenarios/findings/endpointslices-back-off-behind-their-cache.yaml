@@ -1,0 +1,17 @@
+id: endpointslices-back-off-behind-their-cache
+title: A Service keeps stale endpoints for many minutes after its EndpointSlice cache has lagged for seconds
+reference: unreported; the wait for the cache came with kubernetes#99345
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [control-plane, network]
+properties: [workloads/endpoints-follow-pods, network/services-answer, workloads/end-state-is-desired]
+scenario: scenarios/control-plane/slice-cache-lags-while-pods-change.yaml
+# While the cache lacks the controller's own write, each event of a pod is a failed sync that doubles the back-off, up to
+# 1000 s. The event that ends the lag queues nothing (onEndpointSliceUpdate). The real controller begins its back-off
+# at 1 s instead of 5 ms, and drops the Service after 15 failures (handleErr), so it needs fewer events than the model.
+edits:
+  - file: models/controllers/endpointslice/index.ts
+    find: if (before !== service || isForeign(turn.state.tracker, service, slice)) later(turn, service);
+    replace: |
+      if (before !== service || isForeign(turn.state.tracker, service, slice)) later(turn, service);
+      else turn.enqueue(service);
