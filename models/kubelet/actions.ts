@@ -57,7 +57,8 @@ export function podActions(worker: PodWorker, snapshot: PodSnapshot): PodActions
   for (const container of pod.spec.containers) {
     const latest = latestOf(snapshot, container.name);
     if (latest?.state !== "running") {
-      if (shouldRestart(pod, container, latest)) starts.push(container);
+      if (shouldRestart(pod, container, latest) || startsWithSandbox(worker, snapshot, container))
+        starts.push(container);
       continue;
     }
     const why = whyKill(worker, container, latest);
@@ -70,6 +71,19 @@ export function podActions(worker: PodWorker, snapshot: PodSnapshot): PodActions
   // Only sidecars are left, and they do not keep a pod alive.
   if (kept === 0 && starts.length === 0) return { ...NOTHING, killsPod: true, kills };
   return { ...NOTHING, inits: found.inits, starts, kills };
+}
+
+/**
+ * As in 1.36, the sync that makes a new sandbox for a pod without init containers also starts the containers whose own
+ * restart policy is `Never`, although they have run (computePodActions, containersToStart).
+ */
+function startsWithSandbox({ pod, isMidway }: PodWorker, snapshot: PodSnapshot, container: Container): boolean {
+  if (container.restartPolicy !== "Never" || !isMidway || pod.spec.initContainers !== undefined) return false;
+  const sandboxId = usableSandbox(snapshot)?.id;
+  const earlier = pod.spec.containers.slice(0, pod.spec.containers.indexOf(container)).map(({ name }) => name);
+  const started = snapshot.containers.filter((one) => one.sandboxId === sandboxId).map((one) => one.container);
+  // Nothing has happened in the sandbox but the first starts of the containers before it.
+  return started.every((name, at) => earlier.includes(name) && started.indexOf(name) === at);
 }
 
 /**

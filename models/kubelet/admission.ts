@@ -113,14 +113,12 @@ export function shortagesOf(turn: KubeletTurn, pod: Pod): readonly Shortage[] {
 }
 
 /**
- * A rejected pod holds no resources, unless an earlier kubelet has started it. A pod that had ended before this kubelet
- * started holds none either, unless something of it still runs (pod_workers.go, isPodStatusCacheTerminal;
- * kubernetes#105523).
+ * A pod that was rejected, or had ended before this kubelet started, holds no resources unless something of it still
+ * runs (pod_workers.go, isPodStatusCacheTerminal; kubernetes#105523).
  */
 function holdsNothing(turn: KubeletTurn, { cause, uid }: PodWorker): boolean {
   if (cause !== "rejected" && cause !== "terminal") return false;
   const { sandboxes, containers } = turn.snapshot(uid);
-  if (cause === "rejected") return sandboxes.length === 0;
   return sandboxes.every(({ state }) => state !== "ready") && containers.every(({ state }) => state !== "running");
 }
 
