@@ -34,3 +34,7 @@ test("violated by a second restart without a wait", () => {
     "restart 2 of container main of pod default/a at runtime-1 comes only 5000 ms after its end",
   );
 });
+
+test("violated by a wait that does not double", () => {
+  expect(crashes([0, 10 * S, 10 * S])).toMatch(/^restart 3 /);
+});

@@ -18,7 +18,7 @@ const mapped = (workers: readonly Loose[]) =>
 function refuses(others: readonly Loose[], known: readonly Loose[] = [], drill = new ClusterDrill(refusalsAreDue)) {
   const refused = worker("late", 2, "Pending", { cause: "rejected", verdict: { reason: "OutOfcpu", message: "" } });
   const config = { allocatable: { cpu: "4" } };
-  drill.step("kubelet-1", { config, workers: mapped(known) });
+  drill.step("kubelet-1", { config, runtime: { pods: emptyOrderedMap() }, workers: mapped(known) });
   return drill.step("kubelet-1", { workers: mapped([...others, refused]) }).violated;
 }
 

@@ -22,7 +22,8 @@ export const refusalsAreDue: ClusterProperty = {
           let requested = requestedBy(now.pod, resource);
           mapEach(after.workers, "", null, (other) => {
             const isEnding = mapGet((before as KubeletState).workers, other.uid)?.phase === "terminating";
-            if (other.uid !== uid && (isEnding || holds(other))) requested += requestedBy(other.pod, resource);
+            if (other.uid !== uid && (isEnding || holds(other) || hasSandbox(after, other)))
+              requested += requestedBy(other.pod, resource);
           });
           const available = after.config.allocatable[resource];
           if (available === undefined || requested > quantityOf(available) * (1 + 1e-9)) return;
@@ -39,3 +40,7 @@ export const refusalsAreDue: ClusterProperty = {
     }
   },
 };
+
+function hasSandbox({ runtime }: KubeletState, { uid }: PodWorker): boolean {
+  return mapGet(runtime.pods, uid)?.sandboxes.some(({ state }) => state === "ready") === true;
+}

@@ -29,4 +29,4 @@ phases: { chaosMs: 20000, settleMs: 120000 }
 expect:
   verdict: violated
   finding: restart-rule-after-a-lost-sandbox
-  property: workloads/jobs-end
+  property: node/starts-are-not-late

@@ -26,5 +26,5 @@ phases: { chaosMs: 30000 }
 expect:
   verdict: violated
   finding: kubernetes-118321
-  property: workloads/jobs-end
+  property: node/starts-are-not-late
   reached: [node/sometimes/container-created-and-never-started]

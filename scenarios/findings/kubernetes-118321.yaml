@@ -4,7 +4,7 @@ reference: kubernetes#118321, closed unfixed; fix in PR 141948, open
 affects: Kubernetes 1.36.3
 evidence: source
 suites: [control-plane, scheduler, network]
-properties: [workloads/jobs-end]
+properties: [workloads/jobs-end, node/starts-are-not-late]
 scenario: scenarios/control-plane/runtime-dies-before-a-start.yaml
 edits:
   - file: models/kubelet/actions.ts

@@ -4,7 +4,7 @@ reference: pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions ask
 affects: Kubernetes 1.36.3
 evidence: source
 suites: [control-plane, scheduler, network]
-properties: [workloads/jobs-end]
+properties: [workloads/jobs-end, node/starts-are-not-late]
 scenario: scenarios/control-plane/node-restarts-under-a-restart-rule.yaml
 edits:
   - file: models/kubelet/actions.ts

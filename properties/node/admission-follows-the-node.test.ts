@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { admissionFollowsTheNode } from "./admission-follows-the-node.ts";
+import { KubeletDrill } from "./kubelet/testing.ts";
+
+const refused = (reason: string) => ({ phase: "terminating", cause: "rejected", verdict: { reason } });
+const drill = () => new KubeletDrill(admissionFollowsTheNode, null);
+
+test("a pod is refused exactly if it does not tolerate a NoExecute taint", () => {
+  const tainted = (effect: string) => drill().node({ spec: { taints: [{ key: "a", effect }] } });
+  expect(tainted("NoExecute").pod({}, refused("TaintToleration")).violated).toBeNull();
+  expect(tainted("NoExecute").pod({}).violated).toBe(
+    "kubelet-1 admits pod default/web instead of refusing it as TaintToleration",
+  );
+  expect(tainted("NoSchedule").pod({}, refused("TaintToleration")).violated).toMatch(/without cause/);
+});
+
+test("under memory pressure, only pods of class BestEffort are refused", () => {
+  const admitted = (qosClass: string) =>
+    drill()
+      .step({ node: { memoryPressure: true } })
+      .pod({ status: { qosClass } }).violated;
+  expect(admitted("Burstable")).toBeNull();
+  expect(admitted("BestEffort")).toMatch(/as Evicted/);
+});

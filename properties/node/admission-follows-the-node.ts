@@ -1,0 +1,49 @@
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import { MEMORY_PRESSURE_TAINT } from "../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { tolerates } from "../cluster/desired.ts";
+import { isActive, selects } from "../cluster/objects.ts";
+import { isCritical, podText } from "./kubelet/pods.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+/** Resources are the matter of `node/refusals-are-due` and `node/running-pods-fit`. Node affinity is not checked. */
+export const admissionFollowsTheNode: ClusterProperty = {
+  id: "node/admission-follows-the-node",
+  kind: "always",
+  summary:
+    "A kubelet refuses exactly the pods whose node selector or tolerations do not match, and under memory pressure those of class BestEffort.",
+  source:
+    "kubernetes pkg/kubelet/lifecycle/predicate.go, generalFilter; pkg/kubelet/eviction/eviction_manager.go, Admit",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => ({
+      changed(worker, old) {
+        if (old !== undefined || worker.isRemoved || !isActive(worker.pod)) return;
+        const reasons = reasonsAgainst(kubelet, worker);
+        if (worker.cause === "rejected") {
+          const reason = worker.verdict?.reason ?? "";
+          if (reasons[reason] === false)
+            kubelet.violate(`refuses ${podText(worker)} as ${reason} without cause`, worker);
+          return;
+        }
+        const reason = Object.keys(reasons).find((one) => reasons[one] === true);
+        if (reason !== undefined)
+          kubelet.violate(`admits ${podText(worker)} instead of refusing it as ${reason}`, worker);
+      },
+    })),
+};
+
+/** By the reason of a refusal: whether it applies; null: it may. */
+function reasonsAgainst({ node, state, config }: KubeletView, { pod }: PodWorker): Record<string, boolean | null> {
+  const { nodeSelector = {}, affinity, tolerations = [] } = pod.spec;
+  const isSelected = selects({ matchLabels: nodeSelector }, node?.metadata.labels ?? config.labels);
+  const hasAffinity = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined;
+  const isSpared = isCritical(pod) || tolerates(tolerations, { key: MEMORY_PRESSURE_TAINT, effect: "NoSchedule" });
+  return {
+    NodeAffinity: !isSelected || (hasAffinity ? null : false),
+    TaintToleration: (node?.spec?.taints ?? []).some(
+      (one) => one.effect === "NoExecute" && !tolerates(tolerations, one),
+    ),
+    Evicted: state.node.memoryPressure && pod.status?.qosClass === "BestEffort" && !isSpared,
+  };
+}

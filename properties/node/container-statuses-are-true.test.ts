@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../cluster/testing.ts";
+import { containerStatusesAreTrue } from "./container-statuses-are-true.ts";
+import { exited, KubeletDrill, real, shown, spec } from "./kubelet/testing.ts";
+
+const reported = (run: KubeletDrill, more: Loose = {}) => run.report({ containerStatuses: [shown("main", more)] });
+
+test("a status has the state, exit code and restart count of its container", () => {
+  const drill = (container: Loose) => new KubeletDrill(containerStatusesAreTrue).runs(container);
+  const ended = { state: { terminated: { exitCode: 1 } }, ready: false, started: false };
+  expect(reported(drill(exited("main", 1)), ended).violated).toBeNull();
+  expect(reported(drill(exited("main", 2)), ended).violated).toMatch(/with exit code 1, but it has ended with 2/);
+  expect(reported(drill(real("main", { attempt: 1 }))).violated).toMatch(/with 0 restarts instead of 1/);
+  expect(
+    reported(drill(real("main")))
+      .runs(exited("main", 1))
+      .tick(1).violated,
+  ).toBe("kubelet-1 reports container main of pod default/web as running, but it is not");
+});
+
+test("readiness changes at the thresholds", () => {
+  const readinessProbe = { successThreshold: 2, failureThreshold: 2 };
+  const after = (ready: boolean, ...outcomes: boolean[]) =>
+    reported(
+      new KubeletDrill(containerStatusesAreTrue, { containers: [spec("main", { readinessProbe })] })
+        .runs(real("main"))
+        .probed("main", "readiness", ...outcomes),
+      { ready },
+    ).violated;
+  expect(after(true, true, true, false)).toBeNull();
+  expect(after(true, true, false, true)).toMatch(/as ready, but it is not/);
+  expect(after(false, true, true, false)).toMatch(/as not ready, but it is/);
+});

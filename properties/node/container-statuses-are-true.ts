@@ -1,0 +1,78 @@
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { Container, ContainerStatus } from "../../models/machinery/kinds/index.ts";
+import type { RuntimeContainer } from "../../models/runtime/types.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { containersOf, restartsAfter } from "../cluster/containers.ts";
+import { containerText, newest, runsToEnd, statusNamed } from "./kubelet/pods.ts";
+import { checkStatuses } from "./kubelet/statuses.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+/** Judged by what the runtime has told the kubelet, and by the outcomes of the kubelet's probes. */
+export const containerStatusesAreTrue: ClusterProperty = {
+  id: "node/container-statuses-are-true",
+  kind: "always",
+  summary:
+    "A container's status has its state, exit code and restart count, and is started and ready exactly as the thresholds of its probes say.",
+  source:
+    "kubernetes core/v1 ContainerStatus; pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses; pkg/kubelet/prober/prober_manager.go, UpdatePodStatus",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) =>
+      checkStatuses(kubelet, (worker, status, old = worker.pod.status) => {
+        for (const spec of containersOf(worker.pod.spec)) {
+          const own = statusNamed(status, spec.name);
+          if (own === undefined) return `no status of ${containerText(worker, spec.name)}`;
+          const real = newest(kubelet.snapshot(worker), spec.name);
+          const wrong =
+            wrongState(worker, spec, real, own) ??
+            wrongCount(real, own, statusNamed(old, spec.name)) ??
+            wrongReadiness(kubelet, worker, spec, real, own);
+          if (wrong !== null) return `${containerText(worker, spec.name)} ${wrong}`;
+        }
+        return null;
+      }),
+    ),
+};
+
+function wrongState(
+  { pod, phase }: PodWorker,
+  spec: Container,
+  real: RuntimeContainer | undefined,
+  { state, lastState, containerID, image }: ContainerStatus,
+): string | null {
+  const runs = real?.state === "running";
+  if (runs !== (state?.running !== undefined))
+    return runs ? "as not running, but it runs" : "as running, but it is not";
+  if (real === undefined) return null;
+  if (!containerID?.endsWith(`://${real.id}`) || image !== real.image)
+    return "with the id or image of another container";
+  if (real.state !== "exited") return null;
+  const code = (state?.terminated ?? lastState?.terminated)?.exitCode;
+  if (code !== real.exitCode) return `with exit code ${code ?? "none"}, but it has ended with ${real.exitCode}`;
+  const mayWait = phase === "sync" && restartsAfter(pod.spec, spec, real.exitCode);
+  return state?.terminated !== undefined || mayWait ? null : "as waiting, but it does not restart";
+}
+
+function wrongCount(real: RuntimeContainer | undefined, own: ContainerStatus, old: ContainerStatus | undefined) {
+  if (real === undefined) return null;
+  const count = Math.max(real.attempt, old?.restartCount ?? 0);
+  return own.restartCount === count ? null : `with ${own.restartCount} restarts instead of ${count}`;
+}
+
+function wrongReadiness(
+  kubelet: KubeletView,
+  { pod, phase }: PodWorker,
+  spec: Container,
+  real: RuntimeContainer | undefined,
+  { ready, started = false, state }: ContainerStatus,
+): string | null {
+  const differs = (what: string, shown: boolean, due: boolean | null) =>
+    due === null || due === shown ? null : `as ${shown ? what : `not ${what}`}, but it is${due ? "" : " not"}`;
+  if (runsToEnd(pod.spec, spec)) return differs("ready", ready, state?.terminated?.exitCode === 0);
+  if (real?.state !== "running") return differs("started", started, false) ?? differs("ready", ready, false);
+  // A terminating pod gets no new probes, and only its readiness probes go on.
+  const isProbed = phase === "sync" || kubelet.probes.of(real.id, "readiness") !== undefined;
+  const passes = spec.readinessProbe === undefined || (isProbed ? kubelet.passes(real, "readiness") : null);
+  const hasStarted = phase === "sync" || spec.startupProbe === undefined ? kubelet.hasStarted(spec, real) : null;
+  return differs("started", started, hasStarted) ?? differs("ready", ready, started && passes);
+}

@@ -1,0 +1,72 @@
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { Container } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { containersOf, isSidecar, restartsAfter } from "../cluster/containers.ts";
+import { containerText, isInit, newest, runsToEnd } from "./kubelet/pods.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+/** Each sandbox is initialized once. A sidecar that ends later does not hold up the containers after it. */
+export const containersStartInOrder: ClusterProperty = {
+  id: "node/containers-start-in-order",
+  kind: "always",
+  summary:
+    "A container is created after the init containers before it have succeeded, the sidecars have started, and their postStart hooks have ended.",
+  source:
+    'kubernetes concepts, Init Containers: "Each init container must complete successfully before the next one starts"; Sidecar Containers; pkg/kubelet/kuberuntime/kuberuntime_container.go, computeInitContainerActions',
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => {
+      /** The sandboxes and names of the sidecars that have passed a startup probe. */
+      const started = new Set<string>();
+      return {
+        asks(worker, request) {
+          if (request.kind !== "createContainer") return;
+          const wrong = whyNot(kubelet, worker, request.container, request.sandboxId, started);
+          if (wrong !== null) kubelet.violate(`creates ${containerText(worker, request.container)} ${wrong}`, worker);
+        },
+        ended(request, outcome) {
+          if (request.kind !== "probe" || request.probe !== "startup") return;
+          const real = kubelet.real(request.podUid, request.containerId);
+          if (outcome.kind === "probed" && outcome.success) started.add(`${real?.sandboxId} ${real?.container}`);
+        },
+      };
+    }),
+};
+
+function whyNot(
+  kubelet: KubeletView,
+  worker: PodWorker,
+  name: string,
+  sandboxId: string,
+  started: ReadonlySet<string>,
+): string | null {
+  if (worker.calls.length > 1) return "while another call or hook of its pod is in progress";
+  const { spec } = worker.pod;
+  if (spec.initContainers === undefined) return null;
+  const snapshot = kubelet.snapshot(worker);
+  const all = containersOf(spec);
+  const at = all.findIndex((one) => one.name === name);
+  const realOf = (container: Container) => newest(snapshot, container.name, sandboxId);
+  const container = all[at]!;
+  const own = realOf(container);
+  const later = isInit(spec, container) ? all.slice(at + 1) : spec.containers;
+  const hasGoneOn = later.some((one) => realOf(one) !== undefined);
+  if (runsToEnd(spec, container)) {
+    const isOver = own?.state === "exited" && (own.exitCode === 0 || !restartsAfter(spec, container, own.exitCode));
+    if (isOver || hasGoneOn) return "again in the same sandbox";
+  }
+  if (hasGoneOn || own !== undefined) return null;
+  for (const init of spec.initContainers.slice(0, at)) {
+    const real = realOf(init);
+    if (real === undefined) return `before ${init.name} has run`;
+    if (!isSidecar(init)) {
+      if (real.state !== "exited" || real.exitCode !== 0) return `before ${init.name} has succeeded`;
+    } else if (init.startupProbe !== undefined && !started.has(`${sandboxId} ${init.name}`)) {
+      // An earlier kubelet may have probed it.
+      const sandbox = snapshot.sandboxes.find(({ id }) => id === sandboxId);
+      const isOwn = !kubelet.hasJumped && (sandbox?.createdAt ?? -Infinity) >= kubelet.state.bootedWall;
+      if (isOwn) return `before ${init.name} has passed its startup probe`;
+    }
+  }
+  return null;
+}

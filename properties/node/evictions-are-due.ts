@@ -1,0 +1,40 @@
+import { mapEach } from "../../models/kernel/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isCritical, podText } from "./kubelet/pods.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+export const evictionsAreDue: ClusterProperty = {
+  id: "node/evictions-are-due",
+  kind: "always",
+  summary:
+    "A kubelet evicts a pod within one round if memory is below the threshold, only then, and never a critical pod.",
+  source:
+    "kubernetes concepts, Node-pressure Eviction: hard eviction thresholds, eviction monitoring interval; pkg/kubelet/eviction/eviction_manager.go, synchronize, evictPod",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => {
+      /** When a victim was last chosen, or has last stopped. */
+      let victimNow = -Infinity;
+      return {
+        changed(worker, old) {
+          if (worker.cause !== "evicted" || old?.phase === worker.phase) return;
+          victimNow = kubelet.now;
+          if (old?.phase !== "sync") return;
+          if (isCritical(worker.pod)) kubelet.violate(`evicts critical ${podText(worker)}`, worker);
+          if (kubelet.shortNow === Infinity) kubelet.violate(`evicts ${podText(worker)} with enough memory`, worker);
+        },
+        tick() {
+          const { now, shortNow, syncedNow, config, state } = kubelet;
+          const sinceNow = now - config.evictionUs;
+          if (Math.max(shortNow, syncedNow, victimNow) >= sinceNow) return;
+          let candidate: string | null = null;
+          let waits = false;
+          mapEach(state.workers, "", null, (worker) => {
+            waits ||= worker.cause === "evicted" && worker.phase === "terminating";
+            if (worker.phase === "sync" && worker.addedNow < sinceNow && !isCritical(worker.pod))
+              candidate = podText(worker);
+          });
+          if (!waits && candidate !== null) kubelet.violate(`is short of memory, and does not evict ${candidate}`);
+        },
+      };
+    }),
+};

@@ -1,0 +1,45 @@
+import type { Lease } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { secondsText } from "./kubelet/pods.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+/** The time in which a kubelet waits for an answer does not count. */
+export const heartbeatsKeepComing: ClusterProperty = {
+  id: "node/heartbeats-keep-coming",
+  kind: "always",
+  summary:
+    "A kubelet renews its lease with a new time in each period, and reports its node's status even if nothing changes.",
+  source:
+    "kubernetes reference, Node Status: Heartbeats; component-helpers apimachinery/lease/controller.go; pkg/kubelet/kubelet_node_status.go, tryUpdateNodeStatus",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => {
+      const { node, leaseDurationSeconds, leaseRenewUs, nodeStatusReportUs, nodeStatusUpdateUs } = kubelet.config;
+      /** Since when the kubelet has had no request about its lease, and about its node; Infinity: it has one. */
+      let [leaseNow, statusNow] = [Infinity, Infinity];
+      return {
+        calls(request) {
+          if (request.resource === "nodes") statusNow = Infinity;
+          if (request.resource !== "leases") return;
+          leaseNow = Infinity;
+          if (request.verb !== "update" && request.verb !== "create") return;
+          const { spec } = request.object as Lease;
+          const known = kubelet.before.node.lease?.spec?.renewTime;
+          if (
+            spec?.holderIdentity !== node ||
+            spec.leaseDurationSeconds !== leaseDurationSeconds ||
+            spec.renewTime === known
+          )
+            kubelet.violate("renews its lease without its name, its duration or a new time");
+        },
+        tick() {
+          const { now, state } = kubelet;
+          leaseNow = state.node.leaseIsBusy ? Infinity : Math.min(leaseNow, now);
+          statusNow = state.node.isBusy || !state.node.isRegistered ? Infinity : Math.min(statusNow, now);
+          if (now - leaseNow > leaseRenewUs)
+            kubelet.violate(`has not renewed its lease for ${secondsText(now - leaseNow)}`);
+          if (now - statusNow > nodeStatusReportUs + nodeStatusUpdateUs)
+            kubelet.violate(`has not reported its node for ${secondsText(now - statusNow)}`);
+        },
+      };
+    }),
+};

@@ -1,0 +1,148 @@
+import { emptyOrderedMap, mapDelete, mapGet, mapSet } from "../../../models/kernel/index.ts";
+import { KUBELET_DEFAULTS } from "../../../models/kubelet/defaults.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { ClusterDrill, type Loose, podOf } from "../../cluster/testing.ts";
+import { containerOf } from "../testing.ts";
+
+export const S = 1_000_000;
+
+const empty = () => emptyOrderedMap<Loose>();
+const UID = "Pod-web";
+
+/** A container of the pod `web`, which has started with its kubelet. Its id is its name. */
+export function real(name: string, more: Loose = {}): Loose {
+  return containerOf("web", { id: name, container: name, createdAt: 0, startedAt: 0, startedNow: 0, ...more });
+}
+
+export function exited(name: string, exitCode: number, more: Loose = {}): Loose {
+  return real(name, { state: "exited", exitCode, ...more });
+}
+
+/** The spec of a container. */
+export function spec(name: string, more: Loose = {}): Loose {
+  return { name, image: "web:1", ...more };
+}
+
+/** The status of a container that runs. */
+export function shown(name: string, more: Loose = {}): Loose {
+  const ids = { image: "web:1", containerID: `docker://${name}` };
+  return { name, ...ids, state: { running: {} }, started: true, ready: true, restartCount: 0, ...more };
+}
+
+/** A kubelet whose steps the test dictates, with the pod `web`, watched by the monitor of one property. */
+export class KubeletDrill {
+  readonly #drill: ClusterDrill;
+  #calls = 0;
+
+  /** @param podSpec null: there is no pod yet */
+  constructor(property: ClusterProperty, podSpec: Loose = {}) {
+    const state = {
+      config: { ...KUBELET_DEFAULTS, node: "node-1", address: "192.168.0.1" },
+      api: { informers: ["pods", "nodes"].map((resource) => ({ spec: { resource }, synced: true, objects: empty() })) },
+      bootedNow: 0,
+      bootedWall: 0,
+      calls: empty(),
+      node: { isRegistered: true, isBusy: false, leaseIsBusy: false, lease: null, memoryPressure: false },
+      runtime: { isSynced: true, incarnation: 0, pods: empty(), images: [], podCIDR: "10.0.0.0/24" },
+    };
+    this.#drill = new ClusterDrill(property, ["kubelet-1", "runtime-1"], { "kubelet-1": state });
+    this.step({});
+    if (podSpec !== null) this.pod({ spec: podSpec }).runs();
+  }
+
+  get state(): Loose {
+    return this.#drill.process("kubelet-1").state;
+  }
+
+  get violated(): string | null {
+    return this.#drill.violated;
+  }
+
+  after(seconds: number): this {
+    this.#drill.after(seconds);
+    return this;
+  }
+
+  step(changes: Loose, input: Loose = { kind: "timer", name: "other" }): this {
+    const { now } = this.#drill;
+    this.#drill.step("kubelet-1", changes, { ...input, now, wall: now });
+    return this;
+  }
+
+  /** The kubelet's timer fires after each of these pauses. */
+  tick(...seconds: readonly number[]): this {
+    for (const pause of seconds) this.after(pause).step({}, { kind: "timer", name: "kubelet" });
+    return this;
+  }
+
+  /** The informer shows a pod, as {@link podOf} makes it, and its worker has these fields. */
+  pod(options: Loose, fields: Loose = {}, name = "web"): this {
+    const pod = podOf(name, { ready: false, ...options });
+    const first = { uid: pod.metadata.uid, namespace: "default", name, phase: "sync", cause: null, verdict: null };
+    const known = mapGet<Loose>(this.state.workers, first.uid) ?? { ...first, calls: [], waitsFor: [], addedNow: 0 };
+    const workers = mapSet(this.state.workers, first.uid, { ...known, pod, ...fields });
+    return this.step({ workers, api: this.#informed("pods", `default/${name}`, pod) });
+  }
+
+  node(node: Loose): this {
+    return this.step({ api: this.#informed("nodes", "node-1", { metadata: { name: "node-1" }, ...node }) });
+  }
+
+  worker(fields: Loose): this {
+    return this.step({ workers: this.#workersWith(fields) });
+  }
+
+  /** The runtime reports these containers of the pod, in a ready sandbox. */
+  runs(...containers: readonly Loose[]): this {
+    const sandboxes = [{ id: "Pod-web-0", state: "ready", ip: "10.0.0.2", createdAt: 0 }];
+    const { runtime } = this.state;
+    return this.step({ runtime: { ...runtime, pods: mapSet(runtime.pods, UID, { sandboxes, containers }) } });
+  }
+
+  report(status: Loose): this {
+    return this.step({ reports: mapSet(this.state.reports, UID, { status }) });
+  }
+
+  /** The kubelet calls its runtime about the pod. */
+  ask(kind: string, fields: Loose): this {
+    const id = `${++this.#calls}`;
+    const about = fields.containerId ?? fields.container ?? "";
+    const calls = mapSet(this.state.calls, id, { id, what: kind, about, deadlineNow: this.#drill.now });
+    this.step({ calls, workers: this.#workersWith(kind === "probe" ? {} : { calls: [id] }) });
+    this.#drill.send("kubelet-1", "runtime-1", { kind: "criCall", id, request: { kind, podUid: UID, ...fields } });
+    return this;
+  }
+
+  /** The latest call ends with a result, or without one times out. */
+  answer(result?: Loose): this {
+    const id = `${this.#calls}`;
+    const input = result === undefined ? { kind: "timer", name: "kubelet" } : { kind: "receive" };
+    const changes = { calls: mapDelete(this.state.calls, id), workers: this.#workersWith({ calls: [] }) };
+    return this.step(changes, { ...input, message: { kind: "criAnswer", id, result } });
+  }
+
+  /** A probe of a container has these outcomes, one every second. */
+  probed(containerId: string, probe: string, ...outcomes: readonly boolean[]): this {
+    for (const success of outcomes)
+      this.after(1).ask("probe", { containerId, probe }).answer({ kind: "probed", success });
+    return this;
+  }
+
+  /** The kubelet calls the API about its node or lease. */
+  call(request: Loose): this {
+    this.step({ node: { ...this.state.node } });
+    this.#drill.call("kubelet-1", request);
+    return this;
+  }
+
+  #workersWith(fields: Loose) {
+    return mapSet(this.state.workers, UID, { ...mapGet<Loose>(this.state.workers, UID), ...fields });
+  }
+
+  #informed(resource: string, key: string, object: Loose) {
+    const informers = this.state.api.informers.map((one: Loose) =>
+      one.spec.resource === resource ? { ...one, objects: mapSet(one.objects, key, object) } : one,
+    );
+    return { informers };
+  }
+}

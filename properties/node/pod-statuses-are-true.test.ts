@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../cluster/testing.ts";
+import { KubeletDrill, shown } from "./kubelet/testing.ts";
+import { podStatusesAreTrue } from "./pod-statuses-are-true.ts";
+
+const TYPES = ["ContainersReady", "Ready", "Initialized", "PodReadyToStartContainers"];
+
+function status(more: Loose = {}, lastTransitionTime = "2026-01-01T00:00:00Z"): Loose {
+  const conditions = TYPES.map((type) => ({ type, status: "True", lastTransitionTime }));
+  const addresses = { podIP: "10.0.0.2", hostIP: "192.168.0.1" };
+  return {
+    phase: "Running",
+    observedGeneration: 1,
+    conditions,
+    containerStatuses: [shown("main")],
+    ...addresses,
+    ...more,
+  };
+}
+
+const drill = (podSpec: Loose = {}) => new KubeletDrill(podStatusesAreTrue, podSpec);
+
+test("the phase and the address follow from the containers and the sandbox", () => {
+  expect(drill().report(status()).violated).toBeNull();
+  expect(drill().report(status({ phase: "Pending" })).violated).toBe(
+    "kubelet-1 reports pod default/web with the phase Pending instead of Running",
+  );
+  expect(drill().report(status({ podIP: "10.0.0.3" })).violated).toMatch(/the addresses 10.0.0.3/);
+});
+
+test("a pod is ready only with all containers and gates", () => {
+  const unready = { containerStatuses: [shown("main", { ready: false })] };
+  expect(drill().report(status(unready)).violated).toMatch(/ContainersReady true/);
+  expect(drill({ readinessGates: [{ conditionType: "gate" }] }).report(status()).violated).toMatch(/ Ready true/);
+});
+
+test("a transition time changes only with its condition", () => {
+  expect(drill().report(status()).after(5).report(status()).violated).toBeNull();
+  expect(drill().report(status()).after(5).report(status({}, "2026-01-01T00:00:05Z")).violated).toMatch(
+    /a transition time/,
+  );
+});

@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { exited, KubeletDrill, real, spec } from "./kubelet/testing.ts";
+import { startsAreNotLate } from "./starts-are-not-late.ts";
+
+test("the first restart is due at once, and the second after 10 s", () => {
+  const crashed = () => new KubeletDrill(startsAreNotLate).runs(exited("main", 1));
+  expect(crashed().tick(1).violated).toBe("kubelet-1 does not start container main of pod default/web, which is due");
+  const again = () => crashed().ask("createContainer", { container: "main" }).answer({ kind: "container" });
+  expect(again().tick(9).violated).toBeNull();
+  expect(again().tick(11).violated).not.toBeNull();
+});
+
+test("a main container is due when the init container has succeeded", () => {
+  const drill = () => new KubeletDrill(startsAreNotLate, { initContainers: [spec("init")] });
+  expect(drill().runs(real("init")).tick(1).violated).toBeNull();
+  expect(drill().runs(exited("init", 0)).tick(1).violated).toMatch(/does not start container main/);
+});

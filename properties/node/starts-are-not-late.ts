@@ -1,0 +1,96 @@
+import type { Micros } from "../../models/kernel/index.ts";
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { Container, Uid } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isSidecar, restartsAfter } from "../cluster/containers.ts";
+import { backoffUs, containerText, currentSandbox, newest, podText, SECOND_US } from "./kubelet/pods.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
+
+/** Pods that wait for a network or for volumes are exempt, and containers whose image must not be pulled. */
+export const startsAreNotLate: ClusterProperty = {
+  id: "node/starts-are-not-late",
+  kind: "always",
+  summary: "A sandbox or container that is due is started at once, or when its backoff ends.",
+  source:
+    "kubernetes concepts, Pod Lifecycle: How Pods handle problems with containers, Container restarts; pkg/kubelet/kuberuntime/kuberuntime_manager.go, SyncPod, doBackOff",
+  monitor: (context) => watchKubelets(context, listen),
+};
+
+function listen(kubelet: KubeletView): KubeletListener {
+  const { config } = kubelet;
+  /** By pod: how many of its calls have failed, and until when it may wait for that. */
+  const failed = new Map<Uid, { readonly times: number; readonly untilNow: Micros }>();
+  /** By pod and container. */
+  const restarts = new Map<string, number>();
+  const mayWait = (worker: PodWorker, { name, imagePullPolicy }: Container) => {
+    if (imagePullPolicy === "Never") return true;
+    const real = newest(kubelet.snapshot(worker), name);
+    if (real?.state !== "exited") return false;
+    // A restart that fails lengthens the backoff too.
+    const times = failed.has(worker.uid) ? Infinity : (restarts.get(`${worker.uid} ${name}`) ?? 0);
+    const isForgotten = real.finishedAt - real.createdAt > 2 * config.backoffMaxUs && times !== Infinity;
+    const waitUs = isForgotten ? 0 : backoffUs(times, config.backoffUs, config.backoffMaxUs);
+    return waitUs > 0 && kubelet.wall < real.finishedAt + waitUs;
+  };
+  return {
+    ended(request, { kind }) {
+      if (request.kind === "probe" || !("podUid" in request)) return;
+      if (kind !== "error" && kind !== "timeout" && kind !== "broken") return;
+      const { times = 0, untilNow = 0 } = failed.get(request.podUid) ?? {};
+      const isPull = request.kind === "pullImage";
+      const waitUs = isPull
+        ? backoffUs(times + 1, config.imageBackoffUs, config.imageBackoffMaxUs)
+        : config.syncBackoffUs;
+      failed.set(request.podUid, { times: times + 1, untilNow: Math.max(untilNow, kubelet.now + waitUs) });
+    },
+    began(worker, { what, about }) {
+      if (what !== "createContainer" || newest(kubelet.snapshot(worker), about)?.state !== "exited") return;
+      const key = `${worker.uid} ${about}`;
+      restarts.set(key, (restarts.get(key) ?? 0) + 1);
+    },
+    tickOf(worker) {
+      if (worker.phase !== "sync" || !kubelet.isIdle(worker) || kubelet.hasJumped) return;
+      if (kubelet.now < (failed.get(worker.uid)?.untilNow ?? -Infinity)) return;
+      const sandbox = currentSandbox(kubelet.snapshot(worker));
+      if (sandbox === undefined) {
+        if (mayHaveSandbox(kubelet, worker) && kubelet.heldUs(`${worker.uid} sandbox`) > SECOND_US)
+          kubelet.violate(`makes no sandbox for ${podText(worker)}, which has not ended`, worker);
+        return;
+      }
+      const late = dueContainers(kubelet, worker, sandbox.id).find((container) => !mayWait(worker, container));
+      if (late !== undefined)
+        kubelet.violate(`does not start ${containerText(worker, late.name)}, which is due`, worker);
+    },
+  };
+}
+
+function mayHaveSandbox({ config, state }: KubeletView, { pod: { spec } }: PodWorker): boolean {
+  const awaitsVolume = config.awaitsVolumes && spec.volumes?.some((one) => one.persistentVolumeClaim ?? one.ephemeral);
+  return !awaitsVolume && (spec.hostNetwork === true || state.runtime.podCIDR !== "");
+}
+
+/** The containers that should run in a sandbox and do not. */
+function dueContainers(kubelet: KubeletView, worker: PodWorker, sandboxId: string): readonly Container[] {
+  const { spec } = worker.pod;
+  const snapshot = kubelet.snapshot(worker);
+  const inits = spec.initContainers ?? [];
+  const realOf = ({ name }: Container) => newest(snapshot, name, sandboxId);
+  const isDown = (container: Container) => realOf(container)?.state !== "running";
+  const mains = spec.containers.filter((container) => {
+    const real = newest(snapshot, container.name);
+    return real?.state === "exited" ? restartsAfter(spec, container, real.exitCode) : real?.state !== "running";
+  });
+  if (inits.length === 0) return mains;
+  if (spec.containers.some(realOf)) return [...inits.filter((one) => isSidecar(one) && isDown(one)), ...mains];
+  const at = inits.findLastIndex(realOf);
+  const last = inits[at];
+  if (last === undefined) return inits.slice(0, 1);
+  const real = realOf(last)!;
+  const sidecars = inits.slice(0, at).filter((one) => isSidecar(one) && isDown(one));
+  const isDone = isSidecar(last)
+    ? real.state === "running" && kubelet.hasStarted(last, real) === true
+    : real.state === "exited" && real.exitCode === 0;
+  if (!isDone) return isDown(last) ? [...sidecars, last] : sidecars;
+  return [...sidecars, ...(at === inits.length - 1 ? mains : [inits[at + 1]!])];
+}

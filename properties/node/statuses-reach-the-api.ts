@@ -1,0 +1,53 @@
+import { mapGet } from "../../models/kernel/index.ts";
+import type { KubeletState } from "../../models/kubelet/types.ts";
+import type { Pod } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { containersOf } from "../cluster/containers.ts";
+import { clusterLedgerOf } from "../cluster/ledger.ts";
+import { isActive, isReady, isTrue, phaseOf, same, uidOf } from "../cluster/objects.ts";
+import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
+import { statusNamed } from "./kubelet/pods.ts";
+
+/** A pod whose worker is in the middle of a sync is exempt until that ends. */
+export const statusesReachTheApi: ClusterProperty = {
+  id: "node/statuses-reach-the-api",
+  kind: "eventually",
+  summary: "The API shows the status that a pod's kubelet has computed, with the containers that really run.",
+  source: "kubernetes pkg/kubelet/status/status_manager.go, syncBatch, needsUpdate, needsReconcile; pkg/kubelet/pleg",
+  monitor(context) {
+    const ledger = clusterLedgerOf(context);
+    const running = runningLedgerOf(context);
+    const isUp = (id: string) => context.processes.some((one) => one.id === id && one.status === "up" && !one.apart);
+    return ledger.with(
+      running.with({
+        pending() {
+          for (const { id, state } of context.processes) {
+            if (state?.kind !== "kubelet" || !isUp(id) || !isUp(state.config.runtime)) continue;
+            for (const { key, object: pod } of ledger.podsOn(state.config.node).values()) {
+              const difference = isActive(pod) ? differenceOf(state, running, pod) : null;
+              if (difference !== null) return `the status of pod ${key} ${difference}`;
+            }
+          }
+          return null;
+        },
+      }),
+    );
+  },
+};
+
+function differenceOf({ workers, reports }: KubeletState, running: RunningLedger, pod: Pod): string | null {
+  const uid = uidOf(pod);
+  const worker = mapGet(workers, uid);
+  if (worker === undefined) return "has no kubelet that knows the pod";
+  if (worker.calls.length > 0 || worker.waitsFor.length > 0) return null;
+  const own = mapGet(reports, uid)?.status;
+  if (own?.phase !== phaseOf(pod) || isTrue(own.conditions, "Ready") !== isReady(pod))
+    return "has another phase or readiness than its kubelet has computed";
+  if (!same(own.containerStatuses, pod.status?.containerStatuses)) return "has other containers than its kubelet knows";
+  const real = running.of(uid);
+  const wrong = containersOf(pod.spec).find(({ name }) => {
+    const isShown = statusNamed(pod.status, name)?.state?.running !== undefined;
+    return isShown !== real.some(({ container }) => container.container === name);
+  });
+  return wrong === undefined ? null : `is wrong about whether container ${wrong.name} runs`;
+}

@@ -1,0 +1,71 @@
+import { mapEach, mapHas } from "../../models/kernel/index.ts";
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { Pod } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { containersOf } from "../cluster/containers.ts";
+import { cachedObject } from "../cluster/informers.ts";
+import { isDeleting, isTerminal, microsOf } from "../cluster/objects.ts";
+import { containerText, mustRestartAll, newest, podText, runsToEnd, SECOND_US, showsEnd } from "./kubelet/pods.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+export const stopsAreNotLate: ClusterProperty = {
+  id: "node/stops-are-not-late",
+  kind: "always",
+  summary:
+    "A kubelet at once stops pods that are deleted, finished or past their deadline, and containers with a new image or failed probes, and soon removes what is left.",
+  source:
+    "kubernetes pkg/kubelet/pod_workers.go, UpdatePod; pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions; pkg/kubelet/active_deadline.go; kubelet_pods.go, HandlePodCleanups",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => ({
+      tick() {
+        const { runtime, workers } = kubelet.state;
+        if (!runtime.isSynced || kubelet.pods?.synced !== true) return;
+        mapEach(runtime.pods, "", null, (_, uid) => {
+          if (!mapHas(workers, uid) && hasStayed(kubelet, uid, 1))
+            kubelet.violate(`leaves alone the containers of UID ${uid}, which has no pod`);
+        });
+      },
+      tickOf(worker) {
+        const undone = worker.phase === "sync" ? undoneWhileActive(kubelet, worker) : undoneLater(kubelet, worker);
+        if (undone !== null) kubelet.violate(`does not ${undone}`, worker);
+      },
+    })),
+};
+
+/** Whether something has stayed for more than so many rounds of housekeeping, while the kubelet knew what runs. */
+function hasStayed(kubelet: KubeletView, what: string, rounds: number): boolean {
+  const us = Math.min(kubelet.heldUs(`${what} stays`), kubelet.now - kubelet.syncedNow);
+  return us > rounds * kubelet.config.housekeepingUs + SECOND_US;
+}
+
+function undoneWhileActive(kubelet: KubeletView, worker: PodWorker): string | null {
+  const pod = cachedObject(kubelet.state, "pods", `${worker.namespace}/${worker.name}`) as Pod | null;
+  if (pod?.metadata.uid !== worker.uid || isDeleting(pod) || isTerminal(pod))
+    return `terminate ${podText(worker)}, which the API shows as deleted or ended`;
+  if (!kubelet.isIdle(worker)) return null;
+  const { spec } = pod;
+  const status = kubelet.statusOf(worker);
+  if (spec.activeDeadlineSeconds !== undefined && status?.startTime !== undefined && !kubelet.hasJumped)
+    if (kubelet.wall - microsOf(status.startTime) > spec.activeDeadlineSeconds * SECOND_US)
+      return `terminate ${podText(worker)}, which is past its deadline`;
+  const snapshot = kubelet.snapshot(worker);
+  if (mustRestartAll(spec, snapshot)) return `restart all containers of ${podText(worker)}`;
+  if (showsEnd(spec, status) && status?.phase !== "Pending") return `terminate ${podText(worker)}, which has finished`;
+  for (const container of containersOf(spec)) {
+    const real = newest(snapshot, container.name);
+    const why = real?.state === "running" && !runsToEnd(spec, container) ? kubelet.whyKill(container, real) : null;
+    if (why !== null && why !== "postStart")
+      return `stop ${containerText(worker, container.name)} for its ${why === "image" ? "new image" : `${why} probe`}`;
+  }
+  return null;
+}
+
+function undoneLater(kubelet: KubeletView, worker: PodWorker): string | null {
+  if (!kubelet.state.runtime.isSynced || worker.calls.length > 0) return null;
+  if (worker.phase === "terminating") return `go on with the termination of ${podText(worker)}`;
+  // One round removes the sandboxes, and the next one the worker.
+  const isLeft =
+    !kubelet.isInApi(worker) && hasStayed(kubelet, `${worker.uid} ${kubelet.snapshot(worker).sandboxes.length}`, 2);
+  return isLeft ? `remove what is left of ${podText(worker)}` : null;
+}

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { KubeletDrill, real, spec } from "./kubelet/testing.ts";
+import { stopsHaveAReason } from "./stops-have-a-reason.ts";
+
+test("a container is stopped after enough failed probes in a row", () => {
+  const stopped = (...outcomes: boolean[]) =>
+    new KubeletDrill(stopsHaveAReason, { containers: [spec("main", { livenessProbe: { failureThreshold: 2 } })] })
+      .runs(real("main"))
+      .probed("main", "liveness", ...outcomes)
+      .ask("stopContainer", { containerId: "main" }).violated;
+  expect(stopped(false, false)).toBeNull();
+  expect(stopped(false, true, false)).toBe("kubelet-1 stops container main of pod default/web without a reason");
+});
+
+test("a pod terminates when it is deleted, or at its deadline", () => {
+  const phase = "terminating";
+  expect(new KubeletDrill(stopsHaveAReason).pod({ deleting: true }, { phase }).violated).toBeNull();
+  expect(new KubeletDrill(stopsHaveAReason).worker({ phase }).violated).toMatch(
+    /terminates pod default\/web without a reason/,
+  );
+  const late = { phase, verdict: { reason: "DeadlineExceeded" }, startTime: "2026-01-01T00:00:00Z" };
+  const failed = (seconds: number) =>
+    new KubeletDrill(stopsHaveAReason, { activeDeadlineSeconds: 5 }).after(seconds).worker(late).violated;
+  expect(failed(5)).toBeNull();
+  expect(failed(4)).toMatch(/before its deadline/);
+});

@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../cluster/testing.ts";
+import { KubeletDrill, real, S, spec } from "./kubelet/testing.ts";
+import { stopsKeepToTheGracePeriod } from "./stops-keep-to-the-grace-period.ts";
+
+const deleted = (podSpec: Loose, ...names: string[]) =>
+  new KubeletDrill(stopsKeepToTheGracePeriod, podSpec)
+    .runs(...names.map((name) => real(name)))
+    .pod({ spec: podSpec, deleting: true }, { phase: "terminating", cause: "deleted" });
+const stop = (run: KubeletDrill, containerId: string, seconds: number) =>
+  run.ask("stopContainer", { containerId, graceUs: seconds * S }).violated;
+
+test("a container gets what its preStop hook has left of the grace period, and at least 2 s", () => {
+  const hooked = () =>
+    deleted({ containers: [spec("main", { lifecycle: { preStop: { sleep: { seconds: 5 } } } })] }, "main");
+  const after = (seconds: number) => hooked().ask("preStop", { containerId: "main" }).after(seconds);
+  expect(stop(after(5), "main", 25)).toBeNull();
+  expect(stop(after(29), "main", 2)).toBeNull();
+  expect(stop(after(5), "main", 30)).toBe(
+    "kubelet-1 stops container main of pod default/web with a grace period of 30 s instead of 25 s",
+  );
+  expect(stop(after(4), "main", 26)).toMatch(/during its preStop hook/);
+  expect(stop(hooked(), "main", 30)).toMatch(/without its preStop hook/);
+});
+
+test("sidecars stop in reverse order, until the grace period is over", () => {
+  const initContainers = ["one", "two"].map((name) => spec(name, { restartPolicy: "Always" }));
+  const drill = () => deleted({ initContainers }, "one", "two");
+  expect(stop(drill(), "two", 30)).toBeNull();
+  expect(stop(drill().after(30), "one", 2)).toBeNull();
+  expect(stop(drill(), "one", 30)).toMatch(/while container two still runs/);
+});

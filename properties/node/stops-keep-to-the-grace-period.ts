@@ -1,0 +1,139 @@
+import type { Micros } from "../../models/kernel/index.ts";
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { Container, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { RuntimeContainer } from "../../models/runtime/types.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isSidecar } from "../cluster/containers.ts";
+import { isDeleting } from "../cluster/objects.ts";
+import { containerText, currentSandbox, mustRestartAll, SECOND_US, secondsText } from "./kubelet/pods.ts";
+import { probeOf } from "./kubelet/probes.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
+
+/** No container gets less time between SIGTERM and SIGKILL. */
+const GRACE_MIN_US = 2 * SECOND_US;
+
+/** When a grace period ends. It is a span if several changes of the pod have reached the kubelet at once. */
+interface Grace {
+  readonly earliestNow: Micros;
+  readonly latestNow: Micros;
+  readonly longestUs: Micros;
+  /** Whether the containers stop as a pod, with the sidecars last. */
+  readonly isOrdered: boolean;
+}
+
+export const stopsKeepToTheGracePeriod: ClusterProperty = {
+  id: "node/stops-keep-to-the-grace-period",
+  kind: "always",
+  summary:
+    "A container gets its preStop hook and then the rest of its grace period, which only gets shorter; sidecars stop last, in reverse order.",
+  source:
+    "kubernetes concepts, Pod Lifecycle: Termination of Pods, Pod shutdown and sidecar containers; pkg/kubelet/pod_workers.go, calculateEffectiveGracePeriod; kuberuntime_container.go, killContainer",
+  monitor: (context) => watchKubelets(context, listen),
+};
+
+function listen(kubelet: KubeletView): KubeletListener {
+  const ofPods = new Map<Uid, Grace>();
+  /** The containers that are being stopped while their pod stays. */
+  const ofContainers = new Map<string, Grace>();
+  /** By container: when its preStop hook began. */
+  const hooks = new Map<string, Micros>();
+  const graceOf = ({ uid }: PodWorker, id: string) => ofPods.get(uid) ?? ofContainers.get(id);
+  return {
+    changed(worker) {
+      if (worker.phase === "terminating") ofPods.set(worker.uid, podGrace(kubelet.now, worker, ofPods.get(worker.uid)));
+    },
+    began(worker, { what, about, deadlineNow }) {
+      const found = what === "preStop" || what === "stopContainer" ? kubelet.containerOf(worker, about) : undefined;
+      if (found === undefined) return;
+      if (worker.phase === "sync" && !ofContainers.has(about))
+        ofContainers.set(about, containerGrace(kubelet, worker, found.spec, found.real));
+      if (what !== "preStop") return;
+      hooks.set(about, kubelet.now);
+      if (deadlineNow > (graceOf(worker, about)?.latestNow ?? Infinity))
+        kubelet.violate(
+          `lets the preStop hook of ${containerText(worker, found.spec.name)} outlast its grace period`,
+          worker,
+        );
+    },
+    asks(worker, request) {
+      if (request.kind !== "stopContainer") return;
+      const { containerId, graceUs } = request;
+      const grace = graceOf(worker, containerId);
+      const spec = kubelet.containerOf(worker, containerId)?.spec;
+      ofContainers.delete(containerId);
+      if (grace === undefined || spec === undefined) return;
+      const wrong =
+        wrongGrace(kubelet.now, grace, graceUs) ??
+        (kubelet.now < grace.earliestNow ? whyEarly(kubelet, worker, spec, grace, hooks.get(containerId)) : null);
+      if (wrong !== null) kubelet.violate(`stops ${containerText(worker, spec.name)} ${wrong}`, worker);
+    },
+  };
+}
+
+function wrongGrace(now: Micros, { earliestNow, latestNow }: Grace, graceUs: Micros): string | null {
+  const due = Math.max(GRACE_MIN_US, Math.min(Math.max(graceUs, earliestNow - now), latestNow - now));
+  return due === graceUs ? null : `with a grace period of ${secondsText(graceUs)} instead of ${secondsText(due)}`;
+}
+
+/** Why a container must not get SIGTERM yet, although its grace period is not over. */
+function whyEarly(kubelet: KubeletView, worker: PodWorker, spec: Container, grace: Grace, hookNow: Micros | undefined) {
+  const hook = spec.lifecycle?.preStop;
+  if (hook !== undefined && hookNow === undefined) return "without its preStop hook";
+  if (kubelet.now - (hookNow ?? 0) < (hook?.sleep?.seconds ?? -Infinity) * SECOND_US) return "during its preStop hook";
+  const sidecars = (worker.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
+  const place = sidecars.indexOf(spec.name);
+  if (place < 0 || !grace.isOrdered) return null;
+  const first = kubelet
+    .snapshot(worker)
+    .containers.find(
+      ({ state, container }) => state === "running" && !sidecars.slice(0, place + 1).includes(container),
+    );
+  return first === undefined ? null : `while container ${first.container} still runs`;
+}
+
+function graceFrom(now: Micros, candidatesUs: readonly Micros[], isOrdered: boolean): Grace {
+  const longestUs = Math.max(...candidatesUs);
+  return { earliestNow: now + Math.min(...candidatesUs), latestNow: now + longestUs, longestUs, isOrdered };
+}
+
+function specifiedUs({ spec }: Pod): Micros {
+  return Math.max(1, spec.terminationGracePeriodSeconds ?? 30) * SECOND_US;
+}
+
+function requestedUs(pod: Pod): Micros {
+  return isDeleting(pod) ? Math.max(1, pod.metadata.deletionGracePeriodSeconds ?? 0) * SECOND_US : specifiedUs(pod);
+}
+
+/** The grace period of a terminating pod. A shorter one begins again, unless the pod is gone from the API. */
+function podGrace(now: Micros, { pod, cause, isRemoved }: PodWorker, known: Grace | undefined): Grace {
+  const us = requestedUs(pod);
+  if (known === undefined) {
+    if (cause === "evicted" || cause === "orphaned") return graceFrom(now, [SECOND_US], true);
+    if (isRemoved && cause !== "removed") return graceFrom(now, [SECOND_US, Infinity], true);
+    return graceFrom(
+      now,
+      cause === "terminal" || cause === "rejected" || cause === "preempted" ? [us, specifiedUs(pod)] : [us],
+      true,
+    );
+  }
+  if (us >= known.longestUs) return known;
+  if (!isRemoved && known.earliestNow === known.latestNow) return graceFrom(now, [us], true);
+  const latestNow = Math.max(known.latestNow, now + known.longestUs);
+  return { ...known, earliestNow: Math.min(known.earliestNow, now + us), latestNow };
+}
+
+/** A failed probe may have its own grace period. It does not apply if the whole pod stops. */
+function containerGrace(kubelet: KubeletView, worker: PodWorker, spec: Container, real: RuntimeContainer): Grace {
+  const { pod } = worker;
+  const snapshot = kubelet.snapshot(worker);
+  const why = kubelet.whyKill(spec, real);
+  if (why !== "postStart" && mustRestartAll(pod.spec, snapshot)) return graceFrom(kubelet.now, [0], false);
+  const seconds =
+    why === "liveness" || why === "startup" ? probeOf(spec, why)?.terminationGracePeriodSeconds : undefined;
+  if (seconds === undefined) return graceFrom(kubelet.now, [specifiedUs(pod)], why === null);
+  const restarts = pod.spec.containers.every((one) => (one.restartPolicy ?? pod.spec.restartPolicy) === "Always");
+  const isAlone =
+    restarts && kubelet.state.runtime.restartUnit === "container" && currentSandbox(snapshot) !== undefined;
+  return graceFrom(kubelet.now, [seconds * SECOND_US, ...(isAlone ? [] : [specifiedUs(pod)])], false);
+}
