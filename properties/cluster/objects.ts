@@ -165,9 +165,11 @@ export function quantityOf(quantity: string | number | undefined): number {
 
 /**
  * How much of a resource a pod requests: its containers together, or its largest init container (component-helpers,
- * resource).
+ * resource). A request of the pod as a whole replaces those. The overhead is added to either.
  */
 export function requestOf({ spec }: Pod, resource: string): number {
+  const own = spec.resources?.requests?.[resource];
+  if (own !== undefined) return quantityOf(own) + quantityOf(spec.overhead?.[resource]);
   const requested = (container: {
     readonly resources?: { readonly requests?: Readonly<Record<string, string | number>> };
   }) => quantityOf(container.resources?.requests?.[resource]);

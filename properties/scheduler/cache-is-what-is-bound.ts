@@ -3,7 +3,7 @@ import type { KubeObject, Node, Pod, Uid } from "../../models/machinery/kinds/in
 import type { CachedNode, CachedPod, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
-import { informed, writesOf } from "./decisions.ts";
+import { informed, informerObjects, writesOf } from "./decisions.ts";
 
 /** `apiserver/informers-go-forward` and `apiserver/informers-catch-up` compare the informers with the store. */
 export const cacheIsWhatIsBound: ClusterProperty = {
@@ -33,13 +33,9 @@ function isUntouched(before: SchedulerState, after: SchedulerState): boolean {
     before.bindings === after.bindings &&
     before.waiting === after.waiting &&
     before.storage === after.storage &&
-    storeOf(before, "pods") === storeOf(after, "pods") &&
-    storeOf(before, "nodes") === storeOf(after, "nodes")
+    informerObjects(before, "pods") === informerObjects(after, "pods") &&
+    informerObjects(before, "nodes") === informerObjects(after, "nodes")
   );
-}
-
-function storeOf({ api }: SchedulerState, resource: string) {
-  return api.informers.find(({ spec }) => spec.resource === resource)?.objects;
 }
 
 /** The cache has the nodes of the informer, and deleted nodes only as long as they have pods. */

@@ -32,7 +32,12 @@ function differenceOf(decided: Decided): string | null {
       ? null
       : `gets no node, although ${namesOf(feasible)} can take it: ${decision.message}`;
   // The nominated node is tried first, without comparing it with others.
-  if (feasible.length < 2 || pod.status?.nominatedNodeName === decision.node) return null;
+  const nominated = feasible.find(({ metadata }) => metadata.name === pod.status?.nominatedNodeName)?.metadata.name;
+  if (nominated !== undefined)
+    return nominated === decision.node
+      ? null
+      : `gets ${decision.node}, although its nominated ${nominated} can take it`;
+  if (feasible.length < 2) return null;
   const spread = withDefaultSpread(decided.state, known.cluster.nodes, pod);
   if (spread === null) return null;
   const totals = naiveScores(known.cluster, spread, feasible);

@@ -1,7 +1,7 @@
 /** The decisions of schedulers, with what they knew, so that properties can make them again. */
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import { type Micros, mapEntries } from "../../models/kernel/index.ts";
-import type { KubeObject, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { KubeObject, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { nodesOf, type Snapshot } from "../../models/scheduler/framework/snapshot.ts";
 import type { Decision, SchedulerState } from "../../models/scheduler/types.ts";
 import type { Monitor } from "../../src/checkers/property.ts";
@@ -63,6 +63,23 @@ export function knownFrom(
 ): Known {
   const infos = nodesOf(snapshot);
   const pods = infos.flatMap((info) => info.pods.map(({ pod }) => onNode(pod, info.name)));
+  return knownAmong(
+    state,
+    infos.map(({ node }) => node),
+    pods,
+    nominations,
+    but,
+  );
+}
+
+/** As {@link knownFrom}, with plain lists of the nodes and of the pods on them. */
+export function knownAmong(
+  state: SchedulerState,
+  nodes: readonly Node[],
+  pods: readonly Pod[],
+  nominations: Decision["nominations"],
+  but: Uid,
+): Known {
   const written = new Map(writesOf(state, but).map((object) => [`${object.kind} ${keyOf(object)}`, object]));
   const objects = <O>(resource: string): readonly O[] =>
     informed(state, resource).map(([key, object]) => {
@@ -70,7 +87,7 @@ export function knownFrom(
       return (own === undefined || versionOf(own) < versionOf(object) ? object : own) as unknown as O;
     });
   return {
-    cluster: { nodes: infos.map(({ node }) => node), pods, namespaces: labelsOf(objects("namespaces")) },
+    cluster: { nodes, pods, namespaces: labelsOf(objects("namespaces")) },
     storage: storageOf(objects),
     atStart: pods,
     nominated: new Map(mapEntries(nominations).map(([node, list]) => [node, list.map(({ pod }) => pod)])),
@@ -89,8 +106,13 @@ function versionOf({ metadata }: KubeObject): number {
 
 /** The objects of an informer, by key. */
 export function informed(state: SchedulerState, resource: string): readonly (readonly [string, KubeObject])[] {
-  const informer = state.api.informers.find(({ spec }) => spec.resource === resource);
-  return informer === undefined ? [] : mapEntries(informer.objects);
+  const objects = informerObjects(state, resource);
+  return objects === undefined ? [] : mapEntries(objects);
+}
+
+/** The map of an informer, which stays the same value until an object changes. */
+export function informerObjects({ api }: SchedulerState, resource: string) {
+  return api.informers.find(({ spec }) => spec.resource === resource)?.objects;
 }
 
 export type DecisionListener = (decided: Decided) => void;

@@ -8,8 +8,10 @@ import type {
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
+import type { CSINode } from "../../models/scheduler/framework/listers.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, selects } from "../cluster/objects.ts";
+import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
 import { isAbout, type NaiveCluster, refusals } from "./naive/filter.ts";
 import { type Storage, volumeRefusal } from "./volumes.ts";
 
@@ -26,7 +28,7 @@ export interface Known {
 /** The plugins that refuse the node for a pod; empty if it fits. */
 export function naiveRefusals(known: Known, pod: Pod, node: Node): readonly string[] {
   const volumes = volumeRefusal(known.storage, pod, node);
-  const alone = refusals(known.cluster, pod, node);
+  const alone = refusalsAmong(known, known.cluster.pods, pod, node);
   const all = volumes === null ? alone : [...alone, `VolumeBinding: ${volumes}`];
   if (all.length > 0) return all;
   const others = nominatedBefore(known, pod, node);
@@ -34,15 +36,20 @@ export function naiveRefusals(known: Known, pod: Pod, node: Node): readonly stri
   return refusalsBeside(known, others, pod, node).map((plugin) => `${plugin}, with nominated pods`);
 }
 
+function refusalsAmong({ cluster, storage }: Known, pods: readonly Pod[], pod: Pod, node: Node): readonly string[] {
+  return [...refusals({ ...cluster, pods }, pod, node), ...diskRefusals(storage, pods, pod, node)];
+}
+
 /**
  * The plugins that refuse the node if other pods come to it first. As in Kubernetes, the anti-affinity of these other
  * pods is ignored if neither the pod nor any pod on a node has required terms that matter: PreFilter has answered Skip
- * (interpodaffinity/filtering.go).
+ * (interpodaffinity/filtering.go). The same goes for their ReadWriteOncePod claims.
  */
 export function refusalsBeside(known: Known, others: readonly Pod[], pod: Pod, node: Node): readonly string[] {
-  const { cluster } = known;
-  const found = refusals({ ...cluster, pods: [...cluster.pods, ...others] }, pod, node);
-  return isAffinitySkipped(known, pod) ? found.filter((plugin) => plugin !== "InterPodAffinity") : found;
+  return refusalsAmong(known, [...known.cluster.pods, ...others], pod, node).filter((plugin) => {
+    if (plugin === "InterPodAffinity") return !isAffinitySkipped(known, pod);
+    return plugin !== "VolumeRestrictions" || hasRestrictions(known.storage, pod, known.atStart);
+  });
 }
 
 function isAffinitySkipped({ cluster, atStart }: Known, pod: Pod): boolean {
@@ -111,6 +118,7 @@ export function storageOf(objects: <O>(resource: string) => readonly O[]): Stora
     ),
     volumes: objects<PersistentVolume>("persistentvolumes"),
     classes: new Map(objects<StorageClass>("storageclasses").map((one) => [one.metadata.name, one])),
+    csiNodes: objects<CSINode>("csinodes.storage.k8s.io"),
   };
 }
 

@@ -1,8 +1,8 @@
 import type { Micros, ProcessId } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
-import type { SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
+import { backoffUs } from "./waits.ts";
 
 interface Tries {
   /** The number of rejections, and of errors in a row. While there are errors, only these count. */
@@ -63,8 +63,4 @@ function triedAgain(before: Tries | undefined, { decision, state, nowUs }: Decid
   if (decision.unschedulablePlugins.length === 0)
     return { failures, errors: errors + 1, atUs: nowUs, waitUs: backoffUs(state, errors + 1) };
   return { failures: failures + 1, errors: 0, atUs: nowUs, waitUs: backoffUs(state, failures + 1) };
-}
-
-function backoffUs({ config }: SchedulerState, failures: number): Micros {
-  return Math.min(config.podMaxBackoffUs, config.podInitialBackoffUs * 2 ** (failures - 1));
 }

@@ -56,8 +56,16 @@ export function schedulerState(nodes: readonly Loose[], pods: readonly Loose[], 
   const empty = orderedMapFrom<never>([]);
   return {
     phase: "leading",
-    config: { podInitialBackoffUs: 1_000_000, podMaxBackoffUs: 10_000_000, unschedulableFlushUs: 300_000_000 },
-    api: { informers },
+    config: {
+      podInitialBackoffUs: 1_000_000,
+      podMaxBackoffUs: 10_000_000,
+      unschedulableFlushUs: 300_000_000,
+      flushEveryUs: 30_000_000,
+      bindingsMax: 16,
+    },
+    api: { informers, calls: empty },
+    apiConfig: { requestTimeoutUs: 0 },
+    runsSince: 1,
     cache: { nodes: orderedMapFrom(cachedNodes), pods: orderedMapFrom(cached) },
     queue: { pods: empty, unschedulable: empty, nominator: { byPod: empty, byNode: empty } },
     storage: { claims: empty, volumes: empty },

@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { BIND_COMPLETED_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { ClusterDrill, objectOf } from "../cluster/testing.ts";
 import { volumeHasOneClaim } from "./volume-has-one-claim.ts";
 
+const metadata = { annotations: { [BIND_COMPLETED_ANNOTATION]: "yes" } };
 const claim = (name: string, volumeName?: string) =>
-  objectOf("PersistentVolumeClaim", name, { spec: volumeName === undefined ? {} : { volumeName } });
+  objectOf("PersistentVolumeClaim", name, volumeName === undefined ? { spec: {} } : { metadata, spec: { volumeName } });
 const volume = (uid?: string) =>
   objectOf("PersistentVolume", "v", { spec: uid === undefined ? {} : { claimRef: { name: "c", uid } } });
 const drill = () => new ClusterDrill(volumeHasOneClaim).put(volume()).put(claim("a")).put(claim("b"));
@@ -11,6 +13,11 @@ const drill = () => new ClusterDrill(volumeHasOneClaim).put(volume()).put(claim(
 test("holds if the volume is released between two claims", () => {
   const run = drill().put(volume("a")).put(claim("a", "v")).remove(claim("a")).put(volume()).put(volume("b"));
   expect(run.put(claim("b", "v")).violated).toBeNull();
+});
+
+test("holds if a second claim only asks for the volume", () => {
+  const asking = objectOf("PersistentVolumeClaim", "b", { spec: { volumeName: "v" } });
+  expect(drill().put(volume("a")).put(claim("a", "v")).put(asking).violated).toBeNull();
 });
 
 test("violated by a second claim", () => {

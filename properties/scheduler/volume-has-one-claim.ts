@@ -1,6 +1,13 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../models/machinery/kinds/index.ts";
+import { BIND_COMPLETED_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
+
+/** Empty if the claim only asks for a volume by name, or has lost it. */
+function volumeOf(claim: PersistentVolumeClaim | null): string {
+  const isBound = claim?.metadata.annotations?.[BIND_COMPLETED_ANNOTATION] !== undefined;
+  return isBound && claim.status?.phase !== "Lost" ? (claim.spec.volumeName ?? "") : "";
+}
 
 /** A volume must be released before another claim gets it. */
 export const volumeHasOneClaim: ClusterProperty = {
@@ -12,10 +19,10 @@ export const volumeHasOneClaim: ClusterProperty = {
   monitor(context) {
     const ledger = clusterLedgerOf(context);
     ledger.on("persistentvolumeclaims", ({ key, before, after }: Change<PersistentVolumeClaim>) => {
-      const name = after?.spec.volumeName ?? "";
-      if (name === "" || name === before?.spec.volumeName) return;
+      const name = volumeOf(after);
+      if (name === "" || name === volumeOf(before)) return;
       for (const { key: other, object } of ledger.all<PersistentVolumeClaim>("persistentvolumeclaims").values())
-        if (other !== key && object.spec.volumeName === name)
+        if (other !== key && volumeOf(object) === name)
           return context.violate(`the claims ${other} and ${key} are both bound to volume ${name}`, {
             claims: [other, key],
           });

@@ -11,56 +11,58 @@ import {
   NO_PROVISIONER,
   SELECTED_NODE_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
-import { joinKey, quantityOf, selects } from "../cluster/objects.ts";
+import { controllerOf, keyOf, quantityOf, selects } from "../cluster/objects.ts";
 import { matchesNode } from "./naive/filter.ts";
+import { claimKeys, namedClaims, type Storage } from "./naive/storage.ts";
 
-export interface Storage {
-  /** By `namespace/name`. */
-  readonly claims: ReadonlyMap<string, PersistentVolumeClaim>;
-  readonly volumes: readonly PersistentVolume[];
-  readonly classes: ReadonlyMap<string, StorageClass>;
-}
-
-export function claimKeys({ spec, metadata }: Pod): readonly string[] {
-  return (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
-    if (persistentVolumeClaim !== undefined) return [joinKey(metadata.namespace, persistentVolumeClaim.claimName)];
-    return ephemeral === undefined ? [] : [joinKey(metadata.namespace, `${metadata.name}-${name}`)];
-  });
-}
+export { claimKeys, type Storage };
 
 /** Why the claims of a pod keep it from a node, or null (kubernetes pkg/scheduler/framework/plugins/volumebinding). */
 export function volumeRefusal(storage: Storage, pod: Pod, node: Node): string | null {
-  const waiting: PersistentVolumeClaim[] = [];
   for (const key of claimKeys(pod)) {
     const claim = storage.claims.get(key);
     if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return `claim ${key} is not there`;
     if (claim.status?.phase === "Lost") return `claim ${key} has lost its volume`;
+    if (!namedClaims(storage, pod).includes(claim) && controllerOf(claim)?.uid !== pod.metadata.uid)
+      return `claim ${key} of an ephemeral volume does not belong to the pod`;
     if (isBound(claim)) {
       const volume = storage.volumes.find(({ metadata }) => metadata.name === claim.spec.volumeName);
       if (volume === undefined) return `volume ${claim.spec.volumeName} is not there`;
       if (!isUsable(volume, node)) return `volume ${volume.metadata.name} cannot be used there`;
     } else if (!waitsForConsumer(storage, claim)) return `claim ${key} is not bound`;
-    else waiting.push(claim);
   }
-  return waiting.length === 0 ? null : delayedRefusal(storage, waiting, node);
-}
-
-/** Each waiting claim needs a volume of its own, or a class that provisions one. */
-function delayedRefusal(storage: Storage, claims: readonly PersistentVolumeClaim[], node: Node): string | null {
-  const taken = new Set<string>();
-  for (const claim of claims.toSorted((one, two) => sizeOf(one) - sizeOf(two))) {
+  for (const [claim, volume] of volumesToBind(storage, pod, node)) {
     const selected = claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION];
     const { name } = claim.metadata;
     if (selected !== undefined && selected !== node.metadata.name) return `claim ${name} is assigned to ${selected}`;
-    const volume = selected === undefined ? volumeFor(storage, claim, node, taken) : undefined;
-    if (volume !== undefined) taken.add(volume.metadata.name);
-    else if (!isMadeOnDemand(storage, claim)) return `claim ${name} finds no volume there`;
+    if (volume === undefined && !isMadeOnDemand(storage, claim, node)) return `claim ${name} finds no volume there`;
   }
   return null;
 }
 
+/**
+ * The claims of a pod that wait for it, each with the smallest volume that is left for it on the node. The smallest
+ * claims choose first. A claim without a volume must be provisioned.
+ */
+export function volumesToBind(storage: Storage, pod: Pod, node: Node) {
+  const waiting = claimKeys(pod)
+    .flatMap((key) => storage.claims.get(key) ?? [])
+    .filter((claim) => waitsForConsumer(storage, claim));
+  const taken = new Set<string>();
+  return waiting
+    .toSorted((one, two) => sizeOf(one) - sizeOf(two))
+    .map((claim) => {
+      const isAssigned = claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined;
+      const volume = isAssigned ? undefined : volumeFor(storage, claim, node, taken);
+      if (volume !== undefined) taken.add(keyOf(volume));
+      return [claim, volume] as const;
+    });
+}
+
 function volumeFor({ volumes }: Storage, claim: PersistentVolumeClaim, node: Node, taken: ReadonlySet<string>) {
-  const fitting = volumes.filter((volume) => !taken.has(volume.metadata.name) && fits(volume, claim));
+  const fitting = volumes
+    .filter((volume) => !taken.has(volume.metadata.name) && fits(volume, claim))
+    .toSorted((one, two) => capacityOf(one) - capacityOf(two));
   const reserved = fitting.find(({ spec }) => spec.claimRef !== undefined);
   if (reserved !== undefined) return isUsable(reserved, node) ? reserved : undefined;
   return fitting.find((volume) => isUsable(volume, node));
@@ -69,7 +71,7 @@ function volumeFor({ volumes }: Storage, claim: PersistentVolumeClaim, node: Nod
 /** Whether a volume suits a claim on some node: it is reserved for the claim, or free. */
 function fits(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const { spec, metadata, status } = volume;
-  if (metadata.deletionTimestamp !== undefined || quantityOf(spec.capacity?.["storage"]) < sizeOf(claim)) return false;
+  if (metadata.deletionTimestamp !== undefined || capacityOf(volume) < sizeOf(claim)) return false;
   if ((spec.volumeMode ?? "Filesystem") !== (claim.spec.volumeMode ?? "Filesystem")) return false;
   const { claimRef } = spec;
   if (claimRef !== undefined)
@@ -103,9 +105,20 @@ function waitsForConsumer(storage: Storage, claim: PersistentVolumeClaim): boole
   return !isNamed && classOf(storage, claim)?.volumeBindingMode === "WaitForFirstConsumer";
 }
 
-function isMadeOnDemand(storage: Storage, claim: PersistentVolumeClaim): boolean {
-  const provisioner = classOf(storage, claim)?.provisioner ?? "";
-  return provisioner !== "" && provisioner !== NO_PROVISIONER;
+interface TopologyTerm {
+  readonly matchLabelExpressions?: readonly { readonly key: string; readonly values: readonly string[] }[];
+}
+
+function isMadeOnDemand(storage: Storage, claim: PersistentVolumeClaim, node: Node): boolean {
+  const { provisioner = "", allowedTopologies = [] } = classOf(storage, claim) ?? {};
+  if (provisioner === "" || provisioner === NO_PROVISIONER) return false;
+  const allows = ({ matchLabelExpressions = [] }: TopologyTerm) =>
+    matchesNode({ matchExpressions: matchLabelExpressions.map((one) => ({ ...one, operator: "In" })) }, node);
+  return allowedTopologies.length === 0 || (allowedTopologies as readonly TopologyTerm[]).some(allows);
+}
+
+function capacityOf({ spec }: PersistentVolume): number {
+  return quantityOf(spec.capacity?.["storage"]);
 }
 
 function sizeOf({ spec }: PersistentVolumeClaim): number {

@@ -1,9 +1,8 @@
 import { mapEach } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
-import { snapshotOf } from "../../models/scheduler/framework/snapshot.ts";
 import type { CachedNode, QueuedPod, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { informed, knownFrom } from "./decisions.ts";
+import { informed, knownAmong } from "./decisions.ts";
 import { naiveRefusals, onNode, waitsForNode } from "./feasible.ts";
 
 /**
@@ -62,11 +61,13 @@ function feasibleIn(state: SchedulerState, waited: (pod: QueuedPod) => boolean) 
     nodes.push(cached);
     return true;
   });
-  const snapshot = snapshotOf(
-    nodes.flatMap(({ node }) => (node === null ? [] : [node])),
-    nodes.flatMap(({ name, pods }) => pods.map(({ pod }) => onNode(pod, name))),
+  const known = knownAmong(
+    state,
+    nodes.flatMap(({ node }) => node ?? []),
+    nodes.flatMap(({ name, node, pods }) => (node === null ? [] : pods.map(({ pod }) => onNode(pod, name)))),
+    state.queue.nominator.byNode,
+    "",
   );
-  const known = knownFrom(state, snapshot, state.queue.nominator.byNode, "");
   const pods = new Map(informed(state, "pods"));
   for (const queued of waiting) {
     const pod = pods.get(queued.key) as Pod | undefined;

@@ -1,18 +1,23 @@
 /**
  * A second, naive implementation of the filters, to compare the scheduler with. It follows the documented rules in
- * plain loops over nodes and pods, without indexes. Volumes are in `../volumes.ts`.
+ * plain loops over nodes and pods, without indexes, and takes only types and names from the models. Volumes are in
+ * `../volumes.ts` and `disks.ts`.
  */
 import type {
+  LabelSelector,
   Node,
+  NodeSelectorRequirement,
+  NodeSelectorTerm,
   Pod,
   PodAffinityTerm,
   Taint,
   Toleration,
   TopologySpreadConstraint,
 } from "../../../models/machinery/kinds/index.ts";
-import { podRequests, requestOf, requestsOfList } from "../../../models/machinery/pods.ts";
-import { matchesLabels, meets, selectorOf } from "../../../models/machinery/selectors.ts";
 import { UNSCHEDULABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import { isSidecar } from "../../cluster/containers.ts";
+import { selects } from "../../cluster/objects.ts";
+import { allocatable, requested, resourcesOf } from "./requests.ts";
 
 /** The whole cluster. Pods on nodes have `spec.nodeName`. */
 export interface NaiveCluster {
@@ -64,25 +69,22 @@ export function wantsNode(pod: Pod, node: Node): boolean {
   return terms === undefined || terms.some((term) => matchesNode(term, node));
 }
 
-export function matchesNode(
-  {
-    matchExpressions = [],
-    matchFields = [],
-  }: NonNullable<
-    NonNullable<NonNullable<Pod["spec"]["affinity"]>["nodeAffinity"]>["requiredDuringSchedulingIgnoredDuringExecution"]
-  >["nodeSelectorTerms"][number],
-  node: Node,
-): boolean {
+export function matchesNode({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, node: Node): boolean {
   if (matchExpressions.length + matchFields.length === 0) return false;
-  const all = [
-    ...matchExpressions.map((one) => [one, node.metadata.labels] as const),
-    ...matchFields.map((one) => [one, { "metadata.name": node.metadata.name }] as const),
-  ];
-  return all.every(([{ key, operator, values = [] }, labels]) => meets({ key, operator, values }, labels));
+  const { name, labels = {} } = node.metadata;
+  return matchExpressions.every((one) => meets(one, labels[one.key])) && matchFields.every((one) => meets(one, name));
 }
 
-function portsOf(pod: Pod) {
-  return pod.spec.containers
+function meets({ key, operator, values = [] }: NodeSelectorRequirement, value: string | undefined): boolean {
+  if (operator !== "Gt" && operator !== "Lt")
+    return selects({ matchExpressions: [{ key, operator, values }] }, value === undefined ? {} : { [key]: value });
+  if (!/^[-+]?\d+$/.test(value ?? "")) return false;
+  return operator === "Gt" ? Number(value) > Number(values[0]) : Number(value) < Number(values[0]);
+}
+
+/** Other init containers have ended when the pod runs. */
+function portsOf({ spec: { containers, initContainers = [] } }: Pod) {
+  return [...containers, ...initContainers.filter(isSidecar)]
     .flatMap(({ ports = [] }) => ports)
     .filter(({ hostPort = 0 }) => hostPort > 0)
     .map(({ hostPort, hostIP, protocol }) => ({ hostPort, ip: hostIP || "0.0.0.0", protocol: protocol || "TCP" }));
@@ -99,34 +101,45 @@ function portsClash(pod: Pod, others: readonly Pod[]): boolean {
 
 function hasRoom(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
   const there = podsOn(cluster, node);
-  const allocatable = requestsOfList(node.status?.allocatable);
-  if (there.length + 1 > requestOf(allocatable, "pods")) return false;
-  const wanted = podRequests(pod);
-  return ["cpu", "memory", "ephemeral-storage", ...Object.keys(wanted.others)].every((name) => {
-    const used = there.reduce((sum, one) => sum + requestOf(podRequests(one), name), 0);
-    return requestOf(wanted, name) === 0 || requestOf(wanted, name) <= requestOf(allocatable, name) - used;
-  });
+  if (there.length + 1 > allocatable(node, "pods")) return false;
+  return resourcesOf(pod).every(
+    (name) => [...there, pod].reduce((sum, one) => sum + requested(one, name), 0) <= allocatable(node, name),
+  );
+}
+
+/** A selector that also compares these labels with those of the pod, if the pod has them. */
+function withKeys(
+  selector: LabelSelector | undefined,
+  pod: Pod,
+  operator: "In" | "NotIn",
+  keys: readonly string[] = [],
+) {
+  if (selector === undefined || keys.length === 0) return selector;
+  const { labels = {} } = pod.metadata;
+  const added = keys.flatMap((key) => (labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }]));
+  return { ...selector, matchExpressions: [...(selector.matchExpressions ?? []), ...added] };
+}
+
+/** Whether a selector is missing or has no requirements. */
+export function isBlank(selector: LabelSelector | undefined): boolean {
+  return Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions ?? []).length === 0;
 }
 
 // ---- Spread
 
 export function countedOn(cluster: NaiveCluster, pod: Pod, constraint: TopologySpreadConstraint, node: Node): number {
   const selector = spreadSelector(pod, constraint);
-  if (!selector.nothing && selector.requirements.length === 0) return 0;
+  if (isBlank(selector)) return 0;
   return podsOn(cluster, node).filter(
     ({ metadata }) =>
       metadata.namespace === pod.metadata.namespace &&
       metadata.deletionTimestamp === undefined &&
-      matchesLabels(selector, metadata.labels),
+      selects(selector, metadata.labels),
   ).length;
 }
 
-function spreadSelector(pod: Pod, { labelSelector, matchLabelKeys = [] }: TopologySpreadConstraint) {
-  const { labels = {} } = pod.metadata;
-  const keys = matchLabelKeys.filter((key) => labels[key] !== undefined);
-  const added = keys.map((key) => ({ key, operator: "In" as const, values: [labels[key]!] }));
-  const { nothing, requirements } = selectorOf(labelSelector);
-  return nothing ? { nothing, requirements } : { nothing, requirements: [...requirements, ...added] };
+function spreadSelector(pod: Pod, { labelSelector, matchLabelKeys }: TopologySpreadConstraint) {
+  return withKeys(labelSelector, pod, "In", matchLabelKeys);
 }
 
 /** Whether a constraint counts the pods of a node that has all topology keys. */
@@ -151,7 +164,7 @@ function isSpread(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
       domains.set(domain, (domains.get(domain) ?? 0) + countedOn(cluster, pod, constraint, other));
     }
     const least = domains.size < minDomains || domains.size === 0 ? 0 : Math.min(...domains.values());
-    const self = matchesLabels(spreadSelector(pod, constraint), pod.metadata.labels) ? 1 : 0;
+    const self = selects(spreadSelector(pod, constraint), pod.metadata.labels) ? 1 : 0;
     return (domains.get(value) ?? 0) + self - least <= maxSkew;
   });
 }
@@ -160,14 +173,15 @@ function isSpread(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
 
 /** Whether a term of one pod selects another pod. */
 export function isAbout(cluster: NaiveCluster, owner: Pod, term: PodAffinityTerm, other: Pod): boolean {
-  const { namespaces = [], namespaceSelector, labelSelector } = term;
+  const { namespaces = [], namespaceSelector, labelSelector, matchLabelKeys, mismatchLabelKeys } = term;
   const namespace = other.metadata.namespace ?? "";
   const isOwn = namespaces.length === 0 && namespaceSelector === undefined;
   const isThere =
     (isOwn && namespace === owner.metadata.namespace) ||
     namespaces.includes(namespace) ||
-    (namespaceSelector !== undefined && matchesLabels(selectorOf(namespaceSelector), cluster.namespaces[namespace]));
-  return isThere && matchesLabels(selectorOf(labelSelector), other.metadata.labels);
+    selects(namespaceSelector, cluster.namespaces[namespace]);
+  const selector = withKeys(withKeys(labelSelector, owner, "In", matchLabelKeys), owner, "NotIn", mismatchLabelKeys);
+  return isThere && selects(selector, other.metadata.labels);
 }
 
 export function nodeOf(cluster: NaiveCluster, pod: Pod): Node | undefined {

@@ -83,6 +83,7 @@ function termFrom(draw: Draw): PodAffinityTerm {
   return {
     topologyKey: oneOf(draw, ...KEYS),
     ...(often(draw, 95) && { labelSelector: selectorFrom(draw) }),
+    ...(often(draw, 20) && oneOf<object>(draw, { matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
     ...(often(draw, 20) && { namespaces: [oneOf(draw, "default", "other")] }),
     ...(often(draw, 20) && { namespaceSelector: oneOf(draw, {}, { matchLabels: { team: "a" } }) }),
   };
@@ -99,10 +100,22 @@ function podFrom(draw: Draw, name: string): Pod {
       draw,
       { matchExpressions: [{ key: "zone", operator: "In" as const, values: ["z0", "z1"] }] },
       { matchExpressions: [{ key: "size", operator: "Gt" as const, values: ["3"] }] },
+      { matchExpressions: [{ key: "size", operator: "Lt" as const, values: ["5"] }] },
       { matchExpressions: [{ key: "rack", operator: "DoesNotExist" as const }] },
       { matchFields: [{ key: "metadata.name", operator: "NotIn" as const, values: ["n1"] }] },
     );
   const nodeTerms = list(15, nodeTerm);
+  const requests = () => ({
+    ...(often(draw, 70) && { cpu: `${draw(9) * 100}m` }),
+    ...(often(draw, 70) && { memory: `${draw(9) * 100}Mi` }),
+  });
+  const initContainer = () => ({
+    name: "init",
+    image: oneOf(draw, "db:1", "none"),
+    resources: { requests: requests() },
+    ...(often(draw, 50) && { restartPolicy: "Always" as const }),
+    ...(often(draw, 20) && { ports: [{ containerPort: 80, hostPort: 80 }] }),
+  });
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -120,8 +133,7 @@ function podFrom(draw: Draw, name: string): Pod {
           image: oneOf(draw, "app", "db:1", "huge", "none"),
           resources: {
             requests: {
-              ...(often(draw, 70) && { cpu: `${draw(9) * 100}m` }),
-              ...(often(draw, 70) && { memory: `${draw(9) * 100}Mi` }),
+              ...requests(),
               ...(often(draw, 10) && { "x.io/gpu": "1" }),
             },
           },
@@ -130,6 +142,9 @@ function podFrom(draw: Draw, name: string): Pod {
           }),
         },
       ],
+      initContainers: list(25, initContainer),
+      ...(often(draw, 10) && { overhead: requests() }),
+      ...(often(draw, 10) && { resources: { requests: requests() } }),
       ...(often(draw, 10) && { nodeSelector: { zone: `z${draw(3)}` } }),
       tolerations: list(50, () => ({
         key: `t${draw(3)}-0`,

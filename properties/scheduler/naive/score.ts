@@ -5,8 +5,8 @@ import type {
   TopologySpreadConstraint,
   WeightedPodAffinityTerm,
 } from "../../../models/machinery/kinds/index.ts";
-import { podNonzeroRequests, podRequests, requestOf, requestsOfList } from "../../../models/machinery/pods.ts";
 import { HOSTNAME_LABEL } from "../../../models/machinery/well-known.ts";
+import { containersOf } from "../../cluster/containers.ts";
 import {
   countedOn,
   includes,
@@ -18,6 +18,7 @@ import {
   together,
   tolerated,
 } from "./filter.ts";
+import { allocatable, requested, requestedInScores } from "./requests.ts";
 
 /** The weighted sum of scores for each node. Default spread constraints must be in the pod already. */
 export function naiveScores(cluster: NaiveCluster, pod: Pod, nodes: readonly Node[]): readonly number[] {
@@ -59,28 +60,22 @@ function preferredNode(pod: Pod, node: Node): number {
 }
 
 function leastAllocated(cluster: NaiveCluster, pod: Pod, node: Node): number {
-  const capacity = requestsOfList(node.status?.allocatable);
-  const free = ["cpu", "memory"].flatMap((name) => {
-    const all = requestOf(capacity, name);
+  const free = (["cpu", "memory"] as const).flatMap((name) => {
+    const all = allocatable(node, name);
     if (all === 0) return [];
-    const used = [...podsOn(cluster, node), pod].reduce(
-      (sum, one) => sum + requestOf(podNonzeroRequests(one), name),
-      0,
-    );
+    const used = [...podsOn(cluster, node), pod].reduce((sum, one) => sum + requestedInScores(one, name), 0);
     return [used > all ? 0 : Math.floor(((all - used) * 100) / all)];
   });
   return free.length === 0 ? 0 : Math.floor(free.reduce((sum, one) => sum + one, 0) / free.length);
 }
 
 function balance(cluster: NaiveCluster, pod: Pod, node: Node): number {
-  const own = podRequests(pod);
-  if (own.milliCpu === 0 && own.memoryBytes === 0) return 0;
-  const capacity = requestsOfList(node.status?.allocatable);
+  if (requested(pod, "cpu") === 0 && requested(pod, "memory") === 0) return 0;
   const evenness = (pods: readonly Pod[]): number => {
     const fractions = ["cpu", "memory"].flatMap((name) => {
-      const all = requestOf(capacity, name);
+      const all = allocatable(node, name);
       if (all === 0) return [];
-      return [Math.min(1, pods.reduce((sum, one) => sum + requestOf(podRequests(one), name), 0) / all)];
+      return [Math.min(1, pods.reduce((sum, one) => sum + requested(one, name), 0) / all)];
     });
     const deviation = fractions.length < 2 ? 0 : Math.abs((fractions[0]! - fractions[1]!) / 2);
     return Math.trunc((1 - deviation) * 100);
@@ -94,12 +89,12 @@ function imagesThere(cluster: NaiveCluster, pod: Pod, node: Node): number {
   const has = (other: Node, name: string) => other.status?.images?.find(({ names }) => names?.includes(name));
   const mebi = 1024 * 1024;
   let sum = 0;
-  for (const { image = "" } of pod.spec.containers) {
+  for (const { image = "" } of containersOf(pod.spec)) {
     const name = tagged(image);
     const size = has(node, name)?.sizeBytes ?? 0;
     sum += Math.trunc(size * (cluster.nodes.filter((other) => has(other, name)).length / cluster.nodes.length));
   }
-  const most = 1000 * mebi * pod.spec.containers.length;
+  const most = 1000 * mebi * containersOf(pod.spec).length;
   const bounded = Math.min(Math.max(sum, 23 * mebi), most);
   return Math.trunc((100 * (bounded - 23 * mebi)) / (most - 23 * mebi));
 }

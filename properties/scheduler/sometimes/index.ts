@@ -93,6 +93,9 @@ const SITUATIONS: readonly Situation[] = [
   ),
   refused("spread", "podtopologyspread", /didn't match pod topology spread constraints/),
   refused("port", "nodeports", /didn't have free ports/),
+  refused("volume-limit", "nodevolumelimits", /exceed max volume count/),
+  refused("volume-zone", "volumezone", /no available volume zone/),
+  refused("disk", "volumerestrictions", /no available disk|ReadWriteOncePod/),
   refused("volume", "volumebinding", /persistent volume|PersistentVolume's node affinity/),
   {
     id: "scheduler/sometimes/node-came-back",

@@ -1,0 +1,51 @@
+/** What pods request and nodes offer, as whole numbers. CPU is in thousandths. */
+import type { Container, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { containersOf } from "../../cluster/containers.ts";
+import { quantityOf, requestOf } from "../../cluster/objects.ts";
+
+/** Scores count these amounts for a container that requests none (pkg/scheduler/util/pod_resources.go). */
+const ASSUMED = { cpu: "100m", memory: "200Mi" } as const;
+
+/** Rounds up, as Kubernetes does, but not the errors of sums such as 0.1 + 0.2. */
+function whole(resource: string, amount: number): number {
+  return Math.max(0, Math.ceil((resource === "cpu" ? amount * 1000 : amount) - 1e-6));
+}
+
+/** Remembers amounts by the spec of the pod, because every decision sums them up again for every node. */
+function remembered<R extends string>(amountOf: (pod: Pod, resource: R) => number) {
+  const known = new WeakMap<Pod["spec"], Map<R, number>>();
+  return (pod: Pod, resource: R): number => {
+    const amounts = known.get(pod.spec) ?? new Map<R, number>();
+    if (!amounts.has(resource)) known.set(pod.spec, amounts.set(resource, amountOf(pod, resource)));
+    return amounts.get(resource)!;
+  };
+}
+
+export const requested: (pod: Pod, resource: string) => number = remembered((pod, resource) =>
+  whole(resource, requestOf(pod, resource)),
+);
+
+/** As {@link requested}, with the assumed amounts. With requests of the pod as a whole, any stated amount is enough. */
+export const requestedInScores: (pod: Pod, resource: keyof typeof ASSUMED) => number = remembered((pod, resource) => {
+  const { spec } = pod;
+  const isStated = containersOf(spec).some(({ resources }) => resources?.requests?.[resource] !== undefined);
+  if (isStated && Object.keys(spec.resources?.requests ?? {}).length > 0) return requested(pod, resource);
+  const filled = (container: Container): Container => ({
+    ...container,
+    resources: { requests: { ...ASSUMED, ...container.resources?.requests } },
+  });
+  const initContainers = (spec.initContainers ?? []).map(filled);
+  return requested({ ...pod, spec: { ...spec, containers: spec.containers.map(filled), initContainers } }, resource);
+});
+
+export function allocatable({ status }: Node, resource: string): number {
+  return whole(resource, quantityOf(status?.allocatable?.[resource]));
+}
+
+/** The resources of which a pod requests more than nothing. */
+export function resourcesOf(pod: Pod): readonly string[] {
+  const { resources, overhead } = pod.spec;
+  const lists = [...containersOf(pod.spec).map((one) => one.resources?.requests), resources?.requests, overhead];
+  const names = new Set(lists.flatMap((list) => Object.keys(list ?? {})));
+  return [...names].filter((name) => requested(pod, name) > 0);
+}

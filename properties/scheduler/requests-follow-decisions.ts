@@ -1,0 +1,104 @@
+import type { ProcessId } from "../../models/kernel/index.ts";
+import type { ApiRequest } from "../../models/machinery/api.ts";
+import type { Binding, PersistentVolumeClaim, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { SchedulerState } from "../../models/scheduler/types.ts";
+import { keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { cachedObject } from "../cluster/informers.ts";
+import { clusterLedgerOf, subMap } from "../cluster/ledger.ts";
+import { keyOf, uidOf } from "../cluster/objects.ts";
+import { decisionsOf } from "./decisions.ts";
+import { priorityOf } from "./feasible.ts";
+import { statusPatchIn } from "./status-patches.ts";
+import { isMarkedAsVictim } from "./victims.ts";
+import { isBound, volumesToBind } from "./volumes.ts";
+
+/** What the decisions of one scheduler allow it to do with a pod. */
+interface Permits {
+  /** The node of the pod's last decision, until its binding is sent. */
+  node: string;
+  /** The claims that must be bound before that. */
+  claims: readonly string[];
+  /** Whether its last decision gave it a node. A binding that fails clears the nomination. */
+  wasAssumed: boolean;
+  isVictim: boolean;
+  /** Whether a more important pod was nominated to the same node. */
+  isOutranked: boolean;
+}
+
+export const requestsFollowDecisions: ClusterProperty = {
+  id: "scheduler/requests-follow-decisions",
+  kind: "always",
+  summary: "A scheduler binds a pod to the chosen node once its claims are bound, and deletes only marked victims.",
+  source:
+    "kubernetes pkg/scheduler/schedule_one.go, bindingCycle; plugins/volumebinding/binder.go, BindPodVolumes; pkg/scheduler/framework/preemption/executor.go, PreemptPod",
+  monitor(context) {
+    const ledger = clusterLedgerOf(context);
+    const decisions = decisionsOf(context);
+    const permits = new Map<ProcessId, Map<Uid, Permits>>();
+    const permitsOf = (scheduler: ProcessId, uid: Uid): Permits => {
+      const own = subMap(permits, scheduler);
+      if (!own.has(uid)) own.set(uid, { node: "", claims: [], wasAssumed: false, isVictim: false, isOutranked: false });
+      return own.get(uid)!;
+    };
+    /** Pods that have had the condition of a victim. Others may have reset it since. */
+    const marked = new Set<Uid>();
+    ledger.on<Pod>("pods", ({ after }) => {
+      if (after !== null && isMarkedAsVictim(after)) marked.add(uidOf(after));
+    });
+    decisions.listen(({ process: { id }, pod, decision, known }) => {
+      const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
+      const claims = node === undefined ? [] : volumesToBind(known.storage, pod, node).map(([claim]) => keyOf(claim));
+      Object.assign(permitsOf(id, uidOf(pod)), { node: decision.node, claims, wasAssumed: node !== undefined });
+      for (const victim of decision.victims) permitsOf(id, uidOf(victim.pod)).isVictim = true;
+      for (const other of known.nominated.get(decision.nominated) ?? [])
+        if (priorityOf(other) < priorityOf(pod)) permitsOf(id, uidOf(other)).isOutranked = true;
+    });
+    return ledger.with(
+      decisions.with({
+        concerns: { changes: [], messages: ["apiCall"], notes: [] },
+        onSend({ id, state }, _to, message) {
+          if (state.kind !== "scheduler" || message.kind !== "apiCall" || message.request.resource !== "pods") return;
+          const wrong = whatIsWrong(message.request, state, (uid) => permitsOf(id, uid), marked);
+          if (wrong !== null) context.violate(`${id} ${wrong}`, { scheduler: id });
+        },
+      }),
+    );
+  },
+};
+
+function whatIsWrong(
+  request: ApiRequest,
+  state: SchedulerState,
+  permitsOf: (uid: Uid) => Permits,
+  marked: ReadonlySet<Uid>,
+): string | null {
+  const key = keyOfRequest(request);
+  if (request.verb === "create") return wrongBinding(request.object as Binding, key, state, permitsOf);
+  if (request.verb === "delete") {
+    const uid = request.options.preconditions?.uid ?? "";
+    if (!permitsOf(uid).isVictim) return `deletes ${key}, which it has not chosen as a victim`;
+    return marked.has(uid) ? null : `deletes ${key} without giving it the condition DisruptionTarget`;
+  }
+  const patch = statusPatchIn(request);
+  if (patch === null) return null;
+  const { wasAssumed, isVictim, isOutranked } = permitsOf(patch.uid);
+  if (!isVictim && patch.conditions.some(({ type }) => type === "DisruptionTarget"))
+    return `marks ${key}, which it has not chosen as a victim`;
+  // After an attempt of the pod itself, `scheduler/statuses-say-why` judges the patch.
+  const isOwn = wasAssumed || state.lastDecision?.pod.id === patch.uid;
+  if (patch.nominated === null || isOwn || isOutranked) return null;
+  return `changes the nomination of ${key}, although no more important pod has taken its node`;
+}
+
+function wrongBinding(binding: Binding, key: string, state: SchedulerState, permitsOf: (uid: Uid) => Permits) {
+  const permits = permitsOf(uidOf(binding));
+  const { node, claims } = permits;
+  permits.node = "";
+  if (node !== binding.target.name) return `binds ${key} to ${binding.target.name} without such a decision`;
+  const unbound = claims.find((claimKey) => {
+    const claim = cachedObject(state, "persistentvolumeclaims", claimKey);
+    return claim !== null && !isBound(claim as PersistentVolumeClaim);
+  });
+  return unbound === undefined ? null : `binds ${key}, although its claim ${unbound} is not bound`;
+}

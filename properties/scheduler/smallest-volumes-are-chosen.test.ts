@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { orderedMapFrom } from "../../models/kernel/index.ts";
+import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { smallestVolumesAreChosen } from "./smallest-volumes-are-chosen.ts";
+import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
+
+const volume = (name: string, storage: string) =>
+  objectOf("PersistentVolume", name, { spec: { storageClassName: "late", capacity: { storage } } });
+const [large, small] = [volume("large", "2Gi"), volume("small", "1Gi")];
+const claim = objectOf("PersistentVolumeClaim", "data", {
+  spec: { storageClassName: "late", resources: { requests: { storage: "1Gi" } } },
+});
+const others = {
+  persistentvolumes: [large, small],
+  persistentvolumeclaims: [claim],
+  storageclasses: [{ metadata: { name: "late" }, volumeBindingMode: "WaitForFirstConsumer" }],
+};
+const pod = pendingPod("a", { spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] } });
+
+function after(chosen: Loose): string | null {
+  const toWrite = [{ ...chosen, spec: { ...chosen.spec, claimRef: claim.metadata } }];
+  const bindings = orderedMapFrom([["Pod-a", { toWrite, written: [] }]]);
+  const state = decided(schedulerState([nodeOf("n1")], [], { others, bindings }), pod, { node: "n1" });
+  return new ClusterDrill(smallestVolumesAreChosen).step("scheduler-1", state).violated;
+}
+
+test("holds for the smallest volume, and is violated by a larger one", () => {
+  expect(after(small)).toBeNull();
+  expect(after(large)).toBe("default/a gets n1, but its claim default/data gets large instead of small");
+});

@@ -1,0 +1,47 @@
+import { mapGet } from "../../models/kernel/index.ts";
+import type { PersistentVolume } from "../../models/machinery/kinds/index.ts";
+import { SELECTED_NODE_ANNOTATION } from "../../models/machinery/well-known.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { keyOf, uidOf } from "../cluster/objects.ts";
+import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
+import { claimKeys, volumesToBind } from "./volumes.ts";
+
+export const smallestVolumesAreChosen: ClusterProperty = {
+  id: "scheduler/smallest-volumes-are-chosen",
+  kind: "always",
+  summary: "A claim that waits for its pod gets the smallest volume that suits it, or else is provisioned on the node.",
+  source:
+    "kubernetes pkg/scheduler/framework/plugins/volumebinding/binder.go, findMatchingVolumes and AssumePodVolumes; component-helpers storage/volume/pv_helpers.go, FindMatchingVolume",
+  monitor(context) {
+    const decisions = decisionsOf(context);
+    decisions.listen((decided) => {
+      if (decided.decision.node === "" || claimKeys(decided.pod).length === 0) return;
+      const wrong = whatIsWrong(decided);
+      if (wrong !== null)
+        context.violate(`${decided.name} gets ${decided.decision.node}, ${wrong}`, evidenceOf(decided));
+    });
+    return decisions.with();
+  },
+};
+
+/** Of several equal volumes, both implementations take the first by name. */
+function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
+  const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
+  const writes = mapGet(state.bindings, uidOf(pod))?.toWrite;
+  if (node === undefined || writes === undefined) return null;
+  for (const [claim, best] of volumesToBind(known.storage, pod, node)) {
+    const key = keyOf(claim);
+    if (best === undefined) {
+      const written = writes.find((one) => one.kind === "PersistentVolumeClaim" && keyOf(one) === key);
+      if (written?.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== decision.node)
+        return `but its claim ${key} is not provisioned there`;
+      continue;
+    }
+    const chosen = writes.find(
+      (one): one is PersistentVolume => one.kind === "PersistentVolume" && one.spec.claimRef?.uid === uidOf(claim),
+    );
+    if (chosen === undefined || keyOf(chosen) !== keyOf(best))
+      return `but its claim ${key} gets ${chosen?.metadata.name ?? "no volume"} instead of ${keyOf(best)}`;
+  }
+  return null;
+}

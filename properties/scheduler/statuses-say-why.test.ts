@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { orderedMapFrom } from "../../models/kernel/index.ts";
+import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { statusesSayWhy } from "./statuses-say-why.ts";
+import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
+
+const conditions = [
+  { type: "PodScheduled", status: "False", reason: "Unschedulable", message: "0/2 nodes are available" },
+];
+
+function after(status: Loose, patched: Loose, decision: Loose = {}): string | null {
+  const pod = pendingPod("a", { cpu: "9", status });
+  const state = decided(schedulerState([nodeOf("n1")], [pod]), pod, decision);
+  const patch = { metadata: { uid: "Pod-a" }, status: patched };
+  const request = { verb: "patch", resource: "pods", subresource: "status", patch };
+  const api = { ...state.api, calls: orderedMapFrom([["1", { deadline: 0, request }]]) };
+  return new ClusterDrill(statusesSayWhy).step("scheduler-1", { ...state, api }).violated;
+}
+
+test("the condition is written, unless the pod has it", () => {
+  expect(after({}, { conditions })).toBeNull();
+  expect(after({ conditions }, {})).toBeNull();
+  expect(after({}, {})).toContain("its condition PodScheduled does not say Unschedulable");
+});
+
+test("a nomination is written, and cleared when preemption cannot help", () => {
+  expect(after({ conditions }, { nominatedNodeName: "n1" }, { nominated: "n1" })).toBeNull();
+  expect(after({ conditions }, {}, { nominated: "n1" })).toContain("nominates no node instead of n1");
+  expect(after({ conditions, nominatedNodeName: "n1" }, { nominatedNodeName: null })).toBeNull();
+  expect(after({ conditions, nominatedNodeName: "n1" }, {})).toContain("nominates n1 instead of none");
+});

@@ -1,0 +1,62 @@
+import { mapEntries } from "../../models/kernel/index.ts";
+import type { Pod } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { cachedObject } from "../cluster/informers.ts";
+import { conditionOf, uidOf } from "../cluster/objects.ts";
+import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
+import { type StatusPatch, statusPatchIn } from "./status-patches.ts";
+import { mayPreempt } from "./victims.ts";
+import { claimKeys } from "./volumes.ts";
+
+/** Judged by the status that the scheduler's informer has, with the patch that the scheduler sends. */
+export const statusesSayWhy: ClusterProperty = {
+  id: "scheduler/statuses-say-why",
+  kind: "always",
+  summary: "After a failed attempt, the status of the pod gives the reason, and the node that is kept for it or none.",
+  source:
+    "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and updatePod; pkg/scheduler/framework/preemption/preemption.go, Preempt",
+  monitor(context) {
+    const decisions = decisionsOf(context);
+    decisions.listen((decided) => {
+      if (decided.decision.node !== "") return;
+      const wrong = whatIsWrong(decided);
+      if (wrong !== null) context.violate(`${decided.name} gets no node, but ${wrong}`, evidenceOf(decided));
+    });
+    return decisions.with();
+  },
+};
+
+function whatIsWrong(decided: Decided): string | null {
+  const { state, name, decision } = decided;
+  const pod = cachedObject(state, "pods", name) as Pod | null;
+  if (pod === null || uidOf(pod) !== uidOf(decided.pod)) return null;
+  const patch = newPatchOf(decided);
+  const condition = conditionOf([...(patch?.conditions ?? []), ...(pod.status?.conditions ?? [])], "PodScheduled");
+  const reason = decided.isError ? "SchedulerError" : "Unschedulable";
+  if (condition?.status !== "False" || condition.reason !== reason || condition.message !== decision.message)
+    return `its condition PodScheduled does not say ${reason}: ${decision.message}`;
+  const before = pod.status?.nominatedNodeName ?? "";
+  const after = patch?.nominated ?? before;
+  const expected = expectedNominations(decided, before);
+  if (expected.includes(after)) return null;
+  return `its status nominates ${after || "no node"} instead of ${expected[0] || "none"}`;
+}
+
+/** The patch of the pod's status that was sent in the step of the decision. */
+function newPatchOf({ state, pod, nowUs }: Decided): StatusPatch | undefined {
+  return mapEntries(state.api.calls)
+    .filter(([, { deadline }]) => deadline === nowUs + state.apiConfig.requestTimeoutUs)
+    .flatMap(([, { request }]) => statusPatchIn(request) ?? [])
+    .findLast(({ uid }) => uid === uidOf(pod));
+}
+
+/** A pod that has looked for victims in vain gives up its node. One that has not looked keeps it. */
+function expectedNominations(decided: Decided, before: string): readonly string[] {
+  const { decision, known, pod } = decided;
+  if (decision.nominated !== "") return [decision.nominated];
+  if (before === "" || decided.isError || known.cluster.nodes.length === 0) return [""];
+  const hasLooked = mayPreempt(decided);
+  if (hasLooked === false) return [before];
+  // A PreFilter may have ended the cycle before the search, because of a claim.
+  return hasLooked === null || claimKeys(pod).length > 0 ? ["", before] : [""];
+}

@@ -1,0 +1,93 @@
+/** A second implementation of the choice of victims. */
+import type { Node, Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
+import { conditionOf, isDeleting, microsOf, selects } from "../cluster/objects.ts";
+import type { Decided } from "./decisions.ts";
+import { type Known, naiveRefusals, priorityOf } from "./feasible.ts";
+import { isBlank, podsOn } from "./naive/filter.ts";
+
+/** Whether a pod has the condition that a scheduler gives its victims. */
+export function isMarkedAsVictim({ status }: Pod): boolean {
+  const condition = conditionOf(status?.conditions, "DisruptionTarget");
+  return condition?.status === "True" && condition.reason === "PreemptionByScheduler";
+}
+
+/** No deletion of pods changes the answer of these plugins. */
+const UNRESOLVABLE = ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeAffinity"];
+
+/**
+ * Whether a pod that fits nowhere looks for victims (default_preemption.go, PodEligibleToPreemptOthers). It does not
+ * while victims are terminating on its nominated node, unless that node has become useless for it. Null if that
+ * depends on which of several filters is asked first.
+ */
+export function mayPreempt({ pod, known }: Decided): boolean | null {
+  if (pod.spec.preemptionPolicy === "Never") return false;
+  const node = known.cluster.nodes.find(({ metadata }) => metadata.name === pod.status?.nominatedNodeName);
+  if (node === undefined) return true;
+  const isLeaving = (other: Pod) => priorityOf(other) < priorityOf(pod) && isDeleting(other) && isMarkedAsVictim(other);
+  if (!podsOn(known.cluster, node).some(isLeaving)) return true;
+  if (choiceOn(known, pod, node, []) !== null) return false;
+  return naiveRefusals(known, pod, node).some((plugin) => UNRESOLVABLE.includes(plugin)) ? true : null;
+}
+
+interface Choice {
+  readonly victims: readonly Pod[];
+  /** The criteria, the most important one first. Lower values are better. */
+  readonly costs: readonly number[];
+}
+
+/** The victims on a node; null if there are none, or if deleting pods does not help. */
+export function choiceOn(known: Known, pod: Pod, node: Node, budgets: readonly PodDisruptionBudget[]): Choice | null {
+  const { pods } = known.cluster;
+  const isThere = ({ spec }: Pod) => spec.nodeName === node.metadata.name;
+  const lower = pods.filter((one) => isThere(one) && priorityOf(one) < priorityOf(pod));
+  if (lower.length === 0) return null;
+  const fits = (gone: ReadonlySet<Pod>) =>
+    naiveRefusals({ ...known, cluster: { ...known.cluster, pods: pods.filter((one) => !gone.has(one)) } }, pod, node)
+      .length === 0;
+  const gone = new Set(lower);
+  if (!fits(gone)) return null;
+  const ordered = lower.toSorted(moreImportant);
+  const guarded = violatingOf(ordered, budgets);
+  let violations = 0;
+  for (const one of [...ordered.filter((each) => guarded.has(each)), ...ordered.filter((each) => !guarded.has(each))]) {
+    gone.delete(one);
+    if (fits(gone)) continue;
+    gone.add(one);
+    if (guarded.has(one)) violations++;
+  }
+  const victims = ordered.filter((one) => gone.has(one));
+  const highest = Math.max(...victims.map(priorityOf));
+  const earliest = Math.min(...victims.filter((one) => priorityOf(one) === highest).map(startOf));
+  const sum = victims.reduce((total, one) => total + priorityOf(one) + 2 ** 31, 0);
+  return { victims, costs: [violations, highest, sum, victims.length, -earliest] };
+}
+
+/** The pods whose deletion, in this order, violates a budget. */
+function violatingOf(pods: readonly Pod[], budgets: readonly PodDisruptionBudget[]): ReadonlySet<Pod> {
+  const left = new Map(budgets.map((budget) => [budget, budget.status?.disruptionsAllowed ?? 0]));
+  const violating = new Set<Pod>();
+  for (const pod of pods)
+    for (const budget of budgets) {
+      const { namespace, labels = {}, name } = pod.metadata;
+      const { selector } = budget.spec;
+      if (budget.metadata.namespace !== namespace || isBlank(selector) || !selects(selector, labels)) continue;
+      if (Object.keys(labels).length === 0 || budget.status?.disruptedPods?.[name] !== undefined) continue;
+      left.set(budget, left.get(budget)! - 1);
+      if (left.get(budget)! < 0) violating.add(pod);
+    }
+  return violating;
+}
+
+function moreImportant(one: Pod, two: Pod): number {
+  return priorityOf(two) - priorityOf(one) || startOf(one) - startOf(two);
+}
+
+/** A pod that has not started counts as starting now. */
+function startOf({ status }: Pod): number {
+  return status?.startTime === undefined ? Number.MAX_SAFE_INTEGER : microsOf(status.startTime);
+}
+
+export function isBetter({ costs }: Choice, other: Choice): boolean {
+  const at = costs.findIndex((cost, i) => cost !== other.costs[i]);
+  return at >= 0 && costs[at]! < other.costs[at]!;
+}

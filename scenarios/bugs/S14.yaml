@@ -1,0 +1,10 @@
+id: S14
+title: The host ports of sidecars are ignored
+suite: scheduler
+source: kubernetes pkg/scheduler/util/utils.go, GetHostPorts
+violates: [scheduler/bound-pods-passed-filters]
+faults: none
+edits:
+  - file: models/scheduler/framework/pod-info.ts
+    find: 'sidecars.length === 0 ? spec.containers : [...spec.containers, ...sidecars]'
+    replace: 'spec.containers'
