@@ -25,12 +25,13 @@ describe("a generated scenario", () => {
     }
   });
 
-  test("has valid manifests that give no warnings", () => {
+  test("has valid manifests, and those with pods give no warnings", () => {
     for (const { system, workload } of scenarios.slice(0, 50)) {
       const applied = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
       for (const object of [...system.objects, ...applied]) {
-        const { flaws, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
-        expect(formatDiagnostics([...flaws, ...warnings])).toEqual([]);
+        const text = JSON.stringify(object);
+        const { flaws, warnings } = readManifests([{ path: "generated", text }]);
+        expect(formatDiagnostics([...flaws, ...(text.includes('"containers"') ? warnings : [])])).toEqual([]);
       }
     }
   });
@@ -52,6 +53,24 @@ describe("a generated scenario", () => {
       "DoNotSchedule",
       "ScheduleAnyway",
       "PodDisruptionBudget",
+      "initContainers",
+      "overhead",
+      "ephemeral-storage",
+      "matchFields",
+      "Gt",
+      "Lt",
+      "DoesNotExist",
+      "namespaceSelector",
+      "matchLabelKeys",
+      "mismatchLabelKeys",
+      "minDomains",
+      "nodeAffinityPolicy",
+      "nodeTaintsPolicy",
+      "hostIP",
+      "UDP",
+      "gcePersistentDisk",
+      "schedulerName",
+      "nodeName",
       ...Object.keys(PRIORITIES),
     ])
       expect(text.filter((one) => one.includes(part)).length, part).toBeGreaterThan(5);

@@ -5,17 +5,20 @@ import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Profile } from "../../harness/suite.ts";
-import { type ChaosPlan, withFaultsAndOperations } from "../kubernetes/chaos.ts";
+import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "../kubernetes/chaos.ts";
 import type { ClusterEpisodeContext } from "../kubernetes/episode.ts";
-import type { OperationKind } from "../kubernetes/operations.ts";
+import { schedulerSettings } from "../kubernetes/features/scheduling.ts";
+import { type OperationKind, SESSIONS } from "../kubernetes/operations.ts";
+import { overlay } from "../kubernetes/overlay.ts";
 import type { ClusterShape } from "../kubernetes/scenario.ts";
-import { REAL_TIMINGS, SHORT_TIMINGS } from "../kubernetes/timings.ts";
+import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS } from "../kubernetes/timings.ts";
 import { IMAGE_BEHAVIOURS } from "../kubernetes/workloads.ts";
 import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS, type SchedulingEpisodeKind, schedulingEpisode } from "./episodes.ts";
+import { SCHEDULER_SUITE_FEATURES } from "./features.ts";
 import { type NodePlan, nodePlans } from "./nodes.ts";
-import { baseObjects, KINDS, workloadPlans } from "./workloads.ts";
+import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 
 /** The same fields as in a scenario of `control-plane`. */
 export const SchedulerScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("scheduler") });
@@ -42,22 +45,20 @@ interface Swarm extends ChaosPlan {
   readonly nodes: readonly NodePlan[];
   /** Whether requests time out before the leader's lease does. */
   readonly hasShortTimeout: boolean;
-  /** The maximum duration of a scheduling attempt. In a long one, as with many nodes, more happens concurrently. */
-  readonly attemptMaxMs: number;
-  /** How long a pod waits for its claims. */
-  readonly bindTimeoutMs: number;
+  /** Settings of the scheduler. */
+  readonly settings: object;
 }
 
 type Size = Pick<ClusterShape, "masters" | "nodes" | "etcd" | "etcdMembers" | "zones"> & { readonly volumes: number };
 
 /** Most clusters have one master, because the suite `control-plane` already tests failures of masters. */
 const size: Arbitrary<Size> = fc.record({
-  masters: weighted([6, 1], [3, 2], [1, 3]),
-  nodes: weighted([1, 1], [3, 2], [5, 3], [4, 4], [2, 6], [1, 10]),
-  etcd: weighted<"stacked" | "external">([1, "stacked"], [3, "external"]),
-  etcdMembers: weighted([4, 1], [1, 3]),
+  masters: weighted([14, 1], [5, 2], [1, 3]),
+  nodes: weighted([3, 1], [8, 2], [10, 3], [4, 4], [1, 6]),
+  etcd: weighted<"stacked" | "external">([1, "stacked"], [6, "external"]),
+  etcdMembers: weighted([14, 1], [1, 3]),
   zones: fc.constantFrom(1, 2, 2, 3),
-  volumes: fc.integer({ min: 0, max: 6 }),
+  volumes: fc.integer({ min: 0, max: 2 }),
 });
 
 /**
@@ -67,7 +68,7 @@ const size: Arbitrary<Size> = fc.record({
  */
 export function schedulerScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<SchedulerScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return swarm(profile, own).chain((drawn) => scenarioIn(drawn, profile));
+  return swarm(profile, own).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
 function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
@@ -75,22 +76,20 @@ function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
     .record({
       faults: fc.subarray([...COMMON_FAULTS], { minLength: 0, maxLength: 6 }),
       operations: fc.subarray([...OPERATIONS], { minLength: 0 }),
-      episodes: fc.subarray([...SCHEDULING_EPISODE_KINDS], { minLength: 1 }),
-      chaosMs: chaosDuration(5000, profile),
-      pace: weighted([12, SHORT_TIMINGS], [1, REAL_TIMINGS]),
+      // The most general kind is in every run.
+      episodes: fc.subarray([...SCHEDULING_EPISODE_KINDS]).map((kinds) => [...kinds, "podChurn" as const]),
+      chaosMs: chaosDuration(profile.chaosMsMax / 2, profile),
+      pace: weighted([24, SHORT_TIMINGS], [1, REAL_TIMINGS]),
       kinds: fc.subarray([...KINDS], { minLength: 1 }),
       size,
       driftMax: clockDriftMax,
       hasShortTimeout: fc.boolean(),
-      attemptMaxMs: fc.constantFrom(5, 5, 50, 400),
-      bindTimeoutMs: fc.constantFrom(3000, 30_000),
+      settings: schedulerSettings,
     })
     .chain(({ kinds, size, ...rest }) =>
-      fc.tuple(workloadPlans(kinds), nodePlans(size.nodes)).map(([list, nodes]): Swarm => {
-        const base = baseObjects(size.zones, size.volumes);
-        const generated = list.flatMap(({ plan, beside }) => [plan.given!, ...beside]);
-        const objects = own === null ? [...base, ...generated] : [...base, ...own.objects];
-        return { ...rest, size, nodes, plans: own === null ? list.map(({ plan }) => plan) : own.plans, objects };
+      fc.tuple(plainPlans(kinds), nodePlans(size.nodes)).map(([plans, nodes]): Swarm => {
+        const objects = [...baseObjects(size.zones, size.volumes), ...(own?.objects ?? [])];
+        return { ...rest, size, nodes, plans: own?.plans ?? plans, objects };
       }),
     );
 }
@@ -111,14 +110,22 @@ function systemOf(drawn: Swarm): ClusterSpec {
   };
 }
 
-function configOf({ pace: { config }, hasShortTimeout, attemptMaxMs, bindTimeoutMs }: Swarm) {
-  const client = hasShortTimeout ? { ...config.client, requestTimeoutMs: 1500 } : config.client;
-  const scheduler = { ...config.scheduler, attemptMaxMs, bindTimeoutMs };
-  return settingsWith({ ...config, ...(client === undefined ? {} : { client }), scheduler });
+function configOf({ pace, size, hasShortTimeout, settings }: Swarm) {
+  const members = size.etcd === "external" ? size.etcdMembers : size.masters;
+  const changes = [
+    pace.name === "short" ? quietSettings(size.masters, members) : {},
+    hasShortTimeout ? { client: { requestTimeoutMs: 1500 } } : {},
+    { scheduler: settings, kubectl: { sessions: SESSIONS } },
+  ];
+  return settingsWith(changes.reduce<typeof pace.config>(overlay, pace.config));
 }
 
-function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<SchedulerScenario> {
+function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<SchedulerScenario> {
   const base = { suite: "scheduler", system: systemOf(drawn) };
   const episodeIn = (context: ClusterEpisodeContext) => schedulingEpisode(drawn.episodes, context);
-  return withFaultsAndOperations(base, drawn, episodeIn, profile) as Arbitrary<SchedulerScenario>;
+  const scenario =
+    own === null
+      ? withFeaturesAndChaos(base, drawn, episodeIn, profile, SCHEDULER_SUITE_FEATURES)
+      : withFaultsAndOperations(base, drawn, episodeIn, profile);
+  return scenario as Arbitrary<SchedulerScenario>;
 }

@@ -1,5 +1,6 @@
 import type { EpisodeGenerator } from "../kubernetes/episode.ts";
 import { episodeGenerator } from "../shared/episode.ts";
+import { podChurn } from "./episodes/churn.ts";
 import { allNodesUnschedulable, nodeReplaced, uncordonDuringAttempt } from "./episodes/nodes.ts";
 import {
   affinityTargetChurn,
@@ -24,6 +25,7 @@ const KINDS = {
   leadChanges: schedulerFailover,
   claimsWait: lateBindingClaims,
   oneVolumeForTwo,
+  podChurn,
 } as const satisfies Record<string, EpisodeGenerator>;
 
 export type SchedulingEpisodeKind = keyof typeof KINDS;

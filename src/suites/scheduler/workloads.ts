@@ -1,89 +1,43 @@
-import {
-  HOSTNAME_LABEL,
-  NO_PROVISIONER,
-  NOT_READY_TAINT,
-  UNREACHABLE_TAINT,
-  ZONE_LABEL,
-} from "../../../models/machinery/well-known.ts";
+/** The workloads of the scheduler suite, and the pods without an owner that its episodes create. */
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import type { WorkloadKind, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
+import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { planOfManifest } from "../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
-import { IMAGES } from "../kubernetes/workloads.ts";
+import type { ClusterEpisodeContext } from "../kubernetes/episode.ts";
+import { DEDICATED, DISK, preferredNodes, requiredNodes } from "../kubernetes/features/scheduling/nodes.ts";
+import {
+  anyPriority,
+  hostPort,
+  PRIORITY_CLASSES,
+  type Priority,
+  requesting,
+  requestingGpus,
+} from "../kubernetes/features/scheduling/resources.ts";
+import { appSelector, preferredPods, requiredPods, spreadPods } from "../kubernetes/features/scheduling/topology.ts";
+import { claimSpec, claimTemplates, STORAGE_CLASSES, zonalVolume } from "../kubernetes/features/scheduling/volumes.ts";
+import { PLACEMENTS } from "../kubernetes/features/scheduling.ts";
+import { IMAGES, manifestsOf } from "../kubernetes/workloads.ts";
 import { weighted } from "../shared/arbitrary.ts";
-import { DEDICATED, DISK, GPU } from "./nodes.ts";
+
+export { PRIORITIES, type Priority } from "../kubernetes/features/scheduling/resources.ts";
+export {
+  claim,
+  IMMEDIATE_CLASS,
+  PROVISIONED_CLASS,
+  ZONAL_CLASS,
+  zonalVolume,
+} from "../kubernetes/features/scheduling/volumes.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
-
-/** Priority classes. Pods of the class `patient` preempt no others. */
-export const PRIORITIES = { urgent: 10_000, high: 1000, low: -10, patient: 5000 } as const;
-export type Priority = keyof typeof PRIORITIES;
-
-const priorityClasses: readonly ManifestSpec[] = Object.entries(PRIORITIES).map(([name, value]) => ({
-  apiVersion: "scheduling.k8s.io/v1",
-  kind: "PriorityClass",
-  metadata: { name },
-  value,
-  ...(name === "patient" ? { preemptionPolicy: "Never" } : {}),
-}));
-
-/**
- * Storage classes. Volumes of `zonal` exist, each in one zone, and are bound when the pod has a node. Volumes of `made`
- * are provisioned when the pod has a node. Volumes of `instant` exist, and are bound at once.
- */
-export const ZONAL_CLASS = "zonal";
-export const PROVISIONED_CLASS = "made";
-export const IMMEDIATE_CLASS = "instant";
-
-const storageClasses: readonly ManifestSpec[] = [
-  { name: ZONAL_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" },
-  { name: PROVISIONED_CLASS, provisioner: "example.com/disks", volumeBindingMode: "WaitForFirstConsumer" },
-  { name: IMMEDIATE_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "Immediate" },
-].map(({ name, ...rest }) => ({
-  apiVersion: "storage.k8s.io/v1",
-  kind: "StorageClass",
-  metadata: { name },
-  ...rest,
-}));
 
 /** The first objects of every run: priority classes, storage classes and volumes. */
 export function baseObjects(zones: number, volumes: number): readonly ManifestSpec[] {
   const made = Array.from({ length: volumes }, (_, i) => zonalVolume(`v${i + 1}`, `zone-${(i % zones) + 1}`));
-  return [...priorityClasses, ...storageClasses, ...made];
+  return [...PRIORITY_CLASSES, ...STORAGE_CLASSES, ...made];
 }
 
-/** A volume that can only be used in a zone. */
-export function zonalVolume(name: string, zone: string, storageClassName = ZONAL_CLASS): ManifestSpec {
-  const matchExpressions = [{ key: ZONE_LABEL, operator: "In", values: [zone] }];
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: { name },
-    spec: {
-      capacity: { storage: "1Gi" },
-      accessModes: ["ReadWriteOnce"],
-      persistentVolumeReclaimPolicy: "Retain",
-      storageClassName,
-      hostPath: { path: `/data/${name}` },
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-    },
-  };
-}
-
-export function claim(name: string, storageClassName: string): ManifestSpec {
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { name, namespace: "default" },
-    spec: claimSpec(storageClassName),
-  };
-}
-
-function claimSpec(storageClassName: string) {
-  return { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-}
-
-/** Constraints of pods on their nodes, besides CPU and memory. */
+/** The most common placements by name, for episodes that need a certain one. */
 export const POD_CONSTRAINTS = [
   "disk",
   "disks",
@@ -102,7 +56,30 @@ export const POD_CONSTRAINTS = [
 ] as const;
 export type PodConstraint = (typeof POD_CONSTRAINTS)[number];
 
-/** The parameters of a workload's pods. */
+const term = (app: string, topologyKey: string) => ({ labelSelector: appSelector(app), topologyKey });
+const softTerm = (app: string) => ({ weight: 10, podAffinityTerm: term(app, HOSTNAME_LABEL) });
+const diskTerm = (requirement: object) => ({ matchExpressions: [{ key: DISK, ...requirement }] });
+const spread = (app: string, key: string, whenUnsatisfiable: string) =>
+  spreadPods([{ ...term(app, key), maxSkew: 1, whenUnsatisfiable }]);
+
+const CONSTRAINT_PATCHES: Readonly<Record<PodConstraint, (plan: PodPlan) => WorkloadPatch>> = {
+  disk: () => ({ pod: { nodeSelector: { [DISK]: "ssd" } } }),
+  disks: () => requiredNodes([diskTerm({ operator: "In", values: ["hdd"] }), diskTerm({ operator: "Exists" })]),
+  softDisk: () => preferredNodes([{ weight: 20, preference: diskTerm({ operator: "NotIn", values: ["ssd"] }) }]),
+  apart: ({ app }) => requiredPods("podAntiAffinity", [term(app, HOSTNAME_LABEL)]),
+  softApart: ({ app }) => preferredPods("podAntiAffinity", [softTerm(app)]),
+  apartInZone: ({ friend }) => requiredPods("podAntiAffinity", [term(friend, ZONE_LABEL)]),
+  together: ({ friend }) => requiredPods("podAffinity", [term(friend, ZONE_LABEL)]),
+  softTogether: ({ friend }) => preferredPods("podAffinity", [softTerm(friend)]),
+  spreadHosts: ({ app }) => spread(app, HOSTNAME_LABEL, "DoNotSchedule"),
+  spreadZones: ({ app }) => spread(app, ZONE_LABEL, "DoNotSchedule"),
+  softSpread: ({ app }) => spread(app, ZONE_LABEL, "ScheduleAnyway"),
+  tolerates: () => ({ pod: { tolerations: [{ key: DEDICATED, operator: "Exists", effect: "NoSchedule" }] } }),
+  gpu: () => requestingGpus(1),
+  hostPort: () => ({ container: { ports: [hostPort(8080)] } }),
+};
+
+/** The parameters of the pods of an episode. */
 export interface PodPlan {
   readonly app: string;
   /** Another app, for affinities with its pods. */
@@ -113,109 +90,68 @@ export interface PodPlan {
   readonly priority: Priority | null;
   readonly graceSeconds: number;
   readonly wishes: readonly PodConstraint[];
+  /** Placements that were drawn for it. */
+  readonly patches?: readonly WorkloadPatch[];
 }
+
+const image = weighted<string>([5, IMAGES.v1], [1, IMAGES.slow], [1, IMAGES.stubborn]);
+const graceSeconds = fc.constantFrom(1, 2, 5);
 
 export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
   cpu: weighted([1, "100m"], [3, "300m"], [3, "500m"], [2, "800m"], [1, "1500m"]),
   memory: fc.constantFrom("32Mi", "128Mi", "512Mi"),
-  image: weighted<string>([5, IMAGES.v1], [1, IMAGES.slow], [1, IMAGES.stubborn]),
-  priority: weighted<Priority | null>([4, null], [1, "low"], [2, "high"], [1, "urgent"], [1, "patient"]),
-  graceSeconds: fc.constantFrom(1, 2, 5),
+  image,
+  priority: fc.option(anyPriority, { freq: 2 }),
+  graceSeconds,
   wishes: fc.oneof(
-    { weight: 2, arbitrary: fc.constant<PodConstraint[]>([]) },
+    { weight: 3, arbitrary: fc.constant<PodConstraint[]>([]) },
     { weight: 3, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 1, maxLength: 1 }) },
-    { weight: 2, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 2, maxLength: 3 }) },
+    { weight: 1, arbitrary: fc.subarray([...POD_CONSTRAINTS], { minLength: 2, maxLength: 3 }) },
   ),
 });
 
-const TOLERATIONS = [NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({
-  key,
-  operator: "Exists",
-  effect: "NoExecute",
-  tolerationSeconds: 5,
-}));
+/** A pod plan sets requests and priority itself. */
+const FURTHER_PLACEMENTS = Object.entries(PLACEMENTS).flatMap(([name, placement]) =>
+  name === "requests" || name === "priority" ? [] : [placement],
+);
+
+/**
+ * The plan of pods with up to three placements of any kind.
+ *
+ * @param others the apps that their terms may select, besides their own and the workloads
+ */
+export function placedPodPlan(
+  { plans, cast }: ClusterEpisodeContext,
+  app: string,
+  others: readonly string[] = [],
+): Arbitrary<PodPlan> {
+  const subject = { app, apps: [app, ...others, ...plans.map(({ name }) => name)], nodes: cast.nodes };
+  const patches = weighted([2, 0], [4, 1], [2, 2], [1, 3])
+    .chain((count) => fc.subarray(FURTHER_PLACEMENTS, { minLength: count, maxLength: count }))
+    .chain((placements) => {
+      const compatible = placements.filter(({ groups = [] }, i) =>
+        placements.slice(0, i).every((other) => !other.groups?.some((group) => groups.includes(group))),
+      );
+      return fc.tuple(...compatible.map((placement) => placement.draw(subject)));
+    });
+  return fc.tuple(podPlan, patches).map(([plan, patches]) => ({ ...plan, app, friend: app, wishes: [], patches }));
+}
+
+function templateOf(plan: PodPlan) {
+  const { spec } = manifestOf("ReplicaSet", plan.app, 1, plan);
+  return (spec as { readonly template: { readonly metadata: Fields; readonly spec: Fields } }).template;
+}
 
 /** The spec of a pod or of a pod template. */
 export function podSpec(plan: PodPlan, more: Fields = {}): Fields {
-  const { cpu, memory, image, priority, graceSeconds, wishes } = plan;
-  const has = (constraint: PodConstraint) => wishes.includes(constraint);
-  const requests = { cpu, memory, ...(has("gpu") ? { [GPU]: 1 } : {}) };
-  const limits = has("gpu") ? { limits: { [GPU]: 1 } } : {};
-  const container = {
-    name: "main",
-    image,
-    resources: { requests, ...limits },
-    ...(has("hostPort") ? { ports: [{ containerPort: 80, hostPort: 8080 }] } : {}),
-  };
-  const spread = spreadOf(plan);
-  const affinity = affinityOf(plan);
-  return {
-    containers: [container],
-    terminationGracePeriodSeconds: graceSeconds,
-    tolerations: has("tolerates")
-      ? [...TOLERATIONS, { key: DEDICATED, operator: "Exists", effect: "NoSchedule" }]
-      : TOLERATIONS,
-    ...(priority === null ? {} : { priorityClassName: priority }),
-    ...(has("disk") ? { nodeSelector: { [DISK]: "ssd" } } : {}),
-    ...(spread.length === 0 ? {} : { topologySpreadConstraints: spread }),
-    ...(Object.keys(affinity).length === 0 ? {} : { affinity }),
-    ...more,
-  };
-}
-
-function spreadOf({ app, wishes }: PodPlan): readonly Fields[] {
-  const spread = (topologyKey: string, whenUnsatisfiable: string, maxSkew: number) => ({
-    maxSkew,
-    topologyKey,
-    whenUnsatisfiable,
-    labelSelector: { matchLabels: { app } },
-  });
-  const found: Fields[] = [];
-  if (wishes.includes("spreadHosts")) found.push(spread(HOSTNAME_LABEL, "DoNotSchedule", 1));
-  if (wishes.includes("spreadZones")) found.push(spread(ZONE_LABEL, "DoNotSchedule", 1));
-  if (wishes.includes("softSpread")) found.push(spread(found.length === 0 ? ZONE_LABEL : DISK, "ScheduleAnyway", 1));
-  return found;
-}
-
-function affinityOf({ app, friend, wishes }: PodPlan): Fields {
-  const has = (constraint: PodConstraint) => wishes.includes(constraint);
-  const term = (of: string, topologyKey: string) => ({ labelSelector: { matchLabels: { app: of } }, topologyKey });
-  const soft = (of: string, topologyKey: string) => ({ weight: 10, podAffinityTerm: term(of, topologyKey) });
-  const disk = (operator: string, values?: readonly string[]) => ({
-    matchExpressions: [{ key: DISK, operator, ...(values === undefined ? {} : { values }) }],
-  });
-  const node = {
-    ...(has("disks")
-      ? { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [disk("In", ["hdd"]), disk("Exists")] } }
-      : {}),
-    ...(has("softDisk")
-      ? { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 20, preference: disk("NotIn", ["ssd"]) }] }
-      : {}),
-  };
-  const apart = [
-    ...(has("apart") ? [term(app, HOSTNAME_LABEL)] : []),
-    ...(has("apartInZone") ? [term(friend, ZONE_LABEL)] : []),
-  ];
-  const anti = {
-    ...(apart.length === 0 ? {} : { requiredDuringSchedulingIgnoredDuringExecution: apart }),
-    ...(has("softApart") ? { preferredDuringSchedulingIgnoredDuringExecution: [soft(app, HOSTNAME_LABEL)] } : {}),
-  };
-  const together = {
-    ...(has("together") ? { requiredDuringSchedulingIgnoredDuringExecution: [term(friend, ZONE_LABEL)] } : {}),
-    ...(has("softTogether") ? { preferredDuringSchedulingIgnoredDuringExecution: [soft(friend, HOSTNAME_LABEL)] } : {}),
-  };
-  const filled = (name: string, value: Fields) => (Object.keys(value).length === 0 ? {} : { [name]: value });
-  return { ...filled("nodeAffinity", node), ...filled("podAntiAffinity", anti), ...filled("podAffinity", together) };
+  const { restartPolicy: _, ...spec } = templateOf(plan).spec;
+  return { ...spec, ...more };
 }
 
 /** A pod without an owner. */
 export function pod(name: string, plan: PodPlan, more: Fields = {}): ManifestSpec {
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name, namespace: "default", labels: { app: plan.app } },
-    spec: podSpec(plan, more),
-  };
+  const metadata = { name, namespace: "default", ...templateOf(plan).metadata };
+  return { apiVersion: "v1", kind: "Pod", metadata, spec: podSpec(plan, more) };
 }
 
 /** The fields of a pod's spec that mount a claim. */
@@ -231,76 +167,66 @@ export const KINDS = [
   "DaemonSet",
 ] as const satisfies readonly WorkloadKind[];
 
-interface Workload {
-  readonly plan: WorkloadPlan;
-  /** Other objects for it: a disruption budget, if it has one. */
-  readonly beside: readonly ManifestSpec[];
+type Kind = (typeof KINDS)[number];
+
+/** A workload without features, whose pods all start at once. */
+function plainPlan(kind: Kind, name: string, replicas: number): WorkloadPlan {
+  const { given: _, ...defaults } = planOfManifest({ kind, metadata: { name }, spec: { replicas } });
+  return { ...defaults, tolerationSeconds: 5, parallel: kind === "StatefulSet" };
 }
 
-const options = fc.record({
-  replicas: fc.integer({ min: 1, max: 6 }),
-  budget: weighted([2, null], [1, { maxUnavailable: 1 }], [1, { minAvailable: 1 }]),
-  claims: weighted<string | null>([1, null], [2, ZONAL_CLASS], [1, PROVISIONED_CLASS]),
-});
-
-/** Generates workloads of these kinds, with the names `w1`, `w2` and so on. */
-export function workloadPlans(kinds: readonly (typeof KINDS)[number][]): Arbitrary<readonly Workload[]> {
-  const one = fc.record({
-    kind: fc.constantFrom(...kinds),
-    pods: podPlan,
-    options,
-    friend: fc.integer({ min: 1, max: 4 }),
-  });
-  return fc.array(one, { minLength: 1, maxLength: 4, size: "max" }).map((list) =>
-    list.map(({ kind, pods, options: { replicas, budget, claims }, friend }, i): Workload => {
-      const name = `w${i + 1}`;
-      const image = kind === "Job" ? IMAGES.job : pods.image;
-      // A DaemonSet has no constraints, because some nodes would never meet them.
-      const wishes = kind === "DaemonSet" ? [] : pods.wishes;
-      const plan: PodPlan = { ...pods, image, wishes, app: name, friend: `w${Math.min(friend, list.length)}` };
-      const given = manifestOf(kind, name, replicas, plan, claims);
-      const selector = { matchLabels: { app: name } };
-      const metadata = { name, namespace: "default" };
-      const pdb = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { ...budget, selector } };
-      return {
-        plan: { ...planOfManifest(given), replicas, image },
-        beside: budget === null || kind === "Job" || kind === "DaemonSet" ? [] : [pdb],
-      };
-    }),
-  );
-}
-
+/** The manifest of a workload whose pods follow a plan. */
 export function manifestOf(
-  kind: (typeof KINDS)[number],
+  kind: Kind,
   name: string,
   replicas: number,
   plan: PodPlan,
   claims: string | null = null,
 ): ManifestSpec {
-  const template = {
-    metadata: { labels: { app: name } },
-    spec: podSpec(plan, kind === "Job" ? { restartPolicy: "Never" } : {}),
-  };
-  const selector = { matchLabels: { app: name } };
-  const metadata = { name, namespace: "default", labels: { app: name } };
-  const apps = (spec: Fields): ManifestSpec => ({ apiVersion: "apps/v1", kind, metadata, spec });
-  switch (kind) {
-    case "Deployment":
-    case "ReplicaSet":
-      return apps({ replicas, selector, template });
-    case "StatefulSet": {
-      const templates =
-        claims === null ? {} : { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec(claims) }] };
-      return apps({ replicas, serviceName: name, selector, podManagementPolicy: "Parallel", template, ...templates });
-    }
-    case "DaemonSet":
-      return apps({ selector, template });
-    case "Job":
-      return {
-        apiVersion: "batch/v1",
-        kind,
-        metadata,
-        spec: { completions: replicas + 1, parallelism: replicas, backoffLimit: 20, template },
-      };
-  }
+  const { cpu, memory, image, priority, graceSeconds, wishes } = plan;
+  const patches = [
+    requesting({ cpu, memory }),
+    priority === null ? {} : { pod: { priorityClassName: priority } },
+    claims === null || kind !== "StatefulSet" ? {} : claimTemplates([claimSpec(claims)]),
+    ...wishes.map((constraint) => CONSTRAINT_PATCHES[constraint](plan)),
+    ...(plan.patches ?? []),
+  ];
+  return manifestsOf({ ...plainPlan(kind, name, replicas), image, graceSeconds, patches })[0]!;
+}
+
+/** Generates workloads of these kinds, with the names `w1`, `w2` and so on. Features are added later. */
+export function plainPlans(kinds: readonly Kind[]): Arbitrary<readonly WorkloadPlan[]> {
+  const one = fc.record({
+    kind: fc.constantFrom(...kinds),
+    replicas: fc.integer({ min: 1, max: 6 }),
+    image,
+    graceSeconds,
+    service: weighted([3, false], [1, true]),
+    budget: weighted<WorkloadPlan["budget"]>([2, null], [1, { maxUnavailable: 1 }], [1, { minAvailable: 1 }]),
+  });
+  return fc.array(one, { minLength: 1, maxLength: 4, size: "max" }).map((list) =>
+    list.map(({ kind, replicas, ...drawn }, i) => ({
+      ...plainPlan(kind, `w${i + 1}`, replicas),
+      ...drawn,
+      ...(kind === "Job" && { image: IMAGES.job }),
+      ...((kind === "Job" || kind === "DaemonSet") && { budget: null }),
+    })),
+  );
+}
+
+interface Workload {
+  readonly plan: WorkloadPlan;
+  /** Other objects for it, such as a disruption budget. */
+  readonly beside: readonly ManifestSpec[];
+}
+
+/** As {@link plainPlans}, with finished manifests whose pods follow a {@link podPlan}, for suites without features. */
+export function workloadPlans(kinds: readonly Kind[]): Arbitrary<readonly Workload[]> {
+  const withPods = (plan: WorkloadPlan) =>
+    podPlan.map((drawn): Workload => {
+      const { kind, name, replicas, image } = plan;
+      const given = manifestOf(kind as Kind, name, replicas, { ...drawn, image, app: name, friend: "w1" });
+      return { plan: { ...plan, given }, beside: manifestsOf(plan).slice(1) };
+    });
+  return plainPlans(kinds).chain((plans) => fc.tuple(...plans.map(withPods)));
 }

@@ -5,9 +5,27 @@ import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import type { ClusterEpisodeContext } from "../../kubernetes/episode.ts";
 import { kubectl, objectRef } from "../../kubernetes/episode.ts";
-import { outage } from "../../shared/episode.ts";
+import { onSend, outage } from "../../shared/episode.ts";
 
 export const LEADER = "schedulerLeader";
+
+/** The start of a scheduling attempt. */
+export const AT_ATTEMPT = { process: LEADER, effect: "setTimer", detail: "attempt", nth: 1, edge: "after" } as const;
+
+/** The start of one of the next attempts, or one of the next requests about pods. */
+export const schedulerPoint = fc
+  .tuple(
+    fc.constantFrom(
+      null,
+      null,
+      null,
+      "apiCall patch pods/status",
+      "apiCall create pods/binding",
+      "apiCall delete pods",
+    ),
+    fc.constantFrom(1, 1, 2, 3),
+  )
+  .map(([detail, nth]) => (detail === null ? { ...AT_ATTEMPT, nth } : onSend(LEADER, detail, nth)));
 
 /** Applies objects one at a time, `everyMs` apart. */
 export function applyInSequence(

@@ -10,15 +10,14 @@ import {
   objectRef,
   workloadRef,
 } from "../../kubernetes/episode.ts";
-import { onSend } from "../../shared/episode.ts";
 import { DEDICATED, DISK } from "../nodes.ts";
 import { pod, podPlan } from "../workloads.ts";
 import {
   applyInSequence,
   delayedResponses,
-  LEADER,
   schedulerFault,
   schedulerFaults,
+  schedulerPoint,
   watchDelay,
   watchEventLoss,
 } from "./actions.ts";
@@ -109,12 +108,10 @@ export const uncordonDuringAttempt: EpisodeGenerator = (context) => {
   return drawEpisode({
     atMs: episodeStart(context, 10_000),
     pods: podPlan,
-    detail: fc.constantFrom("apiCall patch pods/status", "apiCall create pods/binding", "apiCall delete pods"),
+    on: schedulerPoint,
     node: fc.constantFrom(...cast.nodes),
-    nth: fc.integer({ min: 1, max: 3 }),
     isUnanswered: fc.boolean(),
-  }).map(({ atMs, pods, detail, node, nth, isUnanswered }) => {
-    const on = onSend(LEADER, detail, nth);
+  }).map(({ atMs, pods, on, node, isUnanswered }) => {
     const close = cast.nodes.map((name) => closeNode("cordon", name, atMs));
     const workload: ClusterOperation[] = [
       ...close,

@@ -1,13 +1,16 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../../kubernetes/episode.ts";
+import { appSelector } from "../../kubernetes/features/scheduling/topology.ts";
 import { IMAGES } from "../../kubernetes/workloads.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import { onSend, type Trigger } from "../../shared/episode.ts";
-import { manifestOf, type Priority, pod, podPlan } from "../workloads.ts";
+import { manifestOf, type Priority, placedPodPlan, pod, podPlan } from "../workloads.ts";
 import {
+  AT_ATTEMPT,
   applyInSequence,
   delayedResponses,
   LEADER,
@@ -88,7 +91,8 @@ export const preemptingPods: EpisodeGenerator = (context) => {
     second: fc.constantFrom<(Priority | null)[]>(null, "low", "high", "urgent"),
     counts: fc.tuple(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 0, max: 3 })),
     laterMs: fc.integer({ min: 0, max: 3000 }),
-    pods: podPlan,
+    pods: placedPodPlan(context, "major", ["minor", "filler"]),
+    budget: fc.constantFrom(null, null, 0, 1, 2),
     cpu: fc.constantFrom("500m", "800m", "1000m", "1500m"),
     fill: weighted([3, true], [1, false]),
     withdrawn: fc.constantFrom("no", "atAttempt", "atDelete", "later"),
@@ -98,17 +102,13 @@ export const preemptingPods: EpisodeGenerator = (context) => {
     faultMs: fc.integer({ min: 100, max: 4000 }),
     faultAfterMs: fc.integer({ min: 0, max: 2500 }),
   }).map((drawn) => {
-    const { atMs, first, second, counts, laterMs, pods, cpu, fill, withdrawn, sideEffect } = drawn;
-    const wishes = pods.wishes.filter((constraint) => constraint !== "disk" && constraint !== "gpu");
+    const { atMs, first, second, counts, laterMs, pods, budget, cpu, fill, withdrawn, sideEffect } = drawn;
     const list = (name: string, priority: Priority | null, count: number) =>
-      Array.from({ length: count }, (_, i) =>
-        pod(`${name}-${i + 1}`, { ...pods, wishes, cpu, priority, app: name, friend: "w1" }),
-      );
-    const filler = { ...pods, wishes: [], cpu: "400m", priority: "low" as const, app: "filler", friend: "w1" };
+      Array.from({ length: count }, (_, i) => pod(`${name}-${i + 1}`, { ...pods, cpu, priority, app: name }));
+    const filler = { ...pods, patches: [], cpu: "400m", priority: "low" as const, app: "filler" };
+    const fillers = [manifestOf("ReplicaSet", "filler", nodes * 5, filler), ...fillerBudget(budget)];
     const workload: ClusterOperation[] = [
-      ...(fill
-        ? applyInSequence([manifestOf("ReplicaSet", "filler", nodes * 5, filler)], Math.max(0, atMs - 5000))
-        : []),
+      ...(fill ? applyInSequence(fillers, Math.max(0, atMs - 5000)) : []),
       ...applyInSequence(list("major", first, counts[0]), atMs, { everyMs: 20 }),
       ...applyInSequence(list("minor", second, counts[1]), atMs + laterMs, { everyMs: 20, session: 1 }),
     ];
@@ -116,7 +116,7 @@ export const preemptingPods: EpisodeGenerator = (context) => {
       workload.push(kubectl.scale(atMs + drawn.withdrawnMs, 3, objectRef("replicasets", "default", "filler"), 1));
     if (withdrawn === "later") workload.push(podDeleted("major-1", atMs + drawn.withdrawnMs));
     else if (withdrawn === "atDelete") workload.push(podDeleted("major-1", atMs, { on: atDeletion }));
-    else if (withdrawn === "atAttempt") workload.push(podDeleted("major-1", atMs, { on: atAttempt }));
+    else if (withdrawn === "atAttempt") workload.push(podDeleted("major-1", atMs, { on: AT_ATTEMPT }));
     const faults: Fault[] = [...schedulerFaults(drawn.faultKind, context, atMs + drawn.faultAfterMs, drawn.faultMs)];
     const when = { atMs, on: atDeletion };
     if (sideEffect === "unanswered") faults.push(...delayedResponses(context.cast, when, 2000));
@@ -126,8 +126,14 @@ export const preemptingPods: EpisodeGenerator = (context) => {
   });
 };
 
-/** The start of a scheduling attempt, and the deletion of a preempted pod. */
-const atAttempt = { process: LEADER, effect: "setTimer", detail: "attempt", nth: 1, edge: "after" } as const;
+function fillerBudget(maxUnavailable: number | null): readonly ManifestSpec[] {
+  if (maxUnavailable === null) return [];
+  const metadata = { name: "filler", namespace: "default" };
+  const spec = { maxUnavailable, selector: appSelector("filler") };
+  return [{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec }];
+}
+
+/** The deletion of a preempted pod. */
 const atDeletion = onSend(LEADER, "apiCall delete pods");
 
 /** Pods with scheduling gates, which are removed one by one. The first pod may be deleted before that. */
@@ -142,17 +148,20 @@ export const gatedPods: EpisodeGenerator = (context) =>
     faultMs: fc.integer({ min: 100, max: 3000 }),
   }).map(({ atMs, podBatch: { pods, count, everyMs }, priority, ungateMs, deleted, faultKind, faultMs }) => {
     const names = Array.from({ length: count }, (_, i) => `gated-${i + 1}`);
-    const gates = { schedulingGates: [{ name: "example.com/quota" }] };
+    const last = { name: "example.com/quota" };
+    const gates = { schedulingGates: [{ name: "example.com/review" }, last] };
     const list = names.map((name) => pod(name, { ...pods, priority, app: "gated", friend: "w1" }, gates));
-    const removeGate = (name: string, i: number) =>
-      kubectl.patch(atMs + ungateMs + i * 150, 3, objectRef("pods", "default", name), {
-        spec: { schedulingGates: null },
-      });
+    const removeGates = (name: string, i: number) =>
+      [[last], null].map((schedulingGates, step) =>
+        kubectl.patch(atMs + ungateMs + (i + step - 1) * 150, 3, objectRef("pods", "default", name), {
+          spec: { schedulingGates },
+        }),
+      );
     return {
       workload: [
         ...applyInSequence(list, atMs, { everyMs }),
         ...(deleted ? [podDeleted(names[0]!, atMs + ungateMs - 50)] : []),
-        ...names.map(removeGate),
+        ...names.flatMap(removeGates),
       ],
       faults: schedulerFaults(faultKind, context, atMs + ungateMs - 100, faultMs),
     };

@@ -2,6 +2,8 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../../kubernetes/episode.ts";
+import { CONFINED_CLASS, claimDemand, claimSpec, variedVolumes } from "../../kubernetes/features/scheduling/volumes.ts";
+import { weighted } from "../../shared/arbitrary.ts";
 import { onSend } from "../../shared/episode.ts";
 import {
   claim,
@@ -24,9 +26,10 @@ export const lateBindingClaims: EpisodeGenerator = (context) => {
   return drawEpisode({
     atMs: episodeStart(context, 12_000),
     count: fc.integer({ min: 1, max: 4 }),
-    volumes: fc.integer({ min: 0, max: 4 }),
-    zones: fc.integer({ min: 1, max: 3 }),
-    storageClass: fc.constantFrom(ZONAL_CLASS, ZONAL_CLASS, PROVISIONED_CLASS),
+    spares: fc.integer({ min: 1, max: 3 }).chain((zones) => variedVolumes("spare", ZONAL_CLASS, zones, 5)),
+    storageClass: weighted<string>([5, ZONAL_CLASS], [2, PROVISIONED_CLASS], [1, CONFINED_CLASS]),
+    demand: claimDemand,
+    isEphemeral: weighted([9, false], [1, true]),
     pods: podPlan,
     detail: fc.constantFrom(
       "apiCall patch persistentvolumeclaims",
@@ -37,15 +40,18 @@ export const lateBindingClaims: EpisodeGenerator = (context) => {
     faultKind: fc.constantFrom("none", "scheduler", "manager", "node", "claimDeleted", "server", "volumeLag"),
     durationMs: fc.constantFrom(100, 2000, 12_000),
     lateVolume: fc.boolean(),
-  }).map(({ atMs, count, volumes, zones, storageClass, pods, detail, nth, faultKind, durationMs, lateVolume }) => {
+  }).map(({ atMs, count, spares, storageClass, pods, detail, nth, faultKind, durationMs, ...drawn }) => {
+    const { demand, isEphemeral, lateVolume } = drawn;
     const on = onSend(LEADER, detail, nth);
     const names = Array.from({ length: count }, (_, i) => `stored-${i + 1}`);
     const plan = { ...pods, cpu: "100m", app: "stored", friend: "w1", wishes: [] };
-    const spares = Array.from({ length: volumes }, (_, i) => zonalVolume(`spare-${i + 1}`, `zone-${(i % zones) + 1}`));
+    // The claim of this ephemeral volume has the right name, but does not belong to the pod.
+    const volumeClaimTemplate = { spec: claimSpec(storageClass) };
+    const ephemeral = pod("stored", plan, { volumes: [{ name: "1", ephemeral: { volumeClaimTemplate } }] });
     const workload: ClusterOperation[] = [
       ...applyInSequence(spares, atMs - 300, { session: 1 }),
       ...applyInSequence(
-        names.map((name) => claim(name, storageClass)),
+        names.map((name, i) => claim(name, storageClass, i === 0 ? demand : {})),
         atMs - 200,
         { session: 1 },
       ),
@@ -54,6 +60,7 @@ export const lateBindingClaims: EpisodeGenerator = (context) => {
         atMs,
         { everyMs: 5 },
       ),
+      ...(isEphemeral ? applyInSequence([ephemeral], atMs) : []),
       ...(lateVolume ? applyInSequence([zonalVolume("late", "zone-1")], atMs + 5000) : []),
     ];
     const faults: Fault[] = [];

@@ -1,0 +1,32 @@
+import type { FeatureTable } from "../kubernetes/features/feature.ts";
+import { FEATURES } from "../kubernetes/features/index.ts";
+import { POD_FEATURES } from "../kubernetes/features/pods.ts";
+import { SCHEDULING_FEATURES } from "../kubernetes/features/scheduling.ts";
+
+/** Scheduling features whose weight is not 1. Nearly every run needs pods that fill nodes, and priorities among them. */
+const WEIGHTS: Readonly<Record<string, number>> = {
+  requests: 12,
+  priority: 8,
+  placedClaims: 5,
+  volumeLimits: 2,
+  initRequests: 2,
+  nodeChanges: 2,
+  requiredAntiAffinity: 1.5,
+  requiredSpread: 1.5,
+  podLevelRequests: 0.5,
+  inlineDisk: 0.5,
+  exclusiveClaim: 0.5,
+  schedulingGates: 0.5,
+  // The suite draws these settings for every run.
+  schedulerSettings: 0,
+};
+
+function weightOf(name: string, usual = 1): number {
+  if (name in SCHEDULING_FEATURES) return WEIGHTS[name] ?? 1;
+  return usual * (name in POD_FEATURES ? 0.3 : 0.15);
+}
+
+/** The features of all clusters. Those that the scheduler reads are frequent, and the others are rare. */
+export const SCHEDULER_SUITE_FEATURES: FeatureTable = Object.fromEntries(
+  Object.entries(FEATURES).map(([name, feature]) => [name, { ...feature, weight: weightOf(name, feature.weight) }]),
+);
