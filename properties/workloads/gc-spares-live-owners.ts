@@ -32,10 +32,12 @@ export const gcSparesLiveOwners: ClusterProperty = {
     });
     /** By UID: objects whose deletion was requested, and by which process. */
     const doomed = new Map<Uid, string>();
+    /** Objects whose deletion somebody else has requested, too. */
+    const unwanted = new Set<Uid>();
     calls.ledger.on("*", ({ resource, key, before, after, revision }) => {
       const uid = before?.metadata.uid ?? "";
       const id = doomed.get(uid);
-      if (id === undefined || before === null) return;
+      if (id === undefined || before === null || unwanted.has(uid)) return;
       if (after === null) doomed.delete(uid);
       // The object may have got another owner since the request (kubernetes#114603).
       const owner = after === null && !isDeleting(before) ? liveOwnerOf(resource, before) : undefined;
@@ -54,11 +56,18 @@ export const gcSparesLiveOwners: ClusterProperty = {
       );
     calls.listen({
       called({ request }, { id, config }) {
-        if (config.kind !== "controllerManager" || request.verb !== "delete") return;
+        if (request.verb !== "delete") return;
         // Among the deletions of a manager, only those of the collector have both a UID and a propagation policy.
         const { preconditions, propagationPolicy } = request.options;
-        if (preconditions?.uid === undefined || propagationPolicy === undefined) return;
         const stored = calls.ledger.get(request.resource, keyOfRequest(request));
+        if (
+          config.kind !== "controllerManager" ||
+          preconditions?.uid === undefined ||
+          propagationPolicy === undefined
+        ) {
+          unwanted.add(stored?.object.metadata.uid ?? "");
+          return;
+        }
         if (stored === undefined || stored.object.metadata.uid !== preconditions.uid || isDeleting(stored.object))
           return;
         // The API server refuses the deletion if the object has changed since the collector read it.

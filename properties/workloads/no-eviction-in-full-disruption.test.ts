@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { TermStory } from "./lifecycle/testing.ts";
 import { noEvictionInFullDisruption } from "./no-eviction-in-full-disruption.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -7,48 +8,39 @@ const node = (name: string, ready: boolean) =>
   objectOf("Node", name, { spec: {}, status: { conditions: [{ type: "Ready", status: ready ? "True" : "Unknown" }] } });
 const NAMES = ["node-1", "node-2", "node-3"];
 
+const newDrill = () =>
+  new ClusterDrill(noEvictionInFullDisruption, undefined, { "controller-manager-1": { election: { leading: false } } });
+
 function story(...ready: readonly string[]): ManagerStory {
-  const drill = new ClusterDrill(noEvictionInFullDisruption);
+  const drill = newDrill();
   for (const name of NAMES) drill.put(node(name, true));
   for (const name of NAMES) drill.put(node(name, ready.includes(name)));
   const run = new ManagerStory(drill);
   for (const name of NAMES) run.sees("nodes", node(name, ready.includes(name)));
   return run;
 }
-const taints = (run: ManagerStory, name: string) => {
+
+/** A leader has seen for 20 s that only these nodes are ready. */
+const term = (...ready: readonly string[]) =>
+  new TermStory(noEvictionInFullDisruption, "node-lifecycle")
+    .put(...NAMES.map((name) => node(name, ready.includes(name))))
+    .after(20);
+const taints = (run: TermStory, name: string) => {
   const patch = { spec: { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] } };
-  return run.sends({
-    verb: "patch",
-    resource: "nodes",
-    namespace: "",
-    name,
-    subresource: "",
-    type: "strategic",
-    patch,
-  });
+  return run.asks("patch", node(name, false), { patch });
 };
 
 test("holds while some node is ready, or was a moment ago, and one node per interval is tainted", () => {
-  const run = story("node-1");
-  taints(run, "node-2").drill.after(10);
-  expect(taints(run, "node-3").violated).toBeNull();
-  const late = story();
-  late.drill.after(10);
-  expect(taints(late, "node-1").violated).toBeNull();
+  expect(taints(taints(term("node-1"), "node-2").after(10), "node-3").violated).toBeNull();
+  expect(taints(term("node-1").put(node("node-1", false)).after(5), "node-2").violated).toBeNull();
 });
 
 test("violated by a taint while no node is ready", () => {
-  const run = story();
-  run.drill.after(20);
-  expect(taints(run, "node-1").violated).toBe(
-    "controller-manager-1 taints node-1 to evict its pods, but no node is ready",
-  );
+  expect(taints(term(), "node-1").violated).toBe("taints node-1 to evict its pods, but no node is ready");
 });
 
 test("violated by two taints in one interval", () => {
-  const run = story("node-1");
-  taints(run, "node-2").drill.after(5);
-  expect(taints(run, "node-3").violated).toMatch(/taints node-3 5000 ms after node-2/);
+  expect(taints(taints(term("node-1"), "node-2").after(5), "node-3").violated).toMatch(/node-3 5000 ms after node-2/);
 });
 
 const pod = (ready: boolean) =>
@@ -67,7 +59,7 @@ test("holds when a pod is marked as not ready while some node is ready", () => {
 });
 
 test("holds when a stale cache showed another node as ready when the last one was found unknown", () => {
-  const drill = new ClusterDrill(noEvictionInFullDisruption).put(node("node-2", false)).put(node("node-3", true));
+  const drill = newDrill().put(node("node-2", false)).put(node("node-3", true));
   const run = new ManagerStory(drill.after(1)).sees("nodes", node("node-2", true)).sees("nodes", node("node-3", true));
   const object = node("node-3", false);
   run.sends({ verb: "update", resource: "nodes", namespace: "", name: "node-3", subresource: "status", object });

@@ -174,6 +174,13 @@ describe("node lifecycle", () => {
     expect(cluster.taints("one")).toEqual(["unreachable:NoExecute", "unreachable:NoSchedule"]);
   });
 
+  test("a zone that appears while no node is ready gets no eviction taints either", () => {
+    const cluster = new Cluster(node("a", "False"));
+    cluster.drill.api.put(node("b", "False", "b"));
+    cluster.pass(20);
+    expect(cluster.taints("b")).toEqual(["not-ready:NoSchedule"]);
+  });
+
   test("a new leader marks the pods of a node that is already unknown", () => {
     const cluster = new Cluster(node("one", "Unknown"), node("two"), pod("a", "one"));
     expect(cluster.podReady("a")).toBe("False");

@@ -63,7 +63,8 @@ export function handleDisruption(turn: NodeTurn, counts: ReadonlyMap<string, Zon
     if (!counts.has(key) && state !== "initial") dropZone(turn, key);
   const states = [...counts].map(([key, count]) => [key, zoneState(count, unhealthyZonePercent)] as const);
   const after = states.length > 0 && states.every(([, state]) => state === "full");
-  if (after && before) return "none";
+  // A new zone without a ready node begins the disruption again, or it would keep its normal rate.
+  if (after && before && states.every(([key]) => zoneNamed(turn, key).state === "full")) return "none";
   if (after) {
     turn.note(note.allFull);
     turn.state = copyWith(turn.state, { allDisrupted: true });

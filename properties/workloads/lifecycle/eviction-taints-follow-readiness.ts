@@ -1,11 +1,10 @@
 import type { Micros } from "../../../models/kernel/index.ts";
-import type { Node, Taint } from "../../../models/machinery/kinds/index.ts";
+import type { Node } from "../../../models/machinery/kinds/index.ts";
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { LIFECYCLE_TAINTS } from "../recovered-nodes-are-untainted.ts";
 import { type Duty, expectInTime } from "./duties.ts";
 import { isCounted, NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, readinessOf, zoneOf } from "./node-health.ts";
-import { nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
+import { evicts, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
 import { eachTerm, type Term } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
@@ -38,14 +37,15 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
       if (health.mayBe(name, "True") || health.mayBeFullDisruption()) return null;
       return `removes the taint ${nameOfTaint(removed)} of node ${name}, which is still not ready`;
     });
-    /** The nodes that were tainted when the controller last certainly knew of a ready node. */
-    let tainted: readonly string[] = [];
+    /** The taints that the controller saw when it last certainly knew of a ready node. It removes no later ones. */
+    let seen: readonly string[] = [];
+    const idOf = (node: Node) => JSON.stringify([node.metadata.uid, taintsOf(node).filter(evicts)]);
     expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
       const nodes = term.views.all<Node>("nodes");
       const withTaint = nodes.filter((node) => taintsOf(node).some(evicts));
       const isAnyReady = !health.mayBeFullDisruption();
       const areAllLost = !isAnyReady && nodes.filter(isCounted).every((node) => readinessOf(node) !== "True");
-      if (isAnyReady) tainted = withTaint.map(({ metadata }) => metadata.name);
+      if (isAnyReady) seen = withTaint.map(idOf);
       for (const node of withTaint) {
         const { name } = node.metadata;
         const readiness = readinessOf(node);
@@ -53,7 +53,7 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
         const wrong = { False: UNREACHABLE_TAINT, Unknown: NOT_READY_TAINT, True: "", none: "" }[readiness];
         if (readiness === "True" && !health.mayBe(name, "Unknown"))
           yield { ...duty, what: `removed the NoExecute taint of the ready node ${name}` };
-        else if (areAllLost && tainted.includes(name) && isCounted(node))
+        else if (areAllLost && seen.includes(idOf(node)) && isCounted(node))
           yield { ...duty, what: `removed the NoExecute taint of node ${name} in a full disruption` };
         else if (isAnyReady && taintsOf(node).some((taint) => evicts(taint) && taint.key === wrong))
           if (!health.mayBe(name, readiness === "False" ? "Unknown" : "False"))
@@ -63,10 +63,6 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
     });
   }),
 };
-
-function evicts({ key, effect }: Taint): boolean {
-  return effect === "NoExecute" && LIFECYCLE_TAINTS.includes(key);
-}
 
 /** Whether a zone with so many nodes, of which so many are not ready, is partially disrupted. */
 function isPartial(term: Term, lost: number, size: number): boolean {

@@ -1,5 +1,6 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Node, Taint } from "../../../models/machinery/kinds/index.ts";
+import { LIFECYCLE_TAINTS } from "../recovered-nodes-are-untainted.ts";
 import type { Sync } from "./sync.ts";
 
 /** What a request does to the taints of a node, by the version of the node on which it is based. */
@@ -36,4 +37,9 @@ export function includesTaint(taints: readonly Taint[], { key, effect }: Taint):
 
 export function nameOfTaint({ key, effect }: Taint): string {
   return `${key}:${effect}`;
+}
+
+/** Whether it is one of the two taints that evict the pods of a lost node. */
+export function evicts({ key, effect }: Taint): boolean {
+  return effect === "NoExecute" && LIFECYCLE_TAINTS.includes(key);
 }

@@ -10,10 +10,9 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isTrue } from "../../cluster/objects.ts";
-import { LIFECYCLE_TAINTS } from "../recovered-nodes-are-untainted.ts";
 import { expectInTime } from "./duties.ts";
 import { NODE_LIFECYCLE, readinessOf } from "./node-health.ts";
-import { includesTaint, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
+import { evicts, includesTaint, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
 import { eachTerm } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
@@ -64,6 +63,6 @@ export const taintsFollowConditions: ClusterProperty = {
   }),
 };
 
-function isOwn({ key, effect }: Taint): boolean {
-  return effect === "NoSchedule" ? IS_DUE.has(key) : effect === "NoExecute" && LIFECYCLE_TAINTS.includes(key);
+function isOwn(taint: Taint): boolean {
+  return taint.effect === "NoSchedule" ? IS_DUE.has(taint.key) : evicts(taint);
 }
