@@ -98,6 +98,47 @@ export function received(from: string, message: RaftMessage<unknown>): RaftInput
 
 const TICK: RaftInput = { kind: "timer", now: 0, wall: 0, name: "election" };
 
+/** A timer fires at a local time. */
+export function fired(name: string, now = 0): RaftInput {
+  return { kind: "timer", now, wall: 0, name };
+}
+
+/** The request `r` arrives. */
+export function asked(body: RaftRequest, now = 0): RaftInput {
+  return { kind: "request", now, wall: 0, id: "r", body };
+}
+
+type Append = Extract<RaftMessage<unknown>, { kind: "appendEntries" }>;
+type AppendReply = Extract<RaftMessage<unknown>, { kind: "appendEntriesReply" }>;
+
+/** A heartbeat of term 1, unless the changes say otherwise. */
+export function appendOf(changes: Partial<Append> = {}): Append {
+  return {
+    kind: "appendEntries",
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
+    round: 0,
+    ...changes,
+  };
+}
+
+/** A successful answer to an append of term 1, unless the changes say otherwise. */
+export function appendReplyOf(matchIndex: number, changes: Partial<AppendReply> = {}): AppendReply {
+  return {
+    kind: "appendEntriesReply",
+    term: 1,
+    success: true,
+    matchIndex,
+    hintIndex: 0,
+    hintTerm: 0,
+    round: 0,
+    ...changes,
+  };
+}
+
 /** A cluster of members whose steps are dictated, and the monitor of one property that watches it. */
 export class Drill {
   /** Explanations of all violations, in their order. */
@@ -228,6 +269,20 @@ export class Drill {
 
   note(id: string, name: string): this {
     this.#monitor.onNote?.(this.member(id), name);
+    return this;
+  }
+
+  /** The first violation once a member's last step is judged: that happens when it takes the next. */
+  judged(id: string): string | null {
+    return this.step(id, {}, fired("next")).violated;
+  }
+
+  /** Changes the settings of all members. */
+  configure(changes: Partial<RaftConfig>): this {
+    for (const member of this.#members) {
+      member.config = { ...member.config, ...changes };
+      member.state = { ...member.state, config: member.config };
+    }
     return this;
   }
 

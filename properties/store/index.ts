@@ -2,28 +2,44 @@ import { accountsBalance } from "./accounts-balance.ts";
 import { acknowledgedWritesSurvive } from "./acknowledged-writes-survive.ts";
 import { answersReachTheirCallers } from "./answers-reach-their-callers.ts";
 import { appliedOnce } from "./applied-once.ts";
+import { backendCommits } from "./backend-commits.ts";
+import { callsAreRouted } from "./calls-are-routed.ts";
 import { callsEnd } from "./calls-end.ts";
 import { callsHappenOnce } from "./calls-happen-once.ts";
+import { callsTimeOut } from "./calls-time-out.ts";
+import { clientKeepsLeases } from "./client-keeps-leases.ts";
+import { clientLeaseIsCertain } from "./client-lease-is-certain.ts";
+import { clientRetries } from "./client-retries.ts";
 import { counterExact } from "./counter-exact.ts";
+import { historyIsRemoved } from "./history-is-removed.ts";
+import { leaderMoves } from "./leader-moves.ts";
+import { leaseCountdown } from "./lease-countdown.ts";
+import { leaseTimeToLive } from "./lease-time-to-live.ts";
+import { leaseTtlGranted } from "./lease-ttl-granted.ts";
+import { leasesAreChecked } from "./leases-are-checked.ts";
 import { liftedProperties } from "./lifted.ts";
 import { linearizableHistory } from "./linearizable-history.ts";
 import { membersConverge } from "./members-converge.ts";
 import { queueComplete } from "./queue-complete.ts";
 import { refusedCallsNeverHappen } from "./refused-calls-never-happen.ts";
+import { requestsAreValidated } from "./requests-are-validated.ts";
 import { revisionMonotonic } from "./revision-monotonic.ts";
 import { sameContent } from "./same-content.ts";
 import { serializableReads } from "./serializable-reads.ts";
 import { setComplete } from "./set-complete.ts";
 import { storeSituations } from "./sometimes/index.ts";
 import type { StoreProperty } from "./store-property.ts";
+import { watchFlowControl } from "./watch-flow-control.ts";
+import { watchProgressOnRequest } from "./watch-progress-on-request.ts";
+import { watchStreamsEnd } from "./watch-streams-end.ts";
 import { watchAndLeaseProperties } from "./watches-and-leases.ts";
 
 export type { StoreProperty } from "./store-property.ts";
 
 /**
  * The properties of a store. A run ends at the first violation. If one event violates several, the first in this order
- * is reported: agreement among members, then promises to clients, then liveness, then the situations that a campaign
- * must reach.
+ * is reported: agreement among members, then promises to clients, then liveness, then the promises of single
+ * options, then the situations that a campaign must reach.
  */
 export const storeProperties: readonly StoreProperty[] = [
   ...liftedProperties,
@@ -43,5 +59,21 @@ export const storeProperties: readonly StoreProperty[] = [
   membersConverge,
   callsEnd,
   ...watchAndLeaseProperties,
+  requestsAreValidated,
+  callsAreRouted,
+  callsTimeOut,
+  leaderMoves,
+  leaseTtlGranted,
+  leaseTimeToLive,
+  leaseCountdown,
+  leasesAreChecked,
+  watchFlowControl,
+  watchProgressOnRequest,
+  watchStreamsEnd,
+  backendCommits,
+  historyIsRemoved,
+  clientRetries,
+  clientKeepsLeases,
+  clientLeaseIsCertain,
   ...storeSituations,
 ];

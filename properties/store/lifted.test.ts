@@ -16,6 +16,9 @@ test("they have the names of Raft's properties, under store/", () => {
     "store/state-machine-safety",
     "store/durable-acknowledgements",
     "store/acknowledged-entries-stay",
+    "store/leader-stickiness",
+    "store/snapshots-are-installed",
+    "store/reads-wait-for-commit",
   ]);
 });
 

@@ -3,7 +3,10 @@ import { committedEntriesStay } from "../raft/committed-entries-stay.ts";
 import { durableAcknowledgements } from "../raft/durable-acknowledgements.ts";
 import { electionSafety } from "../raft/election-safety.ts";
 import { leaderCompleteness } from "../raft/leader-completeness.ts";
+import { leaderStickiness } from "../raft/leader-stickiness.ts";
 import { logMatching } from "../raft/log-matching.ts";
+import { readsWaitForCommit } from "../raft/reads-wait-for-commit.ts";
+import { snapshotsAreInstalled } from "../raft/snapshots-are-installed.ts";
 import { stateMachineSafetyOfEntries } from "../raft/state-machine-safety.ts";
 import { onMembers } from "./store-property.ts";
 
@@ -19,4 +22,7 @@ export const liftedProperties = [
   stateMachineSafetyOfEntries,
   durableAcknowledgements,
   acknowledgedEntriesStay,
+  leaderStickiness,
+  snapshotsAreInstalled,
+  readsWaitForCommit,
 ].map(onMembers);

@@ -135,7 +135,8 @@ function lifted(views: readonly (RaftView | undefined)[], monitor: Monitor<RaftT
     };
   if (onStep !== undefined)
     result.onStep = ({ index }, before, after, input) => {
-      if (before.kind !== "member" || after.kind !== "member" || before.raft === after.raft) return;
+      if (before.kind !== "member" || after.kind !== "member") return;
+      if (before.raft === after.raft && !(input.kind === "receive" && isRaftMessage(input.message))) return;
       onStep.call(monitor, views[index]!, before.raft, after.raft, input as Input<RaftTypes<unknown>>);
     };
   if (monitor.onCrash !== undefined)

@@ -13,6 +13,7 @@ import { applyCommand } from "../../models/store/apply.ts";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import type {
   Command,
+  ErrorCode,
   MemberTypes,
   PutRequest,
   RangeRequest,
@@ -20,6 +21,8 @@ import type {
   StoreRequest,
   StoreResponse,
   StoreState,
+  Watcher,
+  WatchResponse,
 } from "../../models/store/types.ts";
 import type { Monitor } from "../../src/checkers/property.ts";
 import type { ProcessView } from "../../src/simulator/system.ts";
@@ -58,6 +61,53 @@ export function rangeOf(key: string, more: Partial<RangeRequest> = {}): RangeReq
 export function newWork(id: string, request: Work["request"]): Work {
   const none = { attempts: 0, failures: 0, code: null, memo: {}, doubtful: false };
   return { id, request, step: "", call: null, ...none };
+}
+
+/** A message arrives at a local time. */
+export function received(from: string, message: StoreMessage, now = 0): StoreInput {
+  return { kind: "receive", now, wall: 0, from, message };
+}
+
+/** The call `r` of `c1` arrives. */
+export function called(request: StoreRequest, now = 0): StoreInput {
+  return received("c1", { kind: "call", id: "r", request }, now);
+}
+
+/** A timer fires at a local time. */
+export function fired(name: string, now = 0): StoreInput {
+  return { kind: "timer", now, wall: 0, name };
+}
+
+/** The answer to the call `r`, or its refusal. */
+export function answerOf(response: StoreResponse | ErrorCode): StoreMessage {
+  return {
+    kind: "answer",
+    id: "r",
+    response: typeof response === "string" ? { kind: "error", code: response, leaderHint: null } : response,
+  };
+}
+
+/** The synced watcher `w` of `c1`, whose first response is acknowledged. */
+export function watcherWith(changes: Partial<Watcher> = {}): Watcher {
+  const options = { prevKv: false, filters: [], progressNotify: false, fragment: false };
+  const create = { key: "a", rangeEnd: "", startRevision: 0, ...options };
+  const stream = { sequence: 1, acked: 0, heardAt: 0, progressWanted: false };
+  return { watchId: "w", client: "c1", create, synced: true, nextRevision: 2, ...stream, ...changes };
+}
+
+/** A response without events on the stream `w`. */
+export function watchResponseOf(sequence: number, changes: Partial<WatchResponse> = {}): WatchResponse {
+  const flags = { created: false, canceled: false, fragment: false };
+  return {
+    kind: "watchResponse",
+    watchId: "w",
+    sequence,
+    compactRevision: 0,
+    revision: 1,
+    events: [],
+    ...flags,
+    ...changes,
+  };
 }
 
 const TICK: StoreInput = { kind: "timer", now: 0, wall: 0, name: "tick" };
@@ -260,6 +310,14 @@ export class StoreDrill {
     return this;
   }
 
+  /** An operator asks a member, which then takes these steps and answers. */
+  operate(member: string, request: StoreRequest, steps: () => void, response: StoreResponse): this {
+    this.#monitor.onRequest?.(this.process(member), "r", request);
+    steps();
+    this.#monitor.onReply?.(this.process(member), "r", response);
+    return this;
+  }
+
   /** A client reports the outcome of a request. */
   done(
     client: string,
@@ -317,6 +375,11 @@ export class StoreDrill {
   /** The reason why the property is still pending, or null. */
   get pending(): string | null {
     return this.#monitor.pending?.() ?? null;
+  }
+
+  /** The first violation once a member's last step is judged: that happens when it takes the next. */
+  judged(id: string): string | null {
+    return this.step(id, {}).violated;
   }
 
   /** The first violation, or null. */

@@ -2,7 +2,7 @@ id: B01
 title: A member votes for every candidate that asks
 suite: raft
 source: Raft paper fig. 2
-violates: [raft/election-safety]
+violates: [raft/election-safety, raft/votes-are-answered]
 faults: split vote
 properties: [raft/election-safety]
 edits:

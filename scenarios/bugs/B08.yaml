@@ -2,7 +2,7 @@ id: B08
 title: Several voters change in one step
 suite: raft
 source: thesis 4.1
-violates: [raft/quorums-intersect]
+violates: [raft/quorums-intersect, raft/changes-as-requested]
 faults: none
 properties: [raft/quorums-intersect]
 edits:

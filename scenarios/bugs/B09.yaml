@@ -2,7 +2,7 @@ id: B09
 title: A leader never leaves a joint configuration by itself
 suite: raft
 source: Raft paper 6
-violates: [raft/membership-change-completes]
+violates: [raft/membership-change-completes, raft/changes-are-finished]
 faults: none
 properties: [raft/membership-change-completes]
 edits:

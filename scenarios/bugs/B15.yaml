@@ -2,7 +2,7 @@ id: B15
 title: A store's member restores a snapshot although its own log is longer and matches
 suite: store
 source: raft 80615be, ecedf73
-violates: [store/committed-entries-stay]
+violates: [store/committed-entries-stay, store/snapshots-are-installed]
 faults: delay
 properties: [store/committed-entries-stay]
 edits:

@@ -11,6 +11,3 @@ edits:
         turn.refuse(asker, id, "timeout");
     replace: |
         turn.refuse(asker, id, "tooManyRequests");
-focus:
-  system:
-    config: { requestTimeoutMs: 1500 }

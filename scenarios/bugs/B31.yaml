@@ -11,6 +11,3 @@ edits:
         if (progress.mode === "snapshot") effects.push(note.progressSnapshotLost);
     replace: |
         if (progress.mode === "snapshot") return progress;
-focus:
-  system:
-    config: { snapshotEntries: 5, snapshotCatchUpEntries: 0 }

@@ -2,7 +2,7 @@ id: E03
 title: Defragmentation saves the data without the applied index
 suite: store
 source: etcd PR 14685
-violates: [store/applied-once]
+violates: [store/applied-once, store/backend-commits]
 faults: crash after a defragmentation
 edits:
   - file: models/store/calls.ts

@@ -2,7 +2,7 @@ id: E09
 title: The revision goes back when a member restarts after a compaction
 suite: store
 source: etcd#17780
-violates: [store/revision-monotonic]
+violates: [store/revision-monotonic, store/history-is-removed]
 faults: crash after a compaction
 edits:
   - file: models/store/compaction.ts

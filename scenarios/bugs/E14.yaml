@@ -2,7 +2,7 @@ id: E14
 title: A former leader still counts down leases
 suite: store
 source: etcd#12528, etcd#15247
-violates: [store/lease-keys-stay]
+violates: [store/lease-keys-stay, store/lease-countdown]
 faults: pause
 edits:
   - file: models/store/lessor.ts

@@ -2,7 +2,7 @@ id: E15-renewal
 title: The renewal of a lease that was revoked succeeds
 suite: store
 source: etcd#20813
-violates: [store/lease-renewal-honest]
+violates: [store/lease-renewal-honest, store/lease-countdown]
 faults: interleaving
 edits:
   - file: models/store/lease-calls.ts

@@ -2,7 +2,7 @@ id: N04
 title: A client keeps its lock after its lease has expired
 suite: store
 source: "etcd#10811; Jepsen, etcd 3.4.3"
-violates: [store/lock-exclusive]
+violates: [store/lock-exclusive, store/client-lease-is-certain]
 faults: partition, pause
 edits:
   - file: models/client/lease.ts

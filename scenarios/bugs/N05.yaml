@@ -2,7 +2,7 @@ id: N05
 title: A client counts its lease from when the answer arrived, and not from when it asked
 suite: store
 source: client/v3 lease.go recvKeepAlive; Jepsen, etcd 3.4.3
-violates: [store/lock-exclusive]
+violates: [store/lock-exclusive, store/client-lease-is-certain]
 faults: slow network
 edits:
   - file: models/client/lease.ts

@@ -2,7 +2,7 @@ id: N38
 title: A candidate never answers a request to transfer leadership
 suite: raft
 source: hashicorp/raft#413
-violates: [raft/proposals-settle]
+violates: [raft/proposals-settle, raft/transfer-hands-over]
 faults: elections
 edits:
   - file: models/raft/transfer.ts

@@ -2,7 +2,7 @@ id: R06
 title: A read index is taken before the leader has committed an entry of its term
 suite: raft
 source: etcd#12680
-violates: [raft/linearizable-reads]
+violates: [raft/linearizable-reads, raft/lease-reads-in-time, raft/reads-wait-for-commit]
 faults: leader change
 edits:
   - file: models/raft/read.ts

@@ -2,7 +2,7 @@ id: R08-store
 title: A leader answers reads by its lease although members do not ignore votes, as clients see it
 suite: store
 source: raft 926a44a
-violates: [store/linearizable-history]
+violates: [store/linearizable-history, store/leader-stickiness]
 faults: partition, clock drift
 edits:
   - file: models/raft/vote.ts

@@ -2,7 +2,7 @@ id: R10
 title: A follower advances its commit index past the last entry that it matched
 suite: raft
 source: Raft paper fig. 2
-violates: [raft/state-machine-safety, raft/monotonic-commit-index]
+violates: [raft/state-machine-safety, raft/monotonic-commit-index, raft/appends-are-answered]
 faults: delay
 properties: [raft/state-machine-safety]
 edits:

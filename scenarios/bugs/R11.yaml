@@ -2,7 +2,7 @@ id: R11
 title: A member restores a snapshot although its own log is longer and matches
 suite: raft
 source: raft 80615be, ecedf73
-violates: [raft/committed-entries-stay, raft/leader-completeness, raft/acknowledged-entries-stay, raft/durable-acknowledgements, raft/monotonic-commit-index]
+violates: [raft/committed-entries-stay, raft/leader-completeness, raft/acknowledged-entries-stay, raft/durable-acknowledgements, raft/monotonic-commit-index, raft/snapshots-are-installed]
 faults: delay
 properties: [raft/committed-entries-stay]
 edits:

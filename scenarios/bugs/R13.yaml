@@ -10,6 +10,3 @@ edits:
           configurations: [{ index: snapshot.index, configuration: snapshot.configuration }],
     replace: |2
           configurations: [{ index: snapshot.index, configuration: { ...snapshot.configuration, votersOutgoing: [] } }],
-focus:
-  system:
-    config: { snapshotEntries: 5, snapshotCatchUpEntries: 0, autoLeave: false }

@@ -12,6 +12,3 @@ edits:
     replace: |2
         if (index > state.commitIndex && !isJoint(configuration)) return state;
         if (isJoint(configuration)) {
-focus:
-  system:
-    config: { autoLeave: true }

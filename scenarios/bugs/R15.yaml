@@ -2,7 +2,7 @@ id: R15
 title: A member refuses a snapshot in which it is only an outgoing voter
 suite: raft
 source: etcd#12631
-violates: [raft/members-converge]
+violates: [raft/members-converge, raft/snapshots-are-installed]
 faults: joint configuration, snapshot
 properties: [raft/members-converge]
 edits:

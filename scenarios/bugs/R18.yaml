@@ -2,7 +2,7 @@ id: R18
 title: A leader transfers leadership to a demoted member
 suite: raft
 source: raft 8b0d0e9
-violates: [raft/transfer-to-voter, raft/proposals-settle]
+violates: [raft/transfer-to-voter, raft/proposals-settle, raft/transfer-hands-over]
 faults: interleaving
 edits:
   - file: models/raft/transfer.ts

@@ -2,7 +2,7 @@ id: R19
 title: A learner becomes leader
 suite: raft
 source: raft db54973, abb533c
-violates: [raft/elected-by-quorum, raft/election-safety, raft/leader-is-elected]
+violates: [raft/elected-by-quorum, raft/election-safety, raft/leader-is-elected, raft/election-timeout]
 faults: stale configuration
 edits:
   - file: models/raft/election.ts

@@ -2,7 +2,7 @@ id: R21
 title: A leader that removes itself steps down at once
 suite: raft
 source: etcd#10563
-violates: [raft/leader-is-elected]
+violates: [raft/leader-is-elected, raft/campaigns-follow-votes]
 faults: partition
 edits:
   - file: models/raft/membership.ts

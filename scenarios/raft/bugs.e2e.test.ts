@@ -20,7 +20,7 @@ describe("with a seeded bug", () => {
     module,
     `import { raftSuite } from ${JSON.stringify(new URL("../../src/suites/raft/suite.ts", import.meta.url).href)};
      const outcomes = ["raft/leader-completeness", "raft/linearizable-reads"];
-     const properties = raftSuite.properties.filter(({ id }) => outcomes.includes(id));
+     const properties = raftSuite.properties.filter(({ id }) => outcomes.includes(id) || id.includes("/sometimes/"));
      export const SUITES = [raftSuite, { ...raftSuite, name: "outcomes", properties }];`,
   );
 
@@ -47,7 +47,7 @@ describe("with a seeded bug", () => {
   });
 
   test("R22, S5 wins in figure 8 (e)", async () => {
-    const [result] = await runWithBug("R22", "figure-8-e", "raft");
+    const [result] = await runWithBug("R22", "figure-8-e", "outcomes");
     expect(violation(result!)).toBe(
       "raft/leader-completeness: m5 leads term 5 without index 3 of term 4, which m1 committed in term 4",
     );
@@ -59,7 +59,7 @@ describe("with a seeded bug", () => {
   });
 
   test("R21, a leader steps down when nobody else has the configuration without it", async () => {
-    const [result] = await runWithBug("R21", "leader-removes-itself", "raft");
+    const [result] = await runWithBug("R21", "leader-removes-itself", "outcomes");
     expect(mismatchOf(named("leader-removes-itself"), result!)?.explanation).toContain("configuration-reverted");
   });
 });

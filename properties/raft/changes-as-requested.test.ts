@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { changesAsRequested } from "./changes-as-requested.ts";
+import { asked, configurationEntry, configurationOf, Drill, logOf } from "./testing.ts";
+
+function run(member: string, voters: string[]) {
+  const log = logOf(1, configurationEntry(1, configurationOf(voters)));
+  return new Drill(changesAsRequested, ["a", "b", "c"])
+    .lead("a", 1, { log: logOf(1), commitIndex: 1 })
+    .step("a", { log }, asked({ kind: "changeMembership", changes: [{ kind: "removeMember", member }], joint: false }))
+    .judged("a");
+}
+
+test("the appended configuration is the requested one", () => {
+  expect(run("c", ["a", "b"])).toBeNull();
+  expect(run("c", ["a", "c"])).toMatch("which asks for");
+  expect(run("d", ["a", "b", "c"])).toMatch("removeMember does not apply to d");
+});

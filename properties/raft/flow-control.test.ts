@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { flowControl } from "./flow-control.ts";
+import { appendOf, commandOf, Drill } from "./testing.ts";
+
+function run(appends: number, size: number) {
+  const drill = new Drill(flowControl, ["a", "b", "c"]).lead("a", 1);
+  const entries = Array.from({ length: size }, () => commandOf(1, "x"));
+  for (let i = 0; i < appends; i++) drill.send("a", "b", appendOf({ prevLogIndex: i * size, entries }));
+  return drill.judged("a");
+}
+
+test("appends keep to the window and to their size", () => {
+  expect(run(8, 8)).toBeNull();
+  expect(run(9, 1)).toMatch("9 appends in flight");
+  expect(run(1, 9)).toMatch("9 entries at once");
+});

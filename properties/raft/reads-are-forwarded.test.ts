@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { readsAreForwarded } from "./reads-are-forwarded.ts";
+import { asked, Drill } from "./testing.ts";
+
+function run(forwardReads: boolean, forwards: boolean) {
+  const drill = new Drill(readsAreForwarded, ["a", "b", "c"])
+    .configure({ forwardReads })
+    .follow("a", "b", 1)
+    .step("a", {}, asked({ kind: "read" }));
+  if (forwards) drill.send("a", "b", { kind: "readIndex", term: 1, id: "r" });
+  else drill.reply("a", "r", { kind: "notLeader", leaderHint: "b" });
+  return drill.judged("a");
+}
+
+test("a follower passes a read on exactly with forwardReads", () => {
+  expect(run(true, true)).toBeNull();
+  expect(run(false, false)).toBeNull();
+  expect(run(true, false)).toMatch("does not pass read r on");
+  expect(run(false, true)).toMatch("does not name the leader");
+});

@@ -1,0 +1,94 @@
+/** What the properties that judge whole steps of a member share. */
+import type {
+  Index,
+  Log,
+  MemberId,
+  Progress,
+  RaftConfig,
+  RaftMessage,
+  RaftTypes,
+  Term,
+} from "../../models/raft/types.ts";
+import { type AuditedStep, stepAuditor } from "../../src/checkers/step-audit.ts";
+import { lastIndex, termAt } from "./log.ts";
+import type { MemberState } from "./raft-property.ts";
+
+export type RaftStep = AuditedStep<RaftTypes<unknown>>;
+
+export type MessageOf<Kind> = Extract<RaftMessage<unknown>, { readonly kind: Kind }>;
+
+/** A monitor that judges the steps with these inputs. */
+export const auditSteps = stepAuditor<RaftTypes<unknown>>();
+
+/** The messages by which followers answer a leader. */
+export const ACKNOWLEDGEMENTS = ["appendEntriesReply", "installSnapshotReply"] as const;
+
+/** The first message of a kind that a step sends to a member. */
+export function sentTo<Kind extends RaftMessage<unknown>["kind"]>(
+  { sent }: RaftStep,
+  member: MemberId,
+  kind: Kind,
+): MessageOf<Kind> | undefined {
+  for (const { to, message } of sent) if (to === member && message.kind === kind) return message as MessageOf<Kind>;
+  return undefined;
+}
+
+/** The kind of the step's response to its own request, or `nothing`. */
+export function responseKind({ input, replies }: RaftStep): string {
+  return replies.find(({ id }) => input.kind === "request" && id === input.id)?.response.kind ?? "nothing";
+}
+
+/** Whether a member that does not lead has answered the step's request by naming the leader that it knows. */
+export function namesLeader(step: RaftStep): boolean {
+  const { input, before } = step;
+  return step.replies.some(
+    ({ id, response }) =>
+      input.kind === "request" &&
+      id === input.id &&
+      response.kind === "notLeader" &&
+      response.leaderHint === before.leaderId,
+  );
+}
+
+/** What a leader knows of a peer. */
+export function progressOf({ leader }: MemberState, peer: MemberId): Progress | undefined {
+  if (leader !== null) for (const progress of leader.progress) if (progress.id === peer) return progress;
+  return undefined;
+}
+
+/** How many appends with entries may be unanswered. */
+export function windowOf({ pipelining, inflightAppendsMax }: RaftConfig): number {
+  return pipelining ? inflightAppendsMax : 1;
+}
+
+/** Whether a leader may send a peer another append without waiting. */
+export function hasRoom({ mode, inflight }: Progress, config: RaftConfig): boolean {
+  return mode === "replicate" && inflight.length < windowOf(config);
+}
+
+/** Whether a leader has a reason to refuse every proposal. */
+export function isBusy({ leader, pendingProposals, config }: MemberState): boolean {
+  return (leader?.leadTransferee ?? null) !== null || pendingProposals.length >= config.pendingProposalsMax;
+}
+
+export function hasCommittedInTerm({ log, commitIndex, currentTerm }: MemberState): boolean {
+  return termAt(log, commitIndex) === currentTerm;
+}
+
+/** The last index up to `index` whose entry has at most this term, or is compacted. */
+export function lastIndexUpToTerm(log: Log, index: Index, term: Term): Index {
+  for (let i = Math.min(index, lastIndex(log)); i > log.prevIndex; i--) if (termAt(log, i) <= term) return i;
+  return Math.min(index, log.prevIndex);
+}
+
+/**
+ * Whether a leader's heartbeats show that a timer of one election timeout is overdue. Heartbeats count only the time in
+ * which the process runs, as etcd's ticks do. The factor leaves room for schedules that delay one timer.
+ */
+export function isOverdue({ after: { config }, clocksAreSteady }: RaftStep, heartbeats: number): boolean {
+  return clocksAreSteady && heartbeats * config.heartbeatIntervalUs > 2.5 * config.electionTimeoutUs;
+}
+
+export function isTimer({ input }: Pick<RaftStep, "input">, name: string): boolean {
+  return input.kind === "timer" && input.name === name;
+}

@@ -1,0 +1,61 @@
+/** What the properties that judge whole steps of a member share. */
+import type { StoreWorldTypes } from "../../models/client/types.ts";
+import type { RequestId } from "../../models/kernel/index.ts";
+import type {
+  MemberTypes,
+  StoreRequest,
+  StoreResponse,
+  Watcher,
+  WatchId,
+  WatchResponse,
+} from "../../models/store/types.ts";
+import { type AuditedStep, type StepCheck, stepAuditor } from "../../src/checkers/step-audit.ts";
+import type { MemberState, StoreContext } from "./store-property.ts";
+
+/** A step of a member, with its messages to clients and about leases. Only these never wait behind a later step. */
+export type MemberStep = AuditedStep<MemberTypes>;
+
+const audit = stepAuditor<StoreWorldTypes>(["answer", "leaseAnswer", "watchResponse"]);
+
+/** A monitor that judges the steps of members with these inputs. */
+export function auditMembers(context: StoreContext, inputs: readonly string[] | "all", check: StepCheck<MemberTypes>) {
+  return audit(context, inputs, (step) => (step.after.kind === "member" ? check(step as MemberStep) : null));
+}
+
+/** The call of a client that a step takes, or null. */
+export function callOf({ input }: MemberStep): { readonly id: RequestId; readonly request: StoreRequest } | null {
+  return input.kind === "receive" && input.message.kind === "call" ? input.message : null;
+}
+
+/** The answer that a step gives to a call, or null. */
+export function answerTo({ sent }: MemberStep, id: RequestId): StoreResponse | null {
+  for (const { message } of sent) if (message.kind === "answer" && message.id === id) return message.response;
+  return null;
+}
+
+/** The answers that a step gives from the member's own knowledge, to clients and to members that have passed a call on. */
+export function ownAnswers({ input, sent }: MemberStep): StoreResponse[] {
+  if (input.kind === "receive" && input.message.kind === "leaseAnswer") return [];
+  return sent.flatMap(({ message }) =>
+    message.kind === "answer" || message.kind === "leaseAnswer" ? [message.response] : [],
+  );
+}
+
+export function watchResponses({ sent }: MemberStep, watchId: WatchId): WatchResponse[] {
+  return sent.flatMap(({ message }) =>
+    message.kind === "watchResponse" && message.watchId === watchId ? [message] : [],
+  );
+}
+
+export function watcherOf({ server }: MemberState, id: WatchId): Watcher | undefined {
+  return server.watchers.find(({ watchId }) => watchId === id);
+}
+
+/** How many responses of a stream the client has not taken in yet. */
+export function unacknowledged({ sequence, acked }: Watcher): number {
+  return sequence - 1 - acked;
+}
+
+export function isTimer({ input }: MemberStep, name: string): boolean {
+  return input.kind === "timer" && input.name === name;
+}

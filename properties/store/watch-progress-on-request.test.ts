@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { fired, received, StoreDrill, watcherWith, watchResponseOf } from "./testing.ts";
+import { watchProgressOnRequest } from "./watch-progress-on-request.ts";
+
+function run(asks: boolean, tells: boolean) {
+  const drill = new StoreDrill(watchProgressOnRequest).step("m1", { server: { watchers: [watcherWith()] } });
+  drill.step("m1", {}, asks ? received("c1", { kind: "watchProgress", watchId: "w" }) : fired("watchProgress"));
+  if (tells) drill.send("m1", "c1", watchResponseOf(1));
+  return drill.judged("m1");
+}
+
+test("progress is told exactly on request", () => {
+  expect(run(true, true)).toBeNull();
+  expect(run(false, false)).toBeNull();
+  expect(run(true, false)).toMatch("does not tell stream w");
+  expect(run(false, true)).toMatch("has not asked");
+});

@@ -1,0 +1,32 @@
+import { auditMembers, isTimer, type MemberStep, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
+import type { StoreProperty } from "./store-property.ts";
+
+/** A request waits while the watcher is behind or its stream is full. */
+export const watchProgressOnRequest: StoreProperty = {
+  id: "store/watch-progress-on-request",
+  kind: "always",
+  summary: "A watcher is told of progress exactly when it has asked, and at each interval if it has `progressNotify`.",
+  source:
+    'etcd, rpc.proto, WatchCreateRequest.progress_notify: "the etcd server will periodically send a WatchResponse with no events"; WatchProgressRequest: "Requests the a watch stream progress status be sent in the watch response stream as soon as possible"',
+  monitor: (context) => auditMembers(context, ["watchProgress", "watchAck", "timer"], check),
+};
+
+function check(step: MemberStep): string | null {
+  const { before, after, input } = step;
+  for (const was of before.server.watchers) {
+    const { watchId, create } = was;
+    const is = watcherOf(after, watchId);
+    if (is === undefined) continue;
+    const asks =
+      input.kind === "receive" && input.message.kind === "watchProgress" && input.message.watchId === watchId;
+    const isWanted = asks || was.progressWanted;
+    const isDue = isWanted || (create.progressNotify && isTimer(step, "watchProgress"));
+    const isTold = step.sent.length > 0 && watchResponses(step, watchId).some(({ events }) => events.length === 0);
+    if (isTold && !isDue) return `tells stream ${watchId} of progress, which has not asked`;
+    if (!isTold && isDue && is.synced && unacknowledged(is) < after.config.watchWindow)
+      return `does not tell stream ${watchId} of progress`;
+    if (is.progressWanted !== (isWanted && !isTold))
+      return `${is.progressWanted ? "keeps" : "forgets"} the request of stream ${watchId} for progress`;
+  }
+  return null;
+}

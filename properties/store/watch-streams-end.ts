@@ -1,0 +1,56 @@
+import type { Micros } from "../../models/kernel/index.ts";
+import { memoryByProcess } from "../../src/checkers/step-audit.ts";
+import { auditMembers, isTimer, type MemberStep, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
+import type { StoreProperty } from "./store-property.ts";
+
+/** A message on a stream that the member does not know is answered with a cancellation, too. */
+export const watchStreamsEnd: StoreProperty = {
+  id: "store/watch-streams-end",
+  kind: "always",
+  summary:
+    "A member confirms the start and the cancellation of a stream, and drops one without a word exactly if its client is silent for `watchStreamTimeout`.",
+  source:
+    'etcd, rpc.proto, WatchResponse: "created is set to true if the response is for a create watch request [...] canceled is set to true if the response is for a cancel watch request"; gRPC keepalive',
+  monitor(context) {
+    const silencesOf = memoryByProcess(() => new Map<string, Micros>());
+    return auditMembers(context, "all", (step) => {
+      const { process, before, after, input } = step;
+      if (before.server.watchers === after.server.watchers && input.kind === "receive" && !("watchId" in input.message))
+        return null;
+      return checkRequest(step) ?? checkSilence(step, silencesOf(process, after.server.bootedAt));
+    });
+  },
+};
+
+function checkRequest(step: MemberStep): string | null {
+  const { before, after, input } = step;
+  if (input.kind !== "receive" || !("watchId" in input.message)) return null;
+  const { kind, watchId } = input.message;
+  const [response] = watchResponses(step, watchId);
+  const isOpen = watcherOf(after, watchId) !== undefined;
+  if (kind === "watchCreate") return response?.created === true && isOpen ? null : `does not open stream ${watchId}`;
+  const ends = kind === "watchCancel" || watcherOf(before, watchId) === undefined;
+  if (ends === !isOpen && ends === (response?.canceled ?? false)) return null;
+  return `${ends ? "does not cancel" : "cancels"} stream ${watchId} after ${kind}`;
+}
+
+/** @param silences by stream: the local time since which its client owes a sign of life */
+function checkSilence(step: MemberStep, silences: Map<string, Micros>): string | null {
+  const { before, after, input } = step;
+  for (const was of before.server.watchers) {
+    const { watchId } = was;
+    const silentUs = unacknowledged(was) > 0 ? input.now - (silences.get(watchId) ?? input.now) : 0;
+    const mustEnd = silentUs >= after.config.watchStreamTimeoutUs && isTimer(step, "watchProgress");
+    const isGone = watcherOf(after, watchId) === undefined;
+    if (isGone) silences.delete(watchId);
+    if (mustEnd !== isGone && !watchResponses(step, watchId).some(({ canceled }) => canceled))
+      return `${isGone ? "drops" : "keeps"} stream ${watchId} after ${silentUs / 1000} ms of silence`;
+  }
+  for (const { watchId, acked } of after.server.watchers) {
+    const was = watcherOf(before, watchId);
+    const asks =
+      input.kind === "receive" && input.message.kind === "watchProgress" && input.message.watchId === watchId;
+    if (was === undefined || unacknowledged(was) === 0 || acked > was.acked || asks) silences.set(watchId, input.now);
+  }
+  return null;
+}
