@@ -25,7 +25,7 @@ test("pending again when new work takes longer than its deadlines", () => {
   expect(run.pending).toBe("c1 has not ended late, call, asked for 2200 ms ago");
 });
 
-test("requires nothing of clients that crashed, and of calls that must go to one member", () => {
+test("requires nothing of clients that crashed, and of calls that must go to a lost member", () => {
   expect(asked().crash("c1").pending).toMatch(/^nothing/);
   const run = asked();
   const request = { ...call, endpoint: "m1" };
@@ -42,5 +42,9 @@ test("requires nothing of clients that crashed, and of calls that must go to one
   };
   const [session, ...others] = run.client("c1").state.sessions;
   run.stepClient("c1", { sessions: [{ ...session!, work }, ...others] });
+  expect(run.pending).toMatch(/^c1 has not ended old/);
+  run.member("m2").status = "dead";
+  expect(run.pending).toMatch(/^c1 has not ended old/);
+  run.member("m1").status = "dead";
   expect(run.pending).toMatch(/^nothing/);
 });

@@ -1,6 +1,7 @@
 import type { ClientRequest } from "../../models/client/types.ts";
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
-import { type Client, isClient, type StoreProperty } from "./store-property.ts";
+import { takesPart } from "../raft/quorum.ts";
+import { type Client, isClient, type StoreContext, type StoreProperty } from "./store-property.ts";
 
 /** Work that is under way, or waits for its session. */
 interface Open {
@@ -13,8 +14,8 @@ interface Open {
 }
 
 /**
- * This holds after the faults, whatever the outcomes are. Watches have properties of their own. A call that must go to
- * one member is repeated there as often as the client may, even if the member cannot help, and then ends.
+ * This holds after the faults, whatever the outcomes are. Watches have properties of their own. A session is exempt while
+ * it repeats a call that must go to a member that is permanently lost or cut off.
  *
  * New work arrives all the time, and waits for its turn. So the property looks at the work that was requested up to
  * some moment. When all of that has ended, the moment moves on.
@@ -66,7 +67,7 @@ export const callsEnd: StoreProperty = {
         let holdingUs = 0;
         for (const work of open.values()) holdingUs += work.holdsUs;
         for (const [id, { client, session, askedAt, kind }] of open) {
-          if (client.status !== "up" || askedAt > until || isBound(client, session)) continue;
+          if (client.status !== "up" || askedAt > until || awaitsLostMember(context, client, session)) continue;
           if (now - Math.max(askedAt, healedAt) < holdingUs) continue;
           if (now - until <= graceUs(client) && until > healedAt) continue;
           return `${client.id} has not ended ${id}, ${kind}, asked for ${Math.round((now - askedAt) / 1000)} ms ago`;
@@ -74,17 +75,19 @@ export const callsEnd: StoreProperty = {
         if (![...open.values()].some(({ client, askedAt }) => client.status === "up" && askedAt <= until)) until = now;
         if (succeeded || !context.processes.some((process) => isClient(process) && process.status === "up"))
           return null;
-        for (const { client, session } of news.values()) if (isBound(client, session)) return null;
+        for (const { client, session } of news.values()) if (awaitsLostMember(context, client, session)) return null;
         return "nothing that a client was asked to do since the heal has succeeded yet";
       },
     };
   },
 };
 
-/** Whether a session is busy with a call that must go to one member. */
-function isBound({ state }: Client, session: number): boolean {
+/** Whether a session is busy with a call that must go to a member that will never answer. */
+function awaitsLostMember({ processes }: StoreContext, { state }: Client, session: number): boolean {
   const request = state.sessions[session % state.sessions.length]?.work?.request;
-  return request?.kind === "call" && request.endpoint !== null;
+  return (
+    request?.kind === "call" && processes.some((process) => process.id === request.endpoint && !takesPart(process))
+  );
 }
 
 function holdsUs(body: ClientRequest): Micros {

@@ -12,7 +12,7 @@ import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";
-import { disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
+import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
 /** How many polls apart a new proposal is made after the heal. */
 const PROBE_POLLS = 5;
@@ -43,7 +43,7 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   },
   excuse(world) {
     const quorum = quorumExemption(world.processes);
-    if (quorum !== null) return quorum;
+    if (quorum !== null && !canElectLeader(world.processes)) return quorum;
     const disruptive = disruptiveServer(world.processes);
     return disruptive === null
       ? null

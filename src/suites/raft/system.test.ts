@@ -7,7 +7,7 @@ import type { ProcessView } from "../../simulator/system.ts";
 import { World } from "../../simulator/world.ts";
 import { type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { raftSuite } from "./suite.ts";
-import { disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
+import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
 function scenarioWith(config: object, overrides: object = {}): RaftScenario {
   const system = { voters: 3, config, overrides };
@@ -84,6 +84,17 @@ describe("a disruptive server", () => {
     const scenario = scenarioWith(config, overrides);
     expect(disruptiveServer(members([[4, [first]], others, others], scenario))).toBe(expected);
   });
+});
+
+test("a configuration without a quorum exempts a cluster only if no member can be elected", () => {
+  const first = { index: 0, configuration: simpleConfiguration(["m1", "m2", "m3"]) };
+  const alone = { index: 5, configuration: simpleConfiguration(["m1"]) };
+  const withOnlyM1 = (known: Parameters<typeof members>[0][number]) =>
+    members([known, known, known]).map((member) =>
+      member.id === "m1" ? member : { ...member, status: "dead" as const },
+    );
+  expect(canElectLeader(withOnlyM1([0, [first]]))).toBe(false);
+  expect(canElectLeader(withOnlyM1([5, [first, alone]]))).toBe(true);
 });
 
 test("a cluster that converges needs no liveness exemption", () => {

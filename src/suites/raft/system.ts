@@ -1,5 +1,17 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import { type ChainState, chain, mayCampaign, memberIds, raft } from "../../../models/raft/index.ts";
+import {
+  type ChainState,
+  chain,
+  inForce,
+  lastIndex,
+  lastTerm,
+  logIsUpToDate,
+  mayCampaign,
+  memberIds,
+  raft,
+  voteResult,
+  voterIds,
+} from "../../../models/raft/index.ts";
 import type { Configuration, RaftConfig, RaftTypes } from "../../../models/raft/types.ts";
 import { raftConfigOf } from "../../cluster/etcd/raft-config.ts";
 import {
@@ -69,9 +81,26 @@ export function disruptiveServer(processes: readonly ProcessView<RaftSuiteTypes>
   const committed = up.map(({ state }) => committedConfiguration(state)).reduce((a, b) => (b.index > a.index ? b : a));
   for (const { id, state, config } of up) {
     if (memberIds(committed.configuration).includes(id) || !mayCampaign(state) || config.preVote) continue;
-    if (up.some((other) => other.id !== id && !other.config.checkQuorum)) return id;
+    const asked = voterIds(inForce(state)).filter((voter) => memberIds(committed.configuration).includes(voter));
+    if (up.some((other) => asked.includes(other.id) && !other.config.checkQuorum)) return id;
   }
   return null;
+}
+
+/**
+ * Whether the members that are left can elect one of them. A configuration without a quorum stops no cluster if it is
+ * outdated, or if another member can win without it.
+ */
+export function canElectLeader(processes: readonly ProcessView<RaftSuiteTypes>[]): boolean {
+  const up = processes.filter(({ status, apart }) => status === "up" && apart !== true);
+  return up.some(({ state }) => {
+    const { log } = state;
+    const votes = up.map(({ id, state }) => ({
+      from: id,
+      granted: logIsUpToDate(state.log, lastIndex(log), lastTerm(log)),
+    }));
+    return mayCampaign(state) && voteResult(inForce(state), votes) === "won";
+  });
 }
 
 /** The newest configuration that a member knows to be committed. */

@@ -33,8 +33,7 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
     },
   ),
   properties: storeProperties,
-  // No operation changes the membership.
-  rules: [...RAFT_NOTES.filter((name) => !name.startsWith("configuration/")), ...STORE_NOTES, ...CLIENT_NOTES],
+  rules: [...RAFT_NOTES.filter(isReachable), ...STORE_NOTES, ...CLIENT_NOTES],
   arbitrary: storeScenario,
   contradiction: findScenarioError,
   system: storeSystem,
@@ -42,23 +41,19 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   probe(world, poll) {
     if (poll % PROBE_POLLS === 0) probe(world, `probe${poll}`);
   },
-  excuse: (world) => quorumExemption(membersOf(world.processes)) ?? lostEndpoint(world),
+  excuse: (world) => quorumExemption(membersOf(world.processes)),
   narrator: () => new StoreNarrator(),
   simplify: simplerScenarios,
   simplifyOperation: simplerOperations,
 };
 
-/** Why a client's work cannot end, or null: it must ask a certain member, which is lost or cut off permanently. */
-function lostEndpoint({ processes }: World<StoreWorldTypes>): string | null {
-  const lost = new Set(processes.filter(({ status, apart }) => status === "dead" || apart).map(({ id }) => id));
-  for (const { id, status, state } of lost.size === 0 ? [] : processes) {
-    if (status !== "up" || state.kind !== "client") continue;
-    for (const { work, queue } of state.sessions)
-      for (const request of [...(work === null ? [] : [work.request]), ...queue.map((queued) => queued.request)])
-        if (request.kind === "call" && request.endpoint !== null && lost.has(request.endpoint))
-          return `a client may only ask a member that is permanently lost: ${id} waits for ${request.endpoint}`;
-  }
-  return null;
+/**
+ * Whether a store's Raft can take a rule. All members are voters and stay so, and a member proposes only as leader. The
+ * raft suite takes the other rules.
+ */
+function isReachable(rule: string): boolean {
+  const others = ["election/not-promotable", "proposal/not-leader", "transfer/refused", "transfer/timeout-now-ignored"];
+  return !rule.startsWith("configuration/") && !others.includes(rule);
 }
 
 /** A put by each client, and a linearizable read of everything. */
