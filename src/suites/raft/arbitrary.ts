@@ -9,7 +9,7 @@ import {
   type FaultContext,
   RAFT_POINTS,
 } from "../shared/fault-arbitrary.ts";
-import { type RaftSwarm, scenarioOnRaft } from "../shared/raft-scenario.ts";
+import { operationTime, paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { raftEpisodeArbitrary } from "./episodes.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec } from "./scenario.ts";
 
@@ -25,26 +25,56 @@ interface Swarm extends RaftSwarm<RaftSystemSpec> {
 
 /** Random scenarios for a Raft cluster. The weights make sure that leaders are elected, deposed and replaced. */
 export function raftScenario(profile: Profile): Arbitrary<RaftScenario> {
-  return swarm(profile).chain((drawn) => scenarioIn(drawn, profile));
+  return swarm(profile).chain((drawn) => scenarioIn(paced(drawn, 2000), profile));
 }
 
 function swarm(profile: Profile): Arbitrary<Swarm> {
-  return fc.record({
-    faults: fc.subarray([...RAFT_FAULTS], { minLength: 0 }),
-    operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
-    chaosMs: chaosDuration(2000, profile),
-    system: systemSpec,
-    driftMax: clockDriftMax,
-  });
+  return fc.noBias(
+    fc.record({
+      faults: fc.subarray([...RAFT_FAULTS], { minLength: 0 }),
+      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
+      chaosMs: chaosDuration(2000, profile),
+      system: systemSpec,
+      driftMax: clockDriftMax,
+    }),
+  );
 }
 
-const systemSpec: Arbitrary<RaftSystemSpec> = fc.record({
-  voters: weighted([2, 1], [8, 3], [6, 5], [1, 7], [1, 2]),
-  learners: weighted([4, 0], [1, 1], [1, 2]),
-  spares: weighted([3, 0], [1, 1], [1, 2]),
-  config: raftConfig,
-  overrides: weighted([9, {}], [1, { m1: { preVote: false } }]),
-});
+const systemSpec: Arbitrary<RaftSystemSpec> = fc
+  .record({
+    voters: weighted([2, 1], [9, 3], [5, 5], [1, 7], [1, 2], [1, 4]),
+    learners: weighted([4, 0], [1, 1], [1, 2]),
+    spares: weighted([3, 0], [1, 1], [1, 2]),
+    config: raftConfig,
+    override: weighted<RaftSystemSpec["overrides"][string] | null>(
+      [12, null],
+      [1, { preVote: false }],
+      [1, { preVote: true }],
+      [1, { checkQuorum: false }],
+      [1, { checkQuorum: true }],
+    ),
+  })
+  .map(({ override, ...system }) => {
+    // Leases need every member to ignore votes.
+    const isUnsafe = system.config.readMode === "lease" && override?.checkQuorum === false;
+    return { ...system, overrides: override === null || isUnsafe ? {} : { m1: override } };
+  });
+
+/** Moments at which a member is in the middle of something, so that a request meets it there. */
+const MOMENTS = [
+  "election/started",
+  "election/won",
+  "election/leader-stepped-down",
+  "append/conflict-truncated",
+  "snapshot/sent",
+  "snapshot/installed",
+  "configuration/joint-entered",
+  "configuration/simple-applied",
+  "configuration/auto-left",
+  "transfer/started",
+  "transfer/timeout-now-sent",
+  "read/round-started",
+];
 
 function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
   const { system, chaosMs, operations } = drawn;
@@ -61,7 +91,7 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
   );
   const generators = {
     voters,
-    operation: operation(drawn, members),
+    operation: sometimesAt(MOMENTS, operation(drawn, members)),
     episode,
     faultContext: faultContext(drawn, members),
   };
@@ -73,11 +103,11 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
   }));
 }
 
-function operation({ operations, chaosMs }: Swarm, members: readonly string[]): Arbitrary<RaftOperation> {
+function operation({ operations, chaosMs, system }: Swarm, members: readonly string[]): Arbitrary<RaftOperation> {
   const member = fc.constantFrom(...members);
   // Most requests go to the leader.
   const to = fc.oneof({ weight: 4, arbitrary: fc.constant("leader") }, { weight: 1, arbitrary: member });
-  const common = { atMs: fc.integer({ min: 0, max: chaosMs }), to };
+  const common = { atMs: operationTime(chaosMs, system.config.electionTimeoutMs), to };
   const change = fc.record({
     kind: fc.constantFrom("addVoter", "addLearner", "promoteLearner", "demoteVoter", "removeMember"),
     member,

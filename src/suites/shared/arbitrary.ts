@@ -18,36 +18,38 @@ export function inTimeOrder<T extends { readonly atMs: number }>(actions: readon
 }
 
 /** Configurations of Raft members. Their clock drift bound is larger than any drift that runs with leases have. */
-export const raftConfig = fc
-  .record({
-    heartbeatIntervalMs: fc.constantFrom(20, 50, 100),
-    electionFactor: fc.constantFrom(5, 10),
-    electionSpread: fc.constantFrom(2, 2, 2, 1.5),
-    preVote: mostly(true),
-    checkQuorum: mostly(true),
-    readMode: fc.constantFrom("readIndex", "lease"),
-    pipelining: mostly(true),
-    inflightAppendsMax: fc.constantFrom(2, 8, 64),
-    entriesPerAppendMax: fc.constantFrom(1, 4, 16, 64),
-    fastBackup: mostly(true),
-    snapshotEntries: fc.constantFrom(0, 5, 10, 50),
-    snapshotCatchUpEntries: fc.constantFrom(0, 0, 3, 10),
-    pendingProposalsMax: fc.constantFrom(4, 256, 256),
-    promotionLagMax: fc.constantFrom(0, 10),
-    forwardReads: mostly(true),
-    autoLeave: mostly(true),
-  })
-  .map(({ electionFactor, electionSpread, readMode, checkQuorum, ...rest }) => {
-    const electionTimeoutMs = rest.heartbeatIntervalMs * electionFactor;
-    return {
-      ...rest,
-      checkQuorum,
-      readMode: checkQuorum ? readMode : ("readIndex" as const),
-      electionTimeoutMs,
-      electionTimeoutMaxMs: electionTimeoutMs * electionSpread,
-      clockDriftBound: 1.1,
-    };
-  });
+export const raftConfig = fc.noBias(
+  fc
+    .record({
+      heartbeatIntervalMs: fc.constantFrom(20, 50, 100),
+      electionFactor: fc.constantFrom(3, 5, 5, 10, 10),
+      electionSpread: fc.constantFrom(2, 2, 2, 1.5),
+      preVote: weighted([3, true], [2, false]),
+      checkQuorum: mostly(true),
+      readMode: fc.constantFrom("readIndex", "lease"),
+      pipelining: mostly(true),
+      inflightAppendsMax: fc.constantFrom(1, 2, 8, 64, 64),
+      entriesPerAppendMax: fc.constantFrom(1, 1, 2, 4, 16, 64),
+      fastBackup: mostly(true),
+      snapshotEntries: fc.constantFrom(0, 1, 2, 3, 5, 10, 50),
+      snapshotCatchUpEntries: fc.constantFrom(0, 0, 0, 1, 3, 10),
+      pendingProposalsMax: weighted([1, 1], [1, 2], [2, 4], [8, 256]),
+      promotionLagMax: fc.constantFrom(0, 1, 3, 10),
+      clockDriftBound: fc.constantFrom(1.1, 1.1, 1.1, 1.5),
+      forwardReads: mostly(true),
+      autoLeave: weighted([3, true], [2, false]),
+    })
+    .map(({ electionFactor, electionSpread, readMode, checkQuorum, ...rest }) => {
+      const electionTimeoutMs = rest.heartbeatIntervalMs * electionFactor;
+      return {
+        ...rest,
+        checkQuorum,
+        readMode: checkQuorum ? readMode : ("readIndex" as const),
+        electionTimeoutMs,
+        electionTimeoutMaxMs: electionTimeoutMs * electionSpread,
+      };
+    }),
+);
 
 /** Network, disks and clocks while there are no faults. */
 export const environmentProfiles = {

@@ -29,6 +29,7 @@ export function raftEpisodes<Op extends Operation>(context: EpisodeContext<Op>):
     leadersCrashInTurn(context),
     reorderedAppends(context),
     lateVotes(context),
+    slowFollower(context),
   ];
   if (context.asking.read !== null) kinds.push(oneWayPartition(context, context.asking.read));
   return kinds;
@@ -212,6 +213,46 @@ function reorderedAppends<Op extends Operation>(context: EpisodeContext<Op>): Ar
     });
 }
 
+/**
+ * Clients write steadily while the messages to or from a member are held back, lost or reordered. So its log and what
+ * the leader knows of it drift apart, by more than a window or a snapshot.
+ */
+function slowFollower<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
+  const { electionTimeoutMs: timeout, chaosMs, members, asking } = context;
+  return fc
+    .record({
+      atMs: episodeStartMs(chaosMs, timeout),
+      member: fc.constantFrom(...members),
+      link: fc.constantFrom("to", "from", "from"),
+      fault: fc.constantFrom("clog", "loss", "reorder"),
+      durationMs: fc.noBias(fc.integer({ min: Math.ceil(timeout / 5), max: timeout * 2 })),
+      writes: fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 4, maxLength: 12 }),
+      /** The member loses power at one of its writes, when it catches up. */
+      crashAt: fc.constantFrom(null, null, null, "entries", "entries", "snapshot"),
+    })
+    .map(({ atMs, member, link, fault, durationMs, writes, crashAt }) => {
+      const where = {
+        atMs,
+        durationMs,
+        from: link === "to" ? "leader" : member,
+        to: link === "to" ? member : "leader",
+      };
+      const disturbance = fault === "loss" ? { loss: 0.7 } : { reorder: 1, duplicate: 0.3 };
+      const everyMs = (durationMs * 1.5) / writes.length;
+      const faults: Fault[] = [
+        fault === "clog" ? { kind: "clog", ...where } : { kind: "link", ...where, ...disturbance },
+      ];
+      if (crashAt !== null) {
+        const on = { process: member, effect: "persist", detail: crashAt, nth: 1, edge: "after" } as const;
+        faults.push({ kind: "crash", atMs: atMs + durationMs, on, target: "self", downMs: timeout, torn: true });
+      }
+      return {
+        faults,
+        workload: writes.map((count, i) => asking.write(atMs + Math.round(i * everyMs), "leader", count)),
+      };
+    });
+}
+
 /** The leader is paused, the votes for the first candidate arrive late, and members that have voted restart at once. */
 function lateVotes<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>> {
   const { electionTimeoutMs: timeout, chaosMs, members } = context;
@@ -238,7 +279,7 @@ function lateVotes<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary
     });
 }
 
-/** Leadership is transferred while entries are in flight, and the target is paused or does not get the message. */
+/** Leadership is transferred while clients write, and the target is paused or does not get the message. */
 export function leadershipTransfer<Op extends Operation>(
   { electionTimeoutMs: timeout, chaosMs, members, asking }: EpisodeContext<Op>,
   transfer: NonNullable<OperationFactory<Op>["transfer"]>,
@@ -248,19 +289,27 @@ export function leadershipTransfer<Op extends Operation>(
       atMs: episodeStartMs(chaosMs, timeout),
       target: fc.constantFrom(...members),
       inFlight: fc.integer({ min: 0, max: 3 }),
-      demoted: fc.integer({ min: 0, max: 5 }),
-      delayMs: fc.integer({ min: 0, max: timeout * 2 }),
-      faultKind: fc.constantFrom("none", "clog", "pause"),
+      demoted: fc.noBias(fc.integer({ min: 0, max: 5 })),
+      delayMs: fc.noBias(fc.integer({ min: 0, max: timeout * 3 })),
+      faultKind: fc.noBias(fc.constantFrom("none", "clog", "pause", "late", "late")),
+      writesMs: fc.array(fc.integer({ min: 0, max: timeout * 2 }), { maxLength: 3 }),
     })
-    .map(({ atMs, target, inFlight, demoted, delayMs, faultKind }) => {
+    .map(({ atMs, target, inFlight, demoted, delayMs, faultKind, writesMs }) => {
       const workload: Op[] = [];
       if (inFlight > 0) workload.push(asking.write(atMs, "leader", inFlight));
       if (asking.demote !== null && demoted < 2) workload.push(asking.demote(atMs, target, demoted === 1));
       workload.push(transfer(atMs + demoted, target));
+      for (const afterMs of writesMs) workload.push(asking.write(atMs + demoted + afterMs, "leader", 1));
       if (asking.read !== null)
-        for (const afterMs of [5, delayMs]) workload.push(asking.read(atMs + demoted + afterMs, "staleLeader"));
+        for (const afterMs of [5, delayMs])
+          for (const to of ["staleLeader", "leader"]) workload.push(asking.read(atMs + demoted + afterMs, to));
+      // The leader has given the transfer up by then.
+      if (asking.demote !== null && demoted >= 2 && faultKind === "late")
+        workload.push(asking.demote(atMs + demoted + timeout + 5, target, false));
       const faults: Fault[] = [];
       if (faultKind === "clog") faults.push({ kind: "clog", atMs, from: "leader", to: target, durationMs: delayMs });
+      if (faultKind === "late")
+        faults.push({ kind: "clog", atMs, from: "leader", to: target, messages: ["timeoutNow"], durationMs: delayMs });
       if (faultKind === "pause") faults.push({ kind: "pause", atMs: atMs + demoted, target, durationMs: delayMs });
       return { faults, workload };
     });
@@ -301,5 +350,6 @@ export function lateHeartbeatReplies<Op extends Operation>(
 
 /** A start time at which there may already be a leader. */
 export function episodeStartMs(chaosMs: number, timeout: number): Arbitrary<number> {
-  return fc.integer({ min: Math.min(timeout * 2, chaosMs - 1), max: chaosMs });
+  // fast-check would put half of all values at the ends of the range, and the chaos ends before a late episode does.
+  return fc.noBias(fc.integer({ min: Math.min(timeout * 2, chaosMs - 1), max: chaosMs }));
 }

@@ -22,6 +22,40 @@ interface Generators<Op extends Operation> {
   readonly faultContext: FaultContext;
 }
 
+/** The heartbeat interval at which the chaos lasts as long as it was drawn. */
+const HEARTBEAT_INTERVAL_MS = 100;
+
+/**
+ * Shortens the chaos of a cluster with fast heartbeats, down to `minMs`. A run costs as much as it has heartbeats, and
+ * its operations and faults are then equally dense at every pace.
+ */
+export function paced<Swarm extends RaftSwarm<{ readonly config: { readonly heartbeatIntervalMs: number } }>>(
+  swarm: Swarm,
+  minMs: number,
+): Swarm {
+  const scaledMs = (swarm.chaosMs * swarm.system.config.heartbeatIntervalMs) / HEARTBEAT_INTERVAL_MS;
+  return { ...swarm, chaosMs: Math.min(swarm.chaosMs, Math.max(minMs, Math.round(scaledMs / 100) * 100)) };
+}
+
+/** The time of an operation: mostly after the first election, and evenly spread. */
+export function operationTime(chaosMs: number, electionTimeoutMs: number): Arbitrary<number> {
+  const elected = fc.integer({ min: Math.min(electionTimeoutMs * 2, Math.floor(chaosMs / 2)), max: chaosMs });
+  return fc.noBias(fc.oneof({ weight: 9, arbitrary: elected }, { weight: 1, arbitrary: fc.nat(chaosMs) }));
+}
+
+/** One operation in five waits until a member makes one of these notes. If it names a member, it goes to that one. */
+export function sometimesAt<Op extends Operation>(notes: readonly string[], operation: Arbitrary<Op>): Arbitrary<Op> {
+  const note = fc.noBias(
+    fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...notes) }),
+  );
+  return fc.tuple(operation, note).map(([op, detail]) => {
+    if (detail === null) return op;
+    const on = { effect: "note", detail, nth: 1, edge: "after" } as const;
+    // It waits from half its time on, so that more such moments are still to come.
+    return { ...op, atMs: Math.floor(op.atMs / 2), on, ...("to" in op ? { to: "self" } : {}) };
+  });
+}
+
 /** Generates scenarios for a system that is built on Raft. Their workloads are not sorted yet. */
 export function scenarioOnRaft<const Suite extends string, System, Op extends Operation>(
   suite: Suite,
@@ -34,7 +68,7 @@ export function scenarioOnRaft<const Suite extends string, System, Op extends Op
     .record({
       ...environmentProfiles,
       workload: fc.array(operation, { maxLength: profile.operationsMax, size: "max" }),
-      faults: faultListArbitrary(kinds, faultContext, profile.faultsMax),
+      faults: fc.noBias(faultListArbitrary(kinds, faultContext, profile.faultsMax)),
       episodes: fc.array(episode, { maxLength: profile.episodesMax, size: "max" }),
       stayDown: weighted([3, 0], [1, 1], [1, 2]),
       stayApart: weighted([4, 0], [1, 1], [1, 2]),

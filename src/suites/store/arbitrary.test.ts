@@ -63,11 +63,11 @@ describe("a generated scenario", () => {
     }
   });
 
-  test("fills all accounts at once, and before the first transfer", () => {
+  test("fills all accounts at once, with a second attempt", () => {
     for (const { workload } of scenarios) {
       const filling = workload.filter((operation) => valuesOf(operation).includes("100"));
       const moves = workload.some(({ kind }) => kind === "transfer");
-      expect(filling.length).toBe(moves ? 1 : 0);
+      expect(filling.length).toBe(moves ? 2 : 0);
       if (moves) expect(filling[0]).toMatchObject({ kind: "txn", client: "c1", success: { length: 3 } });
     }
   });

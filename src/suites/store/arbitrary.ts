@@ -12,7 +12,7 @@ import {
   weighted,
 } from "../shared/arbitrary.ts";
 import { CLOCK_RATES_OF_LEASES, type EffectPoint, type FaultContext, RAFT_POINTS } from "../shared/fault-arbitrary.ts";
-import { type RaftSwarm, scenarioOnRaft } from "../shared/raft-scenario.ts";
+import { paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { EPISODE_KINDS, type EpisodeKind, storeEpisodeArbitrary } from "./episodes.ts";
 import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";
 import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
@@ -25,38 +25,55 @@ interface Swarm extends RaftSwarm<StoreSystemSpec> {
   readonly keys: number;
 }
 
+/** The time that leases and locks need to be granted, renewed and to expire. */
+const LEASES_MS = 6000;
+
+/** Moments at which a member is in the middle of something, so that a call meets it there. */
+const MOMENTS = [
+  "election/won",
+  "election/leader-stepped-down",
+  "transfer/started",
+  "store/state-installed",
+  "store/compaction/compacted",
+  "store/lease/expired",
+  "store/lease/checkpointed",
+  "store/watch/fell-behind",
+];
+
 /** Random scenarios for a store and its clients. */
 export function storeScenario(profile: Profile): Arbitrary<StoreScenario> {
-  return swarm(profile).chain((drawn) => scenarioIn(drawn, profile));
+  return swarm(profile).chain((drawn) => scenarioIn(paced(drawn, LEASES_MS), profile));
 }
 
 function swarm(profile: Profile): Arbitrary<Swarm> {
-  return fc.record({
-    faults: fc.subarray([...FAULT_KINDS], { minLength: 0 }),
-    operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
-    episodes: fc.subarray([...EPISODE_KINDS], { minLength: 1 }),
-    chaosMs: chaosDuration(3000, profile),
-    system: systemSpec,
-    keys: fc.integer({ min: 2, max: 6 }),
-    driftMax: clockDriftMax,
-  });
+  return fc.noBias(
+    fc.record({
+      faults: fc.subarray([...FAULT_KINDS], { minLength: 0 }),
+      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
+      episodes: fc.subarray([...EPISODE_KINDS], { minLength: 1 }),
+      chaosMs: chaosDuration(3000, profile),
+      system: systemSpec,
+      keys: fc.integer({ min: 2, max: 6 }),
+      driftMax: clockDriftMax,
+    }),
+  );
 }
 
 const memberConfig = fc.record({
   forwardProposals: mostly(true),
-  requestTimeoutMs: fc.constantFrom(1500, 7000),
-  readRetryIntervalMs: fc.constantFrom(100, 500),
+  requestTimeoutMs: fc.constantFrom(200, 700, 1500, 7000),
+  readRetryIntervalMs: fc.constantFrom(30, 100, 500),
   backendBatchIntervalMs: fc.constantFrom(20, 100, 100, 1000),
-  backendBatchLimit: fc.constantFrom(1, 5, 100),
+  backendBatchLimit: fc.constantFrom(1, 2, 5, 100, 100),
   scrubDelayMs: fc.constantFrom(0, 50, 500),
   leaseCheckIntervalMs: fc.constantFrom(100, 500),
   leaseCheckpointIntervalMs: fc.constantFrom(0, 300, 2000),
   leaseTtlMinMs: fc.constantFrom(500, 1500),
   watchProgressIntervalMs: fc.constantFrom(300, 2000),
   watchWindow: fc.constantFrom(1, 2, 8),
-  watchFragmentEvents: fc.constantFrom(1, 3),
-  watchStreamTimeoutMs: fc.constantFrom(1000, 5000),
-  txnOpsMax: fc.constantFrom(4, 128, 128),
+  watchFragmentEvents: fc.constantFrom(1, 2, 3),
+  watchStreamTimeoutMs: fc.constantFrom(400, 1000, 5000),
+  txnOpsMax: fc.constantFrom(3, 4, 128, 128),
 });
 
 const clientConfig = fc.record({
@@ -64,18 +81,18 @@ const clientConfig = fc.record({
   requestTimeoutMs: fc.constantFrom(500, 1500, 3000),
   backoffMs: fc.constantFrom(10, 25),
   backoffMaxMs: fc.constantFrom(100, 500),
-  attemptsMax: fc.constantFrom(4, 12),
+  attemptsMax: weighted([1, 2], [3, 4], [4, 12]),
   watchSilenceMs: fc.constantFrom(500, 2000),
 });
 
 /** How fast a watcher that is behind catches up: the revisions of a batch, and the milliseconds between batches. */
-const watchSyncRate = fc.constantFrom<[number, number][]>([2, 20], [3, 50], [10, 20], [10, 100]);
+const watchSyncRate = fc.constantFrom<[number, number][]>([1, 10], [2, 20], [3, 50], [10, 20], [10, 100]);
 
 /** The most revisions that a run usually makes. */
 const REVISIONS = 400;
 
 /** etcd's members always check their quorum, and never read by lease. The raft suite covers the other settings. */
-const readMode = weighted<"readIndex" | "lease">([9, "readIndex"], [1, "lease"]);
+const readMode = weighted<"readIndex" | "lease">([6, "readIndex"], [1, "lease"]);
 
 /**
  * A client opens its stream again after it has heard nothing for twice `watchSilenceMs`. A watcher that is behind may
@@ -108,7 +125,7 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
   const doing = new OperationMaker(scope);
   const generators = {
     voters: scope.members,
-    operation: storeOperation(drawn.operations, scope, chaosMs),
+    operation: sometimesAt(MOMENTS, storeOperation(drawn.operations, scope, chaosMs, electionTimeoutMs)),
     episode: storeEpisodeArbitrary(drawn.episodes, {
       ...scope,
       chaosMs,
@@ -126,9 +143,11 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
 }
 
 function workloadOf(drawn: readonly StoreOperation[], { system, chaosMs }: Swarm): StoreOperation[] {
-  return withUniqueValues(
-    inTimeOrder([...initialBalances(drawn, system.config.electionTimeoutMs * 2), ...drawn], chaosMs),
+  // The first attempt may come before there is a leader. Later ones change nothing once the accounts are filled.
+  const fillings = [2, 5].flatMap((timeouts) =>
+    initialBalances(drawn, Math.min(system.config.electionTimeoutMs * timeouts, chaosMs)),
   );
+  return withUniqueValues(inTimeOrder([...fillings, ...drawn], chaosMs));
 }
 
 /**

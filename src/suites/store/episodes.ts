@@ -4,6 +4,7 @@ import { crashAtCommit, defragmentedAndCrashed } from "./episodes/backend.ts";
 import { contention, delayedReadIndex, lostClient, newLeaderReads, unnoticedElection } from "./episodes/clients.ts";
 import { compactedTransaction, compactionAndCrash } from "./episodes/compaction.ts";
 import type { StoreEpisode, StoreEpisodeContext } from "./episodes/context.ts";
+import { leaseLifecycle } from "./episodes/lease-calls.ts";
 import {
   lateRenewal,
   leaseFailover,
@@ -34,9 +35,13 @@ const KINDS = {
   heldConfirmation: delayedReadIndex,
   contention,
   lostClient,
+  leaseLifecycle,
 } as const satisfies Record<string, (context: StoreEpisodeContext) => Arbitrary<StoreEpisode>>;
 
 export type EpisodeKind = keyof typeof KINDS;
+
+/** These stand for several kinds each. */
+const WEIGHTS: Partial<Record<EpisodeKind, number>> = { raft: 5, contention: 3 };
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
@@ -45,5 +50,5 @@ export function storeEpisodeArbitrary(
   kinds: readonly EpisodeKind[],
   context: StoreEpisodeContext,
 ): Arbitrary<StoreEpisode> {
-  return fc.oneof(...kinds.map((kind) => ({ weight: kind === "raft" ? 5 : 1, arbitrary: KINDS[kind](context) })));
+  return fc.oneof(...kinds.map((kind) => ({ weight: WEIGHTS[kind] ?? 1, arbitrary: KINDS[kind](context) })));
 }

@@ -1,5 +1,6 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { merged, weighted } from "../shared/arbitrary.ts";
+import { operationTime } from "../shared/raft-scenario.ts";
 import { ACCOUNTS, PLACEHOLDER_VALUE, type WorkloadScope } from "./operation-maker.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
 
@@ -33,8 +34,9 @@ export function storeOperation(
   kinds: readonly OperationKind[],
   scope: WorkloadScope,
   chaosMs: number,
+  electionTimeoutMs = 0,
 ): Arbitrary<StoreOperation> {
-  const of = operationsOf(scope, chaosMs, kinds.includes("lease"));
+  const of = operationsOf(scope, operationTime(chaosMs, electionTimeoutMs), kinds.includes("lease"));
   return fc.oneof(
     { weight: 3, arbitrary: of.put },
     ...kinds.map((kind) => ({ weight: kind === "defragment" || kind === "moveLeader" ? 1 : 2, arbitrary: of[kind] })),
@@ -43,10 +45,9 @@ export function storeOperation(
 
 function operationsOf(
   scope: WorkloadScope,
-  chaosMs: number,
+  atMs: Arbitrary<number>,
   leases: boolean,
 ): Record<OperationKind | "put", Arbitrary<StoreOperation>> {
-  const atMs = fc.integer({ min: 0, max: chaosMs });
   const member = fc.constantFrom(...scope.members);
   const session = fc.record({
     atMs,
@@ -61,10 +62,13 @@ function operationsOf(
   );
   const call = fc.tuple(session, to).map(([base, name]) => (name === null ? base : { ...base, to: name }));
   const is = <K extends string>(kind: K) => fc.constant(kind);
-  const key = fc.constantFrom(...scope.keys);
+  // Members refuse the empty key.
+  const key = fc.noBias(
+    fc.oneof({ weight: 40, arbitrary: fc.constantFrom(...scope.keys) }, { weight: 1, arbitrary: fc.constant("") }),
+  );
   const count = weighted([3, 1], [1, 3], [1, 8]);
   const lease = fc.constantFrom(...LEASES);
-  const ttlMs = fc.constantFrom(500, 1000, 2000, 5000);
+  const ttlMs = fc.constantFrom(500, 1000, 2000, 5000, 100);
   const { put, get, remove, ranged } = txnOps(key, leases ? fc.constantFrom(0, 0, 0, ...LEASES) : fc.constant(0));
   const txnOp = fc.oneof<Arbitrary<TxnOpSpec>[]>(put, put, get, remove);
   const holding = { name: fc.constantFrom(...LOCKS), ttlMs, holdMs: fc.constantFrom(0, 200, 1000, 3000) };
@@ -76,9 +80,9 @@ function operationsOf(
       call,
       fc.record({
         kind: is("txn"),
-        compare: fc.array(compare(key), { maxLength: 2 }),
-        success: fc.array(txnOp, { maxLength: 5 }),
-        failure: fc.array(txnOp, { maxLength: 2 }),
+        compare: mostlyShort(compare(key), 2),
+        success: mostlyShort(txnOp, 4),
+        failure: mostlyShort(txnOp, 2),
       }),
     ),
     increment: merged(session, fc.record({ kind: is("increment"), key: fc.constantFrom(...COUNTERS), count })),
@@ -126,10 +130,18 @@ function operationsOf(
           kind: is("watch"),
           startRevision: fc.constantFrom<RevisionSpec>(0, 0, 1, 5, "seen-3", "seen+1", "seen+3"),
           prevKv: fc.boolean(),
-          filters: fc.constantFrom<("noPut" | "noDelete")[][]>([], [], [], ["noPut"], ["noDelete"]),
+          filters: fc.constantFrom<("noPut" | "noDelete")[][]>(
+            [],
+            [],
+            [],
+            ["noPut"],
+            ["noDelete"],
+            [],
+            ["noPut", "noDelete"],
+          ),
           progressNotify: fc.boolean(),
           fragment: fc.boolean(),
-          forMs: fc.constantFrom(0, 0, 3000),
+          forMs: fc.constantFrom(0, 0, 3000, 200),
         }),
       ),
     ),
@@ -137,7 +149,10 @@ function operationsOf(
       merged(session, fc.record({ kind: is("compactTo"), keep: fc.integer({ min: 0, max: 6 }) })),
       merged(
         call,
-        fc.record({ kind: is("compact"), revision: fc.constantFrom<RevisionSpec>("seen", "seen-2", "seen+1", 3) }),
+        fc.record({
+          kind: is("compact"),
+          revision: fc.constantFrom<RevisionSpec>("seen", "seen-2", "seen+1", 3, 1, 0),
+        }),
       ),
     ),
     defragment: fc.record({
@@ -145,8 +160,23 @@ function operationsOf(
       atMs,
       to: fc.oneof(member, fc.constantFrom("leader", "follower")),
     }),
-    moveLeader: fc.record({ kind: is("moveLeader"), atMs, to: is("leader"), target: member }),
+    moveLeader: fc.record({
+      kind: is("moveLeader"),
+      atMs,
+      to: weighted([5, "leader"], [1, "follower"]),
+      target: member,
+    }),
   };
+}
+
+/** A list of up to `maxLength` items; now and then one that is just within or beyond the smallest `txnOpsMax`. */
+function mostlyShort<T>(item: Arbitrary<T>, maxLength: number): Arbitrary<T[]> {
+  return fc.noBias(
+    fc.oneof(
+      { weight: 5, arbitrary: fc.array(item, { maxLength }) },
+      { weight: 1, arbitrary: fc.array(item, { minLength: 3, maxLength: 5 }) },
+    ),
+  );
 }
 
 /** Operations that may occur in a transaction or alone. */
@@ -155,7 +185,7 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
   const ranged = fc.oneof(
     { weight: 4, arbitrary: fc.record({ key, ...rest }) },
     { weight: 2, arbitrary: fc.record({ key: fc.constantFrom("", "k"), ...rest, prefix: fc.constant(true) }) },
-    { weight: 1, arbitrary: fc.record({ key, ...rest, rangeEnd: fc.constantFrom("k3", "k9", "\0") }) },
+    { weight: 1, arbitrary: fc.record({ key, ...rest, rangeEnd: fc.constantFrom("k3", "k9", "\0", "k1", "k2") }) },
   );
   const put = fc.record({
     kind: fc.constant("put"),
@@ -168,8 +198,8 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
     ranged,
     fc.record({
       kind: fc.constant("get"),
-      revision: fc.constantFrom<RevisionSpec>(0, 0, 0, 0, "seen", "seen-2", "seen-5", "seen+1"),
-      limit: fc.constantFrom(0, 0, 0, 1, 2),
+      revision: fc.constantFrom<RevisionSpec>(0, 0, 0, 0, "seen", "seen-2", "seen-5", "seen+1", 1),
+      limit: fc.constantFrom(0, 0, 0, 1, 2, 3),
       serializable: weighted([3, false], [1, true]),
       keysOnly: weighted([5, false], [1, true]),
       countOnly: weighted([5, false], [1, true]),
@@ -182,7 +212,7 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
 function compare(key: Arbitrary<string>) {
   const result = fc.constantFrom("equal", "notEqual", "greater", "less");
   return fc.oneof(
-    fc.record({ key, target: fc.constant("value"), result, operand: fc.constantFrom("v0", "v5") }),
+    fc.record({ key, target: fc.constant("value"), result, operand: fc.constantFrom("v0", "v5", "v1", "") }),
     fc.record({
       key,
       target: fc.constantFrom("version", "create", "mod", "lease"),

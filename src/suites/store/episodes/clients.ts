@@ -139,19 +139,30 @@ function recipeOperation(
 
 /** Many clients change the same few keys at once, by a recipe that must not lose a change. */
 export function contention(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
-  const recipe = fc.constantFrom<Recipe[]>("increment", "transfer", "set", "queue");
+  const recipe = fc.noBias(fc.constantFrom<Recipe[]>("increment", "transfer", "set", "queue"));
   return fc
     .record({
       atMs: episodeStart(context),
       recipe,
-      by: fc.array(fc.record({ place: anySession(context), afterMs: fc.nat({ max: 15 }), adds: fc.boolean() }), {
-        minLength: 3,
-        maxLength: 10,
-      }),
+      by: fc.array(
+        fc.record({
+          place: fc.noBias(anySession(context)),
+          afterMs: fc.nat({ max: 15 }),
+          adds: fc.noBias(fc.boolean()),
+        }),
+        {
+          minLength: 4,
+          maxLength: 10,
+        },
+      ),
       victim: fc.option(fc.constantFrom("leader", ...context.clients), { freq: 2 }),
     })
     .map(({ atMs, recipe, by, victim }) => ({
-      workload: by.map(({ place, afterMs, adds }) => recipeOperation(recipe, adds, { atMs: atMs + afterMs, ...place })),
+      workload: [
+        // So that there is something to compete for.
+        recipeOperation(recipe, true, { atMs: Math.max(0, atMs - 100), ...by[0]!.place }),
+        ...by.map(({ place, afterMs, adds }) => recipeOperation(recipe, adds, { atMs: atMs + afterMs, ...place })),
+      ],
       faults: victim === null ? [] : [{ kind: "kill", atMs: atMs + 20, target: victim, downMs: 200 }],
     }));
 }
