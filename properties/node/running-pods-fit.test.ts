@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { ClusterDrill, podOf } from "../cluster/testing.ts";
 import { runningPodsFit } from "./running-pods-fit.ts";
 import { containerOf, runs } from "./testing.ts";
@@ -30,4 +31,9 @@ test("violated by running pods that do not fit", () => {
   const run = drill();
   for (const name of ["d", "e", "f"]) run.put(pod(name, "1m"));
   expect(runs(run, "runtime-1", ...small).violated).toBe("3 pods run on node-1, which only has room for 2");
+});
+
+test("holds while a pod that a restarted kubelet has rejected still runs", () => {
+  const run = drill().step("kubelet-1", { workers: mapSet(emptyOrderedMap(), "Pod-a", { cause: "rejected" }) });
+  expect(runs(run, "runtime-1", a!, b!).violated).toBeNull();
 });

@@ -1,3 +1,5 @@
+import { mapGet } from "../../models/kernel/index.ts";
+import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { abandonedOf } from "../cluster/abandoned.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
@@ -10,7 +12,8 @@ const RESOURCES = ["cpu", "memory"] as const;
 
 /**
  * More pods may be bound to a node than fit, for example by two schedulers. The kubelet only runs those that fit. Pods
- * that others have removed without the kubelet's consent do not count.
+ * that others have removed without the kubelet's consent do not count. Nor do running pods that a restarted kubelet has
+ * rejected: it admits pods by age, and the real one does not wait for them either.
  */
 export const runningPodsFit: ClusterProperty = {
   id: "node/running-pods-fit",
@@ -28,10 +31,12 @@ export const runningPodsFit: ClusterProperty = {
       started({ process }) {
         const kubelet = kubeletOf(kubelets.get(process.host));
         if (kubelet === null) return;
+        const { workers } = kubelets.get(process.host)!.state as KubeletState;
         const pods = new Map<Uid, Pod>();
         for (const { container } of running.on(process)) {
           const pod = calls.ledger.byUid(container.podUid)?.object as Pod | undefined;
-          if (pod !== undefined && !abandoned.has(container.podUid)) pods.set(container.podUid, pod);
+          const isRejected = mapGet(workers, container.podUid)?.cause === "rejected";
+          if (pod !== undefined && !abandoned.has(container.podUid) && !isRejected) pods.set(container.podUid, pod);
         }
         const { allocatable, node } = kubelet;
         for (const resource of RESOURCES) {
