@@ -2,7 +2,8 @@ import { mapDifference, mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isCritical, requestedBy } from "./kubelet/pods.ts";
+import { requestOf } from "../cluster/objects.ts";
+import { isCritical } from "./kubelet/pods.ts";
 
 export const evictionTakesTheFirst: ClusterProperty = {
   id: "node/eviction-takes-the-first",
@@ -66,7 +67,7 @@ interface Rank {
 function rankOf({ runtime }: KubeletState, worker: PodWorker): Rank {
   let used = 0;
   for (const { memoryBytes } of mapGet(runtime.pods, worker.uid)?.containers ?? []) used += memoryBytes;
-  return { priority: priorityOf(worker), aboveBytes: used - requestedBy(worker.pod, "memory") };
+  return { priority: priorityOf(worker), aboveBytes: used - requestOf(worker.pod, "memory") };
 }
 
 function isBefore(one: Rank, other: Rank): boolean {

@@ -1,8 +1,8 @@
 import { mapEach, mapHas } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { quantityOf } from "../cluster/objects.ts";
-import { isCritical, podText, requestedBy } from "./kubelet/pods.ts";
+import { quantityOf, requestOf } from "../cluster/objects.ts";
+import { isCritical, podText } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
@@ -62,8 +62,8 @@ function fits({ config }: KubeletView, { pod }: PodWorker, beside: readonly PodW
   const { pods, ...resources } = config.allocatable;
   if (beside.length >= quantityOf(pods)) return false;
   return [...Object.keys(resources), "ephemeral-storage"].every((resource) => {
-    const own = requestedBy(pod, resource);
-    const all = beside.reduce((sum, other) => sum + requestedBy(other.pod, resource), own);
+    const own = requestOf(pod, resource);
+    const all = beside.reduce((sum, other) => sum + requestOf(other.pod, resource), own);
     return own === 0 || all <= quantityOf(resources[resource]) * (1 + 1e-9);
   });
 }

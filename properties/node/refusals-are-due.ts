@@ -1,9 +1,8 @@
 import { mapDifference, mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isTerminal, quantityOf } from "../cluster/objects.ts";
+import { isTerminal, quantityOf, requestOf } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
-import { requestedBy } from "./kubelet/pods.ts";
 
 export const refusalsAreDue: ClusterProperty = {
   id: "node/refusals-are-due",
@@ -19,11 +18,11 @@ export const refusalsAreDue: ClusterProperty = {
         mapDifference((before as KubeletState).workers, after.workers, (uid, old, now) => {
           const resource = /^OutOf(cpu|memory)$/.exec(now?.verdict?.reason ?? "")?.[1];
           if (old !== undefined || now?.cause !== "rejected" || resource === undefined) return;
-          let requested = requestedBy(now.pod, resource);
+          let requested = requestOf(now.pod, resource);
           mapEach(after.workers, "", null, (other) => {
             const isEnding = mapGet((before as KubeletState).workers, other.uid)?.phase === "terminating";
             if (other.uid !== uid && (isEnding || holds(other) || hasSandbox(after, other)))
-              requested += requestedBy(other.pod, resource);
+              requested += requestOf(other.pod, resource);
           });
           const available = after.config.allocatable[resource];
           if (available === undefined || requested > quantityOf(available) * (1 + 1e-9)) return;

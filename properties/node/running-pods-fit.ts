@@ -4,9 +4,8 @@ import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { abandonedOf } from "../cluster/abandoned.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { quantityOf } from "../cluster/objects.ts";
+import { quantityOf, requestOf } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
-import { requestedBy } from "./kubelet/pods.ts";
 
 const RESOURCES = ["cpu", "memory"] as const;
 
@@ -41,7 +40,7 @@ export const runningPodsFit: ClusterProperty = {
         const { allocatable, node } = kubelet;
         for (const resource of RESOURCES) {
           let requested = 0;
-          for (const pod of pods.values()) requested += requestedBy(pod, resource);
+          for (const pod of pods.values()) requested += requestOf(pod, resource);
           const available = allocatable[resource];
           if (available === undefined || requested <= quantityOf(available) * (1 + 1e-9)) continue;
           context.violate(

@@ -2,7 +2,7 @@ id: B80
 title: The kubelet restarts a container that failed its probe before the old one has stopped
 suite: control-plane
 source: kubernetes pkg/kubelet/kuberuntime, SyncPod kills before it starts
-violates: [node/one-instance-of-a-container]
+violates: [node/one-instance-of-a-container, node/containers-start-in-order]
 faults: a program that hangs
 edits:
   - file: models/kubelet/sync.ts

@@ -2,7 +2,7 @@ id: N80
 title: A container gets SIGTERM at once, and not after its preStop hook
 suite: control-plane
 source: kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go, killContainer; a bug made up for this property
-violates: [node/hooks-are-awaited]
+violates: [node/hooks-are-awaited, node/stops-keep-to-the-grace-period]
 faults: none
 edits:
   - file: models/kubelet/termination.ts

@@ -3,7 +3,6 @@ import type { PodWorker } from "../../../models/kubelet/types.ts";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../../models/machinery/kinds/index.ts";
 import type { PodSnapshot, RuntimeContainer, RuntimeSandbox } from "../../../models/runtime/types.ts";
 import { actionAfter, containersOf, isSidecar, restartsAfter } from "../../cluster/containers.ts";
-import { quantityOf, requestOf } from "../../cluster/objects.ts";
 
 export const SECOND_US = 1_000_000;
 
@@ -24,12 +23,6 @@ export function secondsText(us: number): string {
 /** Critical pods are never evicted, and preempt others (kubelet/types/pod_update.go). */
 export function isCritical({ spec }: Pod): boolean {
   return (spec.priority ?? 0) >= 2_000_000_000;
-}
-
-/** How much of a resource a pod requests, if it has requests of its own beside those of its containers. */
-export function requestedBy(pod: Pod, resource: string): number {
-  const own = pod.spec.resources?.requests?.[resource];
-  return own === undefined ? requestOf(pod, resource) : quantityOf(own) + quantityOf(pod.spec.overhead?.[resource]);
 }
 
 /** The wait after so many failures in a row: none at first, and then doubling up to a limit. */
