@@ -8,13 +8,14 @@ const conditions = [
   { type: "PodScheduled", status: "False", reason: "Unschedulable", message: "0/2 nodes are available" },
 ];
 
-function after(status: Loose, patched: Loose, decision: Loose = {}): string | null {
+function after(status: Loose, patched: Loose, decision: Loose = {}, kept = decision.nominated): string | null {
   const pod = pendingPod("a", { cpu: "9", status });
   const state = decided(schedulerState([nodeOf("n1")], [pod]), pod, decision);
   const patch = { metadata: { uid: "Pod-a" }, status: patched };
   const request = { verb: "patch", resource: "pods", subresource: "status", patch };
   const api = { ...state.api, calls: orderedMapFrom([["1", { deadline: 0, request }]]) };
-  return new ClusterDrill(statusesSayWhy).step("scheduler-1", { ...state, api }).violated;
+  const queue = { nominator: { byPod: orderedMapFrom([["Pod-a", { node: kept }]]) } };
+  return new ClusterDrill(statusesSayWhy).step("scheduler-1", { ...state, api, queue }).violated;
 }
 
 test("the condition is written, unless the pod has it", () => {
@@ -25,6 +26,7 @@ test("the condition is written, unless the pod has it", () => {
 
 test("a nomination is written, and cleared when preemption cannot help", () => {
   expect(after({ conditions }, { nominatedNodeName: "n1" }, { nominated: "n1" })).toBeNull();
+  expect(after({ conditions }, { nominatedNodeName: "n1" }, { nominated: "n1" }, "")).toContain("is not kept");
   expect(after({ conditions }, {}, { nominated: "n1" })).toContain("nominates no node instead of n1");
   expect(after({ conditions, nominatedNodeName: "n1" }, { nominatedNodeName: null })).toBeNull();
   expect(after({ conditions, nominatedNodeName: "n1" }, {})).toContain("nominates n1 instead of none");

@@ -1,4 +1,4 @@
-import { mapEntries } from "../../models/kernel/index.ts";
+import { mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
@@ -14,7 +14,7 @@ export const statusesSayWhy: ClusterProperty = {
   kind: "always",
   summary: "After a failed attempt, the status of the pod gives the reason, and the node that is kept for it or none.",
   source:
-    "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and updatePod; pkg/scheduler/framework/preemption/preemption.go, Preempt",
+    "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and updatePod; kubernetes#72124; pkg/scheduler/framework/preemption/preemption.go, Preempt",
   monitor(context) {
     const decisions = decisionsOf(context);
     decisions.listen((decided) => {
@@ -35,6 +35,9 @@ function whatIsWrong(decided: Decided): string | null {
   const reason = decided.isError ? "SchedulerError" : "Unschedulable";
   if (condition?.status !== "False" || condition.reason !== reason || condition.message !== decision.message)
     return `its condition PodScheduled does not say ${reason}: ${decision.message}`;
+  const kept = mapGet(state.queue.nominator.byPod, uidOf(pod))?.node;
+  if (decision.nominated !== "" && (pod.spec.nodeName ?? "") === "" && kept !== decision.nominated)
+    return `its room on ${decision.nominated} is not kept until its status says so`;
   const before = pod.status?.nominatedNodeName ?? "";
   const after = patch?.nominated ?? before;
   const expected = expectedNominations(decided, before);

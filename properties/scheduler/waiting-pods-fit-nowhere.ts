@@ -6,8 +6,8 @@ import { informed, knownAmong } from "./decisions.ts";
 import { naiveRefusals, onNode, waitsForNode } from "./feasible.ts";
 
 /**
- * If such a pod fits, an event was missed that should have let it be tried again. Checked when the queue flushes
- * unschedulable pods, and at the end.
+ * If such a pod fits, an event was missed that should have let it be tried again. Checked when the cache has changed
+ * during a failed attempt, when the queue flushes unschedulable pods, and at the end.
  */
 export const waitingPodsFitNowhere: ClusterProperty = {
   id: "scheduler/waiting-pods-fit-nowhere",
@@ -33,6 +33,9 @@ export const waitingPodsFitNowhere: ClusterProperty = {
       onStep(process, before, after, input) {
         if (after.kind !== "scheduler" || after.phase !== "leading" || input.kind !== "timer") return;
         const old = before as SchedulerState;
+        const { lastDecision } = after;
+        if (lastDecision !== old.lastDecision && old.cache.generation !== old.snapshot.generation)
+          look(process, after, ({ uid }) => uid === lastDecision?.pod.id);
         if (old.queue === after.queue || old.queue.unschedulable === after.queue.unschedulable) return;
         // Flushed pods have waited this long.
         look(process, old, ({ since }) => since + old.config.unschedulableFlushUs <= input.now);

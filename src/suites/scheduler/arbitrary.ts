@@ -68,7 +68,7 @@ const size: Arbitrary<Size> = fc.record({
  */
 export function schedulerScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<SchedulerScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return swarm(profile, own).chain((drawn) => scenarioIn(drawn, profile, own));
+  return fc.noBias(swarm(profile, own)).chain((drawn) => scenarioIn(drawn, profile, own));
 }
 
 function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
@@ -76,8 +76,7 @@ function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
     .record({
       faults: fc.subarray([...COMMON_FAULTS], { minLength: 0, maxLength: 6 }),
       operations: fc.subarray([...OPERATIONS], { minLength: 0 }),
-      // The most general kind is in every run.
-      episodes: fc.subarray([...SCHEDULING_EPISODE_KINDS]).map((kinds) => [...kinds, "podChurn" as const]),
+      episodes: fc.subarray([...SCHEDULING_EPISODE_KINDS], { minLength: 1 }),
       chaosMs: chaosDuration(profile.chaosMsMax / 2, profile),
       pace: weighted([24, SHORT_TIMINGS], [1, REAL_TIMINGS]),
       kinds: fc.subarray([...KINDS], { minLength: 1 }),

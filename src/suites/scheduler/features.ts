@@ -2,6 +2,9 @@ import type { FeatureTable } from "../kubernetes/features/feature.ts";
 import { FEATURES } from "../kubernetes/features/index.ts";
 import { POD_FEATURES } from "../kubernetes/features/pods.ts";
 import { SCHEDULING_FEATURES } from "../kubernetes/features/scheduling.ts";
+import { podChurn } from "./episodes/churn.ts";
+import { preemptingPods } from "./episodes/pods.ts";
+import { lateBindingClaims } from "./episodes/volumes.ts";
 
 /** Scheduling features whose weight is not 1. Nearly every run needs pods that fill nodes, and priorities among them. */
 const WEIGHTS: Readonly<Record<string, number>> = {
@@ -26,7 +29,15 @@ function weightOf(name: string, usual = 1): number {
   return usual * (name in POD_FEATURES ? 0.3 : 0.15);
 }
 
-/** The features of all clusters. Those that the scheduler reads are frequent, and the others are rare. */
-export const SCHEDULER_SUITE_FEATURES: FeatureTable = Object.fromEntries(
-  Object.entries(FEATURES).map(([name, feature]) => [name, { ...feature, weight: weightOf(name, feature.weight) }]),
-);
+/**
+ * The features of all clusters: those that the scheduler reads are frequent, and the others are rare. Most runs also
+ * have the episodes that reach the most rules, which would be too rare as three kinds among many.
+ */
+export const SCHEDULER_SUITE_FEATURES: FeatureTable = {
+  ...Object.fromEntries(
+    Object.entries(FEATURES).map(([name, feature]) => [name, { ...feature, weight: weightOf(name, feature.weight) }]),
+  ),
+  podChurn: { weight: 8, forCluster: podChurn },
+  preemptingPods: { weight: 8, forCluster: preemptingPods },
+  lateBindingClaims: { weight: 2, forCluster: lateBindingClaims },
+};

@@ -31,9 +31,9 @@ export const nodeReplaced: EpisodeGenerator = (context) => {
   return drawEpisode({
     atMs: episodeStart(context, 12_000),
     index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
-    backMs: fc.constantFrom(50, 500, 3000, 8000),
+    backMs: fc.constantFrom(50, 500, 3000, 8000, 8000),
     watchFault: fc.constantFrom("none", "lag", "loss", "loss"),
-    watchFaultMs: fc.constantFrom(500, 2000, 5000),
+    watchFaultMs: fc.constantFrom(500, 500, 2000, 5000),
     burst: fc.integer({ min: 0, max: 3 }),
     plan: podPlan,
   }).map(({ atMs, index, backMs, watchFault, watchFaultMs, burst, plan }) => {

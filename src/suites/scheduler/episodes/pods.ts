@@ -86,15 +86,16 @@ const important = fc.constantFrom<Priority[]>("high", "urgent", "urgent", "patie
 export const preemptingPods: EpisodeGenerator = (context) => {
   const nodes = context.cast.nodes.length;
   return drawEpisode({
-    atMs: episodeStart(context, 12_000),
+    atMs: episodeStart(context, 10_000, 6000),
     first: important,
-    second: fc.constantFrom<(Priority | null)[]>(null, "low", "high", "urgent"),
+    second: fc.constantFrom<(Priority | null)[]>(null, "patient", "high", "urgent"),
     counts: fc.tuple(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 0, max: 3 })),
     laterMs: fc.integer({ min: 0, max: 3000 }),
     pods: placedPodPlan(context, "major", ["minor", "filler"]),
     budget: fc.constantFrom(null, null, 0, 1, 2),
-    cpu: fc.constantFrom("500m", "800m", "1000m", "1500m"),
-    fill: weighted([3, true], [1, false]),
+    cpu: fc.constantFrom("500m", "1000m", "1000m", "1500m"),
+    fillerCpu: fc.constantFrom("500m", "800m", "1000m"),
+    fill: weighted([5, true], [1, false]),
     withdrawn: fc.constantFrom("no", "atAttempt", "atDelete", "later"),
     withdrawnMs: fc.integer({ min: 50, max: 1500 }),
     sideEffect: fc.constantFrom("none", "unanswered", "server", "roomElsewhere"),
@@ -105,8 +106,8 @@ export const preemptingPods: EpisodeGenerator = (context) => {
     const { atMs, first, second, counts, laterMs, pods, budget, cpu, fill, withdrawn, sideEffect } = drawn;
     const list = (name: string, priority: Priority | null, count: number) =>
       Array.from({ length: count }, (_, i) => pod(`${name}-${i + 1}`, { ...pods, cpu, priority, app: name }));
-    const filler = { ...pods, patches: [], cpu: "400m", priority: "low" as const, app: "filler" };
-    const fillers = [manifestOf("ReplicaSet", "filler", nodes * 5, filler), ...fillerBudget(budget)];
+    const filler = { ...pods, patches: [], cpu: drawn.fillerCpu, priority: "low" as const, app: "filler" };
+    const fillers = [manifestOf("ReplicaSet", "filler", nodes * 3, filler), ...fillerBudget(budget)];
     const workload: ClusterOperation[] = [
       ...(fill ? applyInSequence(fillers, Math.max(0, atMs - 5000)) : []),
       ...applyInSequence(list("major", first, counts[0]), atMs, { everyMs: 20 }),

@@ -113,7 +113,7 @@ export const RESOURCE_PLACEMENTS: PlacementTable = {
     blocks: true,
     groups: ["hostPort"],
     draw: () =>
-      fc.tuple(oneOrTwo(port), weighted([4, "main"], [1, "sidecar"], [1, "init"])).map(([drawn, owner]) => {
+      fc.tuple(oneOrTwo(port), weighted([3, "main"], [2, "sidecar"], [1, "init"])).map(([drawn, owner]) => {
         const ports = [...new Map(drawn.map((one) => [JSON.stringify(one), one])).values()];
         if (owner === "main") return { container: { ports } };
         return { pod: { initContainers: [sidecarOrInit("listener", owner === "sidecar", { ports })] } };
