@@ -13,6 +13,7 @@ import { HOSTNAME_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts
 import type { SchedulerState } from "../../models/scheduler/types.ts";
 import { controllerOf, selects } from "../cluster/objects.ts";
 import { informed } from "./decisions.ts";
+import { isBlank } from "./naive/filter.ts";
 
 /**
  * Adds the default constraints to a pod that has none (podtopologyspread, systemDefaultConstraints): hosts and zones,
@@ -73,11 +74,13 @@ export function skewWith(
   constraint: TopologySpreadConstraint,
 ): number {
   const { topologyKey, labelSelector, minDomains = 1 } = constraint;
+  // An empty selector counts no pods on nodes (common.go, countPodsMatchSelector).
+  const counted = isBlank(labelSelector) ? [] : pods;
   const counts = new Map<string, number>();
   for (const node of nodes) {
     const domain = node.metadata.labels?.[topologyKey];
     if (domain === undefined) continue;
-    const here = pods.filter(
+    const here = counted.filter(
       ({ spec, metadata }) =>
         spec.nodeName === node.metadata.name &&
         metadata.namespace === pod.metadata.namespace &&
