@@ -65,7 +65,7 @@ export const jobsEnd: ClusterProperty = {
     const reasonOf = (stored: Stored): Reason | null => {
       const job = stored.object as Job;
       if (hasEnded(job) || isOnHold(job) || hasNearDeadline(job)) return null;
-      if (programs.neverEnds(job.spec.template.spec)) return "endless";
+      if (programs.neverEnds(job.spec.template.spec, job.spec.template.metadata ?? {})) return "endless";
       return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
     };
     return exemptions.with(

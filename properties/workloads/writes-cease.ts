@@ -1,5 +1,5 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
+import type { CronJob, Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
 import type { Change, Stored } from "../cluster/ledger.ts";
@@ -26,7 +26,7 @@ const DERIVED: readonly string[] = [
 
 /**
  * Signs of life are leases, events and statuses of nodes. A workload whose programs end again and again is exempt, and
- * so is a CronJob, with the objects that follow their pods.
+ * so is a CronJob that is not suspended, with the objects that follow their pods.
  */
 export const writesCease: ClusterProperty = {
   id: "workloads/writes-cease",
@@ -51,7 +51,7 @@ export const writesCease: ClusterProperty = {
     });
     const endsAgain = ({ object }: Stored) => programs.neverReady((object as Pod).spec);
     const reasonOf = (stored: Stored): Reason | null => {
-      if (stored.resource === "cronjobs") return "schedule";
+      if (stored.resource === "cronjobs") return fires(stored) ? "schedule" : null;
       return endsAgain(stored) && !isTerminal(stored.object as Pod) ? "program" : null;
     };
     const describe = (change: Change): string | null => {
@@ -64,7 +64,10 @@ export const writesCease: ClusterProperty = {
     const pending = (): string | null => {
       streaks ??= new Map();
       if (last === null || context.now() - last.atUs > QUIET_US) return null;
-      const restless = [...ledger.all("cronjobs").values(), ...[...ledger.all("pods").values()].filter(endsAgain)];
+      const restless = [
+        ...[...ledger.all("cronjobs").values()].filter(fires),
+        ...[...ledger.all("pods").values()].filter(endsAgain),
+      ];
       if (restless.length === 0) return describe(last);
       const exempt = new Set(restless.map((stored) => rootOf(ledger, stored)));
       for (const [root, streak] of streaks) {
@@ -77,6 +80,10 @@ export const writesCease: ClusterProperty = {
     return exemptions.with(["cronjobs", "pods"], { pending }, reasonOf);
   },
 };
+
+function fires({ object }: Stored): boolean {
+  return (object as CronJob).spec.suspend !== true;
+}
 
 function isHeartbeat({ resource, before, after }: Change): boolean {
   if (HEARTBEATS.includes(resource)) return true;

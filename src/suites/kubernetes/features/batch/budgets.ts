@@ -4,9 +4,10 @@ import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { onSend } from "../../../shared/episode.ts";
 import { anyNode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { disturbanceOf } from "../../episodes/disturbed-changes.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { specChanges, upTo } from "./changes.ts";
+import { upTo } from "./changes.ts";
 
 const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", "34%", "50%", "75%", "100%");
 
@@ -19,6 +20,12 @@ const limit: Arbitrary<ManifestSpec> = fc.oneof(
 
 const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
 
+const DISRUPTION_CONTROLLER = {
+  process: "managerLeader",
+  writes: ["update poddisruptionbudgets/status"],
+  watches: ["pods", "poddisruptionbudgets"],
+};
+
 /** Features of disruption budgets, with the evictions that they decide. */
 export const BUDGET_FEATURES: FeatureTable = {
   budgetLimits: {
@@ -27,14 +34,9 @@ export const BUDGET_FEATURES: FeatureTable = {
     groups: ["budget"],
     forWorkload(plan, context) {
       if (plan.budget !== null) return null;
-      const changes = specChanges(
-        context,
-        objectRef("poddisruptionbudgets", plan.namespace, plan.name),
-        upTo(1, limit),
-      );
-      return fc.tuple(limit, unhealthyPolicy, changes, drains(context)).map(([limit, policy, changes, drains]) => ({
+      return fc.tuple(limit, unhealthyPolicy, contestedDrains(plan, context)).map(([limit, policy, episode]) => ({
         objects: [budgetOf(plan, { ...limit, unhealthyPodEvictionPolicy: policy, selector: selectorOf([plan]) })],
-        workload: [...changes, ...drains],
+        ...episode,
       }));
     },
   },
@@ -68,11 +70,10 @@ export const BUDGET_FEATURES: FeatureTable = {
   },
   // Whoever evicts pods dies before it has deleted them.
   abandonedEvictions: {
-    weight: 0.5,
     forCluster: (context) =>
       fc.oneof(abandonedByApiServer(context), abandonedByManager(context)).map((episode) => ({
         ...episode,
-        system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 6_000_000 } }),
+        system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 4_000_000 } }),
       })),
   },
 };
@@ -100,6 +101,19 @@ function drains(context: FeatureContext): Arbitrary<readonly ClusterOperation[]>
   return fc
     .tuple(episodeStart(context), upTo(2, one, 1))
     .map(([atMs, drawn]) => drawn.flatMap(([afterMs, session, node]) => drain(atMs + afterMs, session, node)));
+}
+
+/** Drains that may follow a change of the budget at once, while its controller may be disturbed. */
+function contestedDrains({ name, namespace }: WorkloadPlan, context: FeatureContext) {
+  const budget = objectRef("poddisruptionbudgets", namespace, name);
+  return drains(context).chain((workload) => {
+    const { atMs, session } = workload[0]!;
+    const fault = disturbanceOf(DISRUPTION_CONTROLLER, atMs - 1, context, ["staleInformer", "lateWrites", "restart"]);
+    return fc.tuple(upTo(1, limit), upTo(1, fault)).map(([specs, faults]) => ({
+      workload: [...specs.map((spec) => kubectl.patch(atMs, session, budget, { spec })), ...workload],
+      faults: faults.flat(),
+    }));
+  });
 }
 
 function abandonedByApiServer(context: FeatureContext) {

@@ -3,6 +3,7 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { DISTURBANCE_KINDS, disturbanceOf } from "../../episodes/disturbed-changes.ts";
 import { manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
@@ -20,6 +21,14 @@ const PROGRAMS = [
   { image: "batch-exit-42:v1", exitsAfterMs: 1500, exitCode: 42 },
   { image: "batch-exit-1:v1", exitsAfterMs: 300, exitCode: 1 },
 ] as const;
+
+const OVERRUNNING = { image: "batch-overrunning:v1", exitsAfterMs: 30_000 };
+
+const JOB_CONTROLLER = {
+  process: "managerLeader",
+  writes: ["create pods", "create pods", "patch pods", "delete pods", "update jobs/status", "create jobs"],
+  watches: ["pods", "pods", "jobs"],
+};
 
 /** A Job that ignores failures may retry for ever, so it needs a deadline. */
 const LAST_RESORT = { activeDeadlineSeconds: 25 };
@@ -55,6 +64,18 @@ export const JOB_FEATURES: FeatureTable = {
       const deadline = fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 3, 4, 5, 6, 7, 10, 15) });
       return withChanges(plan, context, deadline, upTo(1, deadline));
     },
+  },
+  // Nothing happens to its pods, so only the deadline can wake the controller.
+  overrunningJob: {
+    kinds: JOBS,
+    weight: 2,
+    groups: ["image"],
+    forWorkload: () =>
+      int(3, 10).map((activeDeadlineSeconds) => ({
+        job: { activeDeadlineSeconds },
+        container: { image: OVERRUNNING.image },
+        system: { images: [OVERRUNNING] },
+      })),
   },
   jobSuspension: {
     kinds: JOBS,
@@ -151,6 +172,17 @@ export const JOB_FEATURES: FeatureTable = {
             return kubectl.delete(atMs, session, objectRef("pods", namespace, `${name}-${index}*`));
           }),
         })),
+  },
+  // Most Jobs work only at the start of a run, where other faults seldom meet them.
+  jobsDisturbed: {
+    weight: 3,
+    forCluster(context) {
+      if (!context.plans.some(({ kind }) => kind === "Job" || kind === "CronJob")) return null;
+      const one = int(0, Math.min(6000, context.chaosMs)).chain((atMs) =>
+        disturbanceOf(JOB_CONTROLLER, atMs, context, DISTURBANCE_KINDS),
+      );
+      return upTo(2, one, 1).map((faults) => ({ faults: faults.flat() }));
+    },
   },
   jobSettings: {
     forCluster: () =>
