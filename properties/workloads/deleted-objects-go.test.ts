@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { jobOf, jobPodOf } from "./batch/testing.ts";
 import { deletedObjectsGo } from "./deleted-objects-go.ts";
 
 const going = (...finalizers: readonly string[]) => podOf("a", { deleting: true, metadata: { finalizers } });
@@ -17,4 +18,12 @@ test("pending while a deleted object still exists", () => {
     "pods default/a is being deleted, and should have been gone by 2026-01-01T00:00:30Z",
   );
   expect(drill().put(going("foregroundDeletion")).after(20).pending).toMatch(/with finalizers foregroundDeletion/);
+});
+
+test("a failed pod may stay while its index waits for the next one", () => {
+  const failed = jobPodOf("a", { index: 0, exitCode: 1, deleting: true });
+  const job = jobOf({ completionMode: "Indexed", backoffLimitPerIndex: 1 });
+  const run = new ClusterDrill(deletedObjectsGo).put(job).put(failed).after(60);
+  expect(run.pending).toBeNull();
+  expect(run.put(jobPodOf("b", { index: 0 })).pending).toMatch(/default\/a is being deleted/);
 });

@@ -1,9 +1,10 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { KubeObject, Namespace } from "../../models/machinery/kinds/index.ts";
+import type { Job, KubeObject, Namespace, Pod } from "../../models/machinery/kinds/index.ts";
 import { CLAIM_PROTECTION_FINALIZER, JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, uidOf } from "../cluster/objects.ts";
+import { controllerOf, isDeleting, uidOf } from "../cluster/objects.ts";
+import { announcedEnding, JobFacts } from "./batch/job-facts.ts";
 import { awaits, blocks, FOREGROUND, hasInvalidOwner } from "./lifecycle/owners.ts";
 
 /** Finalizers that the cluster's own controllers remove. */
@@ -41,6 +42,7 @@ function isOurs({ metadata }: KubeObject): boolean {
 function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeObject[] = []): boolean {
   const { finalizers = [], name } = object.metadata;
   if (finalizers.some((one) => !OWN.includes(one) && one !== CLAIM_PROTECTION_FINALIZER)) return true;
+  if (object.kind === "Pod" && awaitsSuccessor(ledger, object as Pod)) return true;
   const holds = (other: KubeObject) => !path.includes(other) && isHeld(ledger, other, [...path, object]);
   if (object.kind === "Namespace") {
     const all = [...ledger.resources()].flatMap((resource) => [...ledger.all(resource).values()]);
@@ -51,4 +53,16 @@ function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeOb
   }
   const dependents = awaits(object, FOREGROUND) ? [...ledger.dependentsOf(uidOf(object))] : [];
   return dependents.some(({ object: one }) => blocks(one, uidOf(object)) && (hasInvalidOwner(one) || holds(one)));
+}
+
+/** The last failed pod of an index keeps its finalizer until the index has a new pod, which a suspension may delay. */
+function awaitsSuccessor(ledger: ClusterLedger, pod: Pod): boolean {
+  const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
+  if (job?.kind !== "Job" || isDeleting(job) || announcedEnding(job) !== null) return false;
+  const facts = new JobFacts(
+    job,
+    ledger.podsOf(uidOf(job)).map(({ object }) => object),
+    new Set(),
+  );
+  return facts.predecessorsOf(facts.indexOf(pod)).includes(pod);
 }
