@@ -4,14 +4,20 @@ import { jobsEnd } from "./jobs-end.ts";
 
 const job = (image: string, status: Loose = {}, spec: Loose = {}) =>
   objectOf("Job", "sum", {
-    spec: { completions: 2, template: { spec: { containers: [{ image }] } }, ...spec },
+    spec: { completions: 2, template: { spec: { restartPolicy: "Never", containers: [{ image }] } }, ...spec },
     status,
   });
 
 function drill(): ClusterDrill {
   const run = new ClusterDrill(jobsEnd);
   const runtime = run.process("runtime-1");
-  runtime.config = { ...runtime.config, behaviours: [{ image: "job:*", exitsAfterUs: 1_000, exitsTimes: 0 }] } as never;
+  runtime.config = {
+    ...runtime.config,
+    behaviours: [
+      { image: "job:*", exitsAfterUs: 1_000, exitsTimes: 0 },
+      { image: "web:*", exitsAfterUs: 0 },
+    ],
+  } as never;
   return run;
 }
 
