@@ -3,8 +3,9 @@ import { CLAIM_PROTECTION_FINALIZER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "
 import { type Policies, withDefaults } from "../cluster/admission.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { containersOf } from "../cluster/containers.ts";
 import { keyOf, same } from "../cluster/objects.ts";
-import { containersOf, milliOf } from "../cluster/quota-usage.ts";
+import { milliOf } from "../cluster/quota-usage.ts";
 import { admissionListenersOf } from "./admissions.ts";
 
 export const admissionSetsDefaults: ClusterProperty = {
@@ -34,8 +35,8 @@ function differenceOf(policies: Policies, sent: KubeObject, stored: KubeObject):
 }
 
 function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): string | null {
-  const given = containersOf(stored);
-  for (const [i, { name, resources }] of containersOf(due).entries())
+  const given = containersOf(stored.spec);
+  for (const [i, { name, resources }] of containersOf(due.spec).entries())
     for (const side of ["requests", "limits"] as const)
       if (!same(amountsOf(resources?.[side]), amountsOf(given[i]?.resources?.[side])))
         return `other ${side} for container ${name} than ${JSON.stringify(resources?.[side])}`;

@@ -11,9 +11,10 @@ import type {
   ResourceQuota,
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
+import { containersOf } from "./containers.ts";
 import type { ClusterLedger } from "./ledger.ts";
 import { requestOf } from "./objects.ts";
-import { containersOf, isInScope, limitOf, milliOf, usageOf } from "./quota-usage.ts";
+import { isInScope, limitOf, milliOf, usageOf } from "./quota-usage.ts";
 
 /** The objects that decide about the new objects of one namespace. */
 export interface Policies {
@@ -96,7 +97,7 @@ function podWithDefaults({ ranges, priorityClasses }: Policies, pod: Pod): Pod {
 
 /** A default limit below the request makes a pod invalid. */
 function requestsExceedLimits(pod: Pod): boolean {
-  return containersOf(pod).some(({ resources }) =>
+  return containersOf(pod.spec).some(({ resources }) =>
     Object.entries(resources?.limits ?? {}).some(
       ([name, limit]) => milliOf(resources?.requests?.[name]) > milliOf(limit),
     ),
@@ -126,12 +127,14 @@ function partsOf(type: string, object: KubeObject): readonly (readonly [name: st
   if (object.kind !== "Pod") return [];
   const pod = object as Pod;
   if (type === "Container")
-    return containersOf(pod).map(({ name, resources }) => [
+    return containersOf(pod.spec).map(({ name, resources }) => [
       `container ${name}`,
       (resource) => [milli(resources?.requests?.[resource]), milli(resources?.limits?.[resource])],
     ]);
   const sum = (side: "requests" | "limits", name: string, total: number) =>
-    containersOf(pod).some(({ resources }) => resources?.[side]?.[name] !== undefined) ? milliOf(total) : undefined;
+    containersOf(pod.spec).some(({ resources }) => resources?.[side]?.[name] !== undefined)
+      ? milliOf(total)
+      : undefined;
   const stated: Stated = (name) => [
     sum("requests", name, requestOf(pod, name)),
     sum("limits", name, limitOf(pod, name)),
@@ -174,5 +177,5 @@ export function quotaViolationOf(quota: ResourceQuota, resource: ResourceName, o
 function states(pod: Pod, name: string): boolean {
   const [, side = "requests", resource] = /^(?:(requests|limits)\.)?(cpu|memory)$/.exec(name) ?? [];
   if (resource === undefined) return true;
-  return containersOf(pod).every(({ resources }) => resources?.[side as "limits"]?.[resource] !== undefined);
+  return containersOf(pod.spec).every(({ resources }) => resources?.[side as "limits"]?.[resource] !== undefined);
 }

@@ -16,10 +16,6 @@ export function milliOf(quantity: string | number | undefined): number {
   return Math.round(quantityOf(quantity) * 1000);
 }
 
-export function containersOf({ spec }: Pod): readonly Container[] {
-  return [...spec.containers, ...(spec.initContainers ?? [])];
-}
-
 /** The limit of a pod for a resource. Limits add up like requests. */
 export function limitOf(pod: Pod, resource: string): number {
   const swap = (container: Container) => ({ ...container, resources: { requests: container.resources?.limits ?? {} } });
