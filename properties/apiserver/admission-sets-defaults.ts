@@ -30,7 +30,7 @@ function differenceOf(policies: Policies, sent: KubeObject, stored: KubeObject):
   const due = withDefaults(policies, sent);
   if (stored.kind === "Pod") return podDifference(policies, due as Pod, stored as Pod);
   const [wanted, given] = [due, stored].map((claim) => (claim as PersistentVolumeClaim).spec.storageClassName);
-  if (wanted !== given) return `the storage class ${given ?? "none"}, where ${wanted ?? "none"} is due`;
+  if (wanted !== given) return `the storage class ${given || "none"}, where ${wanted || "none"} is due`;
   return stored.metadata.finalizers?.includes(CLAIM_PROTECTION_FINALIZER) ? null : "no protection";
 }
 

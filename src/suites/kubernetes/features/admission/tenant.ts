@@ -61,6 +61,7 @@ const resources = fc.constantFrom<object[]>(
   { requests: { cpu: "20m", memory: "16Mi" }, limits: { cpu: "20m" } },
   { requests: { cpu: "20m" }, limits: { cpu: "60m", memory: "32Mi" } },
   { limits: { cpu: "40m", memory: "16Mi" } },
+  { requests: { cpu: "40m", memory: "16Mi" }, limits: { cpu: "61m" } },
 );
 
 const container = (name: string) => resources.map((amounts) => ({ name, image: IMAGES.job, resources: amounts }));
@@ -103,18 +104,22 @@ const anyObject = fc.oneof(
   { weight: 1, arbitrary: fc.tuple(fc.constantFrom("ConfigMap", "Secret"), fc.constant({})) },
 );
 
-/** Objects that are created, often at the same moment, and half of which are deleted again. Some names are taken. */
+/**
+ * Objects that are created, often at the same moment, and half of which are deleted again. Some creates are repeated,
+ * and fail after their quota was charged.
+ */
 function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.record({
     object: anyObject,
-    number: fc.nat(9),
+    number: fc.nat(5),
     by: session,
+    times: weighted([2, 1], [1, 2]),
     livesMs: fc.option(fc.nat(5000), { freq: 2 }),
   });
   const burst = fc.tuple(episodeStart(context, 0), fc.array(one, { minLength: 1, maxLength: 4 }));
   return fc.array(burst, { minLength: 3, maxLength: 8 }).map((bursts) =>
     bursts.flatMap(([atMs, objects]) =>
-      objects.flatMap(({ object: [kind, body], number, by, livesMs }): ClusterOperation[] => {
+      objects.flatMap(({ object: [kind, body], number, by, times, livesMs }): ClusterOperation[] => {
         const name = `own-${number}`;
         const create = {
           kind: "create",
@@ -124,7 +129,8 @@ function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterO
           manifests: [],
         } as const;
         const created = objectRef(`${kind.toLowerCase()}s`, TENANT, name);
-        return livesMs === null ? [create] : [create, kubectl.delete(atMs + livesMs, by, created)];
+        const creates = Array.from({ length: times }, () => create);
+        return livesMs === null ? creates : [...creates, kubectl.delete(atMs + livesMs, by, created)];
       }),
     ),
   );
@@ -148,7 +154,7 @@ export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
       operations(context).map((workload) => ({ objects: [namespaceManifest(TENANT), priorityClass], workload })),
       changingQuota(context, [TENANT, "all"], hard),
       sometimes(scoped),
-      sometimes(changingPolicy(context, "limitranges", ranges)),
+      fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
       ...STORAGE_CLASSES.map((name) => sometimes(changingPolicy(context, "storageclasses", storageClass(name)))),
     )
     .map(joinParts);
