@@ -16,7 +16,7 @@ import {
   storageClass,
 } from "./policies.ts";
 
-const TENANT = "tenant";
+const TENANT = "restricted";
 const PRIORITY_CLASS = "tenant-priority";
 const STORAGE_CLASSES = ["tenant-a", "tenant-b"] as const;
 
