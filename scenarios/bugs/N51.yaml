@@ -2,7 +2,7 @@ id: N51
 title: A StatefulSet sets the owner of claims only when their pod is ready
 suite: control-plane
 source: next to kubernetes#142130
-violates: [workloads/claims-have-their-owner]
+violates: [workloads/claims-have-their-owner, workloads/apps/statefulset-changes-are-justified]
 faults: none
 properties: [workloads/claims-have-their-owner]
 edits:

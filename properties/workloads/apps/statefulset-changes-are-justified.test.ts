@@ -31,3 +31,15 @@ test("a claim goes with its pod only if the policy says so", () => {
   expect(scaledDown("Delete").deletes(pod(0)).violated).toMatch(/before its claim data-web-0 has the right owner/);
   expect(scaledDown("Retain").updates(doomed).violated).toMatch(/against its policy/);
 });
+
+test("the claim of a pending pod gets its owner before the status is written", () => {
+  const spec = { volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } };
+  const set = web("StatefulSet", spec);
+  const pending = () => story(spec, webPod("StatefulSet", 0, 2, { phase: "Pending" }), claim);
+  expect(
+    pending()
+      .updates(withMeta(claim, ownedBy(set)))
+      .updates(set).violated,
+  ).toBeNull();
+  expect(pending().updates(set).violated).toBe("leaves claim data-web-0 with an owner against its policy");
+});

@@ -2,10 +2,11 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, isTerminal, selects, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, isTerminal, phaseOf, selects, uidOf } from "../../cluster/objects.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
-import { isRolledOut, ordinalOf, ordinalsOf, podsIn } from "./statefulsets.ts";
+import { isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
 import { createdBy, deletedBy, judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
+import type { View } from "./view.ts";
 
 export const statefulSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/statefulset-changes-are-justified",
@@ -20,6 +21,7 @@ export const statefulSetChangesAreJustified: ClusterProperty = {
 const CLAIMS = "persistentvolumeclaims";
 
 function judge(sync: Sync<StatefulSet>, request: ApiRequest, moment: Moment): string | null {
+  if (updatedBy(request, "statefulsets") !== null) return ofStatus(sync, moment);
   if ((request.resource !== "pods" && request.resource !== CLAIMS) || request.verb === "patch") return null;
   if (isDeleting(sync.owner)) return `changes ${request.resource}, but the set is being deleted`;
   const created = createdBy(request, "pods");
@@ -63,12 +65,34 @@ function ofDeletion(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
     return isRolledOut(set, ordinal) ? null : `updates pod ${name}, which OnDelete or the partition holds back`;
   }
   // The owner of a claim decides whether it goes with the pod, so it must be right before the pod goes.
-  const wrong = claimNames(set, name).find((claim) => {
+  const wrong = neglectedClaim(sync, name, view);
+  return wrong === undefined ? null : `scales pod ${name} down before its claim ${wrong} has the right owner`;
+}
+
+/** A sync without a failure has repaired the claims of all pods that it came to, before it writes its status. */
+function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | null {
+  const { owner: set } = sync;
+  if (isDeleting(set) || sync.exchanges.some(({ response }) => !isSuccess(response))) return null;
+  const pods = podsIn(sync);
+  for (const ordinal of ordinalsOf(set)) {
+    const pod = pods.get(ordinal);
+    const isAwaited = isOrdered(set) && whyUnavailable(set, pod, wall) !== null;
+    const isReached = pod !== undefined && !isTerminal(pod) && (!isAwaited || phaseOf(pod) === "Pending");
+    const wrong = isReached ? neglectedClaim(sync, pod.metadata.name, view) : undefined;
+    if (wrong !== undefined) return `leaves claim ${wrong} with an owner against its policy`;
+    if (isAwaited) break;
+  }
+  return null;
+}
+
+/** A claim of a pod that has the wrong owner in a view, and that the sync has not written. */
+function neglectedClaim(sync: Sync<StatefulSet>, pod: string, view: View): string | undefined {
+  const { owner: set } = sync;
+  return claimNames(set, pod).find((claim) => {
     const isWritten = sync.exchanges.some(({ request }) => updatedBy(request, CLAIMS)?.metadata.name === claim);
     const seen = isWritten ? undefined : view.get<PersistentVolumeClaim>(CLAIMS, set.metadata.namespace, claim);
-    return seen !== undefined && hasWrongOwner(sync, seen, ordinal);
+    return seen !== undefined && hasWrongOwner(sync, seen, ordinalOf(set, pod));
   });
-  return wrong === undefined ? null : `scales pod ${name} down before its claim ${wrong} has the right owner`;
 }
 
 function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean): string | null {

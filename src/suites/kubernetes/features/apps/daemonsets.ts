@@ -1,8 +1,8 @@
 import { NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../harness/fast-check.ts";
 import { anyNode, kubectl, objectRef } from "../../episode.ts";
-import type { FeatureTable } from "../feature.ts";
-import { inTurn, patchSpec, rollout, type Step, slowRollout } from "./steps.ts";
+import { controllerSettings, type FeatureTable } from "../feature.ts";
+import { failPod, inTurn, patchSpec, rollout, type Step, slowRollout } from "./steps.ts";
 
 const kinds = ["DaemonSet"] as const;
 
@@ -55,6 +55,18 @@ export const DAEMONSET_FEATURES: FeatureTable = {
         workload: inTurn(context, label, label, change, change),
       });
     },
+  },
+
+  /** Pods fail again and again, and the backoff is long enough to matter. */
+  daemonsFail: {
+    kinds,
+    forWorkload: (plan, context) =>
+      fc.record({
+        system: fc
+          .integer({ min: 1, max: 6 })
+          .map((seconds) => controllerSettings({ daemonset: { failedPodsBackoffUs: seconds * 1_000_000 } })),
+        workload: inTurn(context, ...Array.from({ length: 6 }, () => failPod(plan))),
+      }),
   },
 
   daemonOnOneNode: {

@@ -2,7 +2,7 @@ import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts
 import { fc } from "../../../../harness/fast-check.ts";
 import { workloadRef } from "../../episode.ts";
 import type { FeatureTable } from "../feature.ts";
-import { inTurn, patchSpec, rollout, type Step, scale, slowRollout, undo } from "./steps.ts";
+import { disturbance, inTurn, patchSpec, rollout, type Step, scale, slowRollout, undo } from "./steps.ts";
 
 const kinds = ["Deployment"] as const;
 
@@ -31,7 +31,10 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     groups: ["strategy"],
     forWorkload: (plan, context) => {
       const change = fc.oneof(rollout(plan), undo(plan), scale(plan));
-      return fc.record({ spec: fc.constant(RECREATE), workload: inTurn(context, rollout(plan), change, change) });
+      return fc.record({
+        spec: fc.constant(RECREATE),
+        workload: inTurn(context, disturbance(plan), rollout(plan), change),
+      });
     },
   },
 

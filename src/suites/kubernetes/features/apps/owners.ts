@@ -3,7 +3,7 @@ import { fc } from "../../../../harness/fast-check.ts";
 import { kubectl, objectRef, workloadRef } from "../../episode.ts";
 import { IMAGES, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable, SERVING_KINDS } from "../feature.ts";
-import { anyPod, inTurn, patchPod, patchSpec, rollout, type Step, scale, undo } from "./steps.ts";
+import { anyPod, disturbance, inTurn, patchPod, patchSpec, rollout, type Step, scale, undo } from "./steps.ts";
 
 /** Features that several kinds of workload share. */
 export const OWNER_FEATURES: FeatureTable = {
@@ -26,6 +26,13 @@ export const OWNER_FEATURES: FeatureTable = {
       const change = fc.oneof(rollout(plan), rollout(plan), undo(plan), patchSpec(plan, limit));
       return fc.record({ spec: limit, workload: inTurn(context, rollout(plan), change, change, change) });
     },
+  },
+
+  disturbedRollout: {
+    kinds: ["Deployment", "StatefulSet", "DaemonSet"],
+    weight: 1.5,
+    forWorkload: (plan, context) =>
+      fc.record({ workload: inTurn(context, disturbance(plan), disturbance(plan), rollout(plan)) }),
   },
 
   minReadyChanges: {

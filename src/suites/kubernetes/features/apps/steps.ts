@@ -68,3 +68,14 @@ export function patchPod(plan: WorkloadPlan, metadata: Arbitrary<ManifestSpec>):
         kubectl.patch(atMs, session, pod, { metadata }),
   );
 }
+
+/** A running pod gets a deadline that has passed. It fails, and stays until its controller deletes it. */
+export function failPod(plan: WorkloadPlan): Arbitrary<Step> {
+  const spec = { activeDeadlineSeconds: 1 };
+  return anyPod(plan).map((pod) => (atMs, session) => kubectl.patch(atMs, session, pod, { spec }));
+}
+
+/** Something happens to a workload shortly before or during a rollout. */
+export function disturbance(plan: WorkloadPlan): Arbitrary<Step> {
+  return fc.oneof(failPod(plan), failPod(plan), deletePod(plan), slowRollout(plan));
+}
