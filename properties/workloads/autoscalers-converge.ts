@@ -54,7 +54,9 @@ export const autoscalersConverge: ClusterProperty = {
             const request = requested(target.spec.template, "cpu");
             const isShared =
               pods.length > (target.spec.replicas ?? 1) || pods.some((pod) => requested(pod, "cpu") !== request);
-            const why = whyWrong(object, target, isShared || reasonOf(stored) !== null);
+            // A Deployment that has been paused since its creation has no pods to measure.
+            const isEmpty = target.spec.paused === true && pods.length === 0;
+            const why = whyWrong(object, target, isShared || isEmpty || reasonOf(stored) !== null);
             if (why !== null)
               return `${kind} ${namespaceOf(key)}/${name} has ${target.spec.replicas ?? 1} replicas, ${why}`;
           }
