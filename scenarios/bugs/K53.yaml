@@ -2,7 +2,7 @@ id: K53
 title: A namespace is deleted although it still has objects
 suite: control-plane
 source: kubernetes#36891
-violates: [workloads/nothing-outlives-its-namespace]
+violates: [workloads/nothing-outlives-its-namespace, workloads/lifecycle/namespaces-empty-in-order]
 # There, what was left did not show in a stale list; here it is not looked at.
 faults: what is left has a finalizer
 edits:

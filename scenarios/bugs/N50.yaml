@@ -2,7 +2,7 @@ id: N50
 title: A deleted claim is gone while a completed pod still uses it
 suite: control-plane
 source: kubernetes#65552
-violates: [workloads/claims-in-use-stay]
+violates: [workloads/claims-in-use-stay, workloads/lifecycle/volumes-are-reclaimed-by-policy]
 faults: none
 properties: [workloads/claims-in-use-stay]
 edits:
@@ -11,7 +11,6 @@ edits:
         if ((pod.spec.nodeName ?? "") === "") return false;
     replace: |2
         if ((pod.spec.nodeName ?? "") === "" || ["Succeeded", "Failed"].includes(pod.status?.phase ?? "")) return false;
-# Generated runs do not delete claims.
 focus:
   system:
     images: [{ image: "job:*", exitsAfterMs: 2000 }]

@@ -2,7 +2,7 @@ id: N53
 title: A volume is released while its claim is being deleted and a pod still uses it
 suite: control-plane
 source: kubernetes#23886, kubernetes#50521
-violates: [workloads/claimed-volumes-stay]
+violates: [workloads/claimed-volumes-stay, workloads/lifecycle/volumes-are-reclaimed-by-policy]
 faults: none
 properties: [workloads/claimed-volumes-stay]
 edits:
@@ -12,7 +12,6 @@ edits:
     replace: |2
         if (claim !== null && claim.metadata.deletionTimestamp !== undefined) return release(turn, volume);
         if (claim !== null && claim.metadata.uid === claimRef.uid) return withClaim(turn, volume, claim);
-# Generated runs do not delete claims.
 focus:
   system:
     images: [{ image: "job:*", exitsAfterMs: 2000 }]

@@ -2,7 +2,7 @@ id: N55
 title: The garbage collector deletes an object that has got a new owner meanwhile
 suite: control-plane
 source: kubernetes#114603
-violates: [workloads/gc-spares-live-owners]
+violates: [workloads/gc-spares-live-owners, workloads/lifecycle/collection-follows-policy]
 faults: interleaving
 properties: [workloads/gc-spares-live-owners]
 edits:

@@ -2,7 +2,7 @@ id: N87
 title: A disk leaves its node as soon as its pod is gone, although the program still runs
 suite: control-plane
 source: kubernetes pkg/controller/volume/attachdetach/reconciler/reconciler.go, reconcile, without the check of MountedByNode
-violates: [node/disks-stay-while-used]
+violates: [node/disks-stay-while-used, workloads/lifecycle/attachments-follow-pods]
 faults: none
 edits:
   - file: models/controllers/attach-detach/index.ts

@@ -2,7 +2,7 @@ id: N88
 title: A disk for one node at a time is attached to two
 suite: control-plane
 source: kubernetes pkg/controller/volume/attachdetach/reconciler/reconciler.go, attachDesiredVolumes, without IsMultiAttachAllowed
-violates: [workloads/disks-have-one-node]
+violates: [workloads/disks-have-one-node, workloads/lifecycle/attachments-follow-pods]
 faults: none
 edits:
   - file: models/controllers/attach-detach/index.ts

@@ -160,8 +160,10 @@ export class Term {
   #begin({ request, tag }: PendingCall, answered: ReadonlyMap<string, Sync>, before: ControllerManagerState): void {
     const { slot, key } = tag as NonNullable<CallTag>;
     const { name, queue } = this.#state.slots[slot!]!;
-    // A key that was enqueued during its sync is taken again in the step that ends this sync.
-    const isTakenAgain = mapHas(before.slots[slot!]!.queue.dirty, key) && !mapHas(queue.dirty, key);
+    // A key that was enqueued during its sync, or by the end of it, is taken again in the step that ends this sync.
+    const { dirty, places } = before.slots[slot!]!.queue;
+    const isTakenAgain =
+      (mapHas(dirty, key) && !mapHas(queue.dirty, key)) || (answered.size === 1 && queue.places > places);
     const running = isTakenAgain ? undefined : answered.get(`${slot} ${key}`);
     const sync = running ?? new Sync(this.views, mapHas(queue.failures, key));
     this.#syncs.set(`${slot} ${key}`, sync);
