@@ -22,6 +22,7 @@ import {
 import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
 import { sizeOf } from "./replicasets.ts";
 import { wrongAvailability } from "./statuses-match-the-view.ts";
+import type { View } from "./view.ts";
 
 /** The controller adds a second to the deadline, and the clocks of its host may drift apart. */
 const LATE_US: Micros = 3_000_000;
@@ -50,14 +51,14 @@ function workLeft(idle: Idle<Deployment>, hasSteadyClocks: boolean): string | nu
     unclaimed(idle, "replicasets") ??
     wrongCount(owner.status, deploymentCounts(owner, sets)) ??
     wrongAvailability(owner, owner.status) ??
-    revisionsLeft(owner, sets) ??
+    revisionsLeft(idle, sets) ??
     (isScaling(owner, sets)
       ? scalingLeft(owner, sets)
       : (rolloutLeft(idle, sets) ?? conditionsLeft(idle, sets, hasSteadyClocks)))
   );
 }
 
-function revisionsLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | null {
+function revisionsLeft({ owner, view }: Idle<Deployment>, sets: readonly ReplicaSet[]): string | null {
   const newSet = newSetOf(owner, sets);
   const old = sets.filter((set) => set !== newSet);
   if (newSet !== undefined) {
@@ -69,7 +70,8 @@ function revisionsLeft(owner: Deployment, sets: readonly ReplicaSet[]): string |
   }
   const { paused, revisionHistoryLimit = 10 } = owner.spec;
   const history = old.filter((set) => !isDeleting(set));
-  const cleansUp = paused === true || (isComplete(owner, owner.status) && !isScaling(owner, sets));
+  const isRolledOut = isComplete(owner, owner.status) && !isScaling(owner, sets) && !awaitsOldPods(owner, sets, view);
+  const cleansUp = paused === true || isRolledOut;
   const isDue = cleansUp && history.length > revisionHistoryLimit && history.every(isUnused);
   return isDue ? `it keeps ${history.length} old sets, and its limit is ${revisionHistoryLimit}` : null;
 }
@@ -84,14 +86,19 @@ function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | n
   return isSilent ? "its status does not say that it is paused" : null;
 }
 
+/** Recreate does nothing else until the last old pod wakes it, through the status of its set. */
+function awaitsOldPods(owner: Deployment, sets: readonly ReplicaSet[], view: View): boolean {
+  if (!isRecreate(owner)) return false;
+  return oldSetInUse(owner, sets, view) !== null || sets.some(({ status }) => status?.terminatingReplicas);
+}
+
 function rolloutLeft({ owner, view, latest }: Idle<Deployment>, sets: readonly ReplicaSet[]): string | null {
   const wanted = sizeOf(owner);
   const newSet = newSetOf(owner, sets);
   const old = sets.filter((set) => set !== newSet && sizeOf(set) > 0);
   if (isRecreate(owner)) {
     if (old.length > 0) return `the old set ${old[0]!.metadata.name} still has replicas`;
-    // The last old pod wakes the Deployment through the status of its set.
-    if (oldSetInUse(owner, sets, view) !== null || sets.some(({ status }) => status?.terminatingReplicas)) return null;
+    if (awaitsOldPods(owner, sets, view)) return null;
     return newSet !== undefined && sizeOf(newSet) === wanted ? null : "no old pod runs, and the new ones are missing";
   }
   if (newSet === undefined) return "it has no set of its template";
