@@ -72,7 +72,7 @@ function hasHostname({ spec, metadata }: Pod, service: Service): boolean {
 
 /** Identifies an endpoint, whatever else of it changes (hashEndpoint). */
 export function endpointKey({ addresses, hostname, targetRef }: Endpoint): string {
-  return `${addresses.toSorted().join(",")}|${hostname ?? ""}|${targetRef?.namespace ?? ""}`;
+  return `${addresses.toSorted().join(",")}|${hostname ?? ""}|${targetRef?.namespace ?? ""}|${targetRef?.name ?? ""}`;
 }
 
 /**
