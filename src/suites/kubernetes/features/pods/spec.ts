@@ -81,7 +81,7 @@ export const SPEC_FEATURES: FeatureTable = {
         .map((conditionType) => ({ pod: { readinessGates: [{ conditionType }] } })),
   },
   hostNetwork: {
-    kinds: ["Job", "CronJob"],
+    kinds: WORKLOAD_KINDS,
     weight: 0.3,
     groups: ["hostPort"],
     forWorkload: () => fc.constant({ pod: { hostNetwork: true } }),
