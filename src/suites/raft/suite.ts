@@ -1,6 +1,7 @@
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import type { RaftRequest } from "../../../models/raft/types.ts";
 import { raftProperties } from "../../../properties/raft/index.ts";
+import { abstractRaftState } from "../../cluster/etcd/abstract-state.ts";
 import { NameValidator, type ScenarioError } from "../../cluster/etcd/name-checks.ts";
 import { raftConfigError } from "../../cluster/etcd/raft-config.ts";
 import { quorumExemption, ROLE_NAMES } from "../../cluster/etcd/raft-members.ts";
@@ -49,6 +50,8 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
       ? null
       : `a removed member deposes every leader: ${disruptive} does not know that it was removed`;
   },
+  abstractState: (processes) =>
+    abstractRaftState(processes.map(({ status, state }) => (status === "up" ? state : null))),
   narrator: () => new RaftNarrator(),
   simplify: simplerSystems,
 };

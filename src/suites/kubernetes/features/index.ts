@@ -5,6 +5,7 @@ import type { FeatureTable } from "./feature.ts";
 import { LIFECYCLE_FEATURES } from "./lifecycle.ts";
 import { POD_FEATURES } from "./pods.ts";
 import { SCHEDULING_FEATURES } from "./scheduling.ts";
+import { SERVICE_FEATURES } from "./services.ts";
 
 /** The features of all suites with a cluster. */
 export const FEATURES: FeatureTable = {
@@ -14,4 +15,5 @@ export const FEATURES: FeatureTable = {
   ...SCHEDULING_FEATURES,
   ...LIFECYCLE_FEATURES,
   ...ADMISSION_FEATURES,
+  ...SERVICE_FEATURES,
 };
