@@ -227,6 +227,12 @@ function addServe(root: Command): Command {
       speedOption,
       "ahead",
     )
+    .addOption(
+      new Option(
+        "--counterexamples <file>",
+        "try each bug's scenario from this file first, and search only if it finds nothing; add what a search finds",
+      ).conflicts(["record", "recorded", "guided"]),
+    )
     .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
     .option("--open", "open the page that shows the cluster in a browser")
     .addHelpText("after", HELP.serve);

@@ -173,6 +173,16 @@ describe("recorded runs", () => {
     expect(rows()).toMatchObject([{ found: false, runs: 10 }]);
   });
 
+  test("--counterexamples keeps the scenario, which finds the bug whatever the seed, and proves nothing else", async () => {
+    const kept = reports.at("counterexamples.json");
+    expect((await bugs("C06", "--seed", `${seed}`, "--counterexamples", kept)).status).toBe(0);
+    expect(rows()[0]!.runs).toBeGreaterThan(1);
+    const { C06 } = reports.json<{ scenarios: Record<string, string> }>("counterexamples.json").scenarios;
+    writeFileSync(kept, JSON.stringify({ format: 1, scenarios: { C06, C02: C06 } }));
+    await bugs("C02", "C06", "--seed", `${seed}`, "--runs", "1", "--counterexamples", kept);
+    expect(rows()).toMatchObject([{ found: false }, { found: true, recorded: true, replays: true }]);
+  });
+
   test.each([
     ["--recorded", { C01: -1 }, 1, /recorded\.json:1:\d+: runs\.C01: /],
     ["--recorded", {}, 2, /recorded\.json:1:\d+: seed: these runs were recorded with --seed 2, and this command has 1/],

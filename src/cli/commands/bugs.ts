@@ -6,6 +6,7 @@ import { RESULT_HEADER } from "../../loader/project.ts";
 import { assertWritable } from "../../loader/writing.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { formatSeconds, formatTable } from "../../reporters/format.ts";
+import { Counterexamples } from "../../runner/bug-search/counterexamples.ts";
 import { readRecordedRuns, renderRecordedRuns } from "../../runner/bug-search/recorded-runs.ts";
 import * as search from "../../runner/bug-search/search.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
@@ -14,8 +15,9 @@ import { colorsFor } from "../paint.ts";
 
 /** Looks for seeded bugs, and prints a table of those found. */
 export async function bugsCommand(ids: readonly string[], options: search.BugSearchOptions): Promise<ExitStatus> {
-  const { record, json, seed, seconds } = options;
-  assertWritable({ "--json": json, "--record": record });
+  const { record, json, seed, seconds, counterexamples: kept } = options;
+  assertWritable({ "--json": json, "--record": record, "--counterexamples": kept });
+  const counterexamples = kept === undefined ? undefined : new Counterexamples(kept);
   const recorded = new Map(options.recorded === undefined ? [] : readRecordedRuns(options.recorded, options));
   const toRecord = new Map(record !== undefined && existsSync(record) ? readRecordedRuns(record, options) : []);
   const searches = await search.planSearches(ids, options);
@@ -23,7 +25,7 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
     const { output, progress, signal } = session;
     output.prepare(join(options.reports, "bugs"));
     const onResult = (result: search.BugSearchResult) => progress.say(describeResult(result));
-    const results = await search.searchBugs(searches, { ...session, options, recorded, onResult });
+    const results = await search.searchBugs(searches, { ...session, options, recorded, counterexamples, onResult });
     progress.clear();
     const bugs = results.map(({ row }) => row);
     const unbroken = ids.length === 0 && !signal.aborted ? search.unbrokenProperties(searches, bugs) : [];
@@ -31,8 +33,10 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
     if (json !== undefined) output.write(json, `${JSON.stringify(result, null, 2)}\n`);
     for (const { row, run } of results) if (run !== undefined) toRecord.set(row.id, run);
     if (record !== undefined) output.write(record, renderRecordedRuns(toRecord, options));
+    if (kept !== undefined) output.write(kept, counterexamples!.render());
     process.stdout.write(render(result));
-    if (options.recorded !== undefined) process.stdout.write(renderRecorded(bugs, record !== undefined));
+    if ((options.recorded ?? kept) !== undefined)
+      process.stdout.write(renderRecorded(bugs, (record ?? kept) !== undefined));
     if (signal.aborted) {
       process.stdout.write(`Interrupted: ${bugs.length} of ${searches.length} bugs were tried.\n`);
       return EXIT.interrupted;

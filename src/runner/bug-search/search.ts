@@ -21,6 +21,7 @@ import { foundRunOf } from "../failure-files.ts";
 import { profileOf } from "../plan.ts";
 import { progressOf, secondsSince } from "../progress.ts";
 import { WorkerPool } from "../workers/pool.ts";
+import type { Counterexamples } from "./counterexamples.ts";
 import type { RecordedRuns } from "./recorded-runs.ts";
 
 export interface BugSearchOptions {
@@ -35,6 +36,7 @@ export interface BugSearchOptions {
   readonly shrink: boolean;
   readonly record?: string;
   readonly recorded?: string;
+  readonly counterexamples?: string;
   readonly workers?: number;
   readonly reports: string;
   readonly json?: string;
@@ -52,6 +54,8 @@ interface SearchContext extends Session {
   readonly options: BugSearchOptions;
   /** The runs to try before a search. */
   readonly recorded: RecordedRuns;
+  /** The scenarios to try before a search. A search adds the one that it finds. */
+  readonly counterexamples?: Counterexamples | undefined;
   readonly onResult: (result: BugSearchResult) => void;
 }
 
@@ -142,13 +146,12 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   const guide = options.guided === true ? new Guide(plan) : undefined;
   const campaign = (runs: CampaignPlan) =>
     localBackend(pool).campaign(runs, { ...limits, selfCheck: false, bug: patched, onBatch, guide });
-  const run = context.recorded.get(bug.id);
-  // This shard has only the recorded run.
-  const tried =
-    run === undefined ? null : await campaign({ ...plan, runs: run + 1, shard: { index: run, of: run + 1 } });
+  const firstTry = firstTryOf(search, context);
+  const tried = firstTry === null ? null : await campaign(firstTry);
   const isRecorded = tried !== null && tried.tally.violations.length > 0;
   const { violations, faults, sums } = (isRecorded ? tried : await campaign(plan)).tally;
   const [first] = violations;
+  if (first !== undefined && !isRecorded) context.counterexamples?.set(bug.id, first.scenario);
   if (faults[0] !== undefined)
     progress.say(
       `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message}`,
@@ -164,6 +167,18 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     ...(isRecorded && { recorded: true }),
   };
   return { row, run: first?.run };
+}
+
+/** The plan of the one run that has shown the bug before; null if there is none. */
+function firstTryOf(
+  { bug, suite, plan }: BugSearch,
+  { recorded, counterexamples }: SearchContext,
+): CampaignPlan | null {
+  const scenario = counterexamples?.get(bug.id, suite) ?? null;
+  if (scenario !== null) return { ...plan, runs: 1, parents: new Map([[0, { scenario, atMs: null }]]) };
+  const run = recorded.get(bug.id);
+  // This shard has only the recorded run.
+  return run === undefined ? null : { ...plan, runs: run + 1, shard: { index: run, of: run + 1 } };
 }
 
 const NO_COUNTEREXAMPLE = {
