@@ -227,12 +227,6 @@ function addServe(root: Command): Command {
       speedOption,
       "ahead",
     )
-    .addOption(
-      new Option(
-        "--counterexamples <file>",
-        "try each bug's scenario from this file first, and search only if it finds nothing; add what a search finds",
-      ).conflicts(["record", "recorded", "guided"]),
-    )
     .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
     .option("--open", "open the page that shows the cluster in a browser")
     .addHelpText("after", HELP.serve);
@@ -303,6 +297,12 @@ function addBugs(root: Command): Command {
     .option("--no-hints", "ignore focus, properties and profile of the bugs' files: search as a user's campaign does")
     .addOption(guidedOption().conflicts(["record", "recorded"]))
     .option("--no-shrink", "save counterexamples without shrinking them")
+    .addOption(
+      new Option(
+        "--counterexamples <file>",
+        "try each bug's scenario from this file first, and search only if it finds nothing; add what a search finds",
+      ).conflicts(["record", "recorded", "guided"]),
+    )
     .option("--record <file>", "add to this file which run found each bug")
     .option(
       "--recorded <file>",
