@@ -6,7 +6,7 @@ import { sharedByRun } from "./shared.ts";
 
 /**
  * Pods that were removed without a word from their kubelet: a person deleted them by force (grace period 0), or their
- * Node was deleted or declared out of service. "The API server will not wait for the kubelet's confirmation"
+ * Node was deleted or declared out of service. "Force deletions do not wait for confirmation from the kubelet"
  * (kubernetes tasks, Force Delete StatefulSet Pods). Whoever does that must know that the pod has stopped. Nothing is
  * promised about these pods.
  */

@@ -15,7 +15,7 @@ export const leaseReadsInTime: RaftProperty = {
   summary:
     "A leader answers a read without a quorum exactly while its lease lasts: an election timeout, shortened by `clockDriftBound`.",
   source:
-    'Thesis 6.4.1: "Once the leader\'s heartbeats were acknowledged by a majority of the cluster, it would extend its lease to start + election timeout / clock drift bound"; etcd raft, ReadOnlyLeaseBased',
+    'Thesis 6.4.1: "Once the leader\'s heartbeats were acknowledged by a majority of the cluster, it would [extend] its lease to start + election timeout / clock drift bound"; etcd raft, ReadOnlyLeaseBased',
   monitor(context) {
     const leaseOf = memoryByProcess<Lease>(() => ({
       rounds: new Map(),

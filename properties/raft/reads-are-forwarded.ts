@@ -6,7 +6,7 @@ export const readsAreForwarded: RaftProperty = {
   id: "raft/reads-are-forwarded",
   kind: "always",
   summary: "A follower passes a read on to its leader exactly if `forwardReads` is on, and otherwise names the leader.",
-  source: 'Thesis 6.4: "a follower can issue a request to the leader that just asks for a current readIndex"',
+  source: 'Thesis 6.4: "the follower could issue a request to the leader that just asked for a current readIndex"',
   monitor: (context) => auditSteps(context, ["request"], check),
 };
 

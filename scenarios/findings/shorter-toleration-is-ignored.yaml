@@ -1,6 +1,6 @@
 id: shorter-toleration-is-ignored
 title: A pod outstays its toleration of a NoExecute taint if its eviction was already planned for a later time
-reference: unreported; kubernetes#102993 reports the same for a longer toleration
+reference: kubernetes#108982, closed unfixed, about an edited toleration; kubernetes#102993 is about a longer one
 affects: Kubernetes 1.36.3
 evidence: source
 suites: [control-plane, scheduler, network]

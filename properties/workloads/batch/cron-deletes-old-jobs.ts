@@ -8,7 +8,7 @@ export const cronDeletesOldJobs: ClusterProperty = {
   kind: "always",
   summary: "A CronJob deletes only its oldest Jobs beyond the history limits, and active ones that a due run replaces.",
   source:
-    'kubernetes API, CronJobSpec: successfulJobsHistoryLimit, failedJobsHistoryLimit; "Replace: cancels currently running job and replaces it with a new one"',
+    'kubernetes API, CronJobSpec: successfulJobsHistoryLimit, failedJobsHistoryLimit; Replace: "cancels currently running job and replaces it with a new one"',
   monitor(context) {
     const syncs = syncsOf(context);
     syncs.listen("cronjob", {

@@ -13,7 +13,7 @@ export const disruptionTargetsExpire: ClusterProperty = {
   summary:
     "A pod that was not disrupted after all loses the condition DisruptionTarget after a timeout, and no other does.",
   source:
-    'kubernetes concepts, Disruptions: "If the Pod doesn\'t get deleted for some time, the Pod disruption condition will be cleared"; pkg/controller/disruption/disruption.go, syncStalePodDisruption',
+    'kubernetes concepts, Disruptions: "that Pod might then not actually be deleted. In such a situation, after some time, the Pod disruption condition will be cleared"; pkg/controller/disruption/disruption.go, syncStalePodDisruption',
   monitor(context) {
     const syncs = syncsOf(context);
     syncs.listen("disruption", {

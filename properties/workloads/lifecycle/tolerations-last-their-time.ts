@@ -29,7 +29,7 @@ export const tolerationsLastTheirTime: ClusterProperty = {
   kind: "always",
   summary: "A pod under a NoExecute taint is evicted when its toleration ends, not sooner and not later.",
   source:
-    'kubernetes core/v1, Toleration.TolerationSeconds: "the period of time the toleration tolerates the taint"; pkg/controller/tainteviction, processPodOnNode, addConditionAndDeletePod',
+    'kubernetes core/v1, Toleration.TolerationSeconds: "the period of time the toleration [...] tolerates the taint"; pkg/controller/tainteviction, processPodOnNode, addConditionAndDeletePod',
   monitor: eachTerm((term) => {
     const exposures = new Map<Uid, Exposure>();
     /** By node and by pod: how often its NoExecute taints or its tolerations may have changed. */
