@@ -2,6 +2,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
+import { isObject } from "../../checkers/plain-data.ts";
 import { type BatchCollector, type CampaignPlan, type FoundViolation, scenarioOf } from "../../harness/campaign.ts";
 import type { BugResult } from "../../harness/result.ts";
 import type { ShrinkBudget } from "../../harness/shrink.ts";
@@ -89,11 +90,24 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
     ...(bug.focus === undefined ? {} : { focus: bug.focus }),
   };
   const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
-  if (checked.kind === "flawed" && bug.focus !== undefined) document.reject(checked.flaws, ["focus"]);
+  // A generated fault may name a node that the focus has removed. It then finds no target, which is no error of the file.
+  const errors = checked.kind === "flawed" ? checked.flaws.filter(({ path }) => !isGenerated(path, bug.focus)) : [];
+  if (errors.length > 0) document.reject(errors, ["focus"]);
   for (const [i, id] of (bug.properties ?? []).entries())
     if (!suite.properties.some((property) => property.id === id))
       document.reject([{ path: ["properties", i], message: `expected a property of suite ${suite.name}, not ${id}` }]);
   return { bug, suite, plan, patched: patchedBug(entry) };
+}
+
+/** Whether a path leads into a list of a scenario that the focus leaves to the generator. */
+function isGenerated(path: readonly PropertyKey[], focus: unknown): boolean {
+  if (focus === undefined) return true;
+  const list = path.findIndex((key) => typeof key === "number");
+  return (
+    list >= 0 &&
+    path.slice(0, list).reduce<unknown>((part, key) => (isObject(part) ? part[String(key)] : undefined), focus) ===
+      undefined
+  );
 }
 
 /** Enough to see what a bug needs. With hundreds of bugs, shrinking one may only take a few seconds. */
