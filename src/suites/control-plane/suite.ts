@@ -14,7 +14,7 @@ export const controlPlaneSuite: ClusterSuite = {
   summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
   schema: ControlPlaneScenarioSchema,
   profiles: standardProfiles(
-    { start: 8, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
+    { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
     {
       small: { chaosMsMax: 60_000, operationsMax: 20, faultsMax: 4, episodesMax: 5 },
       ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },

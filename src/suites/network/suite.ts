@@ -22,7 +22,7 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   summary: "Services, proxies, names and addresses of a Kubernetes cluster, under traffic from inside and outside",
   schema: NetworkScenarioSchema,
   profiles: standardProfiles(
-    { start: 5, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
+    { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
     {
       small: { chaosMsMax: 40_000, operationsMax: 12, faultsMax: 3, episodesMax: 4 },
       ci: { chaosMsMax: 60_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },

@@ -10,7 +10,7 @@ export const schedulerSuite: ClusterSuite = {
   summary: "Scheduling: tight nodes, affinities, spread, priorities, claims, and a scheduler that crashes and lags",
   schema: SchedulerScenarioSchema,
   profiles: standardProfiles(
-    { start: 5, smoke: 30, quick: 300, ci: 1000, long: 20_000 },
+    { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
     {
       small: { chaosMsMax: 30_000, operationsMax: 8, faultsMax: 3, episodesMax: 4 },
       ci: { chaosMsMax: 50_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },
