@@ -3,7 +3,7 @@ import { mapDelete, mapGet, mapSet } from "../../kernel/index.ts";
 import { withoutWrites } from "../../machinery/client/consistency.ts";
 import { expectationsOf, forgetExpectations } from "../../machinery/client/expectations.ts";
 import type { Condition, Job, Pod } from "../../machinery/kinds/index.ts";
-import { keyOf } from "../../machinery/meta.ts";
+import { controllerOf, keyOf, withMeta } from "../../machinery/meta.ts";
 import { isPodActive, isPodReady, isPodTerminating } from "../../machinery/pods.ts";
 import { selectorOf } from "../../machinery/selectors.ts";
 import { timeOf, wallOf } from "../../machinery/time.ts";
@@ -66,7 +66,14 @@ export function claimNext(turn: JobTurn, job: Job, satisfied: boolean, claim: Cl
   const request = claimRequest(job, claim, [TRACKING]);
   if (request !== null) return { kind: "call", request, task: { step: "claim", job, satisfied, claim } };
   if (claim.error !== "") return retry(claim.error);
-  return decide(turn, look(turn, job, claim.owned, satisfied));
+  const pods = claim.owned.map(trackedIfAdopted);
+  return decide(turn, look(turn, job, pods, satisfied));
+}
+
+/** Its adoption gave a pod the finalizer, which the cached pod lacks (job_controller.go, getPodsForJob). */
+function trackedIfAdopted(pod: Pod): Pod {
+  if (controllerOf(pod) !== null || isTracked(pod)) return pod;
+  return withMeta(pod, { finalizers: [...(pod.metadata.finalizers ?? []), TRACKING] });
 }
 
 /** Adds up the pods: the status counts those without the finalizer, the cache shows those with it. */

@@ -267,6 +267,15 @@ describe("adoption", () => {
     expect(drill.api.list("pods")).toHaveLength(3);
   });
 
+  test("an adopted pod counts as the cache had it", () => {
+    const drill = drillOf({ replicas: 1 });
+    drill.api.put(orphan("one"));
+    drill.deliver();
+    drill.api.edit("pods", "default/one", (pod) => withMeta(pod, { labels: { app: "db" } }));
+    drill.run(KEY);
+    expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status).toMatchObject({ fullyLabeledReplicas: 1 });
+  });
+
   test("a set that is being deleted, or was replaced, adopts nothing", () => {
     const drill = drillOf({ replicas: 0 });
     drill.api.put(orphan("one"));

@@ -73,8 +73,8 @@ export function claimAnswered<O extends KubeObject>(
   if (step.kind === "adopt" && !claim.checked) return ownerChecked(owner, claim, response);
   if (!hasFailed(response)) {
     if (step.kind === "release") return { ...claim, left };
-    const adopted = objectOf<O>(response) ?? step.object;
-    return { ...claim, left, owned: [...claim.owned, adopted] };
+    // The sync goes on with the object as the cache had it, not with the answer (ClaimPods).
+    return { ...claim, left, owned: [...claim.owned, step.object] };
   }
   // The object is deleted, or has another controller already ("the object has no owner reference", which is Invalid).
   const isGone = isNotFound(response) || (step.kind === "release" && isInvalid(response));

@@ -68,6 +68,7 @@ export function newPod(set: StatefulSet, template: PodTemplateSpec, revision: st
   const name = podNameOf(set, ordinal);
   const pod = podFromTemplate(template, set);
   const { generateName: _generateName, ...metadata } = pod.metadata;
+  const { subdomain: _subdomain, ...spec } = pod.spec;
   return {
     ...pod,
     metadata: {
@@ -76,7 +77,7 @@ export function newPod(set: StatefulSet, template: PodTemplateSpec, revision: st
       labels: { ...metadata.labels, ...identityLabels(name), [REVISION_LABEL]: revision },
     },
     spec: {
-      ...pod.spec,
+      ...spec,
       hostname: name,
       ...(set.spec.serviceName === undefined ? {} : { subdomain: set.spec.serviceName }),
       ...volumesWith(set, pod, name),

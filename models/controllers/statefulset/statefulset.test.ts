@@ -77,6 +77,18 @@ describe("ordered pods", () => {
     expect(pod(drill, "db-3").metadata.generateName).toBeUndefined();
   });
 
+  test("have no subdomain if the set has no service, whatever the template says", () => {
+    const { metadata, spec } = template("db");
+    const { serviceName: _serviceName, ...rest } = statefulSet("db", { replicas: 1 }).spec;
+    const drill = new Drill(statefulset, {});
+    drill.api.put({
+      ...statefulSet("db"),
+      spec: { ...rest, template: { metadata, spec: { ...spec, subdomain: "other" } } },
+    } as StatefulSet);
+    drill.settle();
+    expect(pod(drill, "db-0").spec.subdomain).toBeUndefined();
+  });
+
   test("are deleted from the highest ordinal, one at a time, while all others are healthy", () => {
     const drill = drillOf({ replicas: 3 });
     settle(drill);

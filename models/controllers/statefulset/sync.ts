@@ -85,7 +85,9 @@ function claimRevisions(turn: StatefulSetTurn, set: StatefulSet, claim: Claim<Co
     .view<ControllerRevision>("controllerrevisions")
     .byIndex("byController", set.metadata.uid ?? "")
     .filter(({ metadata }) => matchesLabels(selector, metadata.labels));
-  const revisions = sortRevisions([...own, ...claim.owned]);
+  // The cache may show an adoption already.
+  const adopted = claim.owned.filter(({ metadata }) => !own.some((one) => one.metadata.uid === metadata.uid));
+  const revisions = sortRevisions([...own, ...adopted]);
   const pods = ownOrOrphans<Pod>(turn, "pods", set).filter((pod) => isMember(set, pod));
   return claimPods(turn, set, revisions, claimOf(set, selector, pods));
 }
