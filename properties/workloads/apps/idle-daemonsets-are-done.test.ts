@@ -25,3 +25,14 @@ test("a rolling update goes on while it has room", () => {
   expect(left({})).toBe("pod web-0 is due for its update");
   expect(left({ rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } })).toBe("pod web-0 is due for its update");
 });
+
+test("the status may count a node that went during or after the last sync", () => {
+  const status = { observedGeneration: 1, desiredNumberScheduled: 1, numberUnavailable: 1 };
+  const set = web("DaemonSet", {}, { status });
+  const story = (...nodes: Loose[]) =>
+    new SyncStory(idleDaemonSetsAreDone, set, [webRevision("DaemonSet", 2), ...nodes]);
+  expect(story().ends().violated).toBe("status.desiredNumberScheduled is 1 instead of 0");
+  expect(story(node(0)).loses(node(0)).ends().violated).toBeNull();
+  const writing = story(node(0)).enqueues().updates(set);
+  expect(writing.loses(node(0)).after(1).dequeues().ends().violated).toBeNull();
+});

@@ -1,5 +1,6 @@
 import type { ControllerRevision, DaemonSet, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isActive, isDeleting, isReady, isTerminal, phaseOf, same, uidOf } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
 import { daemonSetCounts, isSurplus, type Placements, placementsOf, updateBoundsOf } from "./daemonsets.ts";
@@ -13,20 +14,33 @@ export const idleDaemonSetsAreDone: ClusterProperty = {
   summary:
     "A DaemonSet for which no work is planned has a pod on each eligible node and no surplus one, can take no step of its update, and has a right status and history.",
   source: "kubernetes pkg/controller/daemon: syncDaemonSet and its event handlers; update.go, rollingUpdate",
-  monitor: (context) => judgeIdle(context, "daemonset", ["pods", "nodes", REVISIONS], workLeft),
+  monitor(context) {
+    let hasNodeGone = false;
+    clusterLedgerOf(context).on("nodes", ({ after }) => {
+      hasNodeGone ||= !after;
+    });
+    return judgeIdle(context, "daemonset", ["pods", "nodes", REVISIONS], (idle) => workLeft(idle, hasNodeGone));
+  },
 };
 
-function workLeft(idle: Idle<DaemonSet>): string | null {
-  const { owner: set, view, wakeAt, latest } = idle;
+/**
+ * A node that goes, or that joins and wants no pod, enqueues nothing (daemon_controller.go, addNode). A sync without a
+ * request cannot be observed, so its nodes are known only while none has gone.
+ */
+function hasSeenTheNodes({ view, latest }: Idle<DaemonSet>, hasNodeGone: boolean): boolean {
+  const nodesIn = (one: View) => one.list("nodes").map(uidOf);
+  return latest?.moments.every((moment) => same(nodesIn(moment.view), nodesIn(view))) ?? !hasNodeGone;
+}
+
+function workLeft(idle: Idle<DaemonSet>, hasNodeGone: boolean): string | null {
+  const { owner: set, view, wakeAt } = idle;
   const pods = view.membersOf<Pod>("pods", set);
   const placements = placementsOf(set, pods, view);
   const { surges } = updateBoundsOf(set, placements);
   for (const [node, { eligibility, pods: there }] of placements)
     if (eligibility === "wanted" && (surges ? there.every(isDeleting) : there.length === 0))
       return `${node} has no pod`;
-  // A node that goes, or that joins and wants no pod, enqueues nothing (daemon_controller.go, addNode).
-  const nodesIn = (one: View) => one.list("nodes").map(uidOf);
-  if (latest !== undefined && !same(nodesIn(latest.moments.at(-1)!.view), nodesIn(view))) return null;
+  if (!hasSeenTheNodes(idle, hasNodeGone)) return null;
   const update = updateRevisionOf(set, view.membersOf<ControllerRevision>(REVISIONS, set));
   const {
     numberAvailable = 0,

@@ -22,3 +22,11 @@ test("a burst and a failed batch end a sync, and the next one starts again", () 
   expect(story(9).creates(pod(2)).creates(pod(3), REFUSED).creates(pod(4)).violated).toBeNull();
   expect(story(9).creates(pod(2), REFUSED).ends().creates(pod(3)).violated).toBeNull();
 });
+
+test("an adopted pod counts as the cache had it, even if it has failed since", () => {
+  const orphan = webPod("ReplicaSet", 2, 2, { owner: undefined });
+  const failed = webPod("ReplicaSet", 2, 2, { phase: "Failed" });
+  const adopting = () => story(2).sees(orphan).patches(failed, {});
+  expect(adopting().deletes(orphan).violated).toBeNull();
+  expect(adopting().deletes(orphan).deletes(pod(0)).violated).toMatch(/it saw 3 active pods/);
+});

@@ -44,10 +44,7 @@ function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Mom
   });
   if (isTrue(status.conditions, "ReplicaFailure") !== hasFailed)
     return `ReplicaFailure is ${!hasFailed}, but ${hasFailed ? "a" : "no"} request for a pod has failed`;
-  // A pod whose deletion began just before its adoption is counted by the next sync.
-  const { terminatingReplicas = 0 } = replicaSetCounts(sync.owner, membersIn({ ...sync, exchanges: [] }, "pods"), wall);
-  const counts = replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall);
-  return wrongCount(status, { ...counts, terminatingReplicas });
+  return wrongCount(status, replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall));
 }
 
 /** Writes that only record a condition, a revision or a collision leave the counts as they are. */

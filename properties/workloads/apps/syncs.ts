@@ -161,7 +161,7 @@ export function reportSync(context: ClusterContext, { process, owner }: Sync, wh
 
 /**
  * The objects that a sync works with: those that its owner controls and selects in a view, and those that the sync has
- * adopted. Left out, the view is the one with which it began.
+ * adopted, as its cache had them before. Left out, the view is the one with which it began.
  */
 export function membersIn<O extends KubeObject>(
   { owner, moments, exchanges }: Sync<Owner>,
@@ -172,7 +172,7 @@ export function membersIn<O extends KubeObject>(
   for (const { request, response } of exchanges) {
     const adopted = request.verb === "patch" && request.resource === resource && response && objectAnswered(response);
     if (adopted && controllerOf(adopted)?.uid === uidOf(owner) && !members.some((one) => uidOf(one) === uidOf(adopted)))
-      members.push(adopted as O);
+      members.push(moments[0]!.view.get<O>(resource, request.namespace, request.name) ?? (adopted as O));
   }
   return members;
 }

@@ -42,6 +42,12 @@ export class SyncStory {
     return this;
   }
 
+  loses(object: Loose): this {
+    this.#objects.delete(`${object.kind} ${keyOf(object)}`);
+    this.#drill.remove(object);
+    return this;
+  }
+
   after(seconds: number): this {
     this.#drill.after(seconds);
     return this;
@@ -85,6 +91,11 @@ export class SyncStory {
   /** The object is in the queue. */
   enqueues(): this {
     this.#slot = { ...this.#slot, queue: queueAdd(EMPTY_QUEUE, this.#key) };
+    return this;
+  }
+
+  dequeues(): this {
+    this.#slot = { ...this.#slot, queue: EMPTY_QUEUE };
     return this;
   }
 
