@@ -1,0 +1,44 @@
+id: pod-gone-before-it-was-seen
+title: A ReplicaSet or DaemonSet does not replace a new pod that was deleted before its controller saw it
+reference: unreported; a comment in kubernetes#129795 describes the lost events, and expects a delay of five minutes
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [control-plane, scheduler, network]
+properties:
+  - workloads/replicasets-converge
+  - workloads/deployments-converge
+  - workloads/daemonsets-converge
+  - workloads/autoscalers-converge
+  - workloads/end-state-is-desired
+scenario: scenarios/control-plane/pod-gone-before-it-was-seen.yaml
+# After a broken watch, the new list lacks the pod or has it with its deletionTimestamp, so its creation is never
+# observed. The expectation expires after five minutes, but nothing queues the set before its next event or resync
+# (controller_utils.go, ExpectationsTimeout). The fix stops expecting pods that are gone from an up-to-date cache.
+edits:
+  - file: models/controllers/shared/writes.ts
+    find: 'import { retry } from "./answers.ts";'
+    replace: |-
+      import { retry } from "./answers.ts";
+      import { mapGet, mapSet } from "../../kernel/index.ts";
+      import { isDeleting } from "../../machinery/meta.ts";
+  - file: models/controllers/shared/writes.ts
+    find: |2
+        const left = withoutWrites(writes, key);
+    replace: |2
+        const expected = turn.state.expectations && mapGet(turn.state.expectations, key);
+        const made = (expected?.made ?? []).map((pod) => turn.view("pods").byKey(pod));
+        if (made.some((pod) => pod === null || isDeleting(pod)) && expected.creations > 0)
+          turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, key, { ...expected, creations: 0 }) };
+        const left = withoutWrites(writes, key);
+  - file: models/controllers/shared/writes.ts
+    find: |2
+        const { name } = resourceOfKind(written.apiVersion, written.kind);
+    replace: |2
+        const { name } = resourceOfKind(written.apiVersion, written.kind);
+        const isOfSet = name === "pods" && (owner.kind === "ReplicaSet" || owner.kind === "DaemonSet");
+        const expected = isOfSet ? mapGet(turn.state.expectations, keyOf(owner)) : undefined;
+        if (expected?.creations > 0) {
+          const made = [...(expected.made ?? []), keyOf(written)];
+          turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, keyOf(owner), { ...expected, made }) };
+          turn.enqueue(keyOf(owner));
+        }
