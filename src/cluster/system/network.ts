@@ -4,6 +4,7 @@ import type { System } from "../../simulator/system.ts";
 import { msToUs } from "../etcd/raft-config.ts";
 import { type NetworkScenario, type TrafficPlanSpec, withoutNodeNetwork } from "../scenario/network.ts";
 import { inMicros } from "../scenario/settings.ts";
+import { withControllersOfWorkload } from "./optional-controllers.ts";
 import { clusterSystem } from "./system.ts";
 import { withNetwork } from "./with-network.ts";
 
@@ -11,7 +12,7 @@ import { withNetwork } from "./with-network.ts";
 export function networkSystem(scenario: NetworkScenario): System<ClusterTypes> {
   const { config, proxy, traffic } = scenario.system;
   return withNetwork(
-    clusterSystem(withoutNodeNetwork(scenario).system),
+    clusterSystem(withControllersOfWorkload(withoutNodeNetwork(scenario))),
     {
       onNodes: traffic.onNodes.map(planOf),
       outside: traffic.outside.map(planOf),

@@ -1,5 +1,7 @@
 import type { ControllerSettings } from "../../../models/controllers/types.ts";
 import { OPTIONAL_RESOURCES } from "../../../models/machinery/resources.ts";
+import type { ClusterOperation } from "../scenario/operations.ts";
+import type { ClusterSpec } from "../scenario/schema.ts";
 
 /** The controllers that only work on objects of one kind, and are disabled by default. */
 const CONTROLLERS: Readonly<Record<string, string>> = {
@@ -25,4 +27,20 @@ export function controllerSettingsFor(
     ...settings,
     namespace: { ...settings["namespace"], customResources },
   };
+}
+
+/** The system of a scenario, with the controllers for the objects that only its operations create. */
+export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
+  readonly system: Spec;
+  readonly workload: readonly ClusterOperation[];
+}): Spec {
+  const { system, workload } = scenario;
+  const later = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
+  const isNew = ({ kind }: { readonly kind?: unknown }) => !system.objects.some((first) => first["kind"] === kind);
+  const settings = system.config.controllers as ControllerSettings;
+  const controllers = controllerSettingsFor(
+    later.filter((object) => String(object["kind"]) in CONTROLLERS && isNew(object)),
+    settings,
+  );
+  return controllers === settings ? system : { ...system, config: { ...system.config, controllers } };
 }

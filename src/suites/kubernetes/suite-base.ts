@@ -10,6 +10,7 @@ import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { manifestReader } from "../../cluster/scenario/user-manifests.ts";
+import { withControllersOfWorkload } from "../../cluster/system/optional-controllers.ts";
 import { KUBECTL } from "../../cluster/system/process-ids.ts";
 import { performOperation } from "../../cluster/system/requests.ts";
 import { clusterSystem } from "../../cluster/system/system.ts";
@@ -37,7 +38,7 @@ export const CLUSTER_SUITE_BASE = {
   settle: { pollMs: 1000, stayPolls: 30 },
   manifests: manifestReader,
   contradiction: findScenarioError,
-  system: (scenario) => clusterSystem(scenario.system),
+  system: (scenario) => clusterSystem(withControllersOfWorkload(scenario)),
   perform: performOperation,
   probe(world, poll) {
     if (poll === 0) deleteLostNodes(world);
