@@ -33,7 +33,9 @@ export const podReadinessFollowsNodes: ClusterProperty = {
       if (was === is) return;
       // The controller does not notice a node that is ready only between two of its looks.
       const wasNoticed = was === "True" && term.awakeUs - readySince.get(name)! > 2 * health.periodUs;
-      if (is === "False" && wasNoticed && term.isIdle(NODE_LIFECYCLE)) failed.set(name, term.views);
+      // The controller is rarely idle here: it begins to taint the node in the same step.
+      const isUnhindered = term.slot(NODE_LIFECYCLE)?.queue.failures.size === 0;
+      if (is === "False" && wasNoticed && isUnhindered) failed.set(name, term.views);
       else failed.delete(name);
       if (is === "True") readySince.set(name, term.awakeUs);
     });
