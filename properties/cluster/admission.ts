@@ -1,4 +1,5 @@
 /** A second implementation of how limit ranges, quotas and default classes treat a new object. */
+
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type {
   Container,
@@ -11,6 +12,7 @@ import type {
   ResourceQuota,
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
+import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { containersOf } from "./containers.ts";
 import type { ClusterLedger } from "./ledger.ts";
 import { requestOf } from "./objects.ts";
@@ -67,7 +69,7 @@ export function withDefaults(policies: Policies, object: KubeObject): KubeObject
   // The newest default class counts, and of two equally old ones the first by name.
   const made = ({ metadata }: StorageClass) => metadata.creationTimestamp ?? "";
   const [chosen] = policies.storageClasses
-    .filter(({ metadata }) => metadata.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true")
+    .filter(({ metadata }) => metadata.annotations?.[DEFAULT_STORAGE_CLASS_ANNOTATION] === "true")
     .sort((a, b) => ((made(a) === made(b) ? a.metadata.name < b.metadata.name : made(a) > made(b)) ? -1 : 1));
   if (chosen === undefined) return object;
   return { ...claim, spec: { ...claim.spec, storageClassName: chosen.metadata.name } } as PersistentVolumeClaim;

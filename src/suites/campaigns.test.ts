@@ -5,8 +5,8 @@ import { findingsForWorkers, loadFindings } from "../runner/bugs/known-findings.
 import { WorkerPool } from "../runner/workers/pool.ts";
 import { SUITES } from "./index.ts";
 
-/** A run of a cluster takes about ten times as long as one of Raft or the store. */
-const RUNS: Readonly<Record<string, number>> = { raft: 20, store: 10, "control-plane": 4, scheduler: 4, network: 4 };
+/** A run of a cluster takes over a hundred times as long as one of Raft. */
+const RUNS: Readonly<Record<string, number>> = { raft: 20, store: 10, "control-plane": 1, scheduler: 1, network: 1 };
 
 /** The violations that no known finding explains. */
 async function unexplained(suite: AnySuite, violations: readonly FoundViolation[]): Promise<readonly string[]> {

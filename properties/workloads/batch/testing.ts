@@ -2,7 +2,11 @@ import { emptyOrderedMap, mapSet } from "../../../models/kernel/index.ts";
 import { EMPTY_QUEUE } from "../../../models/machinery/client/workqueue.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
-import { JOB_INDEX_ANNOTATION, JOB_TRACKING_FINALIZER } from "../../../models/machinery/well-known.ts";
+import {
+  JOB_INDEX_ANNOTATION,
+  JOB_TRACKING_FINALIZER,
+  SCHEDULED_AT_ANNOTATION,
+} from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf } from "../../cluster/objects.ts";
 import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
@@ -184,7 +188,7 @@ export function cronOf(spec: Loose = {}, status: Loose = {}): Loose {
 export function runOf(minute: number, end?: string): Loose {
   const time = at(60 * minute);
   return objectOf("Job", `work-${minute}`, {
-    metadata: { ...ownedBy(cronOf()), annotations: { "batch.kubernetes.io/cronjob-scheduled-timestamp": time } },
+    metadata: { ...ownedBy(cronOf()), annotations: { [SCHEDULED_AT_ANNOTATION]: time } },
     spec: {},
     status: {
       startTime: time,

@@ -106,7 +106,14 @@ function* defaultSettings(scenario: ClusterScenario): Iterable<ClusterScenario> 
   for (const field of ["zones", "runtime", "liveRestore", "node", "nodeOverrides"] as const)
     if (JSON.stringify(system[field]) !== JSON.stringify(defaults[field]))
       yield { ...scenario, system: { ...system, [field]: defaults[field] } };
-  for (const config of simplerConfigsOf(system.config)) yield { ...scenario, system: { ...system, config } };
+  const sessions = Math.max(4, ...scenario.workload.map(({ session }) => session + 1));
+  for (const simpler of simplerConfigsOf(system.config)) {
+    const config = {
+      ...simpler,
+      kubectl: { ...simpler.kubectl, sessions: Math.max(sessions, simpler.kubectl.sessions) },
+    };
+    if (JSON.stringify(config) !== JSON.stringify(system.config)) yield { ...scenario, system: { ...system, config } };
+  }
 }
 
 /** The default configuration and that with short timings, then single fields of the latter. */

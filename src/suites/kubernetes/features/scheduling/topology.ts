@@ -1,5 +1,5 @@
 /** Affinity to other pods, and topology spread constraints. */
-import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
+import { HOSTNAME_LABEL, POD_TEMPLATE_HASH_LABEL, ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
@@ -50,7 +50,7 @@ function labelSelector({ app, apps }: PlacementSubject): Arbitrary<object> {
   );
 }
 
-const labelKeys = fc.constantFrom([TIER], ["pod-template-hash"]);
+const labelKeys = fc.constantFrom([TIER], [POD_TEMPLATE_HASH_LABEL]);
 
 /** `fields` in one case out of `cases`. */
 function oneIn(cases: number, fields: Arbitrary<object>): Arbitrary<object> {
