@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { EMPTY_QUEUE, queueAddRateLimited } from "../../models/machinery/client/workqueue.ts";
 import { forbidden, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { replicaSetsConverge } from "../workloads/replicasets-converge.ts";
 
 const MANAGER = "controller-manager-1";
@@ -81,5 +81,32 @@ describe("a pod that a quota refuses", () => {
 
   test("is not exempt if its controller does not retry", () => {
     expect(refused(20).step(MANAGER, { slots: slots(0) }).pending).toMatch(/has 1 of 2 pods/);
+  });
+});
+
+describe("a workload whose pod a CronJob preempts", () => {
+  const cronJob = (suspend: boolean) => objectOf("CronJob", "report", { spec: { suspend } });
+  const preempted = (times: number, priority = 10) => {
+    const cluster = drill().put(cronJob(false));
+    for (let i = 0; i < times; i++) {
+      const job = objectOf("Job", `report-${i}`, { metadata: ownedBy(cronJob(false)) });
+      const preemptor = podOf("urgent", { owner: job, phase: "Pending", spec: { priority } });
+      const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }];
+      cluster.after(60).put(running).put(job).put(preemptor);
+      cluster.put({ ...running, status: { ...running.status, conditions } }).remove(preemptor);
+    }
+    return cluster;
+  };
+
+  test("is exempt from the second Job on", () => {
+    expect(preempted(1).pending).toMatch(/has 1 of 2 pods/);
+    expect(preempted(2).pending).toBeNull();
+    expect(preempted(2).exemptions).toMatchObject([{ reason: "each Job of a CronJob preempts a pod" }]);
+  });
+
+  test("is not exempt if the preemptions have ended, or have another cause", () => {
+    expect(preempted(2).after(91).pending).toMatch(/has 1 of 2 pods/);
+    expect(preempted(2).put(cronJob(true)).pending).toMatch(/has 1 of 2 pods/);
+    expect(preempted(2, 0).pending).toMatch(/has 1 of 2 pods/);
   });
 });

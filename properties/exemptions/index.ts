@@ -4,7 +4,14 @@
  */
 import type { ClusterTypes } from "../../models/cluster/types.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
-import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../models/machinery/kinds/index.ts";
+import type {
+  DaemonSet,
+  Deployment,
+  KubeObject,
+  Pod,
+  ReplicaSet,
+  StatefulSet,
+} from "../../models/machinery/kinds/index.ts";
 import type { Exemption, Monitor } from "../../src/checkers/property.ts";
 import { type CallLedger, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
@@ -16,6 +23,7 @@ import { sharedByRun } from "../cluster/shared.ts";
 import { isReadyInTheFuture } from "./clocks.ts";
 import { isNameTaken } from "./names.ts";
 import { Placement } from "./placement.ts";
+import { Preemptions } from "./preemptions.ts";
 import { INHERENT, REASONS, type Reason } from "./reasons.ts";
 import { Refusals } from "./refusals.ts";
 
@@ -25,6 +33,7 @@ export class Exemptions {
   readonly #calls: CallLedger;
   readonly #programs: Programs;
   readonly #placement: Placement;
+  readonly #preemptions: Preemptions;
   readonly #refusals: Refusals;
 
   constructor(context: ClusterContext) {
@@ -33,6 +42,7 @@ export class Exemptions {
     this.ledger = this.#calls.ledger;
     this.#programs = programsOf(context);
     this.#placement = new Placement(this.ledger);
+    this.#preemptions = new Preemptions(this.ledger);
     this.#refusals = new Refusals(context);
   }
 
@@ -60,13 +70,20 @@ export class Exemptions {
   ofPod(pod: Pod): Reason | null {
     if (!isActive(pod)) return null;
     const isService = (pod.spec.restartPolicy ?? "Always") === "Always";
-    return isService && this.#programs.neverReady(pod.spec) ? "program" : this.#placement.obstacleOf(pod);
+    if (isService && this.#programs.neverReady(pod.spec)) return "program";
+    return this.#placement.obstacleOf(pod) ?? this.ofPreemption(pod);
+  }
+
+  /** Why a workload, or a pod of it, never comes to rest: its pods are deleted and created again and again. */
+  ofPreemption(object: KubeObject): Reason | null {
+    return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : null;
   }
 
   /** Why a ready pod need not count as available for its workload. */
   ofAvailability({ object }: Stored, pod: Pod): Reason | null {
     const { minReadySeconds = 0 } = (object as ReplicaSet).spec;
-    return minReadySeconds > 0 && isReadyInTheFuture(this.ledger, this.#context.now(), pod) ? "clock" : null;
+    if (minReadySeconds > 0 && isReadyInTheFuture(this.ledger, this.#context.now(), pod)) return "clock";
+    return this.ofPreemption(object);
   }
 
   /** Why a workload may lack pods, claims or ReplicaSets: admission refuses them, or their name is taken. */
@@ -82,6 +99,8 @@ export class Exemptions {
 
   /** Why a Deployment, or anything that controls pods, need not be complete: it waits for something that is exempt. */
   ofWorkload(workload: Stored): Reason | null {
+    const preempted = this.ofPreemption(workload.object);
+    if (preempted !== null) return preempted;
     if (workload.resource === "deployments") return this.#ofDeployment(workload as Stored<Deployment>);
     let found: Reason | null = null;
     for (const { object: pod } of this.ledger.podsOf(uidOf(workload.object))) {

@@ -3,6 +3,7 @@ export const REASONS = {
   program: "a program never gets ready",
   endless: "a program never ends",
   schedule: "a CronJob keeps creating Jobs",
+  preempted: "each Job of a CronJob preempts a pod",
   noNode: "a pod fits on no node",
   noScheduler: "a pod is gated or has another scheduler",
   noVolume: "a claim has no volume",

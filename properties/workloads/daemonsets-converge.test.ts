@@ -25,3 +25,9 @@ test("pending while a pod is missing, not ready, or superfluous", () => {
   expect(drill(1).put(pod("a", "n1")).put(pod("b", "n1")).pending).toMatch(/has pod default\/b on n1/);
   expect(drill(0).put(pod("a", "n1")).pending).toMatch(/says 0 ready of 0, but there should be 1/);
 });
+
+test("a pod may stay on a node with a NoSchedule taint, and must leave one with a NoExecute taint", () => {
+  const tainted = (effect: string) => ({ ...node("n1", "ssd"), spec: { taints: [{ key: "busy", effect }] } });
+  expect(drill(0).put(tainted("NoSchedule")).put(pod("a", "n1")).pending).toBeNull();
+  expect(drill(0).put(tainted("NoExecute")).put(pod("a", "n1")).pending).toMatch(/has pod default\/a on n1/);
+});

@@ -1,9 +1,10 @@
-import type { DaemonSet } from "../../models/machinery/kinds/index.ts";
+import type { DaemonSet, Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { daemonNodes } from "../cluster/desired.ts";
-import type { Stored } from "../cluster/ledger.ts";
-import { isDeleting, isReady, scaled } from "../cluster/objects.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
+import { controllerOf, isDeleting, isReady, scaled } from "../cluster/objects.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { eligibilityOf } from "./apps/daemonsets.ts";
 import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
@@ -24,6 +25,7 @@ export const daemonSetsConverge: ClusterProperty = {
 
 function whyPending(exemptions: Exemptions, stored: Stored<DaemonSet>): string | null {
   const { key, object: set } = stored;
+  if (exemptions.ofPreemption(set) !== null) return null;
   const wanted = daemonNodes(exemptions.ledger, set);
   const nodes = new Set(wanted);
   const isBlocked = exemptions.ofWorkload(stored) !== null;
@@ -31,6 +33,7 @@ function whyPending(exemptions: Exemptions, stored: Stored<DaemonSet>): string |
   // While a surge is blocked, a node keeps its old pod beside the new one.
   const maySurge = isBlocked && scaled(set.spec.updateStrategy?.rollingUpdate?.maxSurge ?? 0, wanted.length, true) > 0;
   for (const pod of podsOf(exemptions.ledger, set.metadata.uid ?? "")) {
+    if (isKeptDespiteTaint(exemptions.ledger, pod.object)) continue;
     const isExempt = isLate || (isBlocked && exemptions.ofPod(pod.object) !== null);
     if (!isExempt && (isDeleting(pod.object) || !isReady(pod.object)))
       return `DaemonSet ${key} is not complete: ${whyNotReady(pod)}`;
@@ -48,4 +51,14 @@ function whyPending(exemptions: Exemptions, stored: Stored<DaemonSet>): string |
   if ((isBlocked ? numberReady > served : numberReady !== served) || desiredNumberScheduled !== wanted.length)
     return `the status of DaemonSet ${key} says ${numberReady} ready of ${desiredNumberScheduled}, but there should be ${wanted.length}`;
   return null;
+}
+
+/** Whether a daemon pod may stay on a node that would get no new one, because its taint is only NoSchedule. */
+export function isKeptDespiteTaint(ledger: ClusterLedger, pod: Pod): boolean {
+  const owner = controllerOf(pod);
+  if (owner?.kind !== "DaemonSet" || isDeleting(pod)) return false;
+  const set = ledger.byUid(owner.uid)?.object as DaemonSet | undefined;
+  const node = ledger.get<Node>("nodes", nodeOf(pod))?.object;
+  if (set === undefined || node === undefined || eligibilityOf(set, node) !== "kept") return false;
+  return !daemonNodes(ledger, set).includes(nodeOf(pod));
 }

@@ -26,7 +26,8 @@ export const deploymentsConverge: ClusterProperty = {
 function whyPending(exemptions: Exemptions, stored: Stored<Deployment>): string | null {
   const { key, object } = stored;
   const { ledger } = exemptions;
-  if (object.spec.paused === true || exemptions.ofCreation(stored) !== null) return null;
+  if (object.spec.paused === true || (exemptions.ofCreation(stored) ?? exemptions.ofPreemption(object)) !== null)
+    return null;
   const what = `Deployment ${key}`;
   const wanted = object.spec.replicas ?? 1;
   const sets = [...ledger.controlledBy<ReplicaSet>(object.metadata.uid ?? "", "replicasets")];

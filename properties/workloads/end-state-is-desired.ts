@@ -4,6 +4,7 @@ import { desiredPods, imagesOf, rootOf } from "../cluster/desired.ts";
 import { isActive, isReady } from "../cluster/objects.ts";
 import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { isKeptDespiteTaint } from "./daemonsets-converge.ts";
 
 const WORKLOADS = ["deployments", "replicasets", "statefulsets", "daemonsets"];
 
@@ -35,7 +36,7 @@ function firstDifference(exemptions: Exemptions, running: RunningLedger): string
   const wantedImages = new Map(desired.map(({ owner, images }) => [owner, images]));
   for (const stored of ledger.all<Pod>("pods").values()) {
     const { object: pod } = stored;
-    if (!isActive(pod) || !isReady(pod) || exemptions.ofPod(pod) !== null) continue;
+    if (!isActive(pod) || !isReady(pod) || exemptions.ofPod(pod) !== null || isKeptDespiteTaint(ledger, pod)) continue;
     const root = rootOf(ledger, stored);
     const images = wantedImages.get(root);
     if (images === undefined) continue;

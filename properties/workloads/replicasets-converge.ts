@@ -22,6 +22,7 @@ export const replicaSetsConverge: ClusterProperty = {
 
 function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string | null {
   const { key, object: set } = stored;
+  if (exemptions.ofPreemption(set) !== null) return null;
   const pods = podsOf(exemptions.ledger, set.metadata.uid ?? "").filter(({ object }) => !isTerminal(object));
   const { replicas = 1 } = set.spec;
   const wanted = exemptions.ofCreation(stored) === null ? replicas : Math.min(replicas, pods.length);

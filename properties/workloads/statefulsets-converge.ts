@@ -25,6 +25,7 @@ export const statefulSetsConverge: ClusterProperty = {
 
 function whyPending(exemptions: Exemptions, stored: Stored<StatefulSet>): string | null {
   const { key, object: set } = stored;
+  if (exemptions.ofPreemption(set) !== null) return null;
   const { ledger } = exemptions;
   const what = `StatefulSet ${key}`;
   const { metadata, spec, status } = set;
