@@ -2,7 +2,7 @@ import { emptyOrderedMap, orderedMapFrom } from "../../../models/kernel/index.ts
 import { cacheOf, emptyCache } from "../../../models/machinery/client/cache.ts";
 import { EMPTY_QUEUE, queueAdd, queueAddAfter } from "../../../models/machinery/client/workqueue.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import { POD_NAME_LABEL, REVISION_ANNOTATION, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf } from "../../cluster/objects.ts";
 import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
@@ -142,7 +142,7 @@ export function webSet(version: number, replicas: number, available = replicas, 
     metadata: {
       ...ownedBy(web("Deployment")),
       labels: LABELS,
-      annotations: { "deployment.kubernetes.io/revision": String(version), ...annotations },
+      annotations: { [REVISION_ANNOTATION]: String(version), ...annotations },
     },
     spec: { replicas, template: template(`web:${version}`) },
     status: { replicas, readyReplicas: available, availableReplicas: available, observedGeneration: 1 },
@@ -165,7 +165,7 @@ export function webPod(kind: string, index: number, version = 2, more: Loose = {
   const labels = {
     ...LABELS,
     [REVISION_HASH_LABEL]: `v${version}`,
-    "statefulset.kubernetes.io/pod-name": `web-${index}`,
+    [POD_NAME_LABEL]: `web-${index}`,
   };
   return podOf(`web-${index}`, { owner: web(kind), labels, node: `node-${index}`, ...more });
 }
