@@ -80,6 +80,13 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       ];
     },
   },
+  "bug-finding": {
+    flags: [],
+    async measure() {
+      const { bugFinding } = await import("./bug-finding.ts");
+      return bugFinding();
+    },
+  },
   check: {
     flags: [],
     async measure() {

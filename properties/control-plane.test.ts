@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { controlPlaneProperties } from "./control-plane.ts";
 
@@ -10,6 +10,13 @@ test("every property has an id of its own, a source, and a file of that name wit
   for (const { id, kind, source } of controlPlaneProperties) {
     expect(source).not.toBe("");
     if (kind === "sometimes") expect(id).toMatch(/^\w+\/sometimes\/[a-z0-9-]+$/);
-    else for (const end of [".ts", ".test.ts"]) expect(existsSync(new URL(id + end, here)), id + end).toBe(true);
+    else expect(existsSync(new URL(`${id}.ts`, here)) && isTested(id), id).toBe(true);
   }
 });
+
+/** Whether a test in the folder of a property imports it. */
+function isTested(id: string): boolean {
+  const folder = new URL("./", new URL(id, here));
+  const tests = readdirSync(folder).filter((name) => name.endsWith(".test.ts"));
+  return tests.some((name) => readFileSync(new URL(name, folder), "utf8").includes(`"./${id.split("/").at(-1)}.ts"`));
+}

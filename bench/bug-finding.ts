@@ -1,0 +1,91 @@
+/** The CPU time that this checkout and the last release need to find the same seeded bugs, both without hints. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parse, stringify } from "yaml";
+import type { BugsResult } from "../src/harness/result.ts";
+import { PROJECT_ROOT } from "../src/loader/project.ts";
+import type { Figure } from "./benchmarks.ts";
+
+const RELEASE = "366bd7d";
+
+/** Of the 87 bugs up to N45 for which the release needed over 5 s with seed 5: every third by id, and the last. */
+const SAMPLE: readonly string[] = [
+  "B15 B45 B51 B62 B80 B83 B94 E13 K03 K07 K13 K16 K20 K23 K29-admission",
+  "K32 K38 K41 K44 K48 K51 K54 K57 K61-available K64 K68 K76 N05 N40 N45",
+].flatMap((ids) => ids.split(" "));
+
+/** A quicker estimate takes fewer seeds or a lower limit, such as `SEATRIAL_BENCH_SEEDS=7 SEATRIAL_BENCH_SECONDS=20`. */
+const SEEDS = (process.env["SEATRIAL_BENCH_SEEDS"] ?? "101,102,103").split(",");
+const SECONDS_MAX = Number(process.env["SEATRIAL_BENCH_SECONDS"] ?? 60);
+
+/** Shorter searches count as this long, so that a bug which the first run finds does not decide a geometric mean. */
+const SECONDS_MIN = 0.1;
+
+export function bugFinding(): readonly Omit<Figure, "ratio">[] {
+  const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
+  try {
+    installRelease(scratch);
+    const before: number[] = [];
+    const now: number[] = [];
+    for (const seed of SEEDS) {
+      before.push(...searchSeconds(scratch, scratch, ["--seed", seed]));
+      now.push(...searchSeconds(PROJECT_ROOT, scratch, ["--seed", seed, "--no-hints"]));
+    }
+    const note = `${SAMPLE.length} bugs, seeds ${SEEDS.join(" ")}, a miss counts as ${SECONDS_MAX} s`;
+    const speedup = geometricMean(before) / geometricMean(now);
+    return [
+      figureOf(`bug-finding ${RELEASE}`, before),
+      figureOf("bug-finding", now),
+      { name: "bug-finding speedup", value: speedup, unit: "times", note },
+    ];
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+/** The release has no `--no-hints`, so its files lose their hints. */
+function installRelease(directory: string): void {
+  const archive = join(directory, "release.tar");
+  execFileSync("git", ["archive", "--output", archive, RELEASE], { cwd: PROJECT_ROOT });
+  execFileSync("tar", ["-xf", archive], { cwd: directory });
+  execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: directory });
+  for (const id of SAMPLE) {
+    const file = join(directory, "scenarios", "bugs", `${id}.yaml`);
+    const { focus: _focus, properties: _properties, profile: _profile, ...bug } = parse(readFileSync(file, "utf8"));
+    writeFileSync(file, stringify(bug));
+  }
+}
+
+/** The CPU seconds of the search for each bug of the sample. */
+function searchSeconds(checkout: string, scratch: string, options: readonly string[]): readonly number[] {
+  const json = join(scratch, "bugs.json");
+  rmSync(json, { force: true });
+  const program = ["--import", new URL("./cpu-clock.mjs", import.meta.url).href, "src/cli/seatrial.mjs"];
+  const limits = ["--seconds", String(SECONDS_MAX), "--workers", "1", "--no-shrink"];
+  const output = ["--json", json, "--reports", join(scratch, "reports")];
+  // The exit status is 1 if a bug is missed.
+  spawnSync(process.execPath, [...program, "bugs", ...SAMPLE, ...options, ...limits, ...output], {
+    cwd: checkout,
+    stdio: ["ignore", "ignore", "inherit"],
+  });
+  const { bugs } = JSON.parse(readFileSync(json, "utf8")) as BugsResult;
+  return bugs.map(({ found, seconds }) =>
+    found ? Math.min(SECONDS_MAX, Math.max(SECONDS_MIN, seconds)) : SECONDS_MAX,
+  );
+}
+
+function figureOf(name: string, seconds: readonly number[]): Omit<Figure, "ratio"> {
+  const found = seconds.filter((one) => one < SECONDS_MAX).length;
+  return {
+    name,
+    value: geometricMean(seconds),
+    unit: "CPU s",
+    note: `geometric mean; ${found} of ${seconds.length} found`,
+  };
+}
+
+function geometricMean(values: readonly number[]): number {
+  return Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
+}
