@@ -46,6 +46,12 @@ export function attemptItem(turn: GraphTurn, uid: string): Result {
   if (node === null) return DONE;
   // "being deleted" is an one-way trip to the final deletion.
   if (node.beingDeleted && !node.deletingDependents) return DONE;
+  const { apiVersion, kind, namespace } = node.identity;
+  // Only a cluster-scoped dependent names such an owner, which is neither found nor absent (operations.go, getObject).
+  if (namespace === "" && resourceOfKind(apiVersion, kind).namespaced) {
+    turn.note(note.ownerNamespaced);
+    return DONE;
+  }
   return { kind: "call", request: read(node.identity), task: { step: "item" } };
 }
 

@@ -145,6 +145,14 @@ describe("garbage collector", () => {
     expect(names(d, "pods")).toEqual(["good"]);
   });
 
+  test("a cluster-scoped object that names a namespaced owner stays, even if that owner is gone", () => {
+    const d = drill();
+    d.api.put(object("Node", "a", [d.api.put(object("ReplicaSet", "web"))]));
+    d.api.remove("replicasets", "default/web");
+    d.settle();
+    expect(names(d, "nodes")).toEqual(["a"]);
+  });
+
   test("after a conflict, an object with the same owners is deleted by UID, and one with new owners is checked again", () => {
     const d = drill();
     const set = d.api.put(object("ReplicaSet", "web"));
