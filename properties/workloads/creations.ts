@@ -25,7 +25,7 @@ export interface Creation {
    * it was told it has created, and those that it has requested and still waits for.
    */
   readonly known: readonly Pod[];
-  /** How many of these its informer shows. */
+  /** How many of these its informer shows. They come first. */
   readonly seen: number;
 }
 

@@ -3,8 +3,10 @@ import { ClusterDrill, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { replicaSetNoOvershoot } from "./replicaset-no-overshoot.ts";
 import { ManagerStory } from "./testing.ts";
 
-const set = (replicas: number, metadata = {}) => objectOf("ReplicaSet", "web", { spec: { replicas }, metadata });
-const pod = (name: string, more = {}) => podOf(name, { owner: set(0), ...more });
+const labels = { app: "web" };
+const set = (replicas: number, metadata = {}) =>
+  objectOf("ReplicaSet", "web", { spec: { replicas, selector: { matchLabels: labels } }, metadata });
+const pod = (name: string, more = {}) => podOf(name, { owner: set(0), labels, ...more });
 const story = (replicas: number) =>
   new ManagerStory(new ClusterDrill(replicaSetNoOvershoot).put(set(replicas))).sees("replicasets", set(replicas));
 
@@ -15,6 +17,11 @@ test("holds up to the wanted replicas, without counting pods that have ended", (
       .sees("pods", pod("a", { phase: "Failed" }))
       .asks(pod("")).violated,
   ).toBeNull();
+});
+
+test("holds when the set still controls a pod that it does not select", () => {
+  const relabelled = pod("a", { labels: { app: "other" } });
+  expect(story(1).sees("pods", relabelled).asks(pod("")).violated).toBeNull();
 });
 
 test("holds when a call got no answer, or the controller has restarted", () => {

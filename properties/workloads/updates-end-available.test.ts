@@ -1,26 +1,28 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { type Loose, withMeta } from "../cluster/testing.ts";
+import { SyncStory, web, webRevision } from "./apps/testing.ts";
 import { updatesEndAvailable } from "./updates-end-available.ts";
 
-const db = (currentRevision: string, availableReplicas: number) =>
-  objectOf("StatefulSet", "db", {
-    spec: { replicas: 2, minReadySeconds: 5 },
-    status: { replicas: 2, readyReplicas: 2, availableReplicas, currentRevision, updateRevision: "two" },
-  });
-const drill = () => new ClusterDrill(updatesEndAvailable).put(objectOf("ControllerRevision", "one"));
+const set = (currentRevision: string, availableReplicas: number) => {
+  const status = { replicas: 2, readyReplicas: 2, availableReplicas, currentRevision, updateRevision: "v2" };
+  return web("StatefulSet", { replicas: 2, minReadySeconds: 5 }, { status });
+};
+const first = webRevision("StatefulSet", 1);
+const story = (current: string, ...revisions: Loose[]) =>
+  new SyncStory(updatesEndAvailable, set(current, 1), [...revisions, webRevision("StatefulSet", 2)]);
 
-test("holds when all pods are available as the revision becomes current, or it is the first one", () => {
-  expect(drill().put(db("one", 1)).put(db("two", 2)).violated).toBeNull();
-  expect(drill().put(db("two", 0)).put(db("two", 1)).violated).toBeNull();
+test("holds when all pods are available as the revision becomes current, or it was current before", () => {
+  expect(story("v1", first).updates(set("v2", 2)).violated).toBeNull();
+  expect(story("v2").updates(set("v2", 0)).violated).toBeNull();
 });
 
-test("holds when the former revision is gone", () => {
-  const run = drill().put(db("one", 1));
-  expect(run.remove(objectOf("ControllerRevision", "one")).put(db("two", 1)).violated).toBeNull();
+test("holds when the cache lacks the former revision, or the set does not select it any more", () => {
+  expect(story("v1").updates(set("v2", 1)).violated).toBeNull();
+  expect(story("v1", withMeta(first, { labels: { app: "other" } })).updates(set("v2", 1)).violated).toBeNull();
 });
 
 test("violated when some pods are only ready", () => {
-  expect(drill().put(db("one", 1)).put(db("two", 1)).violated).toBe(
-    "the status of StatefulSet default/db says that its update is done, but only 1 of 2 pods are available",
+  expect(story("v1", first).updates(set("v2", 1)).violated).toBe(
+    "writes that its update is done, but only 1 of 2 pods are available",
   );
 });

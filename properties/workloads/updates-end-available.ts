@@ -1,7 +1,9 @@
+import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, joinKey } from "../cluster/objects.ts";
+import { isDeleting } from "../cluster/objects.ts";
+import { revisionsIn } from "./apps/revisions.ts";
+import { judgeRequests, type Sync, updatedBy } from "./apps/syncs.ts";
 
 /** A status reports the end of an update by making the new revision the current one. Ready pods are not enough. */
 export const updatesEndAvailable: ClusterProperty = {
@@ -10,22 +12,16 @@ export const updatesEndAvailable: ClusterProperty = {
   summary: "A StatefulSet reports an update as done only when all of its pods are available.",
   source:
     'kubernetes concepts, StatefulSet, minReadySeconds: "This is used to check progression of a rollout"; kubernetes#136831',
-  monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    ledger.on<StatefulSet>("statefulsets", ({ key, before, after }) => {
-      const [old, now] = [before?.status, after?.status];
-      if (now === undefined || (old?.currentRevision ?? "") === "" || old?.currentRevision === now.currentRevision)
-        return;
-      if (now.currentRevision !== now.updateRevision || isDeleting(after!)) return;
-      // If the current revision is gone, the new one replaces it without an update.
-      const current = joinKey(after!.metadata.namespace, old!.currentRevision!);
-      if (ledger.get("controllerrevisions", current) === undefined) return;
-      const { availableReplicas = 0, replicas } = now;
-      if (availableReplicas < replicas)
-        context.violate(
-          `the status of StatefulSet ${key} says that its update is done, but only ${availableReplicas} of ${replicas} pods are available`,
-        );
-    });
-    return ledger.with();
-  },
+  monitor: (context) => judgeRequests(context, { statefulset: judge }),
 };
+
+function judge(sync: Sync<StatefulSet>, request: ApiRequest): string | null {
+  const status = updatedBy<StatefulSet>(request, "statefulsets")?.status;
+  const before = sync.owner.status?.currentRevision;
+  if (status === undefined || status.currentRevision === before || isDeleting(sync.owner)) return null;
+  // If the sync does not find the current revision, the new one replaces it without an update.
+  if (!revisionsIn(sync).some(({ metadata }) => metadata.name === before)) return null;
+  const { availableReplicas = 0, replicas, currentRevision, updateRevision } = status;
+  if (currentRevision !== updateRevision || availableReplicas >= replicas) return null;
+  return `writes that its update is done, but only ${availableReplicas} of ${replicas} pods are available`;
+}
