@@ -29,10 +29,17 @@ test("SIGTERM comes after the preStop hook, unless the pod ends for another reas
   expect(stopped(2)).toBe("container main of pod default/web gets SIGTERM while its preStop hook still sleeps");
 });
 
-test("a pod is ready after the postStart hook, unless its kubelet has restarted meanwhile", () => {
+test("a pod is ready after the postStart hook, unless its kubelet has restarted or has no answer to the start", () => {
   const hook = { postStart: { sleep: { seconds: 5 } } };
-  const started = () =>
+  const unanswered = () =>
     runs(new ClusterDrill(hooksAreAwaited).put(web(hook, { ready: false })), "runtime-1", containerOf("web"));
+  const calls = mapSet(emptyOrderedMap(), "1", { what: "startContainer", about: "main" });
+  const message = { kind: "criAnswer", id: "1", result: { kind: "done" }, pod: { containers: [containerOf("web")] } };
+  const started = () =>
+    unanswered()
+      .step("kubelet-1", { calls })
+      .step("kubelet-1", {}, { kind: "receive", message } as never);
+  expect(unanswered().after(2).put(web(hook)).violated).toBeNull();
   expect(started().after(5).put(web(hook)).violated).toBeNull();
   expect(started().after(1).restart("kubelet-1").after(1).put(web(hook)).violated).toBeNull();
   expect(started().after(2).put(web(hook)).violated).toBe(

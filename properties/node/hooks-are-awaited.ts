@@ -1,16 +1,18 @@
 import { type Micros, mapGet } from "../../models/kernel/index.ts";
 import type { Container, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
+import { clusterLedgerOf, subMap } from "../cluster/ledger.ts";
 import { isDeleting, isReady } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import { newest } from "./kubelet/pods.ts";
 
 /** A node's clock may run fast by less than this. */
 const FAST = 0.9;
 
 /**
  * Checks only hooks that sleep, whose length is known. A container that is killed for a failed probe may already be in
- * its preStop hook when its pod is deleted. A restarted kubelet does not know of a running postStart hook.
+ * its preStop hook when its pod is deleted. A restarted kubelet does not know of a running postStart hook, and a
+ * kubelet that gets no answer to the start of a container runs none.
  */
 export const hooksAreAwaited: ClusterProperty = {
   id: "node/hooks-are-awaited",
@@ -25,7 +27,8 @@ export const hooksAreAwaited: ClusterProperty = {
     const deletedAt = new Map<Uid, Micros>();
     /** By the container's id in its runtime. */
     const startedAt = new Map<string, Micros>();
-    const bootedAt = new Map<string, Micros>();
+    /** By node: the containers whose start its kubelet has seen succeed since it started itself. */
+    const answered = new Map<string, Map<string, true>>();
     running.listen({ started: ({ container }) => startedAt.set(container.id, context.now()) });
     ledger.on<Pod>("pods", ({ key, before, after, atUs }) => {
       const uid = (after ?? before)?.metadata.uid ?? "";
@@ -36,17 +39,26 @@ export const hooksAreAwaited: ClusterProperty = {
       for (const { name, lifecycle } of after.spec.containers) {
         const sleepUs = secondsOf(lifecycle?.postStart) * FAST * 1_000_000;
         const id = after.status?.containerStatuses?.find((status) => status.name === name)?.containerID ?? "";
-        const started = startedAt.get(id.slice(id.indexOf("://") + 3));
-        if (started === undefined || (bootedAt.get(after.spec.nodeName ?? "") ?? 0) > started) continue;
+        const containerId = id.slice(id.indexOf("://") + 3);
+        const started = startedAt.get(containerId);
+        if (started === undefined || answered.get(after.spec.nodeName ?? "")?.has(containerId) !== true) continue;
         if (atUs - started < sleepUs)
           context.violate(`pod ${key} is ready while the postStart hook of container ${name} still sleeps`);
       }
     });
     return ledger.with(
       running.with({
-        concerns: { changes: [], messages: ["criCall"], notes: [] },
+        concerns: { changes: [], received: ["criAnswer"], messages: ["criCall"], notes: [] },
         onBoot({ host, config }) {
-          if (config.kind === "kubelet") bootedAt.set(host, context.now());
+          if (config.kind === "kubelet") answered.delete(host);
+        },
+        onStep({ host }, before, _after, input) {
+          if (before.kind !== "kubelet" || input.kind !== "receive" || input.message.kind !== "criAnswer") return;
+          const { id, result, pod } = input.message;
+          const call = mapGet(before.calls, id);
+          if (call?.what !== "startContainer" || result.kind !== "done" || pod === null) return;
+          const container = newest(pod, call.about);
+          if (container !== undefined) subMap(answered, host).set(container.id, true);
         },
         onSend(kubelet, _to, message) {
           if (message.kind !== "criCall" || message.request.kind !== "stopContainer") return;

@@ -40,3 +40,8 @@ test("violated when the startup probe has not passed, or only for another contai
   expect(probed(true, "liveness").step("kubelet-1", told(HTTP)).violated).toMatch(/has not passed/);
   expect(probed(true).step("kubelet-1", told(HTTP, "sync", "c1")).violated).toMatch(/has not passed/);
 });
+
+test("holds when the API has lost the pod and its kubelet does not know", () => {
+  const run = probed(true).put(podOf("a")).remove(podOf("a"));
+  expect(run.step("kubelet-1", told(HTTP)).violated).toBeNull();
+});

@@ -1,9 +1,9 @@
 import { mapDifference, mapGet, type RequestId } from "../../models/kernel/index.ts";
 import type { KubeletState } from "../../models/kubelet/types.ts";
-import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { CriMessage } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf, subMap } from "../cluster/ledger.ts";
+import { subMap } from "../cluster/ledger.ts";
 
 export const startupProbesDecide: ClusterProperty = {
   id: "node/startup-probes-decide",
@@ -11,14 +11,10 @@ export const startupProbesDecide: ClusterProperty = {
   summary: "A container with a startup probe counts as started only after that probe has passed.",
   source: "kubernetes concepts, Liveness, Readiness, and Startup Probes; kubernetes#142305",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
     /** By host, the startup probes in progress; by pod, the containers that have passed theirs. */
     const underWay = new Map<string, Map<RequestId, { readonly uid: Uid; readonly containerId: string }>>();
     const passed = new Map<Uid, Map<string, true>>();
-    ledger.on<Pod>("pods", ({ before, after }) => {
-      if (after === null) passed.delete(before?.metadata.uid ?? "");
-    });
-    return ledger.with({
+    return {
       concerns: { changes: ["reports"], messages: ["criCall", "criAnswer"], notes: [] },
       onSend({ host }, _to, sent) {
         const message = sent as CriMessage;
@@ -32,9 +28,6 @@ export const startupProbesDecide: ClusterProperty = {
         underWay.get(host)!.delete(message.id);
         if (message.result.kind === "probed" && message.result.success)
           subMap(passed, probe.uid).set(probe.containerId, true);
-      },
-      onCrash: ({ host }) => {
-        underWay.delete(host);
       },
       onStep({ id }, before, after) {
         if (after.kind !== "kubelet" || (before as KubeletState).reports === after.reports) return;
@@ -53,6 +46,6 @@ export const startupProbesDecide: ClusterProperty = {
           }
         });
       },
-    });
+    };
   },
 };

@@ -30,3 +30,15 @@ test("sidecars stop in reverse order, until the grace period is over", () => {
   expect(stop(drill().after(30), "one", 2)).toBeNull();
   expect(stop(drill(), "one", 30)).toMatch(/while container two still runs/);
 });
+
+test("a container that has survived the stop for its postStart hook gets the grace period of a failed probe", () => {
+  const livenessProbe = { failureThreshold: 1, terminationGracePeriodSeconds: 4 };
+  const survivor = () => {
+    const run = new KubeletDrill(stopsKeepToTheGracePeriod, { containers: [spec("main", { livenessProbe })] });
+    run.runs(real("main")).ask("postStart", { containerId: "main" }).answer({ kind: "error" });
+    expect(stop(run, "main", 30)).toBeNull();
+    return run.answer({ kind: "error" }).probed("main", "liveness", false);
+  };
+  expect(stop(survivor(), "main", 4)).toBeNull();
+  expect(stop(survivor(), "main", 40)).toMatch(/with a grace period of 40 s/);
+});

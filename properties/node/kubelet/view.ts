@@ -79,6 +79,8 @@ export class KubeletView {
   /** Takes the outcome of a call to the runtime. */
   take(request: CriRequest, outcome: Outcome): void {
     if (request.kind === "postStart" && outcome.kind !== "done") this.#failedHooks.add(request.containerId);
+    // A failed hook causes one stop. A container that survives it goes on like any other.
+    if (request.kind === "stopContainer") this.#failedHooks.delete(request.containerId);
     if (request.kind !== "probe") return;
     const worker = mapGet(this.state.workers, request.podUid);
     const spec = worker && this.containerOf(worker, request.containerId)?.spec;
