@@ -1,6 +1,6 @@
-import type { DaemonSet, Pod } from "../../models/machinery/kinds/index.ts";
+import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { creationsOf, watchingCreations } from "./creations.ts";
+import { watchCountedCreations } from "./apps/counted-creations.ts";
 
 /** Checked against the controller's view. With maxSurge there may be two pods while one replaces the other. */
 export const oneDaemonPodOnANode: ClusterProperty = {
@@ -10,10 +10,9 @@ export const oneDaemonPodOnANode: ClusterProperty = {
   source:
     'kubernetes concepts, DaemonSet: "A DaemonSet ensures that all (or some) Nodes run a copy of a Pod"; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode; kubernetes#14528',
   monitor(context) {
-    creationsOf(context).listen(({ process, owner, ownerSeen, pod, known }) => {
-      if (owner.kind !== "DaemonSet") return;
+    return watchCountedCreations(context, "daemonset", ({ process, owner, pod, known }, set) => {
       const node = nodeOf(pod);
-      const surge = (ownerSeen as DaemonSet | null)?.spec.updateStrategy?.rollingUpdate?.maxSurge ?? 0;
+      const surge = set.spec.updateStrategy?.rollingUpdate?.maxSurge ?? 0;
       const most = surge === 0 || surge === "0%" ? 1 : 2;
       const there = known.filter((one) => nodeOf(one) === node);
       if (node === "" || there.length < most) return;
@@ -22,7 +21,6 @@ export const oneDaemonPodOnANode: ClusterProperty = {
         { uid: owner.uid, node, pods: there.map(({ metadata }) => metadata.name) },
       );
     });
-    return watchingCreations(context);
   },
 };
 

@@ -1,12 +1,10 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Pod, ReplicaSet } from "../../models/machinery/kinds/index.ts";
-import { objectOf } from "../../models/machinery/status.ts";
+import type { ReplicaSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, keyOf, selects, uidOf } from "../cluster/objects.ts";
+import { isDeleting } from "../cluster/objects.ts";
 import { RecentNumbers } from "../cluster/recent.ts";
-import { type Sync, syncsOf } from "./apps/syncs.ts";
-import { creationsOf, watchingCreations } from "./creations.ts";
+import { watchCountedCreations } from "./apps/counted-creations.ts";
 
 /** How long a sync may take that began with other replicas, or before the controller saw the deletion. */
 const SYNC_US: Micros = 30_000_000;
@@ -39,16 +37,8 @@ export const replicaSetNoOvershoot: ClusterProperty = {
       wanted.set(uid, after.spec.replicas ?? 1, atUs);
       if (isDeleting(after) && !deletedAt.has(uid)) deletedAt.set(uid, atUs);
     });
-    const syncs = syncsOf(context);
-    syncs.listen("replicaset", () => {});
-    creationsOf(context).listen((creation) => {
-      const { process, owner, ownerSeen } = creation;
-      if (owner.kind !== "ReplicaSet" || ownerSeen === null) return;
+    return watchCountedCreations(context, "replicaset", ({ process, owner, ownerSeen, known, seen }) => {
       const set = ownerSeen as ReplicaSet;
-      const sync = syncs.latest(process, "replicaset", keyOf(set));
-      const cached = creation.known.slice(0, creation.seen).filter((pod) => isCounted(set, sync, pod));
-      const known = [...cached, ...creation.known.slice(creation.seen)];
-      const seen = cached.length;
       const now = context.now();
       const most = Math.max(set.spec.replicas ?? 1, wanted.max(owner.uid, now) ?? 0);
       const made = known.length - seen;
@@ -67,15 +57,5 @@ export const replicaSetNoOvershoot: ClusterProperty = {
           uid: owner.uid,
         });
     });
-    return syncs.feed.with(watchingCreations(context));
   },
 };
-
-/** A sync counts the pods that its set selects when it begins, and its own. It cannot count those that appear later. */
-function isCounted(set: ReplicaSet, sync: Sync | undefined, pod: Pod): boolean {
-  if (!selects(set.spec.selector, pod.metadata.labels)) return false;
-  if (sync === undefined) return true;
-  const members = sync.moments[0]!.view.membersOf("pods", set);
-  const own = sync.exchanges.flatMap(({ response }) => objectOf(response) ?? []);
-  return [...members, ...own].some((one) => uidOf(one) === uidOf(pod));
-}

@@ -1,0 +1,42 @@
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import { objectOf } from "../../../models/machinery/status.ts";
+import type { Monitor } from "../../../src/checkers/property.ts";
+import type { ClusterContext } from "../../cluster/cluster-property.ts";
+import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { type Creation, creationsOf, watchingCreations } from "../creations.ts";
+import { type Subjects, type Sync, syncsOf } from "./syncs.ts";
+import type { Owner } from "./view.ts";
+
+/**
+ * A monitor that reports each pod that a controller requests. Of the cached pods, only those are known that the sync
+ * had to count.
+ *
+ * @param listener also gets the set as the sync read it. The cache may have a later version.
+ */
+export function watchCountedCreations<C extends "replicaset" | "daemonset">(
+  context: ClusterContext,
+  controller: C,
+  listener: (creation: Creation, set: Subjects[C]) => void,
+): Monitor<ClusterTypes> {
+  const syncs = syncsOf(context);
+  syncs.listen(controller, () => {});
+  creationsOf(context).listen((creation) => {
+    const { process, owner, ownerSeen, known, seen } = creation;
+    if (owner.kind.toLowerCase() !== controller || ownerSeen === null) return;
+    const sync = syncs.latest(process, controller, keyOf(ownerSeen));
+    const set = (sync?.owner ?? ownerSeen) as Subjects[C];
+    const cached = known.slice(0, seen).filter((pod) => isCounted(set, sync, pod));
+    listener({ ...creation, known: [...cached, ...known.slice(seen)], seen: cached.length }, set);
+  });
+  return syncs.feed.with(watchingCreations(context));
+}
+
+/** A sync counts the pods that its set selects when it begins, and its own. It cannot count those that appear later. */
+function isCounted(set: Owner, sync: Sync | undefined, pod: Pod): boolean {
+  if (!selects(set.spec.selector, pod.metadata.labels)) return false;
+  if (sync === undefined) return true;
+  const members = sync.moments[0]!.view.membersOf("pods", set);
+  const own = sync.exchanges.flatMap(({ response }) => objectOf(response) ?? []);
+  return [...members, ...own].some((one) => uidOf(one) === uidOf(pod));
+}
