@@ -17,7 +17,7 @@ export const jobDeletesSurplusPods: ClusterProperty = {
 
 function flawOfDeletion(jobSync: JobSync, exchange: Exchange): string | null {
   const { sync, facts, ending } = jobSync;
-  if (exchange.request.verb !== "delete") return null;
+  if (exchange.request.verb !== "delete" || exchange.request.resource !== "pods") return null;
   const deletes = `deletes pod ${exchange.request.name}`;
   const pod = podDeleted(facts, exchange);
   if (pod === undefined || !facts.active.includes(pod)) return `${deletes}, which is no active pod of the Job`;
