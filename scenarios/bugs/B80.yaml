@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes pkg/kubelet/kuberuntime, SyncPod kills before it starts
 violates: [node/one-instance-of-a-container, node/containers-start-in-order]
 faults: a program that hangs
+properties: [node/one-instance-of-a-container]
 edits:
   - file: models/kubelet/sync.ts
     find: |2

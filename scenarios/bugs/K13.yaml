@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#25224, kubernetes#29522
 violates: [apiserver/delete-decided-on-that-uid]
 faults: delay
+properties: [apiserver/delete-decided-on-that-uid]
 edits:
   - file: models/apiserver/rest/deletion.ts
     find: "if (uid !== undefined && uid !== metadata.uid) {"

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#35145
 violates: [workloads/statefulset-identity-runs-once]
 faults: partition
+properties: [workloads/statefulset-identity-runs-once]
 edits:
   - file: models/controllers/taint-eviction/index.ts
     find: |2

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#109748
 violates: [workloads/dangling-dependents-go]
 faults: crash
+properties: [workloads/dangling-dependents-go]
 edits:
   - file: models/controllers/garbage-collector/builder.ts
     find: |2

@@ -5,6 +5,7 @@ source: kubernetes#36891
 violates: [workloads/nothing-outlives-its-namespace, workloads/lifecycle/namespaces-empty-in-order]
 # There, what was left did not show in a stale list; here it is not looked at.
 faults: what is left has a finalizer
+properties: [workloads/nothing-outlives-its-namespace]
 edits:
   - file: models/controllers/namespace/index.ts
     find: |2

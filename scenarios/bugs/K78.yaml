@@ -4,6 +4,7 @@ suite: control-plane
 source: cassandra-operator#402
 violates: [workloads/operator-spares-wanted-claims]
 faults: stale API server, crash of the operator
+properties: [workloads/operator-spares-wanted-claims]
 edits:
   - file: models/controllers/database-operator/plan.ts
     find: |2

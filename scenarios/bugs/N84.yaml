@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes plugin/pkg/admission/limitranger/admission.go, mergePodResourceRequirements, without the loop over init containers
 violates: [apiserver/limits-hold]
 faults: none
+properties: [apiserver/limits-hold]
 edits:
   - file: models/apiserver/admission/limit-ranger.ts
     find: 'const initContainers = pod.spec.initContainers?.map((container) => complete(container, "init container"));'

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes pkg/controller/podautoscaler/horizontal.go, stabilizeRecommendation, whose recommendations are never too old
 violates: [workloads/autoscalers-converge]
 faults: none
+properties: [workloads/autoscalers-converge]
 edits:
   - file: models/controllers/horizontal-pod-autoscaler/limits.ts
     find: 'history.recommendations.filter(({ at }) => at > now - us).map((one) => one.replicas);'

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes pkg/controller/volume/attachdetach/reconciler/reconciler.go, reconcile, without the check of MountedByNode
 violates: [node/disks-stay-while-used, workloads/lifecycle/attachments-follow-pods]
 faults: none
+properties: [node/disks-stay-while-used]
 edits:
   - file: models/controllers/attach-detach/index.ts
     find: 'if (node !== null && !isInUse(node, volume)) return true;'

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes pkg/controller/volume/attachdetach/reconciler/reconciler.go, attachDesiredVolumes, without IsMultiAttachAllowed
 violates: [workloads/disks-have-one-node, workloads/lifecycle/attachments-follow-pods]
 faults: none
+properties: [workloads/disks-have-one-node]
 edits:
   - file: models/controllers/attach-detach/index.ts
     find: 'return (spec.accessModes ?? []).some((mode) => mode === "ReadWriteMany" || mode === "ReadOnlyMany");'

@@ -4,6 +4,7 @@ suite: raft
 source: raft 8b0d0e9
 violates: [raft/transfer-to-voter, raft/proposals-settle, raft/transfer-hands-over]
 faults: interleaving
+properties: [raft/transfer-to-voter]
 edits:
   - file: models/raft/transfer.ts
     find: |2
