@@ -2,6 +2,7 @@
 import type { ResourceName, Selection } from "../../models/machinery/api.ts";
 import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
+import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 
 /** A key at some time. `object` null: it does not exist. */
@@ -40,6 +41,13 @@ export function objectsAt(
     if (change?.after) objects.set(key, { object: change.after, revision: change.revision });
   }
   return objects;
+}
+
+/** Whether the caches of an API server that runs do not show a revision yet. */
+export function isUnknownToAServer({ processes }: ClusterContext, revision: Revision): boolean {
+  return processes.some(
+    ({ status, state }) => status === "up" && state.kind === "apiServer" && state.reflector.revision < revision,
+  );
 }
 
 export type Filter = (object: KubeObject) => boolean;

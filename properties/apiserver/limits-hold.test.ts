@@ -5,12 +5,16 @@ import { limitsHold } from "./limits-hold.ts";
 const range = (item: Loose) => objectOf("LimitRange", "team", { spec: { limits: [{ type: "Container", ...item }] } });
 const pod = (resources: Loose, of = "containers") =>
   podOf("a", { spec: { containers: [], [of]: [{ name: "main", resources }] } });
-const drill = (item: Loose) => new ClusterDrill(limitsHold).put(range(item)).after(20);
+const drill = (item: Loose, revision = Infinity) =>
+  new ClusterDrill(limitsHold, ["m1", "m2", "api-1"], { "api-1": { reflector: { revision } } })
+    .put(range(item))
+    .after(20);
 
 test("holds when a container keeps to the range, or came before API servers knew it", () => {
   const item = { defaultRequest: { cpu: "100m" }, min: { cpu: "50m" }, max: { cpu: "1" } };
   expect(drill(item).put(pod({ requests: { cpu: "100m" }, limits: { cpu: 1 } })).violated).toBeNull();
   expect(new ClusterDrill(limitsHold).put(range(item)).after(5).put(pod({})).violated).toBeNull();
+  expect(drill(item, 0).put(pod({})).violated, "a stale server").toBeNull();
 });
 
 test("violated by a container without a default, or out of bounds", () => {

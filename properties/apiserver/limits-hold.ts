@@ -3,8 +3,9 @@ import type { Container, LimitRange, LimitRangeItem, Pod } from "../../models/ma
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { namespaceOf, quantityOf } from "../cluster/objects.ts";
+import { isUnknownToAServer } from "./history.ts";
 
-/** How long API servers may not know of a new LimitRange. */
+/** How long a pod may be on its way to the store that was admitted without a new LimitRange. */
 const KNOWN_US: Micros = 15_000_000;
 
 export const limitsHold: ClusterProperty = {
@@ -18,8 +19,9 @@ export const limitsHold: ClusterProperty = {
     ledger.on<Pod>("pods", ({ key, before, after, atUs }) => {
       if (before !== null || after === null) return;
       const { containers, initContainers = [] } = after.spec;
-      for (const { key: range, object, atUs: sinceUs } of ledger.all<LimitRange>("limitranges").values()) {
+      for (const { key: range, object, revision, atUs: sinceUs } of ledger.all<LimitRange>("limitranges").values()) {
         if (namespaceOf(range) !== namespaceOf(key) || atUs - sinceUs < KNOWN_US) continue;
+        if (isUnknownToAServer(context, revision)) continue;
         for (const item of object.spec?.limits ?? [])
           for (const container of item.type === "Container" ? [...containers, ...initContainers] : []) {
             const excess = limitViolationOf(container, item);

@@ -7,22 +7,27 @@ const quota = (used: number, hard = 3) =>
     spec: { hard: { pods: hard } },
     status: { hard: { pods: String(hard) }, used: { pods: String(used) } },
   });
-const drill = () => new ClusterDrill(quotasHold).put(quota(1)).after(20);
+const drill = (revision = Infinity) =>
+  new ClusterDrill(quotasHold, ["m1", "m2", "api-1", "controller-manager-1"], { "api-1": { reflector: { revision } } })
+    .put(quota(1))
+    .after(20);
 
 test("holds while each pod is counted before it is created, and within the limit", () => {
   expect(drill().put(quota(2)).put(podOf("a")).put(quota(3)).put(podOf("b")).violated).toBeNull();
   expect(new ClusterDrill(quotasHold).put(quota(1)).after(10).put(podOf("a")).violated, "a new quota").toBeNull();
+  expect(drill(0).put(podOf("a")).violated, "a stale server").toBeNull();
 });
 
-test("holds when the controller finds more pods than are allowed", () => {
+test("holds when the controller finds more pods than are allowed, even if its call has timed out", () => {
   const one = drill();
-  one.call("controller-manager-1", {
+  const id = one.call("controller-manager-1", {
     verb: "update",
     resource: "resourcequotas",
     namespace: "default",
     name: "team",
-    object: quota(4),
+    object: { ...quota(4), metadata: { resourceVersion: String(one.revision) } },
   });
+  one.answer(id, { kind: "status", status: { code: 504 } } as never);
   expect(one.put(quota(4)).violated).toBeNull();
 });
 

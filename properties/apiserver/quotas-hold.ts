@@ -1,10 +1,12 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Pod, ResourceQuota, Uid } from "../../models/machinery/kinds/index.ts";
+import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { namespaceOf, quantityOf, same } from "../cluster/objects.ts";
+import { isUnknownToAServer } from "./history.ts";
 
-/** How long API servers may not know of a new quota, or of its new limits. */
+/** How long a pod may be on its way to the store that was admitted without a new quota, or its new limits. */
 const KNOWN_US: Micros = 15_000_000;
 
 /**
@@ -20,22 +22,32 @@ export const quotasHold: ClusterProperty = {
     const calls = callLedgerOf(context);
     const { ledger } = calls;
     /** By quota: how many pods were added to it and do not exist yet, and since when its limits are as they are. */
-    const quotas = new Map<Uid, { added: number; sinceUs: Micros }>();
-    const isCounting = (key: string) =>
-      [...calls.open()].some(({ request }) => request.resource === "resourcequotas" && keyOfRequest(request) === key);
-    ledger.on<ResourceQuota>("resourcequotas", ({ key, before, after, atUs }) => {
+    const quotas = new Map<Uid, { added: number; sinceUs: Micros; since: Revision }>();
+    /** The counts that clients have sent. One may be stored after its call has timed out. */
+    const sent = new Set<string>();
+    const countOf = (key: string, revision: Revision, { status }: ResourceQuota) =>
+      `${key} ${revision} ${podsIn(status?.used)}`;
+    calls.listen({
+      resources: ["resourcequotas"],
+      called({ request }) {
+        if (request.verb !== "update") return;
+        const quota = request.object as ResourceQuota;
+        sent.add(countOf(keyOfRequest(request), Number(quota.metadata.resourceVersion), quota));
+      },
+    });
+    ledger.on<ResourceQuota>("resourcequotas", ({ key, before, after, atUs, revision, beforeRevision }) => {
       const uid = (after ?? before)?.metadata.uid ?? "";
       const known = quotas.get(uid);
       if (after === null) quotas.delete(uid);
       else if (before === null || known === undefined || !same(before.status?.hard, after.status?.hard))
-        quotas.set(uid, { added: 0, sinceUs: atUs });
+        quotas.set(uid, { added: 0, sinceUs: atUs, since: revision });
       else {
         const more = podsIn(after.status?.used) - podsIn(before.status?.used);
         if (more <= 0) return;
         known.added += more;
         const [used, hard] = [podsIn(after.status?.used), podsIn(after.status?.hard)];
         // The controller writes what there is, even above the limit.
-        if (used > hard && !isCounting(key))
+        if (used > hard && !sent.has(countOf(key, beforeRevision, after)))
           context.violate(`quota ${key} allows ${hard} pods, and an API server admits number ${used}`, { used, hard });
       }
     });
@@ -47,7 +59,7 @@ export const quotasHold: ClusterProperty = {
         known.added--;
         if (known.added >= 0) continue;
         known.added = 0;
-        if (atUs - known.sinceUs > KNOWN_US)
+        if (atUs - known.sinceUs > KNOWN_US && !isUnknownToAServer(context, known.since))
           context.violate(`pod ${key} is created, but quota ${name} has not counted it`);
       }
     });
