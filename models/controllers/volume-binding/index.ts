@@ -55,7 +55,7 @@ function observe(turn: VolumeTurn, event: InformerEvent): void {
       return;
     }
     case "storageclasses":
-      if (type !== "deleted") enqueuePending(turn, object.metadata.name);
+      enqueuePending(turn, object.metadata.name);
       return;
     case "pods":
       for (const claim of indexValues("byClaim", object)) podChanged(turn, claim);
@@ -65,17 +65,27 @@ function observe(turn: VolumeTurn, event: InformerEvent): void {
   }
 }
 
-function claimChanged(turn: VolumeTurn, { type, key, object }: InformerEvent): void {
+function claimChanged(turn: VolumeTurn, { type, key, object, old }: InformerEvent): void {
   const { volumeName } = (object as Claim).spec;
   if (volumeName !== undefined && volumeName !== "") turn.enqueue(`volume:${volumeName}`);
   if (type === "deleted") {
-    // Also looks at volumes that refer to a claim that was never bound.
-    for (const volume of turn.view<Volume>("persistentvolumes").list())
-      if (volume.spec.claimRef?.uid === object.metadata.uid) turn.enqueue(`volume:${volume.metadata.name}`);
+    enqueueReferring(turn, object as Claim);
     return;
   }
+  const before = old as Claim | null;
+  if (before !== null && (before.metadata.uid !== object.metadata.uid || before.spec.volumeName !== volumeName))
+    enqueueReferring(turn, before);
   turn.enqueue(`claim:${key}`);
   if (isDeleting(object)) turn.enqueue(`protect-claim:${key}`);
+}
+
+/**
+ * Enqueues the volumes that refer to a claim that is gone, or has got its volume. They may be released or free now. The
+ * real controller checks all volumes every 15 s.
+ */
+function enqueueReferring(turn: VolumeTurn, { metadata }: Claim): void {
+  for (const volume of turn.view<Volume>("persistentvolumes").list())
+    if (volume.spec.claimRef?.uid === metadata.uid) turn.enqueue(`volume:${volume.metadata.name}`);
 }
 
 function podChanged(turn: VolumeTurn, claimKey: string): void {

@@ -147,6 +147,33 @@ describe("volume binding", () => {
     expect(claimOf(d)?.status?.phase).toBe("Pending");
   });
 
+  test("a volume is released if its claim is replaced between two lists", () => {
+    const d = drill(volume("v", "8Gi"), claim("data"));
+    d.api.remove("persistentvolumeclaims", "default/data");
+    d.show(d.api.put(claim("data")));
+    d.settle();
+    expect(volumes(d)[0]?.status?.phase).toBe("Released");
+  });
+
+  test("a volume is unbound if its claim gets another one", () => {
+    const d = drill(claim("data"));
+    const claimRef = { namespace: "default", name: "data", uid: claimOf(d)!.metadata.uid! };
+    for (const name of ["a", "b"]) d.api.put(volume(name, "8Gi", { claimRef }));
+    d.deliver();
+    for (const name of ["a", "b"]) d.run(`volume:${name}`);
+    d.settle();
+    expect(volumes(d).map(({ status }) => status?.phase)).toEqual(["Bound", "Available"]);
+  });
+
+  test("a claim no longer waits for a consumer when its class is deleted", () => {
+    const spec = { storageClassName: "late" };
+    const late = storageClass("late", { volumeBindingMode: "WaitForFirstConsumer" });
+    const d = drill(late, volume("v", "8Gi", spec), claim("data", spec));
+    d.api.remove("storageclasses", "late");
+    d.settle();
+    expect(claimOf(d)?.spec.volumeName).toBe("v");
+  });
+
   test("a claim waits for its first consumer if its class says so", () => {
     const d = drill(
       storageClass("late", { volumeBindingMode: "WaitForFirstConsumer" }),
