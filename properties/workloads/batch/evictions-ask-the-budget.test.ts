@@ -44,3 +44,9 @@ test("a refusal needs an exhausted budget", () => {
   expect(refused(0)).toBeNull();
   expect(refused(1)).toMatch(/although budget web allows it/);
 });
+
+test("a pod that goes with its namespace is not evicted", () => {
+  const { drill } = asked(podOf("a"), budget({}));
+  drill.call("controller-manager-1", { verb: "deletecollection", resource: "pods", namespace: "default" });
+  expect(drill.put(podOf("a", { deleting: true })).violated).toBeNull();
+});

@@ -27,12 +27,15 @@ export const evictionsAskTheBudget: ClusterProperty = {
     const attempts = new Map<string, Map<RequestId, Revision>>();
     /** Pods that somebody has asked to delete in another way. */
     const deleted = new Set<string>();
+    /** Namespaces in which somebody has asked to delete many pods at once. */
+    const emptied = new Set<string>();
     calls.listen({
       resources: ["pods"],
       called(call) {
         const { request } = call;
         if (isEviction(call)) subMap(attempts, keyOfRequest(request)).set(call.id, call.sentAt);
         else if (request.verb === "delete") deleted.add(keyOfRequest(request));
+        else if (request.verb === "deletecollection") emptied.add(request.namespace);
       },
       answered(call, response) {
         if (!isEviction(call) || response.kind !== "status") return;
@@ -46,7 +49,7 @@ export const evictionsAskTheBudget: ClusterProperty = {
       const sent = attempts.get(key);
       if (!sent?.size || before === null || isDeleting(before) || (after !== null && !isDeleting(after))) return;
       attempts.delete(key);
-      if (deleted.has(key)) return;
+      if (deleted.has(key) || emptied.has(namespaceOf(key))) return;
       const flaw = flawOfEviction(ledger, before, Math.min(...sent.values()));
       if (flaw !== null) context.violate(`pod ${key} is evicted ${flaw}`);
     });

@@ -107,6 +107,13 @@ describe("tolerations-last-their-time", () => {
     expect(again.asks("get", pod).violated).toMatch(/after 9000 of the 10000 ms/);
   });
 
+  test("a pod that has taken the name of an exposed one may be read, but not evicted", () => {
+    const successor = podOf("web", { node: "b", metadata: { uid: "successor" } });
+    const read = () => story().after(5).put(successor).after(5).asks("get", successor);
+    expect(read().violated).toBeNull();
+    expect(read().asks("patch", successor).violated).toMatch(/tolerates all taints/);
+  });
+
   test("violated when the pod stays, or goes without its condition", () => {
     expect(story().after(15).violated).toMatch(/^has not evicted pod default\/web/);
     expect(story().after(10).asks("get", pod).asks("delete", pod).violated).toMatch(/without the condition/);

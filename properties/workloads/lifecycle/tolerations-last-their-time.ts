@@ -51,7 +51,11 @@ export const tolerationsLastTheirTime: ClusterProperty = {
             versions.map((taints) => toleratedUs(pod, taints)),
           );
     });
+    /** The keys of pods that a list has shown in the place of an exposed one, whose eviction may still be planned. */
+    const successors = new Set<string>();
     term.onSeen<Pod>("pods", (key, before, after) => {
+      if (after === undefined) successors.delete(key);
+      else if (before && uidOf(before) !== uidOf(after) && exposures.has(uidOf(before))) successors.add(key);
       const taints = evictingTaints(term.views.get<Node>("nodes", after?.spec.nodeName ?? ""));
       if (after === undefined || taints.length === 0) return;
       const versions = [...skipped<Pod>(term, "pods", key, before, after), after];
@@ -61,9 +65,11 @@ export const tolerationsLastTheirTime: ClusterProperty = {
         versions.map((pod) => toleratedUs(pod, taints)),
       );
     });
-    term.judge(CONTROLLER, (request, sync) =>
-      sync.isFirstRequest ? whyEarly(term, request, exposures) : whyImproper(request, sync),
-    );
+    term.judge(CONTROLLER, (request, sync) => {
+      // The controller may read a successor, to find out that it is another pod.
+      const begins = sync.exchanges.length === (successors.has(keyOfRequest(request)) ? 1 : 0);
+      return (begins ? whyEarly(term, request, exposures) : null) ?? whyImproper(request, sync);
+    });
     expectInTime(term, CONTROLLER, ["nodes", "pods"], function* () {
       if (exposures.size === 0) return;
       for (const pod of term.views.all<Pod>("pods")) {
