@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { at, jobOf, jobPodOf, SyncStory } from "./batch/testing.ts";
 import { jobCountsOnce } from "./job-counts-once.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -87,4 +88,29 @@ test("violated by a superfluous pod, or a new one after the end", () => {
       .asks(pod("")).violated,
   ).toMatch(/needs 1 more completions/);
   expect(story(complete).asks(pod("")).violated).toMatch(/which it knows has ended/);
+});
+
+/** The violation after the controller has requested a pod. */
+function creates(story: SyncStory): string | null {
+  const request = { verb: "create", resource: "pods", namespace: "default", subresource: "", object: jobPodOf("") };
+  story.sends(request).drill.call("controller-manager-1", request);
+  return story.violated;
+}
+
+const reads = (story: SyncStory) => story.sends({ verb: "get", resource: "jobs", name: "work" });
+const single = () => new SyncStory(jobCountsOnce, "job").sees(jobOf({ parallelism: 1 }));
+
+test("a pod that appears during a sync does not count against it", () => {
+  const young = jobPodOf("a", { metadata: { creationTimestamp: at(0) } });
+  expect(creates(reads(single()).sees(young))).toBeNull();
+  expect(creates(reads(single().sees(young)))).toMatch(/it knows of 1 pods/);
+});
+
+test("a leader has to know only those unseen pods that came before its first sync", () => {
+  const unseen = (story: SyncStory) => {
+    story.drill.put(jobPodOf("a", { metadata: { creationTimestamp: at(0) } })).after(10);
+    return story;
+  };
+  expect(creates(unseen(reads(single()).ends()))).toBeNull();
+  expect(creates(unseen(single()))).toMatch(/1 pods have existed for some time/);
 });

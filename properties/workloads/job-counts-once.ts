@@ -1,6 +1,7 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Job, Pod, StringMap, Uid } from "../../models/machinery/kinds/index.ts";
 import { JOB_INDEX_ANNOTATION } from "../../models/machinery/well-known.ts";
+import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, subMap } from "../cluster/ledger.ts";
@@ -10,6 +11,7 @@ import {
   isDeleting,
   isTerminal,
   isTrue,
+  keyOf,
   microsOf,
   phaseOf,
   selects,
@@ -17,6 +19,8 @@ import {
 } from "../cluster/objects.ts";
 import { RecentNumbers } from "../cluster/recent.ts";
 import { indexesIn } from "./batch/job-facts.ts";
+import { type JobSync, jobSyncsOf } from "./batch/job-syncs.ts";
+import { answerOf, type Leader, syncsOf } from "./batch/syncs.ts";
 import { creationsOf, watchingCreations } from "./creations.ts";
 import { LateCreations } from "./late-creations.ts";
 
@@ -50,7 +54,21 @@ export const jobCountsOnce: ClusterProperty = {
     const completions = new RecentNumbers(SYNC_US);
     /** By Job: how many pods it has adopted. */
     const adopted = new Map<Uid, number>();
+    /** By pod: when it got its controller. */
+    const ownedAt = new Map<Uid, Revision>();
+    /** By key of the Job: when each leader began to work on it. Only its informer tells it of later pods of others. */
+    const begunAt = new Map<Leader, Map<string, Revision>>();
+    const jobSyncs = jobSyncsOf(context);
+    syncsOf(context).listen("job", {
+      requested({ leader, key }) {
+        const begun = subMap(begunAt, leader);
+        if (!begun.has(key)) begun.set(key, calls.ledger.revision);
+      },
+    });
     calls.ledger.on<Pod>("pods", (change) => {
+      if (change.after === null) ownedAt.delete(uidOf(change.before!));
+      else if (change.before === null || !controllerOf(change.before))
+        ownedAt.set(uidOf(change.after), change.revision);
       const owner = change.before === null ? controllerOf(change.after!) : undefined;
       if (owner?.kind === "Job") late.made(owner.uid);
       const adopter = change.before && change.after && !controllerOf(change.before) && controllerOf(change.after);
@@ -80,9 +98,10 @@ export const jobCountsOnce: ClusterProperty = {
         if (hasEnded(request.object as Job)) ended.set(request.object.metadata.uid ?? "", `${id} ${incarnation}`);
       },
     });
-    creationsOf(context).listen(({ process, owner, ownerSeen, pod, known }) => {
+    creationsOf(context).listen(({ process, owner, ownerSeen, pod, known, seen }) => {
       if (owner.kind !== "Job" || ownerSeen === null) return;
-      const job = ownerSeen as Job;
+      const jobSync = jobSyncs.latest(process.id, keyOf(ownerSeen));
+      const job = jobSync?.facts.job ?? (ownerSeen as Job);
       const now = calls.ledger.get<Job>("jobs", `${job.metadata.namespace}/${owner.name}`)?.object;
       const wroteEnd =
         ended.get(owner.uid) === `${process.id} ${process.incarnation}` && now !== undefined && hasEnded(now);
@@ -103,8 +122,12 @@ export const jobCountsOnce: ClusterProperty = {
       const most = Math.max(job.spec.parallelism ?? 1, parallelism.max(owner.uid, context.now()) ?? 0);
       const needed = Math.max(job.spec.completions ?? 0, completions.max(owner.uid, context.now()) ?? 0);
       const left = job.spec.completions === undefined ? most : needed - (job.status?.succeeded ?? 0);
-      const there = settledPods(calls.ledger, job, context.now());
-      const knows = known.filter(({ metadata }) => isOwn(job, metadata.labels)).length;
+      const begun = (jobSync && begunAt.get(jobSync.sync.leader)?.get(keyOf(job))) ?? Number.POSITIVE_INFINITY;
+      const settled = settledPods(calls.ledger, job, context.now());
+      const there = settled.filter((one) => ownedAt.get(uidOf(one))! <= begun).length;
+      const knows = known.filter(
+        (one, at) => isOwn(job, one.metadata.labels) && (at >= seen || isCounted(jobSync, one)),
+      ).length;
       if (there >= Math.min(most, left))
         context.violate(
           `${process.id} creates another pod for Job ${owner.name}, which needs ${left} more completions and runs ${most} pods at a time, but ${there} pods have existed for some time`,
@@ -116,21 +139,26 @@ export const jobCountsOnce: ClusterProperty = {
           { uid: owner.uid },
         );
     });
-    return watchingCreations(context);
+    return syncsOf(context).monitor(watchingCreations(context));
   },
 };
 
-/** How many active pods are so old that a new leader could have heard of them before it created others. */
-function settledPods(ledger: ClusterLedger, job: Job, now: Micros): number {
-  let count = 0;
-  for (const { object } of ledger.controlledBy<Pod>(uidOf(job), "pods"))
-    if (
-      isActive(object) &&
-      isOwn(job, object.metadata.labels) &&
-      now - microsOf(object.metadata.creationTimestamp ?? "") > SETTLED_US
-    )
-      count++;
-  return count;
+/** A sync counts the pods that it sees when it begins, and its own. It cannot count those that appear later. */
+function isCounted(jobSync: JobSync | undefined, pod: Pod): boolean {
+  if (jobSync === undefined) return true;
+  const own = jobSync.sync.exchanges.flatMap((exchange) => answerOf(exchange) ?? []);
+  return [...jobSync.facts.pods, ...own].some((one) => uidOf(one) === uidOf(pod));
+}
+
+/** The active pods that are so old that a new leader could have heard of them before it created others. */
+function settledPods(ledger: ClusterLedger, job: Job, now: Micros): readonly Pod[] {
+  const pods = ledger.podsOf(uidOf(job)).map(({ object }) => object);
+  return pods.filter(
+    (pod) =>
+      isActive(pod) &&
+      isOwn(job, pod.metadata.labels) &&
+      now - microsOf(pod.metadata.creationTimestamp ?? "") > SETTLED_US,
+  );
 }
 
 /** A Job releases the pods that it no longer selects. */

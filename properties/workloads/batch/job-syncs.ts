@@ -1,5 +1,6 @@
 /** The syncs of the Job controller, each with the facts on which it must decide. */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
@@ -55,6 +56,11 @@ class JobSyncs {
       if (flaw !== null) context.violate(`Job ${key}: ${leader.id} ${flaw}`);
     });
     return syncsOf(this.#context).monitor();
+  }
+
+  /** The last sync of a Job in which a manager has made a request. */
+  latest(manager: ProcessId, key: string): JobSync | undefined {
+    return this.#latest.get(`${manager} ${key}`);
   }
 
   /** The facts of a Job by the caches of a leader. */

@@ -103,8 +103,8 @@ class Syncs {
   }
 
   /** The monitor of a property that listens. */
-  monitor(): Monitor<ClusterTypes> {
-    return clusterLedgerOf(this.#context).with(this.#feed.with());
+  monitor(own: Monitor<ClusterTypes> = {}): Monitor<ClusterTypes> {
+    return clusterLedgerOf(this.#context).with(this.#feed.with(own));
   }
 
   #step(id: ProcessId, before: ControllerManagerState, after: ControllerManagerState, input: ClusterInput): void {
