@@ -28,7 +28,6 @@ const WRITTEN_BY_THE_CLUSTER: Readonly<Record<string, string>> = {
 /** Fields whose names occur in the models, and that are never generated. This list may only shrink. */
 const NOT_GENERATED: readonly string[] = [
   "LifecycleHandler.tcpSocket.port",
-  "MetricSpec.pods",
   "PersistentVolumeSpec.local",
   "PodTemplateSpec.metadata.finalizers",
   "PriorityClass.description",

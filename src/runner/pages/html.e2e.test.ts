@@ -104,11 +104,11 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     expect(readFileSync(join(root, path!), "utf8").split("\n")[Number(line) - 1]!.trim()).toBe(text);
     return `${path} ${text}`;
   };
-  /** Opens the page of a scenario of a built-in suite, with two rules broken. */
-  const openBroken = async (name: string, given: { readonly suite: string }) => {
+  /** Opens the page of a scenario of a built-in suite, with two rules broken. Checks one property, or all. */
+  const openBroken = async (name: string, given: { readonly suite: string }, property?: string) => {
     const builtIn = SUITES.find((one) => one.name === given.suite)!;
     const scenario = decode(builtIn.schema, given, name);
-    const bug = { patch: BROKEN_RULES, properties: null };
+    const bug = { patch: BROKEN_RULES, properties: property === undefined ? null : [property] };
     const html = await renderRunPage({ title: name, suite: builtIn, scenario, modules: [], bug }, inPage);
     writeFileSync(join(directory, name), html);
     await page.goto(`file://${join(directory, name)}`);
@@ -213,7 +213,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
   }, 120_000);
 
   test("leads from a stale read to the broken rule, and shows the logs of Raft side by side", async () => {
-    await openBroken("raft.html", STALE_READ);
+    await openBroken("raft.html", STALE_READ, "raft/linearizable-reads");
     expect(await page.textContent("h1")).toMatch(/^read op0 at m3 sees index 3, but clients had been told of index 5/);
     expect(await texts(".row.world .text")).toEqual(expect.arrayContaining([expect.stringContaining("m4 cut off")]));
     const column = (number: number) => texts(`.members td:nth-child(${number})`);
@@ -266,7 +266,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
   });
 
   test("emphasizes the write that breaks a rollout, and shows its objects and its rule", async () => {
-    await openBroken("rollout.html", ONE_POD_TOO_FEW);
+    await openBroken("rollout.html", ONE_POD_TOO_FEW, "workloads/rolling-update-within-bounds");
     expect(await texts(".row.violating .text")).toEqual([
       expect.stringMatching(/update ReplicaSet .*: replicas 1 → 0/),
     ]);
