@@ -1,3 +1,4 @@
+import { copyFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
@@ -28,8 +29,10 @@ const CITED = [
 
 beforeAll(async () => {
   const ids = CITED.map(([id]) => id);
-  const options = ["--runs", "200", "--seconds", "600", "--workers", "1", "--reports", reports.path];
-  const { status, stderr } = await seatrial(["bugs", ...ids, ...options]);
+  const options = ["--runs", "1000", "--seconds", "600", "--workers", "1", "--reports", reports.path];
+  const kept = reports.at("counterexamples.json");
+  copyFileSync(`${top}scenarios/bugs/counterexamples.json`, kept);
+  const { status, stderr } = await seatrial(["bugs", ...ids, ...options, "--counterexamples", kept]);
   expect(status, stderr).toBe(0);
 }, 600_000);
 
