@@ -164,8 +164,8 @@ class Recorder {
     };
   }
 
-  /** Properties see a step or an effect right after the trace does. */
-  #watchForViolation({ event, atUs, process }: TraceEntry, lines: readonly NarratedLine[]): void {
+  /** Properties see a step or an effect right after the trace does, and a message that is sent right before it does. */
+  #watchForViolation({ event, atUs, process, what }: TraceEntry, lines: readonly NarratedLine[]): void {
     const last = this.#rows[this.#observed[0] ?? -1];
     if (last?.event !== event || last.atUs !== atUs) this.#observed = [];
     if (lines.some(isViolationRow)) {
@@ -174,6 +174,14 @@ class Recorder {
     } else if (process !== null && lines.length > 0) {
       const limit = Math.min(WEIGHT.change, Math.max(...lines.map(({ weight }) => weight)));
       this.#observed = lines.flatMap(({ weight }, i) => (weight >= limit ? [this.#rows.length + i] : []));
+      const previous = this.#rows.at(-1);
+      if (
+        this.#violating.length === 0 &&
+        what.kind === "effect" &&
+        previous?.event === event &&
+        isViolationRow(previous)
+      )
+        this.#violating = this.#observed;
     }
   }
 

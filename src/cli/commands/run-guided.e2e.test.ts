@@ -40,7 +40,7 @@ test("a search corpus is kept, and a violation of one of its scenarios has a rep
   const [{ replay, scenarioFile, run: number }] = result().violations as [CampaignResult["violations"][number]];
   expect(number).toBe(1);
   expect(reports.json<Failure>("failures", scenarioFile!.split(/[/\\]/).at(-1)!).origin).toBeNull();
-  const replayed = await seatrial([...replay!.split(" ").slice(2), "--reports", reports.path]);
+  const replayed = await seatrial(replay!.replace(" --shrink", "").split(" ").slice(2));
   expect(replayed.stdout).toContain("counter/within-limit");
   expect(replayed.status).toBe(1);
 });
