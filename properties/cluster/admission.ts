@@ -110,7 +110,7 @@ function requestsExceedLimits(pod: Pod): boolean {
 type Stated = (resource: string) => readonly [request: number | undefined, limit: number | undefined];
 
 /** How a pod or claim with its defaults breaks the bounds of a limit range; null: it keeps them. */
-export function rangeViolationOf({ spec }: LimitRange, object: KubeObject): string | null {
+function rangeViolationOf({ spec }: LimitRange, object: KubeObject): string | null {
   for (const item of spec?.limits ?? [])
     for (const [part, stated] of partsOf(item.type, object)) {
       const violation = boundViolationOf(item, stated);

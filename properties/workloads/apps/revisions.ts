@@ -22,7 +22,7 @@ export function templateIn({ data }: ControllerRevision): PodTemplateSpec {
 }
 
 /** Sorts by number, then by creation, then by name. */
-export function oldestFirst(revisions: readonly ControllerRevision[]): ControllerRevision[] {
+function oldestFirst(revisions: readonly ControllerRevision[]): ControllerRevision[] {
   const age = ({ metadata }: ControllerRevision) => `${metadata.creationTimestamp} ${metadata.name}`;
   return revisions.toSorted((one, two) => one.revision - two.revision || (age(one) < age(two) ? -1 : 1));
 }

@@ -27,7 +27,7 @@ export function dependentsIn(views: Views, owner: Uid): readonly KubeObject[] {
   return COLLECTED.flatMap((resource) => views.all(resource).filter((one) => referenceTo(one, owner) !== undefined));
 }
 
-export function referenceTo(dependent: KubeObject, owner: Uid): OwnerReference | undefined {
+function referenceTo(dependent: KubeObject, owner: Uid): OwnerReference | undefined {
   return dependent.metadata.ownerReferences?.find(({ uid }) => uid === owner);
 }
 
