@@ -174,9 +174,12 @@ function renamed(scenario: ClusterScenario, rename: Rename): ClusterScenario {
   const workload: ClusterOperation[] = [];
   for (const operation of scenario.workload) {
     const node = "node" in operation ? rename(operation.node) : "";
-    if (node !== null) workload.push("node" in operation ? { ...operation, node } : operation);
+    const process = operation.on?.process === undefined ? undefined : rename(operation.on.process);
+    if (node === null || process === null) continue;
+    const point = process !== undefined && { on: { ...operation.on!, process } };
+    workload.push({ ...operation, ...("node" in operation && { node }), ...point } as ClusterOperation);
   }
-  // Only an operation's `node` is renamed: fields in manifests may have the same names, but never name a process.
+  // Only an operation's `node` and point are renamed: fields in manifests may have the same names, but never name a process.
   return { ...withRenamed({ ...scenario, workload: [] }, rename), workload };
 }
 
