@@ -34,13 +34,13 @@ export class Guide {
     this.#planRound();
   }
 
-  /** The scenarios that are worth keeping for the next campaign, including kept ones that it did not get to. */
-  get scenarios(): readonly Scenario[] {
-    const learnt = this.#planned - 2 * ROUND_RUNS;
+  /** Learns from the last runs. Returns the scenarios to keep, including kept ones that the campaign did not get to. */
+  finish(): readonly Scenario[] {
+    const learned = this.#planned - 2 * ROUND_RUNS;
     const rest = [...this.#ended].sort(([one], [other]) => one - other);
     for (const [, observed] of rest) if (observed !== null) this.#pool.add(observed.scenario, observed.behaviours);
     this.#ended.clear();
-    return [...this.#pool.scenarios, ...this.#kept.slice(Math.floor((learnt + rest.length) / 2))];
+    return [...this.#pool.scenarios, ...this.#kept.slice(Math.floor((learned + rest.length) / 2))];
   }
 
   /** The plan by which a worker gets the scenarios of these runs. */

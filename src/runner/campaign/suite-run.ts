@@ -94,7 +94,7 @@ export async function runSuite(
     plan.runs === 0 || corpus.stoppedBy !== null
       ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
       : await runGenerated(run);
-  if (directory !== undefined) writeSearchCorpus(directory, suite, guide!.scenarios, context.output);
+  if (directory !== undefined) writeSearchCorpus(directory, suite, guide!.finish(), context.output);
   const faults = [...corpus.faults];
   for (const [i, { run: number, message }] of tally.faults.entries()) {
     const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number) : null;
