@@ -16,7 +16,7 @@ import {
   faultListArbitrary,
 } from "../shared/fault-arbitrary.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "./episode.ts";
-import { DISTURBANCE_KINDS, disturbedChange } from "./episodes/disturbed-changes.ts";
+import { PERTURBATION_KINDS, perturbedChange } from "./episodes/perturbed-changes.ts";
 import type { FeatureTable } from "./features/feature.ts";
 import { FEATURES } from "./features/index.ts";
 import { withFeatures } from "./features/swarm.ts";
@@ -78,10 +78,10 @@ export function withFaultsAndOperations(
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
       workload: changes(operations, context, profile.operationsMax),
-      disturbed: fc
-        .subarray([...DISTURBANCE_KINDS], { minLength: 1 })
+      perturbed: fc
+        .subarray([...PERTURBATION_KINDS], { minLength: 1 })
         .chain((kinds) =>
-          fc.array(disturbedChange(operations, kinds, context), { maxLength: 2 * profile.episodesMax, size: "max" }),
+          fc.array(perturbedChange(operations, kinds, context), { maxLength: 2 * profile.episodesMax, size: "max" }),
         ),
       faults: faultListArbitrary(faultKinds, faultContext(context, isShort), profile.faultsMax),
       episodes: fc
@@ -90,7 +90,7 @@ export function withFaultsAndOperations(
       stayDown: stayDown(context.cast),
     }),
   );
-  return parts.map(({ network, disk, skewMaxUs, workload, disturbed, faults, episodes, stayDown }) => ({
+  return parts.map(({ network, disk, skewMaxUs, workload, perturbed, faults, episodes, stayDown }) => ({
     suite,
     seed: 0,
     schedule: { kind: "timed" },
@@ -98,9 +98,9 @@ export function withFaultsAndOperations(
     network,
     disk,
     clock: { driftMax, skewMaxUs },
-    workload: withCleanup([...workload, ...[...disturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
+    workload: withCleanup([...workload, ...[...perturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
     faults: inTimeOrder(
-      [...faults.map(limitClockJump), ...[...disturbed, ...episodes].flatMap((part) => part.faults)],
+      [...faults.map(limitClockJump), ...[...perturbed, ...episodes].flatMap((part) => part.faults)],
       chaosMs,
     ),
     phases: { chaosMs, settleMs: pace.settleMs, stayDown },

@@ -4,7 +4,7 @@ import { fc } from "../../../harness/fast-check.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import { type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
-import { disturbanceOf } from "./disturbed-changes.ts";
+import { perturbationOf } from "./perturbed-changes.ts";
 
 const STORAGE_CLASS: ManifestSpec = {
   apiVersion: "storage.k8s.io/v1",
@@ -29,7 +29,7 @@ const OPERATOR = {
   watches: ["pods", "persistentvolumeclaims", DATABASE.resource],
 };
 
-const DISTURBANCES = ["restart", "restart", "staleInformer", "missedEvents", "staleRestart", "lateAnswers"] as const;
+const PERTURBATIONS = ["restart", "restart", "staleInformer", "missedEvents", "staleRestart", "lateAnswers"] as const;
 
 const image = fc.constantFrom(IMAGES.v1, IMAGES.stubborn);
 
@@ -58,7 +58,7 @@ export const operatedDatabase: EpisodeGenerator = (context) =>
       const workload = [create(startMs, spec), ...patches];
       if (deletion !== "none") workload.push(kubectl.delete(atMs + 5000, SESSION, DATABASE, { wait: true }));
       if (deletion === "recreate") workload.push(create(atMs + 5001, spec));
-      const faults = patches.map((patch) => disturbanceOf(OPERATOR, patch.atMs - 1, context, DISTURBANCES));
+      const faults = patches.map((patch) => perturbationOf(OPERATOR, patch.atMs - 1, context, PERTURBATIONS));
       return fc.tuple(...faults).map((drawn) => ({ workload, faults: drawn.flat() }));
     });
 

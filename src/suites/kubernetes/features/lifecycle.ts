@@ -1,5 +1,5 @@
 import type { FeatureTable } from "./feature.ts";
-import { disturbed } from "./lifecycle/actions.ts";
+import { perturbed } from "./lifecycle/actions.ts";
 import { NAMESPACE_FEATURES } from "./lifecycle/namespaces.ts";
 import { NODE_FEATURES } from "./lifecycle/nodes.ts";
 import { OWNER_FEATURES } from "./lifecycle/owners.ts";
@@ -32,9 +32,9 @@ const BINDING = {
 
 /** Features of garbage collection, namespaces, the life of nodes, and volumes. */
 export const LIFECYCLE_FEATURES: FeatureTable = {
-  ...disturbed(COLLECTING, OWNER_FEATURES),
-  ...disturbed(EMPTYING, NAMESPACE_FEATURES),
-  ...disturbed(MONITORING, NODE_FEATURES),
-  ...disturbed(EVICTING, TAINT_FEATURES),
-  ...disturbed(BINDING, STORAGE_FEATURES),
+  ...perturbed(COLLECTING, OWNER_FEATURES),
+  ...perturbed(EMPTYING, NAMESPACE_FEATURES),
+  ...perturbed(MONITORING, NODE_FEATURES),
+  ...perturbed(EVICTING, TAINT_FEATURES),
+  ...perturbed(BINDING, STORAGE_FEATURES),
 };

@@ -1,4 +1,5 @@
 /** Swarm testing (Groce et al., ISSTA 2012): each run turns on a random subset of the features. */
+import { samePlainData } from "../../../checkers/plain-data.ts";
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
@@ -87,7 +88,7 @@ function assemble(base: ClusterSpec, plans: readonly WorkloadPlan[], parts: read
     const { namespace = "", name } = object["metadata"] as { readonly namespace?: string; readonly name: string };
     const key = `${object["kind"]} ${namespace} ${name}`;
     const before = objects.get(key);
-    objects.set(key, before === undefined || isSame(before, object) ? object : overlay(before, object));
+    objects.set(key, before === undefined || samePlainData(before, object) ? object : overlay(before, object));
   }
   const system = parts.reduce((result, part) => overlay(result, part.system), base);
   const episode = {
@@ -95,8 +96,4 @@ function assemble(base: ClusterSpec, plans: readonly WorkloadPlan[], parts: read
     workload: parts.flatMap((part) => part.workload ?? []),
   };
   return { system: clusterWith({ ...system, objects: [...objects.values()] }), plans, episode };
-}
-
-function isSame(one: ManifestSpec, other: ManifestSpec): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
 }

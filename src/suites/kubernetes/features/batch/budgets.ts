@@ -4,7 +4,7 @@ import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { onSend } from "../../../shared/episode.ts";
 import { anyNode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
-import { disturbanceOf } from "../../episodes/disturbed-changes.ts";
+import { perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { upTo } from "./changes.ts";
@@ -103,12 +103,12 @@ function drains(context: FeatureContext): Arbitrary<readonly ClusterOperation[]>
     .map(([atMs, drawn]) => drawn.flatMap(([afterMs, session, node]) => drain(atMs + afterMs, session, node)));
 }
 
-/** Drains that may follow a change of the budget at once, while its controller may be disturbed. */
+/** Drains that may follow a change of the budget at once, while its controller may be perturbed. */
 function contestedDrains({ name, namespace }: WorkloadPlan, context: FeatureContext) {
   const budget = objectRef("poddisruptionbudgets", namespace, name);
   return drains(context).chain((workload) => {
     const { atMs, session } = workload[0]!;
-    const fault = disturbanceOf(DISRUPTION_CONTROLLER, atMs - 1, context, ["staleInformer", "lateWrites", "restart"]);
+    const fault = perturbationOf(DISRUPTION_CONTROLLER, atMs - 1, context, ["staleInformer", "lateWrites", "restart"]);
     return fc.tuple(upTo(1, limit), upTo(1, fault)).map(([specs, faults]) => ({
       workload: [...specs.map((spec) => kubectl.patch(atMs, session, budget, { spec })), ...workload],
       faults: faults.flat(),

@@ -3,7 +3,7 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
-import { DISTURBANCE_KINDS, disturbanceOf } from "../../episodes/disturbed-changes.ts";
+import { PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
@@ -179,7 +179,7 @@ export const JOB_FEATURES: FeatureTable = {
     forCluster(context) {
       if (!context.plans.some(({ kind }) => kind === "Job" || kind === "CronJob")) return null;
       const one = int(0, Math.min(6000, context.chaosMs)).chain((atMs) =>
-        disturbanceOf(JOB_CONTROLLER, atMs, context, DISTURBANCE_KINDS),
+        perturbationOf(JOB_CONTROLLER, atMs, context, PERTURBATION_KINDS),
       );
       return upTo(2, one, 1).map((faults) => ({ faults: faults.flat() }));
     },

@@ -3,7 +3,7 @@ import type { ClusterOperation } from "../../../../cluster/scenario/operations.t
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { DISTURBANCE_KINDS, disturbanceOf } from "../../episodes/disturbed-changes.ts";
+import { PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { IMAGES } from "../../workloads.ts";
 import type { ClusterPart, Feature, FeatureContext, FeatureTable } from "../feature.ts";
 
@@ -37,10 +37,10 @@ interface ControllerWork {
   readonly watches: readonly string[];
 }
 
-const OF_MANAGER = DISTURBANCE_KINDS.filter((kind) => kind !== "nodeRestart" && kind !== "runtimeRestart");
+const OF_MANAGER = PERTURBATION_KINDS.filter((kind) => kind !== "nodeRestart" && kind !== "runtimeRestart");
 
-/** Adds up to two disturbances of the controller manager to each feature of a cluster, together with its actions. */
-export function disturbed(work: ControllerWork, features: FeatureTable): FeatureTable {
+/** Adds up to two perturbations of the controller manager to each feature of a cluster, together with its actions. */
+export function perturbed(work: ControllerWork, features: FeatureTable): FeatureTable {
   const withFaults = (part: ClusterPart, context: FeatureContext): Arbitrary<ClusterPart> => {
     const { workload = [], faults = [] } = part;
     const times = [...workload, ...faults].map(({ atMs }) => atMs).filter((atMs) => atMs < context.chaosMs);
@@ -48,7 +48,7 @@ export function disturbed(work: ControllerWork, features: FeatureTable): Feature
     const component = { process: "managerLeader", ...work };
     const one = fc
       .constantFrom(...times)
-      .chain((atMs) => disturbanceOf(component, Math.max(0, atMs - 1), context, OF_MANAGER));
+      .chain((atMs) => perturbationOf(component, Math.max(0, atMs - 1), context, OF_MANAGER));
     return fc.array(one, { maxLength: 2 }).map((more) => ({ ...part, faults: [...faults, ...more.flat()] }));
   };
   return Object.fromEntries(

@@ -78,7 +78,7 @@ function writePoint({ process, writes }: Component): Arbitrary<FaultPointSpec> {
     .map(([point, edge]) => ({ process, effect: "send", edge, ...point }));
 }
 
-/** The parameters that all disturbances share. */
+/** The parameters that all perturbations share. */
 interface Site {
   readonly context: ClusterEpisodeContext;
   readonly component: Component;
@@ -93,7 +93,7 @@ interface Site {
   readonly node: number;
 }
 
-const DISTURBANCES = {
+const PERTURBATIONS = {
   /** The work stays half done, and the component forgets all that it had in memory. */
   restart: ({ component, write }) => [outage("kill", write, component.process, 100)],
   pause: ({ component, write, durationMs }) => [outage("pause", write, component.process, durationMs)],
@@ -127,12 +127,12 @@ const DISTURBANCES = {
   ],
 } as const satisfies Record<string, (site: Site) => readonly Fault[]>;
 
-export type Disturbance = keyof typeof DISTURBANCES;
+export type Perturbation = keyof typeof PERTURBATIONS;
 
-export const DISTURBANCE_KINDS = Object.keys(DISTURBANCES) as readonly Disturbance[];
+export const PERTURBATION_KINDS = Object.keys(PERTURBATIONS) as readonly Perturbation[];
 
-/** The most productive disturbances are drawn more often. */
-const WEIGHTS: Partial<Record<Disturbance, number>> = { staleInformer: 5, restart: 2, lateWrites: 3 };
+/** The most productive perturbations are drawn more often. */
+const WEIGHTS: Partial<Record<Perturbation, number>> = { staleInformer: 5, restart: 2, lateWrites: 3 };
 
 function hold(start: Trigger, durationMs: number, from: string, to: string, name: string): Fault {
   return { kind: "clog", ...start, durationMs, from, to, messages: [name] };
@@ -150,16 +150,16 @@ const duration = fc.oneof(
   { weight: 1, arbitrary: fc.integer({ min: 3000, max: 9000 }) },
 );
 
-/** One disturbance of the work that a change at this time gives a component. */
-export function disturbanceOf(
+/** One perturbation of the work that a change at this time gives a component. */
+export function perturbationOf(
   component: Component,
   atMs: number,
   context: ClusterEpisodeContext,
-  disturbances: readonly Disturbance[],
+  perturbations: readonly Perturbation[],
 ): Arbitrary<readonly Fault[]> {
   return fc
     .record({
-      kind: weighted(...disturbances.map((name) => [WEIGHTS[name] ?? 1, name] as const)),
+      kind: weighted(...perturbations.map((name) => [WEIGHTS[name] ?? 1, name] as const)),
       on: writePoint(component),
       isAtWrite: fc.boolean(),
       durationMs: duration,
@@ -168,20 +168,20 @@ export function disturbanceOf(
     })
     .map(({ kind, on, isAtWrite, ...rest }) => {
       const write = { atMs, on };
-      return DISTURBANCES[kind]({ context, component, atMs, write, start: isAtWrite ? write : { atMs }, ...rest });
+      return PERTURBATIONS[kind]({ context, component, atMs, write, start: isAtWrite ? write : { atMs }, ...rest });
     });
 }
 
 /** Up to three changes of one workload in quick succession, with up to two faults in the work that they cause. */
-export function disturbedChange(
+export function perturbedChange(
   operations: readonly OperationKind[],
-  disturbances: readonly Disturbance[],
+  perturbations: readonly Perturbation[],
   context: ClusterEpisodeContext,
 ): Arbitrary<ClusterEpisode> {
   if (context.plans.length === 0 || operations.length === 0) return EMPTY_EPISODE;
   return fc.tuple(fc.constantFrom(...context.plans), episodeStart(context, 1000)).chain(([plan, atMs]) =>
     componentFor(plan, context).chain((component) => {
-      const fault = disturbanceOf(component, atMs, context, disturbances);
+      const fault = perturbationOf(component, atMs, context, perturbations);
       const step = fc.record({
         change: changeArbitrary(operations, { ...context, plans: [plan] }),
         afterMs: fc.oneof(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 3000 })),
