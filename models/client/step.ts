@@ -7,7 +7,7 @@ import { beginNext, callAnswered, connectionRefused, connectionReset, enqueueWor
 import { EXPIRE_TIMER, RENEW_TIMER, WATCH_END_TIMER, WATCH_TIMER, WORK_TIMER } from "./timers.ts";
 import { ClientTurn } from "./turn.ts";
 import type { ClientRequest, ClientState, ClientTypes } from "./types.ts";
-import { beginWatch, streamRefused, streamsReset, watchOver, watchResponse, watchTimeout } from "./watch.ts";
+import { beginWatch, onWatchTimer, streamRefused, streamsReset, watchOver, watchResponse } from "./watch.ts";
 
 type Answer = Extract<StoreMessage, { readonly kind: "answer" }>;
 
@@ -109,7 +109,7 @@ function timerFired(turn: ClientTurn, name: string): void {
       // The step has already let go of what was held by a lease that may have expired.
       return;
     case WATCH_TIMER:
-      watchTimeout(turn, whose);
+      onWatchTimer(turn, whose);
       return;
     case WATCH_END_TIMER:
       watchOver(turn, whose);

@@ -182,7 +182,7 @@ function after({ endpoints }: ClientConfig, endpoint: ProcessId): ProcessId {
 }
 
 /** The member has not answered, the stream is silent, or the backoff is over. */
-export function watchTimeout(turn: ClientTurn, work: RequestId): void {
+export function onWatchTimer(turn: ClientTurn, work: RequestId): void {
   const watch = watchOf(turn, work);
   if (watch === null) return;
   const { config } = turn.state;

@@ -19,11 +19,11 @@ edits:
     replace: ""
   - file: models/controllers/job/observe.ts
     find: |2
-        const job = resolve(turn, pod, controller);
+        const job = owningJobOf(turn, pod, controller);
         if (job === null || isFinished(job)) {
           if (isTracked(pod) && controller.kind === "Job") enqueueOrphan(turn, pod);
     replace: |2
-        const job = resolve(turn, pod, controller);
+        const job = owningJobOf(turn, pod, controller);
         if (job === null || isFinished(job)) {
   - file: models/controllers/job/observe.ts
     find: "if (tracked && controller.kind === \"Job\") enqueueOrphan(turn, pod);"

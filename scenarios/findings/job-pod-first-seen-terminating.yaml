@@ -15,5 +15,5 @@ edits:
     replace: |
       function podAdded(turn: JobTurn, pod: Pod): void {
         const owner = isDeleting(pod) ? controllerOf(pod) : null;
-        const owning = owner === null ? null : resolve(turn, pod, owner);
+        const owning = owner === null ? null : owningJobOf(turn, pod, owner);
         if (owning !== null) turn.state = { ...turn.state, expectations: creationObserved(turn.state.expectations, keyOf(owning)) };

@@ -13,7 +13,7 @@ import { claimAnswered } from "../shared/claim.ts";
 import { wroteClaimed } from "../shared/writes.ts";
 import { created, jobConfirmed, podsConfirmed, removed, untracked } from "./manage.ts";
 import { note } from "./notes.ts";
-import { observe, resolve } from "./observe.ts";
+import { observe, owningJobOf } from "./observe.ts";
 import { isTracked, untrackRequest } from "./pods.ts";
 import { isFinished, isManagedElsewhere } from "./status.ts";
 import { claimNext, syncJob } from "./sync.ts";
@@ -76,7 +76,7 @@ function syncOrphan(turn: JobTurn, key: string): JobOutcome {
   if (pod === null || !isTracked(pod)) return DONE;
   const controller = controllerOf(pod);
   if (controller === null || controller.kind !== "Job") return untrack(turn, pod);
-  const job = resolve(turn, pod, controller);
+  const job = owningJobOf(turn, pod, controller);
   if (job !== null) return isFinished(job) && !isManagedElsewhere(job) ? untrack(turn, pod) : DONE;
   // The real controller trusts its cache. If that is old, a pod of an existing Job is not counted.
   const request = getRequest("jobs", pod.metadata.namespace ?? "", controller.name);

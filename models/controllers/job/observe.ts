@@ -59,7 +59,7 @@ function podAdded(turn: JobTurn, pod: Pod): void {
     enqueueMatching(turn, pod);
     return;
   }
-  const job = resolve(turn, pod, controller);
+  const job = owningJobOf(turn, pod, controller);
   // The Job may be missing because it is new. If it was deleted, the garbage collector deletes the pod, which causes
   // another event.
   if (job === null) return;
@@ -80,7 +80,7 @@ function podUpdated(turn: JobTurn, old: Pod, pod: Pod): void {
   const controller = controllerOf(pod);
   const handedOver = !deepEqual(before, controller);
   if (handedOver && before !== null) {
-    const job = resolve(turn, old, before);
+    const job = owningJobOf(turn, old, before);
     if (job !== null) {
       if (!isTracked(pod)) removalSeen(turn, job, uidOf(pod));
       enqueueBatched(turn, job);
@@ -91,7 +91,7 @@ function podUpdated(turn: JobTurn, old: Pod, pod: Pod): void {
     if (handedOver || !deepEqual(old.metadata.labels, pod.metadata.labels)) enqueueMatching(turn, pod);
     return;
   }
-  const job = resolve(turn, pod, controller);
+  const job = owningJobOf(turn, pod, controller);
   if (job === null || isFinished(job)) {
     if (isTracked(pod) && controller.kind === "Job") enqueueOrphan(turn, pod);
     return;
@@ -108,7 +108,7 @@ function podDeleted(turn: JobTurn, pod: Pod, final: boolean): void {
     if (tracked) enqueueOrphan(turn, pod);
     return;
   }
-  const job = resolve(turn, pod, controller);
+  const job = owningJobOf(turn, pod, controller);
   if (job === null || isFinished(job)) {
     if (tracked && controller.kind === "Job") enqueueOrphan(turn, pod);
     return;
@@ -119,7 +119,7 @@ function podDeleted(turn: JobTurn, pod: Pod, final: boolean): void {
   enqueueBatched(turn, job);
 }
 
-export function resolve(turn: JobTurn, { metadata }: Pod, controller: OwnerReference): Job | null {
+export function owningJobOf(turn: JobTurn, { metadata }: Pod, controller: OwnerReference): Job | null {
   return resolveOwner<Job>(turn, JOBS, metadata.namespace, controller);
 }
 

@@ -84,7 +84,7 @@ const BEFORE_SCHEDULING: Readonly<Record<string, string>> = {
 };
 
 /** As {@link ignoredFieldsIn}, but only kinds that matter to the question which node a pod gets. */
-export function ignoredByScheduling({ kind }: KubeObject): readonly IgnoredField[] {
+export function ignoredKindsAffectingScheduling({ kind }: KubeObject): readonly IgnoredField[] {
   const why = BEFORE_SCHEDULING[kind];
   return why === undefined ? [] : [{ what: kind, why, field: "" }];
 }

@@ -9,7 +9,7 @@ import { printable } from "../../narration/text.ts";
 import { withoutServerFields } from "./cleaning.ts";
 import { type FieldPath, type ManifestDocument, parseDocuments, parseFieldPath } from "./documents.ts";
 import { unknownKindError } from "./kinds.ts";
-import { type IgnoredField, ignoredByScheduling, ignoredFieldsIn } from "./not-simulated.ts";
+import { type IgnoredField, ignoredFieldsIn, ignoredKindsAffectingScheduling } from "./not-simulated.ts";
 import { withoutNulls } from "./nulls.ts";
 import { statusErrors } from "./status.ts";
 import type { ManifestDiagnostic, ManifestFile, ManifestObject, Manifests } from "./types.ts";
@@ -65,7 +65,7 @@ export function readManifests(files: readonly ManifestFile[]): Manifests {
  * {@link readManifests}, it keeps all objects, with all fields that the server has set.
  */
 export function readStoredObjects(files: readonly ManifestFile[]): Manifests {
-  const found = startReading(ignoredByScheduling);
+  const found = startReading(ignoredKindsAffectingScheduling);
   for (const candidate of files.flatMap((file) => candidatesIn(file, found))) {
     const object = readObject(candidate, found);
     if (object !== null) keepIfValid(candidate, withDefaults(withoutNulls(object)), statusErrors(object), found);

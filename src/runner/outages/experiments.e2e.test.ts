@@ -17,7 +17,7 @@ spec:
   const taken = new SharedArrayBuffer(4);
   new Int32Array(taken)[0] = 1;
   const pool = new WorkerPool({ workers: 1, suites: [] });
-  const share = await pool.run("ordeals", { manifests, nodes: [], incidents, isFilmed: false, taken });
+  const share = await pool.run("experiments", { manifests, nodes: [], incidents, isFilmed: false, taken });
   await pool.close();
   const experiments = planExperiments(applyManifests(manifests, []), manifests, parseIncidentNames(incidents));
   expect(share).toEqual(experiments.map(({ tryOut }, i) => [i, tryOut()]).slice(1));

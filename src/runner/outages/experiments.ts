@@ -35,7 +35,9 @@ export async function runExperiments(
   try {
     const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
     // If a worker fails, what it has taken is done below.
-    const others = Array.from({ length: Math.max(0, otherThreads) }, () => pool!.run("ordeals", task).catch(() => []));
+    const others = Array.from({ length: Math.max(0, otherThreads) }, () =>
+      pool!.run("experiments", task).catch(() => []),
+    );
     for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {
       results.set(i, result);
       // The pool can only hand out its tasks in between.

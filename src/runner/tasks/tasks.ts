@@ -100,7 +100,7 @@ export type SuiteTasks = {
 /** The tasks of a worker, with inputs and outputs. All of them survive a structured clone. */
 export interface Tasks extends SuiteTasks {
   /** Runs a share of the experiments of `check`. */
-  readonly ordeals: { readonly input: ExperimentsTask; readonly output: readonly NumberedResult[] };
+  readonly experiments: { readonly input: ExperimentsTask; readonly output: readonly NumberedResult[] };
   /** In a worker that measures coverage: the code that ran while it loaded the suite. */
   readonly loadingHits: { readonly input: SuiteTask; readonly output: readonly FileHits[] };
 }

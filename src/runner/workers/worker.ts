@@ -14,7 +14,7 @@ const patchedSuites = new PatchedSuites(suites);
 
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
-  if (kind === "ordeals")
+  if (kind === "experiments")
     return (await import("../../tools/outages/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
   if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
@@ -23,7 +23,7 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
 
 /** Performs a task, and adds its hits if there is a meter. Only the runs of a campaign and of its corpus have hits. */
 export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["input"], meter?: ThreadCoverage) {
-  if (meter !== undefined && kind !== "ordeals") {
+  if (meter !== undefined && kind !== "experiments") {
     const task = input as Tasks[typeof kind]["input"];
     await meter.begin(() => patchedSuites.suite(task.suite));
     if (kind === "loadingHits") return { output: meter.loadingHits };
