@@ -5,9 +5,12 @@ import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { ViolationAttributor } from "../tasks/judge.ts";
 import { performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
+import { delayOptimization } from "./jit.ts";
 import type { PoolOptions } from "./pool.ts";
 
 export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & { readonly coverage?: CoverageSettings };
+
+delayOptimization();
 
 const { suites, findings } = workerData as WorkerData;
 const patchedSuites = new PatchedSuites(suites);

@@ -16,7 +16,7 @@ export const controlPlaneSuite: ClusterSuite = {
   profiles: standardProfiles(
     { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
     {
-      small: { chaosMsMax: 60_000, operationsMax: 20, faultsMax: 4, episodesMax: 5 },
+      small: { chaosMsMax: 50_000, operationsMax: 14, faultsMax: 4, episodesMax: 5 },
       ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
       long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
     },

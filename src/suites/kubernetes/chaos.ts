@@ -16,7 +16,12 @@ import {
   faultListArbitrary,
 } from "../shared/fault-arbitrary.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "./episode.ts";
-import { PERTURBATION_KINDS, perturbedChange } from "./episodes/perturbed-changes.ts";
+import {
+  PERTURBATION_KINDS,
+  perturbedChange,
+  perturbedSteps,
+  type WorkloadStep,
+} from "./episodes/perturbed-changes.ts";
 import type { FeatureTable } from "./features/feature.ts";
 import { FEATURES } from "./features/index.ts";
 import { withFeatures } from "./features/swarm.ts";
@@ -39,6 +44,10 @@ export interface ChaosPlan {
   readonly operations: readonly OperationKind[];
   /** The operations and faults of the run's features. */
   readonly episode?: ClusterEpisode;
+  /** The operations that features give to single workloads. */
+  readonly steps?: readonly WorkloadStep[];
+  /** The names of the features that the run turns on far more often than others. */
+  readonly emphasised?: readonly string[];
 }
 
 /** As {@link withFaultsAndOperations}, after drawing features. The cluster must not have the plans' objects yet. */
@@ -50,7 +59,7 @@ export function withFeaturesAndChaos(
   features: FeatureTable = FEATURES,
 ): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
   return fc
-    .noBias(withFeatures(features, { ...contextOf(system, chaos), system }))
+    .noBias(withFeatures(features, { ...contextOf(system, chaos), system }, chaos.emphasised))
     .chain(({ system, ...drawn }) =>
       withFaultsAndOperations({ suite, system }, { ...chaos, ...drawn }, episodeIn, profile),
     );
@@ -68,7 +77,7 @@ export function withFaultsAndOperations(
   episodeIn: (context: ClusterEpisodeContext) => Arbitrary<ClusterEpisode>,
   profile: Profile,
 ): Arbitrary<Scenario<ClusterSpec, ClusterOperation>> {
-  const { chaosMs, pace, driftMax, faults: faultKinds, operations, episode } = chaos;
+  const { chaosMs, pace, driftMax, faults: faultKinds, operations, episode, steps = [] } = chaos;
   const context = contextOf(system, chaos);
   const isShort = pace.name === "short";
   // With fast-check's bias, half of all times would be at the very start or end of the run.
@@ -78,11 +87,12 @@ export function withFaultsAndOperations(
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
       workload: changes(operations, context, profile.operationsMax),
-      perturbed: fc
-        .subarray([...PERTURBATION_KINDS], { minLength: 1 })
-        .chain((kinds) =>
-          fc.array(perturbedChange(operations, kinds, context), { maxLength: 2 * profile.episodesMax, size: "max" }),
-        ),
+      perturbed: fc.subarray([...PERTURBATION_KINDS], { minLength: 1 }).chain((kinds) =>
+        fc.array(fc.oneof(perturbedChange(operations, kinds, context), ...perturbedSteps(steps, kinds, context)), {
+          maxLength: 2 * profile.episodesMax,
+          size: "max",
+        }),
+      ),
       faults: faultListArbitrary(faultKinds, faultContext(context, isShort), profile.faultsMax),
       episodes: fc
         .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })

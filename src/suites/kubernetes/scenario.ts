@@ -8,6 +8,7 @@ import type { Profile } from "../../harness/suite.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { chaosDuration, clockDriftMax, weighted } from "../shared/arbitrary.ts";
 import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
+import { type Area, emphasisedAreas } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
@@ -47,6 +48,8 @@ export interface GeneratorConfig {
   readonly pace?: Timings;
   /** The most workloads in a run. Left out: six. */
   readonly workloadsMax?: number;
+  /** The areas that a run with generated workloads emphasises. Left out: none. */
+  readonly areas?: Arbitrary<readonly Area[]>;
 }
 
 /**
@@ -75,7 +78,12 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-const DEFAULT_CONFIG: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
+const DEFAULT_CONFIG: GeneratorConfig = {
+  workloads: WORKLOAD_KINDS,
+  episodes: EPISODE_KINDS,
+  sizes,
+  areas: emphasisedAreas,
+};
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({
   replicas: startReplicas,
@@ -93,16 +101,24 @@ const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace"
   claims: weighted<WorkloadPlan["claims"]>([3, "none"], [1, "Immediate"], [1, "WaitForFirstConsumer"]),
 });
 
-function plansOf(kinds: readonly WorkloadKind[], maxLength = 6): Arbitrary<readonly WorkloadPlan[]> {
-  const one = fc.tuple(fc.constantFrom(...kinds), plan, startImage).map(([kind, rest, image]) => {
+function planOf(kinds: readonly WorkloadKind[]): Arbitrary<Omit<WorkloadPlan, "name" | "namespace">> {
+  return fc.tuple(fc.constantFrom(...kinds), plan, startImage).map(([kind, rest, image]) => {
     const isJob = kind === "Job" || kind === "CronJob";
     // If both were 0, a rollout could not make progress.
     const surge = rest.unavailable === 0 && rest.surge === 0 ? 1 : rest.surge;
     return { ...rest, surge, kind, image: isJob ? jobImage(image) : image };
   });
-  return fc
-    .array(one, { minLength: Math.min(2, maxLength), maxLength, size: "max" })
-    .map((list) => list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })));
+}
+
+/** The workloads of the areas; without areas, some of these kinds. */
+function plansOf(areas: readonly Area[], kinds: readonly WorkloadKind[], maxLength = 6) {
+  const drawn =
+    areas.length > 0
+      ? fc.tuple(...areas.flatMap(({ workloads }) => workloads.map(planOf)))
+      : fc.array(planOf(kinds), { minLength: Math.min(2, maxLength), maxLength, size: "max" });
+  return drawn.map((list) =>
+    list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })),
+  );
 }
 
 const startImage = fc.constantFrom(
@@ -132,13 +148,33 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
       kinds: fc.subarray([...config.workloads], { minLength: 1 }),
       size: config.sizes,
       driftMax: clockDriftMax,
+      areas: (own === null ? config.areas : undefined) ?? fc.constant([]),
     })
-    .chain(({ kinds, ...rest }) =>
-      (own === null ? plansOf(kinds, config.workloadsMax) : fc.constant(own.plans)).map((plans) => ({
-        ...rest,
-        plans,
-      })),
+    .chain(({ kinds, areas, ...rest }) =>
+      fc
+        .record({
+          plans: own === null ? plansOf(areas, kinds, config.workloadsMax) : fc.constant(own.plans),
+          episodes: episodesOf(areas, rest.episodes),
+          size: sizeOf(areas, rest.size),
+        })
+        .map((drawn) => ({ ...rest, ...drawn, emphasised: areas.flatMap(({ features }) => Object.keys(features)) })),
     );
+}
+
+/** Some episodes of the areas, and one of the others. */
+function episodesOf(areas: readonly Area[], others: readonly EpisodeKind[]): Arbitrary<readonly EpisodeKind[]> {
+  if (areas.length === 0) return fc.constant(others);
+  const ofAreas = areas.map(({ episodes }) => fc.subarray([...episodes], { minLength: 1, maxLength: 2 }));
+  return fc.tuple(fc.constantFrom(...others), ...ofAreas).map((kinds) => kinds.flat());
+}
+
+/** The cluster with only as many masters and members as the areas need. */
+function sizeOf(areas: readonly Area[], size: ClusterShape): Arbitrary<ClusterShape> {
+  if (areas.length === 0) return fc.constant(size);
+  const nodes = Math.max(size.nodes, ...areas.map(({ nodesMin = 1 }) => nodesMin));
+  if (areas.some(({ isReplicated }) => isReplicated))
+    return fc.constant({ ...size, nodes, masters: Math.max(2, size.masters) });
+  return weighted([1, { ...size, nodes }], [7, { ...size, nodes, masters: 1, etcdMembers: 1 }]);
 }
 
 function systemOf({ size, pace, episodes, isQuiet }: Swarm, own: UserObjects | null): ClusterSpec {

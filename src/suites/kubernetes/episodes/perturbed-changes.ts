@@ -198,6 +198,29 @@ export function perturbedChange(
   );
 }
 
+/** The time at which an operation changes a workload or one of its pods. */
+export interface WorkloadStep {
+  readonly plan: WorkloadPlan;
+  readonly atMs: number;
+}
+
+/** A fault in the work that one of these steps causes; an empty list if there are no steps. */
+export function perturbedSteps(
+  steps: readonly WorkloadStep[],
+  perturbations: readonly Perturbation[],
+  context: ClusterEpisodeContext,
+): readonly Arbitrary<ClusterEpisode>[] {
+  if (steps.length === 0) return [];
+  const faults = fc
+    .constantFrom(...steps)
+    .chain(({ plan, atMs }) =>
+      componentFor(plan, context).chain((component) =>
+        perturbationOf(component, Math.max(0, atMs - 1), context, perturbations),
+      ),
+    );
+  return [faults.map((faults) => ({ faults, workload: [] }))];
+}
+
 interface Step {
   readonly change: readonly ClusterOperation[];
   readonly afterMs: number;

@@ -5,6 +5,7 @@ import type { WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/work
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import type { ClusterEpisode } from "../episode.ts";
+import type { WorkloadStep } from "../episodes/perturbed-changes.ts";
 import { overlay } from "../overlay.ts";
 import { manifestsOf } from "../workloads.ts";
 import type { ClusterFeature, ClusterPart, Feature, FeatureContext, FeatureTable, WorkloadFeature } from "./feature.ts";
@@ -14,38 +15,90 @@ export interface FeaturedRun {
   readonly system: ClusterSpec;
   readonly plans: readonly WorkloadPlan[];
   readonly episode: ClusterEpisode;
+  readonly steps: readonly WorkloadStep[];
 }
 
 /** The share of features that a run turns on. Few features leave room for long chains of events; many make pairs meet. */
 const density = weighted([1, 0], [3, 0.08], [4, 0.2], [2, 0.4]);
 
+/** The same in a run with emphasised features: for these, and for the others. */
+const densities = fc.record({
+  emphasised: fc.constantFrom(0.2, 0.3, 0.45),
+  others: weighted([2, 0], [3, 0.03], [1, 0.1]),
+});
+
 /** The chance that a workload gets a feature that is turned on. */
 const WORKLOAD_SHARE = 0.75;
 
-/** Draws features for the cluster and the workloads of a run, and adds the objects of the workloads to the cluster. */
-export function withFeatures(table: FeatureTable, context: FeatureContext): Arbitrary<FeaturedRun> {
-  return density
-    .chain((share) => subsetOf(Object.values(table), ({ weight = 1 }) => share * weight))
-    .chain((enabled) => {
-      const ofWorkloads = context.plans.map((plan) => workloadParts(enabled.filter(isOfWorkloads), plan, context));
-      return fc.tuple(...ofWorkloads).chain((parts) => {
-        const plans = context.plans.map((plan, i) => ({ ...plan, patches: parts[i]!.map(patchOf) }));
-        const ofCluster = enabled.filter((feature): feature is ClusterFeature => !isOfWorkloads(feature));
-        return drawCompatible(ofCluster, (feature) => feature.forCluster({ ...context, plans })).map((more) =>
-          assemble(context.system, plans, [...parts.flat(), ...more]),
-        );
-      });
+/** A cluster has one draw for an emphasised feature, but its workloads have several, so its chance is higher. */
+const CLUSTER_BOOST = 1.6;
+
+/** A feature, and the chance that a workload or the cluster gets it. */
+interface Candidate<F extends Feature = Feature> {
+  readonly feature: F;
+  readonly chance: number;
+}
+
+/**
+ * Draws features for the cluster and the workloads of a run, and adds the objects of the workloads to the cluster.
+ *
+ * @param emphasised the names of features that are always turned on, and that each workload draws by itself
+ */
+export function withFeatures(
+  table: FeatureTable,
+  context: FeatureContext,
+  emphasised: readonly string[] = [],
+): Arbitrary<FeaturedRun> {
+  return candidatesOf(table, emphasised).chain((candidates) => {
+    const ofWorkloads = candidates.filter((one): one is Candidate<WorkloadFeature> => isOfWorkloads(one.feature));
+    const ofCluster = candidates.filter((one): one is Candidate<ClusterFeature> => !isOfWorkloads(one.feature));
+    const partsOf = (plan: WorkloadPlan) =>
+      drawParts(
+        ofWorkloads.filter(({ feature }) => feature.kinds.includes(plan.kind)),
+        (feature) => feature.forWorkload(plan, context),
+      );
+    return fc.tuple(...context.plans.map(partsOf)).chain((parts) => {
+      const plans = context.plans.map((plan, i) => ({ ...plan, patches: parts[i]!.map(patchOf) }));
+      const steps = plans.flatMap((plan, i) =>
+        parts[i]!.flatMap(({ workload = [] }) => workload.map(({ atMs }) => ({ plan, atMs }))),
+      );
+      return drawParts(ofCluster, (feature) => feature.forCluster({ ...context, plans })).map((more) => ({
+        ...assemble(context.system, plans, [...parts.flat(), ...more]),
+        steps: steps.filter(({ atMs }) => atMs < context.chaosMs),
+      }));
     });
+  });
+}
+
+/** The features that a run turns on. */
+function candidatesOf(table: FeatureTable, emphasised: readonly string[]): Arbitrary<readonly Candidate[]> {
+  const shares = emphasised.length > 0 ? densities : density.map((others) => ({ emphasised: 0, others }));
+  return shares.chain((share) => {
+    const isEmphasised = (name: string) => emphasised.includes(name);
+    const chanceOf = (name: string, feature: Feature) => {
+      if (!isEmphasised(name)) return isOfWorkloads(feature) ? WORKLOAD_SHARE : 1;
+      const boost = isOfWorkloads(feature) ? 1 : CLUSTER_BOOST;
+      return Math.min(WORKLOAD_SHARE, share.emphasised * boost * (feature.weight ?? 1));
+    };
+    return subsetOf(Object.entries(table), ([name, { weight = 1 }]) =>
+      isEmphasised(name) ? 1 : share.others * weight,
+    ).map((entries) => entries.map(([name, feature]) => ({ feature, chance: chanceOf(name, feature) })));
+  });
 }
 
 function isOfWorkloads(feature: Feature): feature is WorkloadFeature {
   return "kinds" in feature;
 }
 
-function workloadParts(enabled: readonly WorkloadFeature[], plan: WorkloadPlan, context: FeatureContext) {
-  const possible = enabled.filter(({ kinds }) => kinds.includes(plan.kind));
-  return subsetOf(possible, () => WORKLOAD_SHARE).chain((features) =>
-    drawCompatible(features, (feature) => feature.forWorkload(plan, context)),
+function drawParts<F extends Feature, Part>(
+  candidates: readonly Candidate<F>[],
+  draw: (feature: F) => Arbitrary<Part> | null,
+): Arbitrary<readonly Part[]> {
+  return subsetOf(candidates, ({ chance }) => chance).chain((drawn) =>
+    drawCompatible(
+      drawn.map(({ feature }) => feature),
+      draw,
+    ),
   );
 }
 
@@ -78,7 +131,7 @@ function patchOf({ objects: _o, system: _s, faults: _f, workload: _w, ...patch }
   return patch;
 }
 
-function assemble(base: ClusterSpec, plans: readonly WorkloadPlan[], parts: readonly ClusterPart[]): FeaturedRun {
+function assemble(base: ClusterSpec, plans: readonly WorkloadPlan[], parts: readonly ClusterPart[]) {
   const objects = new Map<string, ManifestSpec>();
   for (const object of [
     ...base.objects,
