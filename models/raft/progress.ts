@@ -39,10 +39,10 @@ export function progressPosition(leader: LeaderState, id: MemberId): number {
 export function replaceProgress(leader: LeaderState, position: number, progress: Progress): LeaderState {
   const list = leader.progress.slice();
   list[position] = progress;
-  return withProgress(leader, list);
+  return withProgressList(leader, list);
 }
 
-export function withProgress(leader: LeaderState, progress: readonly Progress[]): LeaderState {
+export function withProgressList(leader: LeaderState, progress: readonly Progress[]): LeaderState {
   return {
     progress,
     round: leader.round,

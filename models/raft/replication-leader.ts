@@ -11,7 +11,7 @@ import {
   progressPosition,
   replaceProgress,
   snapshotSent,
-  withProgress,
+  withProgressList,
 } from "./progress.ts";
 import { confirmRounds } from "./read.ts";
 import { advanceLeader, withLeader, withRounds } from "./state.ts";
@@ -51,7 +51,7 @@ export function sendToAll<App>(
     if (list === null) list = progress.slice();
     list[position] = after;
   }
-  return list === null ? leader : withProgress(leader, list);
+  return list === null ? leader : withProgressList(leader, list);
 }
 
 /** Thesis 10.2.2: with pipelining the leader sends further entries "without waiting for the acknowledgment" of earlier ones. */
@@ -181,7 +181,7 @@ export function startRound<App>(state: RaftState<App>, now: number, effects: Eff
     if (list === null) list = progress.slice();
     list[position] = sendSnapshot(state, leader, peer, effects);
   }
-  return withLeader(state, list === null ? leader : withProgress(leader, list));
+  return withLeader(state, list === null ? leader : withProgressList(leader, list));
 }
 
 /** The answer to an append or a heartbeat. Its term is the current one. */

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { addBranch, type Branch, isMostlyViolated, nextBranch, steepestRise } from "./branches.ts";
+import { type BranchTally, isMostlyViolated, mergeBranchTally, nextBranch, steepestRise } from "./branches.ts";
 
 test("finds the event after which a violation is certain", () => {
   const violationsAfter = (event: number) => (event < 137 ? 1 : 10);
-  let branches: readonly Branch[] = [];
+  let branches: readonly BranchTally[] = [];
   const tryAt = (afterEvent: number) => {
-    branches = addBranch(branches, { afterEvent, runs: 10, violated: violationsAfter(afterEvent) });
+    branches = mergeBranchTally(branches, { afterEvent, runs: 10, violated: violationsAfter(afterEvent) });
   };
   tryAt(0);
   tryAt(1000);

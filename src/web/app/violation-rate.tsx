@@ -3,9 +3,9 @@ import { runScenario } from "../../harness/run.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import {
-  addBranch,
-  type Branch,
+  type BranchTally,
   isMostlyViolated,
+  mergeBranchTally,
   nextBranch,
   rowBetween,
   steepestRise,
@@ -24,7 +24,7 @@ interface Properties {
   readonly onGoTo: (row: Row) => void;
 }
 
-type Work = (known: readonly Branch[]) => void;
+type Work = (known: readonly BranchTally[]) => void;
 
 const RUNS = 100;
 /** Runs for each moment while the page looks for the one that decides. */
@@ -32,7 +32,7 @@ const RUNS_PER_BRANCH = 10;
 
 /** The violation rate when timing is drawn again from some event on. The cause is where the rate rises most. */
 export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properties) {
-  const [branches, setBranches] = useState<readonly Branch[]>([]);
+  const [branches, setBranches] = useState<readonly BranchTally[]>([]);
   const [last, setLast] = useState<number | null>(null);
   const [isBusy, setIsBusy] = useState(false);
   const [isSearch, setIsSearch] = useState(false);
@@ -60,13 +60,13 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
   const runBranch = (
     afterEvent: number,
     runs: number,
-    known: readonly Branch[],
-    then: (all: readonly Branch[]) => void,
+    known: readonly BranchTally[],
+    then: (all: readonly BranchTally[]) => void,
   ) => {
     const started = generation.current;
     setLast(afterEvent);
     setIsBusy(true);
-    const next = (done: number, all: readonly Branch[]) => {
+    const next = (done: number, all: readonly BranchTally[]) => {
       if (generation.current !== started) return;
       setBranches(all);
       if (done === runs) then(all);
@@ -75,7 +75,7 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
           if (generation.current !== started) return;
           const seed = 1 + (all.find((one) => one.afterEvent === afterEvent)?.runs ?? 0);
           const violated = Number(isViolated(suite, current.current, afterEvent, seed));
-          next(done + 1, addBranch(all, { afterEvent, runs: 1, violated }));
+          next(done + 1, mergeBranchTally(all, { afterEvent, runs: 1, violated }));
         });
     };
     next(0, known);
@@ -89,14 +89,14 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
     const { verdict, events } = current.current.recording.result;
     const end = verdict.kind === "violated" ? verdict.violation.event : events;
     const certain = { afterEvent: end, runs: 1, violated: 1 };
-    const resume = (all: readonly Branch[]) => {
+    const resume = (all: readonly BranchTally[]) => {
       const next = nextBranch(all);
       if (next === null) setIsBusy(false);
       else runBranch(next, RUNS_PER_BRANCH, all, resume);
     };
     runBranch(0, RUNS_PER_BRANCH, [certain], resume);
   };
-  const sampleFrom = (afterEvent: number) => (known: readonly Branch[]) => {
+  const sampleFrom = (afterEvent: number) => (known: readonly BranchTally[]) => {
     setIsSearch(false);
     runBranch(afterEvent, RUNS, known, () => setIsBusy(false));
   };
@@ -147,7 +147,7 @@ function isViolated(suite: AnySuite, { scenario }: DisplayedRun, afterEvent: num
 }
 
 interface DecidingEventProperties extends Pick<Properties, "shown" | "onGoTo"> {
-  readonly branches: readonly Branch[];
+  readonly branches: readonly BranchTally[];
 }
 
 function DecidingEvent({ branches, shown: { recording }, onGoTo }: DecidingEventProperties) {
@@ -161,7 +161,7 @@ function DecidingEvent({ branches, shown: { recording }, onGoTo }: DecidingEvent
     );
   const [before, after] = steepest;
   const row = rowBetween(recording, before.afterEvent, after.afterEvent);
-  const percent = (branch: Branch) => `${Math.round(violationRate(branch) * 100)} %`;
+  const percent = (branch: BranchTally) => `${Math.round(violationRate(branch) * 100)} %`;
   return (
     <p class="finding">
       The violation rate rises most here, from {percent(before)} to {percent(after)} of the runs.{" "}
@@ -181,14 +181,14 @@ const [WIDTH, HEIGHT, EDGE] = [400, 124, 8];
 const [LEFT, BELOW] = [44, 34];
 
 interface ChartProperties {
-  readonly branches: readonly Branch[];
+  readonly branches: readonly BranchTally[];
   readonly events: number;
   readonly event: number;
 }
 
 function Chart({ branches, events, event }: ChartProperties) {
   const x = (at: number) => LEFT + (at / Math.max(1, events)) * (WIDTH - LEFT - EDGE);
-  const y = (branch: Branch) => HEIGHT - BELOW - violationRate(branch) * (HEIGHT - BELOW - EDGE);
+  const y = (branch: BranchTally) => HEIGHT - BELOW - violationRate(branch) * (HEIGHT - BELOW - EDGE);
   const words = branches.map((one) => `after event ${one.afterEvent}: ${one.violated} of ${one.runs}`).join("; ");
   return (
     <svg class="chart" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label={`Violated runs. ${words}`}>
