@@ -8,6 +8,9 @@ import { formatMicros, joinNames } from "./text.ts";
 /** A run with more faults than this has not been shrunk far. Its story has only those that seem to matter. */
 const FAULTS_MAX = 50;
 
+/** In a run that is not shrunk, more lines about faults that did not happen would hide what did. */
+const MISSED_LINES_MAX = 5;
+
 /** Keeps a line for each fault of a run, whether it is injected or not. */
 export class FaultLines {
   readonly #planned: readonly Fault[];
@@ -40,16 +43,22 @@ export class FaultLines {
     this.#lines.push(line);
   }
 
-  /** A line for each fault; none if there are too many. */
+  /** A line for each fault, or one for all that are not injected if these are many; none if there are too many. */
   of(incident: StorySubject): readonly StoryLine[] {
     if (Math.max(this.#seen.size, this.#planned.length) > FAULTS_MAX) return [];
     const missed = this.#planned.filter((fault) => !this.#seen.has(fault));
+    const lineAt = (atUs: number, what: string, i: number): StoryLine => {
+      const place = { event: incident.event, atUs: Math.min(atUs, incident.atUs), number: -1 - i };
+      return { who: SCENARIO_ACTOR, what, weight: WEIGHT.turn, about: [], ...place };
+    };
+    const injected = this.#lines.filter(({ event }) => event <= incident.event);
+    if (missed.length > MISSED_LINES_MAX)
+      return [...injected, lineAt(incident.atUs, `${missed.length} faults of the scenario are not injected by now`, 0)];
     return [
-      ...this.#lines.filter(({ event }) => event <= incident.event),
-      ...missed.map((fault, i): StoryLine => {
+      ...injected,
+      ...missed.map((fault, i) => {
         const what = `${FAULT_LABEL} ${fault.kind} of ${describeTarget(fault)} is not injected: ${whyNotInjected(fault, incident)}`;
-        const place = { event: incident.event, atUs: Math.min(startOf(fault), incident.atUs), number: -1 - i };
-        return { who: SCENARIO_ACTOR, what, weight: WEIGHT.turn, about: [], ...place };
+        return lineAt(startOf(fault), what, i);
       }),
     ];
   }

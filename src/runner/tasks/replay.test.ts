@@ -56,6 +56,14 @@ describe("a story has every fault", () => {
       expect.stringMatching(/^FAULT kill of leader is not injected: it is due .* later$/),
     ]);
   });
+
+  test("but only counts those that are not injected, if they are many", () => {
+    const faults = Array.from({ length: 6 }, (_, i) => ({ ...kill, atMs: 4000 + i }));
+    const { story } = retold({ ...raftSuite, properties: [late] }, { system: { voters: 3 }, faults });
+    expect(story.map(({ what }) => what).filter((what) => what.includes("not injected"))).toEqual([
+      "6 faults of the scenario are not injected by now",
+    ]);
+  });
 });
 
 describe("a program of the user", () => {
