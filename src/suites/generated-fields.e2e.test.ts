@@ -1,4 +1,4 @@
-/** A bug in the handling of a field cannot be found if no generated run has that field. */
+/** A bug cannot be found if no generated run has the field, or the pair of features, that it needs. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "@babel/parser";
@@ -7,6 +7,8 @@ import { KNOWN_RESOURCES } from "../../models/machinery/resources.ts";
 import { scenarioOf } from "../harness/campaign.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { SUITES } from "./index.ts";
+import { FEATURES } from "./kubernetes/features/index.ts";
+import { SCHEDULER_SUITE_FEATURES } from "./scheduler/features.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: syntax trees and manifests
 type Loose = any;
@@ -79,20 +81,39 @@ function fieldsOf(objects: Iterable<readonly [kind: string, value: Loose]>): Set
   return found;
 }
 
+/** The names of the features that have been drawn for the current scenario. */
+let drawn = new Set<string>();
+for (const table of [FEATURES, SCHEDULER_SUITE_FEATURES])
+  for (const [name, feature] of Object.entries<Loose>(table)) {
+    const method = "kinds" in feature ? "forWorkload" : "forCluster";
+    const draw = feature[method];
+    feature[method] = (...given: unknown[]) => {
+      const part = draw(...given);
+      if (part !== null) drawn.add(name);
+      return part;
+    };
+  }
+
+const RUNS = SUITES.filter(({ manifests }) => manifests !== undefined).flatMap((suite) =>
+  Array.from({ length: suite.name === "control-plane" ? 600 : 200 }, (_, run) => {
+    drawn = new Set();
+    const scenario: Loose = scenarioOf(suite, { seed: 1, profile: suite.profiles.ci! }, run);
+    return { scenario, features: drawn };
+  }),
+);
+
 function* generatedObjects(): Generator<readonly [string, Loose]> {
-  for (const suite of SUITES.filter(({ manifests }) => manifests !== undefined))
-    for (let run = 0; run < 300; run++) {
-      const { system, workload }: Loose = scenarioOf(suite, { seed: 1, profile: suite.profiles.ci! }, run);
-      for (const object of [...system.objects, ...workload.flatMap((one: Loose) => one.objects ?? one.object ?? [])])
-        yield [object.kind, object];
-      for (const { taints } of system.nodeOverrides) yield ["Node", { spec: { taints } }];
-      for (const { kind, resource, patch, key, value, effect } of workload) {
-        if (kind === "patch") yield [KNOWN_RESOURCES.find(({ name }) => name === resource)?.kind ?? "", patch];
-        if (kind === "cordon") yield ["Node", { spec: { unschedulable: true } }];
-        if (kind === "taint") yield ["Node", { spec: { taints: [{ key, value: value || undefined, effect }] } }];
-        if (kind === "rolloutPause") yield ["Deployment", { spec: { paused: true } }];
-      }
+  for (const { system, workload } of RUNS.map(({ scenario }) => scenario)) {
+    for (const object of [...system.objects, ...workload.flatMap((one: Loose) => one.objects ?? one.object ?? [])])
+      yield [object.kind, object];
+    for (const { taints } of system.nodeOverrides) yield ["Node", { spec: { taints } }];
+    for (const { kind, resource, patch, key, value, effect } of workload) {
+      if (kind === "patch") yield [KNOWN_RESOURCES.find(({ name }) => name === resource)?.kind ?? "", patch];
+      if (kind === "cordon") yield ["Node", { spec: { unschedulable: true } }];
+      if (kind === "taint") yield ["Node", { spec: { taints: [{ key, value: value || undefined, effect }] } }];
+      if (kind === "rolloutPause") yield ["Deployment", { spec: { paused: true } }];
     }
+  }
 }
 
 /** The kinds that people write. The others come from components. */
@@ -111,4 +132,24 @@ test("every field of a spec that a model reads is generated", { timeout: 120_000
   const generated = fieldsOf(generatedObjects());
   const missing = read.filter((field) => !generated.has(field) && !(field in WRITTEN_BY_THE_CLUSTER));
   expect(missing.sort()).toEqual(NOT_GENERATED);
+});
+
+test("every feature is drawn, and so are nearly all pairs of features", () => {
+  const names = Object.keys(FEATURES);
+  const runsOf = new Map(names.map((name) => [name, RUNS.filter(({ features }) => features.has(name))]));
+  expect(names.filter((name) => runsOf.get(name)!.length === 0)).toEqual([]);
+  const contradict = (a: string, b: string) =>
+    FEATURES[a]!.groups?.some((group) => FEATURES[b]!.groups?.includes(group));
+  const pairs = names.flatMap((a, i) => names.slice(0, i).flatMap((b) => (contradict(a, b) ? [] : [[a, b] as const])));
+  const met = pairs.filter(([a, b]) => runsOf.get(a)!.some(({ features }) => features.has(b)));
+  console.log(
+    names.length,
+    met.length,
+    pairs.length,
+    [...runsOf]
+      .map(([n, r]) => `${n} ${r.length}`)
+      .filter((x) => +x.split(" ")[1]! < 25)
+      .join(", "),
+  );
+  expect(met.length / pairs.length).toBeGreaterThan(0.9);
 });
