@@ -19,6 +19,7 @@ export default {
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
     "src/**/*.mjs",
     "src/runner/coverage/hooks.ts",
+    "src/sandbox/*/server.ts",
     "src/sandbox/node/{bundler.ts,realm/*}",
     "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
     "bench/{bench.mjs,main.ts}",

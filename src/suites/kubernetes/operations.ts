@@ -3,7 +3,7 @@ import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import type { Topology } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { mostly, weighted } from "../shared/arbitrary.ts";
-import { kubectl, objectRef, session, workloadRef } from "./episode.ts";
+import { kubectl, objectRef, workloadRef } from "./episode.ts";
 import { IMAGES, manifestsOf, resourceOf } from "./workloads.ts";
 
 /** The parameters of operations. */
@@ -32,18 +32,6 @@ export const OPERATION_KINDS = [
 
 export type OperationKind = (typeof OPERATION_KINDS)[number];
 
-/** Generates an operation of one of these kinds; null if the run has no object for it. */
-export function clusterOperation(
-  kinds: readonly OperationKind[],
-  context: OperationContext,
-): Arbitrary<ClusterOperation | null> {
-  if (kinds.length === 0) return fc.constant(null);
-  const atMs = fc.integer({ min: Math.min(3000, context.chaosMs), max: context.chaosMs });
-  return fc
-    .tuple(fc.record({ atMs, session }), fc.oneof(...kinds.map((kind) => ofKind(kind, context) ?? fc.constant(null))))
-    .map(([when, operation]) => (operation === null ? null : ({ ...operation, ...when } as ClusterOperation)));
-}
-
 /** Sessions of kubectl in generated runs. Episodes use the first four, and may block them by waiting. */
 export const SESSIONS = 8;
 
@@ -57,7 +45,7 @@ export function changeArbitrary(
 ): Arbitrary<readonly ClusterOperation[]> {
   const { plans, sessions = 4 } = context;
   const possible = kinds.flatMap((kind) => {
-    const arbitrary = ofKind(kind, context);
+    const arbitrary = untimedOperation(kind, context);
     return arbitrary === null ? [] : [{ weight: WEIGHTS[kind] ?? 2, arbitrary }];
   });
   if (kinds.includes("delete") && plans.length > 0) possible.push({ weight: 8, arbitrary: podChange(plans) });
@@ -111,7 +99,8 @@ function podChange(plans: readonly WorkloadPlan[]): Arbitrary<Untimed> {
 
 type Untimed = Record<string, unknown> & { readonly kind: string };
 
-function ofKind(kind: OperationKind, { cast, plans }: OperationContext): Arbitrary<Untimed> | null {
+/** Generates an operation without a time and a session; null if the run has no object for it. */
+export function untimedOperation(kind: OperationKind, { cast, plans }: OperationContext): Arbitrary<Untimed> | null {
   const some = (...kinds: WorkloadPlan["kind"][]) => plans.filter((plan) => kinds.includes(plan.kind));
   const on = (candidates: readonly WorkloadPlan[], rest: Arbitrary<object>): Arbitrary<Untimed> | null =>
     candidates.length === 0

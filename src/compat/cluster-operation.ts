@@ -1,0 +1,19 @@
+import type { ClusterOperation } from "../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../harness/fast-check.ts";
+import { session } from "../suites/kubernetes/episode.ts";
+import { type OperationContext, type OperationKind, untimedOperation } from "../suites/kubernetes/operations.ts";
+
+/** Generates an operation of one of these kinds; null if the run has no object for it. */
+export function clusterOperation(
+  kinds: readonly OperationKind[],
+  context: OperationContext,
+): Arbitrary<ClusterOperation | null> {
+  if (kinds.length === 0) return fc.constant(null);
+  const atMs = fc.integer({ min: Math.min(3000, context.chaosMs), max: context.chaosMs });
+  return fc
+    .tuple(
+      fc.record({ atMs, session }),
+      fc.oneof(...kinds.map((kind) => untimedOperation(kind, context) ?? fc.constant(null))),
+    )
+    .map(([when, operation]) => (operation === null ? null : ({ ...operation, ...when } as ClusterOperation)));
+}
