@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, objectOf, ownedBy } from "../cluster/testing.ts";
+import { runOf, SyncStory } from "./batch/testing.ts";
 import { cronRunsOnce } from "./cron-runs-once.ts";
 
 const hourly = objectOf("CronJob", "hourly");
@@ -19,4 +20,11 @@ test("violated by a second Job for the same time", () => {
   expect(drill().put(job("b", one)).violated).toBe(
     "CronJob hourly has two Jobs for 2026-01-01T01:00:00Z: default/b and default/a",
   );
+});
+
+test("a Job is named after the minute of its run", () => {
+  const creates = (name: string) =>
+    new SyncStory(cronRunsOnce, "cronjob").creates({ ...runOf(1), metadata: { ...runOf(1).metadata, name } }).violated;
+  expect(creates("work-29453761")).toBeNull();
+  expect(creates("work-61")).toMatch(/not after the minute 29453761/);
 });

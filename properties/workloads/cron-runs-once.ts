@@ -3,6 +3,11 @@ import { SCHEDULED_AT_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, keyOf } from "../cluster/objects.ts";
+import { MINUTE_US, scheduledTimeOf } from "./batch/cron-facts.ts";
+import { syncsOf } from "./batch/syncs.ts";
+
+/** The minute at which runs begin, counted from 1970. */
+const FIRST_UNIX_MINUTE = 29_453_760;
 
 /**
  * It does not matter who leads, or which answer was lost. A Job that is gone may be created again, because nothing is
@@ -11,7 +16,7 @@ import { controllerOf, keyOf } from "../cluster/objects.ts";
 export const cronRunsOnce: ClusterProperty = {
   id: "workloads/cron-runs-once",
   kind: "always",
-  summary: "A CronJob creates only one Job for each time of its schedule.",
+  summary: "A CronJob creates only one Job for each time of its schedule, and names it after that time.",
   source:
     "kubernetes pkg/controller/cronjob/cronjob_controllerv2.go, getJobName: the name follows from the scheduled time, so that AlreadyExists tells of an earlier try",
   monitor(context) {
@@ -26,6 +31,18 @@ export const cronRunsOnce: ClusterProperty = {
         return;
       }
     });
-    return ledger.with();
+    const syncs = syncsOf(context);
+    syncs.listen("cronjob", {
+      requested({ leader, key }, { request }) {
+        if (request.verb !== "create") return;
+        const { name } = request.object.metadata;
+        const minute = FIRST_UNIX_MINUTE + Math.floor(scheduledTimeOf(request.object as Job) / MINUTE_US);
+        if (name !== `${key.slice(key.indexOf("/") + 1)}-${minute}`)
+          context.violate(
+            `CronJob ${key}: ${leader.id} names a Job ${name}, and not after the minute ${minute} of its run`,
+          );
+      },
+    });
+    return syncs.monitor();
   },
 };

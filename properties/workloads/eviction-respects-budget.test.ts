@@ -78,3 +78,9 @@ test("a pod that was created after the eviction was sent is a successor of the e
   const successor = withMeta(podOf("a"), { uid: "successor" });
   expect(run.put(successor).answer(id, { kind: "status", status }).violated).toBeNull();
 });
+
+test("violated if the last disruption is taken and the condition still allows one", () => {
+  const taken = budget(0, evicted);
+  const status = { ...taken.status, conditions: [{ type: "DisruptionAllowed", status: "True" }] };
+  expect(drill().put({ ...taken, status }).violated).toMatch(/keeps the condition DisruptionAllowed/);
+});

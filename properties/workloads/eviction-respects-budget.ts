@@ -4,7 +4,16 @@ import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Change, ClusterLedger } from "../cluster/ledger.ts";
-import { isDeleting, isReady, isTerminal, joinKey, microsOf, namespaceOf, selects } from "../cluster/objects.ts";
+import {
+  isDeleting,
+  isReady,
+  isTerminal,
+  isTrue,
+  joinKey,
+  microsOf,
+  namespaceOf,
+  selects,
+} from "../cluster/objects.ts";
 
 /** How long the controller trusts, by default, that an eviction takes effect. */
 const DELETION_TIMEOUT_US: Micros = 120_000_000;
@@ -90,6 +99,8 @@ function check(
       );
     else if (allowed !== (old.disruptionsAllowed ?? 0) - taken.length)
       say(`lets ${taken[0]} be evicted, but allows ${allowed} more evictions after ${old.disruptionsAllowed}`);
+    else if (allowed === 0 && isTrue(status.conditions, "DisruptionAllowed"))
+      say(`lets ${taken[0]} use up its last disruption, but keeps the condition DisruptionAllowed`);
     return;
   }
   for (const name of Object.keys(was)) {

@@ -20,3 +20,9 @@ test("a Job leaves the list when it has finished, and leaves the time of its suc
   expect(writes(runOf(1, "Complete")).violated).toMatch(/last success/);
   expect(writes(runOf(1)).violated).toMatch(/forgets Job work-1/);
 });
+
+test("a Job of its own that has the name of the run must be listed, and a foreign one need not", () => {
+  const taken = (job: object) => story().sees(cronOf(), job).creates(runOf(1)).refused(409, "AlreadyExists", "retries");
+  expect(taken(runOf(1)).violated).toMatch(/does not write its run work-1 into the status/);
+  expect(taken({ ...runOf(1), metadata: { ...runOf(1).metadata, ownerReferences: [] } }).violated).toBeNull();
+});

@@ -1,8 +1,8 @@
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, microsOf } from "../../cluster/objects.ts";
+import { controllerOf, keyOf, microsOf } from "../../cluster/objects.ts";
 import { cronJobOf, isOver, jobsOf, lastSuccessOf, scheduledTimeOf } from "./cron-facts.ts";
-import { answerOf, type Sync, statusWritten, syncsOf } from "./syncs.ts";
+import { answerOf, failsWith, isAccepted, type Sync, statusWritten, syncsOf } from "./syncs.ts";
 
 export const cronStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/cron-status-is-true",
@@ -17,6 +17,11 @@ export const cronStatusIsTrue: ClusterProperty = {
         const [cron, written] = [cronJobOf(sync), statusWritten<CronJob>(exchange)];
         const flaw = cron === null || written === null ? null : flawOf(sync, cron, written);
         if (flaw !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} ${flaw}`);
+      },
+      ended(sync) {
+        const job = unlistedJob(sync);
+        if (job !== null)
+          context.violate(`CronJob ${sync.key}: ${sync.leader.id} does not write its run ${job} into the status`);
       },
     });
     return syncs.monitor();
@@ -51,4 +56,23 @@ function runOf({ exchanges }: Sync, cron: CronJob) {
     .find((one) => one !== null);
   if (!job || controllerOf(job)?.uid !== cron.metadata.uid) return null;
   return { uid: job.metadata.uid, at: scheduledTimeOf(request.object as Job) };
+}
+
+/**
+ * The name of a Job that a finished sync should have listed: it has created the Job, or found the name taken by a Job of
+ * this CronJob. In the second case, an earlier sync may have failed before it wrote the status (kubernetes#120649).
+ */
+function unlistedJob(sync: Sync): string | null {
+  const cron = cronJobOf(sync);
+  const at = sync.exchanges.findIndex(({ request }) => request.verb === "create");
+  if (cron === null || at < 0) return null;
+  const [creation, later] = [sync.exchanges[at]!, sync.exchanges.slice(at + 1)];
+  if (creation.request.verb !== "create" || later.some((one) => statusWritten(one) !== null || !isAccepted(one)))
+    return null;
+  const cached = failsWith(creation, "AlreadyExists")
+    ? creation.view.get<Job>("jobs", keyOf(creation.request.object))
+    : null;
+  const job = answerOf<Job>(later.at(-1) ?? creation) ?? cached;
+  if (job === null || controllerOf(job)?.uid !== cron.metadata.uid) return null;
+  return cron.status?.active?.some(({ uid }) => uid === job.metadata.uid) ? null : job.metadata.name;
 }

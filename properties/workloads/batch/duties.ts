@@ -1,10 +1,9 @@
 /** Finds work that a controller leaves undone although its own caches and clock call for it. */
-import { type Micros, mapHas } from "../../../models/kernel/index.ts";
+import type { Micros } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
-import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
-import { type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
+import { failsWith, isBusy, type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
 
 /** How long a controller may be idle with a duty, beyond the time for which it collects changes. */
 const GRACE_US: Micros = 2_000_000;
@@ -70,10 +69,6 @@ export function watchDuties(
   });
 }
 
-function isBusy({ dirty, processing, failures }: WorkQueue, key: string): boolean {
-  return mapHas(dirty, key) || mapHas(processing, key) || mapHas(failures, key);
-}
-
 /** Whether an informer has listed since a sync began, and so may have skipped the events that the sync caused. */
 export function mayHaveMissedEvents(sync: Sync | undefined): boolean {
   return sync !== undefined && sync.leader.lists > sync.lists;
@@ -81,9 +76,8 @@ export function mayHaveMissedEvents(sync: Sync | undefined): boolean {
 
 /** Whether the API refused a creation of a sync for a reason after which controllers do not retry. */
 export function wasRefused(sync: Sync | undefined): boolean {
-  return (sync?.exchanges ?? []).some(({ request, response }) => {
-    if (request.verb !== "create" || response?.kind !== "status") return false;
-    const { reason, details } = response.status;
-    return reason === "AlreadyExists" || details?.causes?.some((one) => one.reason === "NamespaceTerminating") === true;
-  });
+  return (sync?.exchanges ?? []).some(
+    (one) =>
+      one.request.verb === "create" && (failsWith(one, "AlreadyExists") || failsWith(one, "NamespaceTerminating")),
+  );
 }

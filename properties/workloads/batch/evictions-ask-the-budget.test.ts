@@ -50,3 +50,9 @@ test("a pod that goes with its namespace is not evicted", () => {
   drill.call("controller-manager-1", { verb: "deletecollection", resource: "pods", namespace: "default" });
   expect(drill.put(podOf("a", { deleting: true })).violated).toBeNull();
 });
+
+test("an exhausted budget asks the client to try again", () => {
+  const { drill, id } = asked(podOf("a"), budget({}));
+  const status = { code: 500, message: "This pod has more than one PodDisruptionBudget" };
+  expect(drill.answer(id, { kind: "status", status } as never).violated).toMatch(/may allow it later/);
+});

@@ -78,15 +78,22 @@ function flawOfEviction(ledger: ClusterLedger, pod: Pod, since: Revision): strin
   return `without the consent of budget ${moments[0]!.map(keyOf).join(" and ")}`;
 }
 
-function flawOfRefusal(ledger: ClusterLedger, key: string, since: Revision, { code, details }: Status): string | null {
-  if (code !== 429 || !details?.causes?.some(({ reason }) => reason === "DisruptionBudget")) return null;
+function flawOfRefusal(ledger: ClusterLedger, key: string, since: Revision, status: Status): string | null {
+  if (!blamesBudget(status)) return null;
   const stored = ledger.get<Pod>("pods", key);
   if (stored === undefined || stored.revision > since || ledger.lastRevision(BUDGETS) > since) return null;
   const budgets = budgetsAt(ledger, stored.object, since);
   if (isUnprotected(stored.object, budgets)) return "which no budget protects";
-  const { metadata, status } = budgets[0]!;
-  const allows = status?.observedGeneration === metadata.generation && (status?.disruptionsAllowed ?? 0) > 0;
-  return budgets.length === 1 && allows ? `although budget ${metadata.name} allows it` : null;
+  if (budgets.length > 1) return status.code === 500 ? null : `with ${status.code}, although it has several budgets`;
+  const { metadata, status: { observedGeneration, disruptionsAllowed = 0 } = {} } = budgets[0]!;
+  if (observedGeneration === metadata.generation && disruptionsAllowed > 0)
+    return `although budget ${metadata.name} allows it`;
+  return status.code === 429 ? null : `with ${status.code}, although budget ${metadata.name} may allow it later`;
+}
+
+function blamesBudget({ message, details }: Status): boolean {
+  if (details?.causes?.some(({ reason }) => reason === "DisruptionBudget")) return true;
+  return /more than one PodDisruptionBudget|^poddisruptionbudget.* is forbidden/.test(message ?? "");
 }
 
 function budgetsAt(ledger: ClusterLedger, { metadata }: Pod, revision: Revision): readonly PodDisruptionBudget[] {

@@ -6,6 +6,7 @@ import { cronStatusIsTrue } from "./cron-status-is-true.ts";
 import { cronsActInTime } from "./crons-act-in-time.ts";
 import { disruptionTargetsExpire } from "./disruption-targets-expire.ts";
 import { evictionsAskTheBudget } from "./evictions-ask-the-budget.ts";
+import { failedSyncsAreRetried } from "./failed-syncs-are-retried.ts";
 import { finishedJobsExpire } from "./finished-jobs-expire.ts";
 import { jobCreatesNeededPods } from "./job-creates-needed-pods.ts";
 import { jobDeletesSurplusPods } from "./job-deletes-surplus-pods.ts";
@@ -32,4 +33,5 @@ export const batchProperties: readonly ClusterProperty[] = [
   budgetStatusIsTrue,
   disruptionTargetsExpire,
   evictionsAskTheBudget,
+  failedSyncsAreRetried,
 ];

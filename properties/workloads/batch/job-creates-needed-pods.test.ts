@@ -33,3 +33,16 @@ test("demands a free index, and the failures of its predecessor", () => {
   expect(seen().creates(jobPodOf("c", { index: 0 })).violated).toMatch(/next free indexes are \[1\]/);
   expect(seen().creates(jobPodOf("c", { index: 1 })).violated).toMatch(/index 1 has 1 counted/);
 });
+
+test("a failure ends the slow start after its batch, and a sync has a limit", () => {
+  const wide = () =>
+    story()
+      .sees(jobOf({ completions: 9, parallelism: 9 }))
+      .creates(fresh);
+  expect(wide().refused(403, "Forbidden").creates(fresh).violated).toMatch(/in a new batch/);
+  const second = wide().told(fresh).creates(fresh).refused(403, "Forbidden").creates(fresh);
+  expect(second.violated).toBeNull();
+  expect(second.told(fresh).creates(fresh).violated).toMatch(/in a new batch/);
+  const four = wide().told(fresh).creates(fresh).told(fresh).creates(fresh).told(fresh).creates(fresh);
+  expect(four.told(fresh).creates(fresh).violated).toMatch(/beyond the 4/);
+});

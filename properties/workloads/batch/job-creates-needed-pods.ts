@@ -1,3 +1,4 @@
+import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import {
   INDEX_FAILURES_ANNOTATION as FAILURES,
@@ -8,6 +9,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, selects } from "../../cluster/objects.ts";
 import { finalConditionOf, isManagedElsewhere, isTracked, type JobFacts, numberIn } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
+import { failsWith, isAccepted } from "./syncs.ts";
 
 export const jobCreatesNeededPods: ClusterProperty = {
   id: "workloads/batch/job-creates-needed-pods",
@@ -19,7 +21,7 @@ export const jobCreatesNeededPods: ClusterProperty = {
   monitor: (context) =>
     jobSyncsOf(context).judging(context, (jobSync, exchange) => {
       const pod = podCreated(exchange);
-      const flaw = pod === undefined ? null : (whyUnneeded(jobSync) ?? flawOfPod(jobSync, pod));
+      const flaw = pod === undefined ? null : (whyUnneeded(jobSync) ?? whyTooFast(jobSync) ?? flawOfPod(jobSync, pod));
       return flaw && `creates a pod ${flaw}`;
     }),
 };
@@ -34,6 +36,16 @@ function whyUnneeded({ sync, facts, ending }: JobSync): string | null {
   const count = sync.exchanges.filter(podCreated).length;
   if (count <= missing) return null;
   return `too many: ${count} beside ${active.length} active and ${terminating.length} terminating ones, but the Job wants ${wanted}`;
+}
+
+/** A sync creates pods in batches of 1, 2, 4, …, up to its limit, and stops after a batch with a failure. */
+function whyTooFast({ sync, view }: JobSync): string | null {
+  const earlier = sync.exchanges.filter(podCreated).slice(0, -1);
+  const { burst } = view.slot("job")!.config as JobConfig;
+  if (earlier.length >= burst) return `beyond the ${burst} that one sync may create`;
+  const finishedBatches = earlier.slice(0, 2 ** Math.floor(Math.log2(earlier.length + 1)) - 1);
+  const hasFailed = finishedBatches.some((one) => !isAccepted(one) && !failsWith(one, "NamespaceTerminating"));
+  return hasFailed ? "in a new batch although a creation has failed" : null;
 }
 
 function flawOfPod({ sync, facts }: JobSync, pod: Pod): string | null {

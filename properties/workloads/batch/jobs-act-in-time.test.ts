@@ -22,3 +22,9 @@ test("violated by a missing pod, unless the cache is behind the store", () => {
   lagging.drill.put(jobPodOf("a"));
   expect(lagging.ends().idles(30).violated).toBeNull();
 });
+
+test("violated by a finalizer on a pod without a controller", () => {
+  const idle = (pod: object) => story().sees(pod).idles(6).violated;
+  expect(idle(jobPodOf("a", { owner: undefined }))).toMatch(/leaves its finalizer on pod default\/a/);
+  expect(idle(jobPodOf("a"))).toBeNull();
+});

@@ -1,9 +1,9 @@
-import type { Job } from "../../../models/machinery/kinds/index.ts";
+import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, isReady, isTrue, keyOf } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf } from "../../cluster/objects.ts";
 import { mayHaveMissedEvents, type Poll, wasRefused, watchDuties } from "./duties.ts";
 import { backoffEnds, type Streak } from "./job-backoff.ts";
-import { announcedEnding, finalConditionOf, isManagedElsewhere, type JobFacts } from "./job-facts.ts";
+import { announcedEnding, finalConditionOf, isManagedElsewhere, isTracked, type JobFacts } from "./job-facts.ts";
 import { jobSyncsOf, podCreated } from "./job-syncs.ts";
 import { type Sync, syncsOf } from "./syncs.ts";
 
@@ -37,10 +37,23 @@ export const jobsActInTime: ClusterProperty = {
         const omission = overdueAlways(facts, poll) ?? (mayWait ? null : overdueUnlessWaiting(facts, streak, poll));
         if (omission !== null) yield [key, `leaves Job ${key} ${omission}`];
       }
+      for (const pod of poll.view.all<Pod>("pods"))
+        if (isTracked(pod) && isAbandoned(pod, poll))
+          yield [`orphan:${keyOf(pod)}`, `leaves its finalizer on pod ${keyOf(pod)}, which no Job will count`];
     });
     return syncsOf(context).monitor();
   },
 };
+
+/** Whether a pod has no controller, or its Job has finished. */
+function isAbandoned(pod: Pod, { view }: Poll): boolean {
+  const owner = controllerOf(pod);
+  if (owner === undefined) return true;
+  const job = view.get<Job>("jobs", joinKey(pod.metadata.namespace, owner.name));
+  return (
+    job !== null && job.metadata.uid === owner.uid && finalConditionOf(job) !== undefined && !isManagedElsewhere(job)
+  );
+}
 
 function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
   const { job, active, terminating, newSuccesses, newFailures } = facts;

@@ -4,6 +4,7 @@ import type { ControllerManagerState, ControllerSlot } from "../../../models/con
 import { type Micros, mapEntries, mapHas, type ProcessId } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
 import type { Informer, PendingCall } from "../../../models/machinery/client/types.ts";
+import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext, ClusterInput } from "../../cluster/cluster-property.ts";
@@ -77,6 +78,8 @@ export interface SyncListener {
   /** The exchange is the last one of the sync. */
   requested?(sync: Sync, exchange: Exchange): void;
   answered?(sync: Sync, exchange: Exchange): void;
+  /** The sync has made its last request. `isRetried`: its key waits for a retry, or was queued again anyway. */
+  ended?(sync: Sync, isRetried: boolean): void;
   /** Called about once a second for each leader. `now` is its monotonic clock. */
   polled?(leader: Leader, view: View, now: Micros): void;
 }
@@ -120,18 +123,27 @@ class Syncs {
       after.slots.forEach((slot, at) => {
         const listeners = slot.tasks === before.slots[at]?.tasks ? undefined : this.#listeners.get(slot.name);
         if (listeners === undefined) return;
+        const answered = new Set<Sync>();
         for (const [key, call] of callsOnlyIn(before, after, at)) {
           const sync = leader.syncs.get(`${slot.name} ${key}`);
           const exchange = sync?.exchanges.at(-1);
           if (sync === undefined || exchange === undefined) continue;
           exchange.response = answer?.id === call.id ? answer.response : null;
+          answered.add(sync);
           for (const listener of listeners) listener.answered?.(sync, exchange);
         }
         for (const [key, { request }] of callsOnlyIn(after, before, at)) {
           const sync = syncOf(leader, key, before.slots[at]!, slot);
           const exchange = { request, view: new View(after, input.wall), response: null };
           sync.exchanges.push(exchange);
+          answered.delete(sync);
           for (const listener of listeners) listener.requested?.(sync, exchange);
+        }
+        for (const sync of answered) {
+          const wasQueued = mapHas(before.slots[at]!.queue.dirty, sync.key);
+          if (mapHas(slot.queue.processing, sync.key) && !wasQueued) continue;
+          const isRetried = wasQueued || isBusy(slot.queue, sync.key);
+          for (const listener of listeners) listener.ended?.(sync, isRetried);
         }
       });
     if (input.now - leader.polledAt < POLL_US) return;
@@ -172,6 +184,11 @@ function syncOf(leader: Leader, key: string, before: ControllerSlot, after: Cont
   return sync;
 }
 
+/** Whether a controller works on a key, is about to, or waits to retry it. */
+export function isBusy({ dirty, processing, failures }: WorkQueue, key: string): boolean {
+  return mapHas(dirty, key) || mapHas(processing, key) || mapHas(failures, key);
+}
+
 /** The syncs of the run that a monitor watches. */
 export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun((context) => new Syncs(context));
 
@@ -184,8 +201,16 @@ export function isAccepted({ response }: Exchange): boolean {
   return response !== null && (response.kind !== "status" || response.status.status === "Success");
 }
 
-export function isNotFound({ response }: Exchange): boolean {
-  return response?.kind === "status" && response.status.reason === "NotFound";
+export function isNotFound(exchange: Exchange): boolean {
+  return failsWith(exchange, "NotFound");
+}
+
+/** Whether the API has refused a request for this reason, or names it as a cause. */
+export function failsWith({ response }: Exchange, reason: string): boolean {
+  if (response?.kind !== "status") return false;
+  return (
+    response.status.reason === reason || response.status.details?.causes?.some((one) => one.reason === reason) === true
+  );
 }
 
 /** The object whose status a request writes, or null. */

@@ -13,6 +13,7 @@ import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluste
 
 const SETTINGS = {
   batchUs: 1_000_000,
+  burst: 4,
   podBackoffUs: 10_000_000,
   podBackoffMaxUs: 600_000_000,
   maxUncountedPods: 500,
@@ -77,18 +78,30 @@ export class SyncStory {
     return this.sends({ verb: "patch", resource: "pods", name, patch });
   }
 
-  /** Its last request is answered with this object. */
+  /** Its last request is answered with this object, and its sync goes on. */
   told(object: Loose): this {
+    return this.#answered({ kind: "object", object });
+  }
+
+  /** Its last request fails for this reason. Its sync goes on, unless `then` says how it ends. */
+  refused(code: number, reason: string, then?: "retries" | "forgets"): this {
+    if (then !== undefined) this.#slot = { ...this.#slot, queue: this.#queue(then === "retries") };
+    return this.#answered({ kind: "status", status: { status: "Failure", code, reason } });
+  }
+
+  #answered(response: Loose): this {
     this.#api = { ...this.#api, calls: emptyOrderedMap() };
     this.#slot = { ...this.#slot, tasks: {} };
-    const message = { kind: "apiAnswer", id: `call-${this.#ids}`, response: { kind: "object", object } };
-    return this.#step({ kind: "receive", message });
+    return this.#step({ kind: "receive", message: { kind: "apiAnswer", id: `call-${this.#ids}`, response } });
+  }
+
+  #queue(hasFailed: boolean): Loose {
+    return { ...EMPTY_QUEUE, failures: hasFailed ? mapSet(emptyOrderedMap(), this.#key, 1) : emptyOrderedMap() };
   }
 
   /** Its sync ends. With `failed`, the key waits for a retry. */
   ends({ failed = false } = {}): this {
-    const failures = failed ? mapSet(emptyOrderedMap(), this.#key, 1) : emptyOrderedMap();
-    this.#slot = { ...this.#slot, queue: { ...EMPTY_QUEUE, failures } };
+    this.#slot = { ...this.#slot, queue: this.#queue(failed) };
     return this.#step();
   }
 

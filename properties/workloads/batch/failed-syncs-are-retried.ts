@@ -1,0 +1,38 @@
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { type Exchange, failsWith, syncsOf } from "./syncs.ts";
+
+const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption"];
+
+/** A failed request causes no event, so only the retry brings the controller back to its work. */
+export const failedSyncsAreRetried: ClusterProperty = {
+  id: "workloads/batch/failed-syncs-are-retried",
+  kind: "always",
+  summary: "The controllers of Jobs, CronJobs and budgets queue a key again if a request of its sync has failed.",
+  source:
+    "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption}, processNextWorkItem: AddRateLimited after an error",
+  monitor(context) {
+    const syncs = syncsOf(context);
+    for (const controller of CONTROLLERS)
+      syncs.listen(controller, {
+        ended({ leader, key, exchanges }, isRetried) {
+          if (isRetried) return;
+          // The real controller only logs that it could not trim a history (cronjob_controllerv2.go, deleteJob).
+          const failed = exchanges.find(
+            (one) => mayPass(one) && (controller !== "cronjob" || one.request.verb !== "delete"),
+          );
+          if (failed === undefined) return;
+          const { verb, resource } = failed.request;
+          context.violate(`${leader.id} does not retry ${controller} ${key} after it failed to ${verb} ${resource}`);
+        },
+      });
+    return syncs.monitor();
+  },
+};
+
+/** Whether a request has failed for a reason that may pass. */
+function mayPass(exchange: Exchange): boolean {
+  const { response } = exchange;
+  if (response === null) return true;
+  if (response.kind !== "status" || failsWith(exchange, "NamespaceTerminating")) return false;
+  return response.status.code >= 429 || failsWith(exchange, "Conflict") || failsWith(exchange, "Forbidden");
+}
