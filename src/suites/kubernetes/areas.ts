@@ -55,13 +55,13 @@ const AREAS: Readonly<Record<string, Area>> = {
   },
   jobs: {
     weight: 3,
-    workloads: [["Job"], ["Job"], ["Job"]],
-    features: JOB_FEATURES,
+    workloads: [["Job"], ["Job"], ["CronJob"]],
+    features: { ...JOB_FEATURES, ...CRON_JOB_FEATURES },
     episodes: ["jobUnseen", "eventsLost", "ownerGoesUnseen"],
   },
   cronJobs: {
     weight: 1,
-    workloads: [["CronJob"], ["CronJob"]],
+    workloads: [["CronJob"], ["CronJob"], ["Job"]],
     features: { ...JOB_FEATURES, ...CRON_JOB_FEATURES },
     episodes: ["jobUnseen", "clocksOff"],
   },

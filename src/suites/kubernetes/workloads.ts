@@ -47,6 +47,9 @@ export const IMAGE_BEHAVIOURS = [
   { image: "greedy:*", memoryMi: 4000 },
 ] as const;
 
+/** The schedule of a CronJob without features. */
+export const EACH_MINUTE = "*/1 * * * *";
+
 export function resourceOf(kind: WorkloadKind): string {
   return `${kind.toLowerCase()}s`;
 }
@@ -165,7 +168,7 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
     case "CronJob": {
       const jobTemplate = { spec: jobSpecOf({ ...plan, replicas: 1 }) };
       const concurrencyPolicy = parallel ? "Allow" : "Forbid";
-      return { apiVersion: "batch/v1", kind, spec: { schedule: "*/1 * * * *", concurrencyPolicy, jobTemplate } };
+      return { apiVersion: "batch/v1", kind, spec: { schedule: EACH_MINUTE, concurrencyPolicy, jobTemplate } };
     }
   }
 }

@@ -1,15 +1,16 @@
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { onSend } from "../../../shared/episode.ts";
-import { anyNode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
-import { perturbationOf } from "../../episodes/perturbed-changes.ts";
+import { anyNode, anyOf, type ClusterEpisode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { upTo } from "./changes.ts";
+import { heldRequests } from "./disturbances.ts";
 
-const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", "34%", "50%", "75%", "100%");
+const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", "34%", "50%", "67%", "75%", "100%");
 
 /** As a patch, each limit removes the other one. */
 const limit: Arbitrary<ManifestSpec> = fc.oneof(
@@ -20,11 +21,17 @@ const limit: Arbitrary<ManifestSpec> = fc.oneof(
 
 const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
 
-const DISRUPTION_CONTROLLER = {
-  process: "managerLeader",
-  writes: ["update poddisruptionbudgets/status"],
-  watches: ["pods", "poddisruptionbudgets"],
-};
+/** Limits that allow evictions from all workloads, or from most. */
+const lenientLimit = fc.constantFrom<ManifestSpec[]>(
+  { minAvailable: 0, maxUnavailable: null },
+  { minAvailable: null, maxUnavailable: 2 },
+  { minAvailable: null, maxUnavailable: "34%" },
+);
+
+/** The kinds whose size a budget can know. */
+const SCALED_KINDS: readonly WorkloadKind[] = ["Deployment", "ReplicaSet", "StatefulSet"];
+
+const READINESS_PROBE = { httpGet: { path: "/", port: 80 }, periodSeconds: 2 };
 
 /** Features of disruption budgets, with the evictions that they decide. */
 export const BUDGET_FEATURES: FeatureTable = {
@@ -40,19 +47,32 @@ export const BUDGET_FEATURES: FeatureTable = {
       }));
     },
   },
+  // Half of all workloads have a plain budget, and a change of it costs few events. So many runs have this feature.
+  budgetEdits: {
+    weight: 12,
+    forCluster(context) {
+      const plan = anyOf(context.plans.filter(({ budget, kind }) => budget !== null && SCALED_KINDS.includes(kind)));
+      return plan?.chain((one) => contestedDrains(one, context)) ?? null;
+    },
+  },
   // A pod is replaced shortly before the drains, so that they meet one that runs but is not ready.
   unhealthyPods: {
-    kinds: ["Deployment", "ReplicaSet", "StatefulSet"],
-    weight: 1.5,
+    kinds: SCALED_KINDS,
+    weight: 2,
     groups: ["budget", "image"],
     forWorkload(plan, context) {
-      if (plan.budget !== null || !plan.readinessProbe) return null;
       const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
-      return fc.tuple(limit, unhealthyPolicy, drains(context)).map(([limit, policy, drains]) => ({
-        container: { image: IMAGES.slow },
-        objects: [budgetOf(plan, { ...limit, unhealthyPodEvictionPolicy: policy, selector: selectorOf([plan]) })],
-        workload: [kubectl.delete(Math.max(0, drains[0]!.atMs - 3000), drains[0]!.session, pod), ...drains],
-      }));
+      return fc.tuple(limit, unhealthyPolicy, drains(context)).map(([limit, policy, drains]) => {
+        const spec = { ...limit, unhealthyPodEvictionPolicy: policy };
+        const { atMs, session } = drains[0]!;
+        const beforeMs = Math.max(0, atMs - 3000);
+        const change = plan.budget === null ? [] : [kubectl.patch(beforeMs, session, budgetRef(plan), { spec })];
+        return {
+          container: { image: IMAGES.slow, ...(!plan.readinessProbe && { readinessProbe: READINESS_PROBE }) },
+          objects: plan.budget === null ? [budgetOf(plan, { ...spec, selector: selectorOf([plan]) })] : [],
+          workload: [...change, kubectl.delete(beforeMs, session, pod), ...drains],
+        };
+      });
     },
   },
   // Its pods may belong to several workloads, and have a budget of their own.
@@ -70,11 +90,14 @@ export const BUDGET_FEATURES: FeatureTable = {
   },
   // Whoever evicts pods dies before it has deleted them.
   abandonedEvictions: {
+    weight: 4,
     forCluster: (context) =>
-      fc.oneof(abandonedByApiServer(context), abandonedByManager(context)).map((episode) => ({
-        ...episode,
-        system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 4_000_000 } }),
-      })),
+      fc
+        .oneof(abandonedByApiServer(context), abandonedByManager(context), abandonedByManager(context))
+        .map((episode) => ({
+          ...episode,
+          system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 4_000_000 } }),
+        })),
   },
 };
 
@@ -96,24 +119,49 @@ function drain(atMs: number, session: number, node: string): readonly ClusterOpe
 }
 
 /** Drains, some of them at the same time, so that their evictions compete for a budget. */
-function drains(context: FeatureContext): Arbitrary<readonly ClusterOperation[]> {
+function drains(context: FeatureContext, fromMs?: number): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.tuple(fc.constantFrom(0, 0, 1500), session, anyNode(context));
   return fc
-    .tuple(episodeStart(context), upTo(2, one, 1))
+    .tuple(episodeStart(context, 5000, fromMs), upTo(2, one, 1))
     .map(([atMs, drawn]) => drawn.flatMap(([afterMs, session, node]) => drain(atMs + afterMs, session, node)));
 }
 
-/** Drains that may follow a change of the budget at once, while its controller may be perturbed. */
-function contestedDrains({ name, namespace }: WorkloadPlan, context: FeatureContext) {
-  const budget = objectRef("poddisruptionbudgets", namespace, name);
-  return drains(context).chain((workload) => {
-    const { atMs, session } = workload[0]!;
-    const fault = perturbationOf(DISRUPTION_CONTROLLER, atMs - 1, context, ["staleInformer", "lateWrites", "restart"]);
-    return fc.tuple(upTo(1, limit), upTo(1, fault)).map(([specs, faults]) => ({
-      workload: [...specs.map((spec) => kubectl.patch(atMs, session, budget, { spec })), ...workload],
-      faults: faults.flat(),
-    }));
-  });
+function budgetRef({ name, namespace }: WorkloadPlan) {
+  return objectRef("poddisruptionbudgets", namespace, name);
+}
+
+/**
+ * The limit of a budget changes several times. Then its controller falls behind, and the limit changes again, with
+ * drains right after that. The last limit is lenient, so that later drains can end.
+ */
+function contestedDrains(plan: WorkloadPlan, context: FeatureContext): Arbitrary<ClusterEpisode> {
+  return fc
+    .record({
+      drains: drains(context, 7000),
+      before: fc.tuple(limit, limit, limit, lenientLimit),
+      during: upTo(2, limit),
+      after: lenientLimit,
+      lag: fc.constantFrom("writes", "writes", "writes", "pods", "poddisruptionbudgets"),
+      durationMs: fc.constantFrom(300, 2000),
+    })
+    .map(({ drains, before, during, after, lag, durationMs }) => {
+      const { atMs, session } = drains[0]!;
+      const change = (byMs: number, spec: ManifestSpec) =>
+        kubectl.patch(Math.min(Math.max(0, atMs + byMs), context.chaosMs), session, budgetRef(plan), { spec });
+      const start = { atMs: Math.max(0, atMs - 100) };
+      return {
+        workload: [
+          ...before.map((spec, i) => change(300 * i - 1300, spec)),
+          ...during.map((spec, i) => change(40 * i - 80, spec)),
+          ...drains,
+          change(1600, after),
+        ],
+        faults:
+          lag === "writes"
+            ? heldRequests(context, "update poddisruptionbudgets/status", start, durationMs)
+            : delayedWatchEvents(context.cast, lag, start, durationMs),
+      };
+    });
 }
 
 function abandonedByApiServer(context: FeatureContext) {

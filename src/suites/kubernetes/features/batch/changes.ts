@@ -9,7 +9,9 @@ export const pauseMs = fc.constantFrom(20, 300, 1100, 2500, 4000, 7000);
 
 /** A time from which on the first Jobs of a run have pods, and before most of them have finished. */
 export function whileJobsRun({ chaosMs }: FeatureContext): Arbitrary<number> {
-  return fc.integer({ min: Math.min(3000, chaosMs), max: Math.min(14_000, chaosMs) });
+  return fc
+    .constantFrom(7000, 14_000)
+    .chain((max) => fc.integer({ min: Math.min(3000, chaosMs), max: Math.min(max, chaosMs) }));
 }
 
 /** Patches the spec of an object with each of these values in turn. */

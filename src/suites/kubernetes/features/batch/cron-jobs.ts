@@ -1,7 +1,14 @@
+import { note } from "../../../../../models/controllers/cronjob/notes.ts";
+import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../../harness/fast-check.ts";
+import type { Fault } from "../../../../simulator/faults.ts";
+import type { Trigger } from "../../../shared/episode.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
-import type { FeatureTable } from "../feature.ts";
+import { IMAGES } from "../../workloads.ts";
+import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
 
 const CRON_JOBS = ["CronJob"] as const;
 
@@ -13,30 +20,23 @@ const SCHEDULES = ["* * * * *", "1-3 0 * jan *", "*/2 * 1 * mon", "* * 15 * thu"
  * last one is gone, or a minute has begun.
  */
 export const CRON_JOB_FEATURES: FeatureTable = {
+  cronInterval: {
+    kinds: CRON_JOBS,
+    weight: 2,
+    forWorkload: () => fc.constantFrom(2, 3, 5).map((seconds) => ({ spec: { schedule: `@every ${seconds}s` } })),
+  },
+  // Such a CronJob goes on while the run settles.
   cronSchedules: {
     kinds: CRON_JOBS,
+    weight: 0.7,
     forWorkload: () =>
       fc
         .record({ schedule: fc.constantFrom(...SCHEDULES), timeZone: fc.constantFrom(null, "Etc/UTC") })
         .map((spec) => ({ spec })),
   },
-  // The interval ends with the faults, so that the run converges. A copy of the CronJob does not have it.
-  cronInterval: {
-    kinds: CRON_JOBS,
-    weight: 8,
-    forWorkload: (plan, { chaosMs }) =>
-      fc.tuple(fc.constantFrom(1, 3, 5, 8, 12), session, fc.boolean()).map(([seconds, session, suspend]) => ({
-        workload: [
-          kubectl.patch(Math.min(3000, chaosMs), session, workloadRef(plan), {
-            spec: { schedule: `@every ${seconds}s` },
-          }),
-          kubectl.patch(chaosMs, session, workloadRef(plan), { spec: { schedule: "* * * * *", suspend } }),
-        ],
-      })),
-  },
   concurrencyPolicy: {
     kinds: CRON_JOBS,
-    weight: 4,
+    weight: 2,
     forWorkload: () =>
       fc
         .constantFrom("Allow", "Forbid", "Replace", "Replace")
@@ -44,21 +44,34 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   },
   startingDeadline: {
     kinds: CRON_JOBS,
-    weight: 2,
     forWorkload: () =>
-      fc.constantFrom(0, 1, 3, 6, 12, 20).map((startingDeadlineSeconds) => ({ spec: { startingDeadlineSeconds } })),
+      fc.constantFrom(0, 3, 7, 8, 12, 20).map((startingDeadlineSeconds) => ({ spec: { startingDeadlineSeconds } })),
   },
   historyLimits: {
     kinds: CRON_JOBS,
     weight: 4,
     forWorkload: () =>
       fc
-        .record({ successfulJobsHistoryLimit: fc.constantFrom(0, 1, 1, 2), failedJobsHistoryLimit: fc.nat(2) })
+        .record({ successfulJobsHistoryLimit: fc.constantFrom(0, 0, 1, 1, 2), failedJobsHistoryLimit: fc.nat(2) })
         .map((spec) => ({ spec })),
+  },
+  // As `kubectl create job --from=cronjob/…`. These Jobs fill the history without the cost of pods.
+  manualRuns: {
+    kinds: CRON_JOBS,
+    weight: 3,
+    forWorkload: (plan, context) =>
+      fc.tuple(whileJobsRun(context), session, upTo(5, fc.boolean(), 3)).map(([fromMs, session, outcomes]) => ({
+        workload: outcomes.map((succeeds, i) =>
+          // Their names are not in the order of their start.
+          kubectl.apply(Math.min(fromMs + i * 1100, context.chaosMs), session, [
+            manualRun(plan, (i * 3) % 5, succeeds),
+          ]),
+        ),
+      })),
   },
   cronSuspension: {
     kinds: CRON_JOBS,
-    weight: 2,
+    weight: 1.5,
     forWorkload: (plan, context) =>
       fc.boolean().chain((suspend) =>
         specChanges(context, workloadRef(plan), suspensions(suspend)).map((workload) => ({
@@ -82,18 +95,76 @@ export const CRON_JOB_FEATURES: FeatureTable = {
         ),
       })),
   },
-  // For a CronJob, minutes pass within seconds, so that its Jobs meet.
+  // The Job of a run is created, but the status cannot say so at first.
+  cronStatusContested: {
+    kinds: CRON_JOBS,
+    weight: 1.5,
+    forWorkload: (plan, context) =>
+      fc.tuple(anyRule(note.created, note.created, note.finishedSeen), session).map(([start, session]) => ({
+        faults: heldRequests(context, "update cronjobs/status", start, 200),
+        workload: [{ ...kubectl.label(0, session, workloadRef(plan), { contested: "true" }), ...start }],
+      })),
+  },
+  cronEventsLate: {
+    kinds: CRON_JOBS,
+    forWorkload: (_plan, context) =>
+      lateEvents(context, anyRule(note.created, note.created, note.historyTrimmed), "jobs", "cronjobs").map(
+        (faults) => ({
+          faults,
+        }),
+      ),
+  },
+  // A minute passes as soon as a Job starts, so that the next run is due beside it. That comes late, because the jump
+  // ends the deadlines and backoffs of all Jobs. A policy that forbids the run may then change.
+  overlappingRuns: {
+    kinds: CRON_JOBS,
+    weight: 1.5,
+    forWorkload: (plan, context) =>
+      fc
+        .tuple(
+          fc.constantFrom("Forbid", "Forbid", "Forbid", "Replace"),
+          fc.constantFrom("Forbid", "Replace", "Replace", "Allow"),
+          session,
+        )
+        .map(([concurrencyPolicy, next, session]) => ({
+          spec: { schedule: "@every 12s", concurrencyPolicy, startingDeadlineSeconds: null },
+          faults: clockJumps(context, atRule(note.created, 1, Math.min(12_000, context.chaosMs)), 60_000),
+          workload: [
+            {
+              ...kubectl.patch(0, session, workloadRef(plan), { spec: { concurrencyPolicy: next } }),
+              ...atRule(note.forbidden),
+            },
+          ],
+        })),
+  },
+  // Several runs are missed.
   skippedMinutes: {
-    weight: 2,
-    forCluster({ plans, cast, chaosMs }) {
+    weight: 0.7,
+    forCluster(context) {
+      const { plans, chaosMs } = context;
       if (!plans.some(({ kind }) => kind === "CronJob")) return null;
-      const jump = fc.record({
-        atMs: fc.integer({ min: Math.min(4000, chaosMs), max: chaosMs }),
-        byMs: fc.constantFrom(60_000, 60_000, 60_000, 150_000),
-      });
-      return upTo(4, jump, 1).map((jumps) => ({
-        faults: jumps.flatMap((one) => cast.masters.map((target) => ({ kind: "clockJump", target, ...one }) as const)),
+      const atMs = fc.integer({ min: Math.ceil(chaosMs / 2), max: chaosMs });
+      const jump = fc.tuple(atMs, fc.constantFrom(60_000, 150_000, 900_000));
+      return upTo(2, jump, 1).map((jumps) => ({
+        faults: jumps.flatMap(([atMs, byMs]) => clockJumps(context, { atMs }, byMs)),
       }));
     },
   },
 };
+
+function clockJumps({ cast }: FeatureContext, start: Trigger, byMs: number): readonly Fault[] {
+  return cast.masters.map((target) => ({ kind: "clockJump", ...start, target, byMs }));
+}
+
+/** A Job of the CronJob that ends before it has a pod. */
+function manualRun({ name, namespace }: WorkloadPlan, number: number, succeeds: boolean): ManifestSpec {
+  const uid = `uidOf/cronjobs/${namespace}/${name}`;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: IMAGES.job }] } };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: `${name}-manual-${number}`, namespace, ownerReferences },
+    spec: { ...(succeeds ? { completions: 0 } : { activeDeadlineSeconds: 0 }), template },
+  };
+}

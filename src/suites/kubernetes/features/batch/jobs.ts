@@ -1,37 +1,50 @@
+import { note } from "../../../../../models/controllers/job/notes.ts";
 import { JOB_CONTROLLER_NAME } from "../../../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
+import type { Fault } from "../../../../simulator/faults.ts";
+import { mostly, weighted } from "../../../shared/arbitrary.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
-import { PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
 
 const JOBS = ["Job", "CronJob"] as const;
 
 const int = (min: number, max: number) => fc.integer({ min, max });
 
-/** Programs that end differently by themselves and when they are stopped, so that one Job has mixed outcomes. */
+/** Programs that end at once. */
 const PROGRAMS = [
   { image: "batch-quick:v1", exitsAfterMs: 500 },
-  { image: "batch-fragile:v1", exitsAfterMs: 6000, stopsAfterMs: 2500, stopsWithError: true },
-  { image: "batch-graceful:v1", exitsAfterMs: 6000, stopsAfterMs: 1500 },
-  { image: "batch-stubborn:v1", exitsAfterMs: 8000, ignoresSigterm: true },
   { image: "batch-exit-42:v1", exitsAfterMs: 1500, exitCode: 42 },
   { image: "batch-exit-1:v1", exitsAfterMs: 300, exitCode: 1 },
 ] as const;
 
+/** Programs that succeed by themselves but take time to stop, so that deletions give one Job mixed outcomes. */
+const slowProgram = weighted<ManifestSpec & { readonly image: string }>(
+  [3, { image: "batch-fragile:v1", exitsAfterMs: 6000, stopsAfterMs: 2500, stopsWithError: true }],
+  [1, { image: "batch-graceful:v1", exitsAfterMs: 6000, stopsAfterMs: 1500 }],
+  [1, { image: "batch-stubborn:v1", exitsAfterMs: 8000, ignoresSigterm: true }],
+);
+
 const OVERRUNNING = { image: "batch-overrunning:v1", exitsAfterMs: 30_000 };
 
-const JOB_CONTROLLER = {
-  process: "managerLeader",
-  writes: ["create pods", "create pods", "patch pods", "delete pods", "update jobs/status", "create jobs"],
-  watches: ["pods", "pods", "jobs"],
-};
+/** Rules of the controller, with the requests that follow them. */
+const REQUESTS = [
+  [note.creating, "create pods"],
+  [note.deleting, "delete pods"],
+  [note.finalizerRemoved, "patch pods"],
+  [note.counted, "update jobs/status"],
+  [note.folded, "update jobs/status"],
+] as const;
+
+/** A shorter backoff would be over before the controller has noticed the failure. */
+const VISIBLE_BACKOFF = controllerSettings({ job: { podBackoffUs: 2_500_000, podBackoffMaxUs: 7_000_000 } });
 
 /** A Job that ignores failures may retry for ever, so it needs a deadline. */
-const LAST_RESORT = { activeDeadlineSeconds: 25 };
+const LAST_RESORT = { activeDeadlineSeconds: 18 };
 
 /** Features of Jobs, and of the Jobs of CronJobs. */
 export const JOB_FEATURES: FeatureTable = {
@@ -43,12 +56,32 @@ export const JOB_FEATURES: FeatureTable = {
       fc.tuple(fc.constantFrom(...PROGRAMS), int(1, 3)).map(([program, backoffLimit]) => ({
         container: { image: program.image },
         job: "exitCode" in program ? { backoffLimit } : {},
-        system: { images: [program] },
+        system: { images: [program], ...VISIBLE_BACKOFF },
       })),
+  },
+  // The policy for replacements matters only while a pod terminates.
+  interruptedPods: {
+    kinds: JOBS,
+    weight: 3,
+    groups: ["image"],
+    forWorkload: (plan, context) =>
+      fc
+        .tuple(
+          slowProgram,
+          podDeletions(plan, context, plan.kind === "Job" ? int(3500, 6500) : int(7000, 16_000)),
+          mostly(true),
+        )
+        .map(([program, workload, waits]) => ({
+          container: { image: program.image },
+          pod: { terminationGracePeriodSeconds: 3 },
+          job: { completions: 2, parallelism: 2, ...(waits && { podReplacementPolicy: "Failed" }) },
+          system: { images: [program], ...VISIBLE_BACKOFF },
+          workload,
+        })),
   },
   backoffLimit: {
     kinds: JOBS,
-    weight: 1.5,
+    weight: 0.8,
     forWorkload: (plan, context) =>
       withChanges(
         plan,
@@ -59,19 +92,17 @@ export const JOB_FEATURES: FeatureTable = {
   },
   jobDeadline: {
     kinds: JOBS,
-    weight: 2,
     forWorkload(plan, context) {
-      const deadline = fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 3, 4, 5, 6, 7, 10, 15) });
+      const deadline = fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 2, 3, 4, 5, 7, 10, 15) });
       return withChanges(plan, context, deadline, upTo(1, deadline));
     },
   },
   // Nothing happens to its pods, so only the deadline can wake the controller.
   overrunningJob: {
     kinds: JOBS,
-    weight: 2,
     groups: ["image"],
     forWorkload: () =>
-      int(3, 10).map((activeDeadlineSeconds) => ({
+      int(2, 8).map((activeDeadlineSeconds) => ({
         job: { activeDeadlineSeconds },
         container: { image: OVERRUNNING.image },
         system: { images: [OVERRUNNING] },
@@ -79,7 +110,7 @@ export const JOB_FEATURES: FeatureTable = {
   },
   jobSuspension: {
     kinds: JOBS,
-    weight: 2,
+    weight: 1.3,
     forWorkload: (plan, context) =>
       fc
         .constantFrom(false, false, true)
@@ -87,7 +118,7 @@ export const JOB_FEATURES: FeatureTable = {
   },
   parallelism: {
     kinds: JOBS,
-    weight: 2,
+    weight: 1.3,
     forWorkload(plan, context) {
       const parallelism = fc.record({ parallelism: fc.constantFrom(0, 1, 1, 2, 3, 4, 5) });
       return withChanges(plan, context, fc.record({ parallelism: int(1, 5) }), upTo(3, parallelism, 1));
@@ -115,13 +146,13 @@ export const JOB_FEATURES: FeatureTable = {
   },
   indexLimits: {
     kinds: JOBS,
-    weight: 2,
+    weight: 2.5,
     groups: ["completions", "restartPolicy"],
     forWorkload: () =>
       fc
         .tuple(
           indexedSpec,
-          int(0, 2),
+          fc.constantFrom(0, 1, 1, 2),
           fc.constantFrom(null, null, 0, 1),
           fc.option(failurePolicy("FailIndex"), { freq: 2 }),
         )
@@ -132,18 +163,18 @@ export const JOB_FEATURES: FeatureTable = {
   },
   podFailurePolicy: {
     kinds: JOBS,
-    weight: 2,
+    weight: 1.3,
     groups: ["restartPolicy"],
     forWorkload: () => failurePolicy().map((job) => ({ job, pod: { restartPolicy: "Never" } })),
   },
   podReplacementPolicy: {
     kinds: JOBS,
-    weight: 1.5,
+    weight: 0.7,
     forWorkload: () => fc.constant({ job: { podReplacementPolicy: "Failed" } }),
   },
   timeToLive: {
     kinds: JOBS,
-    weight: 1.5,
+    weight: 1.2,
     forWorkload(plan, context) {
       const ttl = fc.record({ ttlSecondsAfterFinished: fc.constantFrom(0, 1, 3, 6, 10) });
       return withChanges(plan, context, ttl, upTo(2, ttl));
@@ -151,7 +182,7 @@ export const JOB_FEATURES: FeatureTable = {
   },
   managedBy: {
     kinds: JOBS,
-    weight: 0.4,
+    weight: 0.25,
     forWorkload: () =>
       fc.constantFrom(JOB_CONTROLLER_NAME, "example.com/queue").map((managedBy) => ({ job: { managedBy } })),
   },
@@ -162,26 +193,51 @@ export const JOB_FEATURES: FeatureTable = {
   },
   jobPodsDisrupted: {
     kinds: JOBS,
-    weight: 3,
-    forWorkload: ({ name, namespace }, context) =>
-      fc
-        .tuple(whileJobsRun(context), pauseMs, session, upTo(4, fc.constantFrom("", "", "", "0-", "1-"), 1))
-        .map(([fromMs, everyMs, session, indexes]) => ({
-          workload: indexes.map((index, i) => {
-            const atMs = Math.min(fromMs + i * everyMs, context.chaosMs);
-            return kubectl.delete(atMs, session, objectRef("pods", namespace, `${name}-${index}*`));
-          }),
-        })),
+    weight: 2,
+    forWorkload: (plan, context) =>
+      podDeletions(plan, context, whileJobsRun(context)).map((workload) => ({ workload })),
   },
-  // Most Jobs work only at the start of a run, where other faults seldom meet them.
-  jobsDisturbed: {
+  jobPodsRefused: { kinds: JOBS, weight: 0.8, forWorkload: podsRefused },
+  jobEventsLate: {
     weight: 3,
     forCluster(context) {
-      if (!context.plans.some(({ kind }) => kind === "Job" || kind === "CronJob")) return null;
-      const one = int(0, Math.min(6000, context.chaosMs)).chain((atMs) =>
-        perturbationOf(JOB_CONTROLLER, atMs, context, PERTURBATION_KINDS),
+      const start = anyRule(
+        note.creating,
+        note.creating,
+        note.finalizerRemoved,
+        note.finalizerRemoved,
+        note.deleting,
+        note.folded,
       );
-      return upTo(2, one, 1).map((faults) => ({ faults: faults.flat() }));
+      const lag = lateEvents(context, start, "pods", "pods", "pods", "jobs");
+      return withJobs(context, upTo(4, lag, 2));
+    },
+  },
+  // A request times out, and takes effect later.
+  jobRequestsLate: {
+    forCluster(context) {
+      const { requestTimeoutMs } = context.system.config.client;
+      const late = fc
+        .constantFrom(...REQUESTS)
+        .chain(([rule, request]) =>
+          anyRule(rule).map((start) => heldRequests(context, request, start, requestTimeoutMs + 300)),
+        );
+      return withJobs(context, upTo(2, late, 1));
+    },
+  },
+  jobStatusContested: {
+    kinds: JOBS,
+    forWorkload: (plan, context) =>
+      fc.tuple(anyRule(note.complete, note.counted, note.finalizerRemoved), session).map(([start, session]) => ({
+        faults: heldRequests(context, "update jobs/status", start, 200),
+        workload: [{ ...kubectl.label(0, session, jobRef(plan), { contested: "true" }), ...start }],
+      })),
+  },
+  jobControllerRestarts: {
+    weight: 1.2,
+    forCluster(context) {
+      const restart = restartAfter(context, "create pods", "create pods", "create pods", "patch pods", "create jobs");
+      return withJobs(context, fc.tuple(restart));
     },
   },
   jobSettings: {
@@ -201,15 +257,54 @@ export const JOB_FEATURES: FeatureTable = {
   },
 };
 
-/** A part of a Job's spec, and later changes of it. For a CronJob, these go to its oldest Job. */
+/** The Job of a workload. For a CronJob, it is the oldest one. */
+function jobRef({ kind, name, namespace }: WorkloadPlan) {
+  return objectRef("jobs", namespace, kind === "Job" ? name : `${name}-*`);
+}
+
+/** A part of a Job's spec, and later changes of it. */
 function withChanges(
-  { kind, name, namespace }: WorkloadPlan,
+  plan: WorkloadPlan,
   context: FeatureContext,
   job: Arbitrary<ManifestSpec>,
   changes: Arbitrary<readonly ManifestSpec[]>,
 ) {
-  const object = objectRef("jobs", namespace, kind === "Job" ? name : `${name}-*`);
-  return fc.record({ job, workload: specChanges(context, object, changes) });
+  return fc.record({ job, workload: specChanges(context, jobRef(plan), changes) });
+}
+
+/** These faults, if the run has Jobs. */
+function withJobs({ plans }: FeatureContext, faults: Arbitrary<readonly (readonly Fault[])[]>) {
+  const hasJobs = plans.some(({ kind }) => kind === "Job" || kind === "CronJob");
+  return hasJobs ? faults.map((drawn) => ({ faults: drawn.flat() })) : null;
+}
+
+/** Deletes any pod of the Job, and then perhaps others, or those of certain indexes. */
+function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureContext, startMs: Arbitrary<number>) {
+  return fc
+    .tuple(startMs, pauseMs, session, upTo(3, fc.constantFrom("", "", "0-", "1-")))
+    .map(([fromMs, everyMs, session, indexes]) =>
+      ["", ...indexes].map((index, i) => {
+        const atMs = Math.min(fromMs + i * everyMs, chaosMs);
+        return kubectl.delete(atMs, session, objectRef("pods", namespace, `${name}-${index}*`));
+      }),
+    );
+}
+
+/** For some seconds, a quota refuses some creations of a sync. Only pods with a deadline are in its scope. */
+function podsRefused({ name, namespace }: WorkloadPlan, context: FeatureContext) {
+  const quota = objectRef("resourcequotas", namespace, `pods-of-${name}`);
+  return fc.tuple(int(0, 2), whileJobsRun(context), session).map(([pods, atMs, session]) => ({
+    pod: { activeDeadlineSeconds: 3000 },
+    objects: [
+      {
+        apiVersion: "v1",
+        kind: "ResourceQuota",
+        metadata: { name: quota.name, namespace },
+        spec: { hard: { pods: `${pods}` }, scopes: ["Terminating"] },
+      },
+    ],
+    workload: [kubectl.delete(atMs, session, quota)],
+  }));
 }
 
 /** The rules are valid from three completions on. */
