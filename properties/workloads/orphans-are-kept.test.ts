@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { orphansAreKept } from "./orphans-are-kept.ts";
 
@@ -8,9 +9,12 @@ function collected(finalizer: string, seconds: number): string | null {
   const run = new ClusterDrill(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
   return collect(run.after(seconds).put(going(finalizer)).remove(set()));
 }
-function collect(run: ClusterDrill): string | null {
+function collect(run: ClusterDrill, namespace = "default", controller = "garbage-collector"): string | null {
   const options = { preconditions: { uid: "Pod-a" }, propagationPolicy: "Background" };
-  run.call("controller-manager-1", { verb: "delete", resource: "pods", namespace: "default", name: "a", options });
+  const request = { verb: "delete", resource: "pods", namespace, name: "a", options };
+  const calls = mapSet(emptyOrderedMap(), "call", { tag: { slot: 0 } });
+  run.step("controller-manager-1", { api: { calls }, slots: [{ name: controller }] });
+  run.call("controller-manager-1", request, "api-1", "call");
   return run.violated;
 }
 
@@ -34,6 +38,18 @@ test("holds when someone has also deleted the owner with another policy", () => 
   expect(collect(run.remove(set()))).toBeNull();
 });
 
+test("holds when a user has replaced the owner, and so removed its finalizer", () => {
+  const replacedBy = (process: string) => {
+    const run = new ClusterDrill(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
+    run.after(60).put(going("orphan"));
+    const named = { resource: "replicasets", namespace: "default", name: "web", subresource: "" };
+    run.call(process, { verb: "update", ...named, object: set() });
+    return collect(run.remove(set()));
+  };
+  expect(replacedBy("kubectl")).toBeNull();
+  expect(replacedBy("controller-manager-1")).toMatch(/was deleted with the policy Orphan/);
+});
+
 test("holds when the reference has the wrong name or names an owner in another namespace", () => {
   const { ownerReferences } = podOf("a", { owner: set() }).metadata;
   for (const metadata of [
@@ -41,17 +57,13 @@ test("holds when the reference has the wrong name or names an owner in another n
     { ...podOf("a").metadata, ownerReferences: [{ ...ownerReferences![0], name: "old" }] },
   ]) {
     const run = new ClusterDrill(orphansAreKept).put(set()).put({ ...podOf("a"), metadata });
-    const options = { preconditions: { uid: "Pod-a" }, propagationPolicy: "Background" };
-    run.after(60).put(going("orphan")).remove(set());
-    run.call("controller-manager-1", {
-      verb: "delete",
-      resource: "pods",
-      namespace: metadata.namespace,
-      name: "a",
-      options,
-    });
-    expect(run.violated).toBeNull();
+    expect(collect(run.after(60).put(going("orphan")).remove(set()), metadata.namespace)).toBeNull();
   }
+});
+
+test("holds when another controller deletes the object", () => {
+  const run = new ClusterDrill(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
+  expect(collect(run.after(60).put(going("orphan")).remove(set()), "default", "ttl-after-finished")).toBeNull();
 });
 
 test("violated when an orphan is collected", () => {

@@ -1,9 +1,12 @@
-import type { Micros } from "../../models/kernel/index.ts";
+import type { Micros, RequestId } from "../../models/kernel/index.ts";
+import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { KubeObject, OwnerReference, Uid } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isDeleting, same } from "../cluster/objects.ts";
+import { same } from "../cluster/objects.ts";
 import { isSolid } from "./gc-spares-live-owners.ts";
+import { controllerCalling } from "./leaders.ts";
+import { awaits, GARBAGE_COLLECTOR, ORPHAN } from "./lifecycle/owners.ts";
 
 /**
  * Only objects that were dependents before the deletion count, however short a time. The real collector may not have
@@ -20,10 +23,18 @@ export const orphansAreKept: ClusterProperty = {
     const createdAt = new Map<Uid, Micros>();
     /** Owners that were deleted with the policy Orphan, and when that began. */
     const orphaning = new Map<Uid, { readonly owner: KubeObject; readonly atUs: Micros }>();
-    /** Owners that were also deleted with another policy. The later request replaces the earlier one. */
+    /** Owners that were also deleted with another policy, or whose finalizer a user has removed. */
     const contested = new Set<Uid>();
-    calls.ledger.on("*", ({ before, after, atUs }) => {
+    /** Requests of users that replace the finalizers of an object. */
+    const overwrites = new Set<RequestId>();
+    const isOverwritten = (resource: string, key: string) =>
+      [...calls.open()].some(
+        ({ id, request }) => overwrites.has(id) && request.resource === resource && keyOfRequest(request) === key,
+      );
+    calls.ledger.on("*", ({ resource, key, before, after, atUs }) => {
       const uid = (after ?? before)?.metadata.uid ?? "";
+      const isOrphaning = after !== null && awaits(after, ORPHAN);
+      if (before !== null && awaits(before, ORPHAN) && !isOrphaning && isOverwritten(resource, key)) contested.add(uid);
       if (after === null) {
         createdAt.delete(uid);
         return;
@@ -31,17 +42,17 @@ export const orphansAreKept: ClusterProperty = {
       // When the object got its present owners.
       if (!same(before?.metadata.ownerReferences ?? null, after.metadata.ownerReferences ?? null))
         createdAt.set(uid, atUs);
-      if (isDeleting(after) && (after.metadata.finalizers ?? []).includes("orphan") && !orphaning.has(uid))
-        orphaning.set(uid, { owner: after, atUs });
+      if (isOrphaning && !orphaning.has(uid)) orphaning.set(uid, { owner: after, atUs });
     });
     calls.listen({
-      called({ request }, { id, config }) {
+      called({ id: call, request }, process) {
+        const { id, config } = process;
+        if (config.kind === "kubectl" && replacesFinalizers(request)) overwrites.add(call);
         if (request.verb !== "delete") return;
         const { preconditions, propagationPolicy } = request.options;
         if (propagationPolicy === "Background" || propagationPolicy === "Foreground")
           contested.add(calls.ledger.get(request.resource, keyOfRequest(request))?.object.metadata.uid ?? "");
-        if (config.kind !== "controllerManager") return;
-        if (preconditions?.uid === undefined || propagationPolicy === undefined) return;
+        if (preconditions?.uid === undefined || controllerCalling(process, call) !== GARBAGE_COLLECTOR) return;
         const stored = calls.ledger.get(request.resource, keyOfRequest(request));
         if (stored === undefined || stored.object.metadata.uid !== preconditions.uid) return;
         const owners = stored.object.metadata.ownerReferences ?? [];
@@ -60,6 +71,11 @@ export const orphansAreKept: ClusterProperty = {
     return calls.with();
   },
 };
+
+function replacesFinalizers(request: ApiRequest): boolean {
+  if (request.verb !== "patch") return request.verb === "update" && request.subresource === "";
+  return request.type === "merge" && (request.patch as Partial<KubeObject> | null)?.metadata?.finalizers !== undefined;
+}
 
 /**
  * Whether a dependent's reference really names this owner. If the name is wrong, or the owner is in another namespace,
