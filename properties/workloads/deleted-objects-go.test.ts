@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
 import { jobOf, jobPodOf } from "./batch/testing.ts";
 import { deletedObjectsGo } from "./deleted-objects-go.ts";
 
@@ -26,4 +26,12 @@ test("a failed pod may stay while its index waits for the next one", () => {
   const run = new ClusterDrill(deletedObjectsGo).put(job).put(failed).after(60);
   expect(run.pending).toBeNull();
   expect(run.put(jobPodOf("b", { index: 0 })).pending).toMatch(/default\/a is being deleted/);
+});
+
+test("a failed pod must not wait for the next one in a namespace that is being deleted", () => {
+  const job = jobOf({ completionMode: "Indexed", backoffLimitPerIndex: 1, suspend: true });
+  const run = new ClusterDrill(deletedObjectsGo).put(job).put(jobPodOf("a", { index: 0, exitCode: 1, deleting: true }));
+  expect(run.put(objectOf("Namespace", "default")).after(60).pending).toBeNull();
+  const metadata = { deletionTimestamp: "2026-01-01T00:00:00Z" };
+  expect(run.put(objectOf("Namespace", "default", { metadata })).after(60).pending).toMatch(/is being deleted/);
 });

@@ -55,8 +55,13 @@ function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeOb
   return dependents.some(({ object: one }) => blocks(one, uidOf(object)) && (hasInvalidOwner(one) || holds(one)));
 }
 
-/** The last failed pod of an index keeps its finalizer until the index has a new pod, which a suspension may delay. */
+/**
+ * The last failed pod of an index keeps its finalizer until the index has a new pod, which a suspension may delay. A
+ * namespace that is being deleted admits no such pod, even if the Job is resumed.
+ */
 function awaitsSuccessor(ledger: ClusterLedger, pod: Pod): boolean {
+  const namespace = ledger.get("namespaces", pod.metadata.namespace ?? "")?.object;
+  if (namespace !== undefined && isDeleting(namespace)) return false;
   const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
   if (job?.kind !== "Job" || isDeleting(job) || announcedEnding(job) !== null) return false;
   const facts = new JobFacts(

@@ -4,20 +4,34 @@ reference: unreported; the pod keeps its finalizer by KEP-3850, and the Job outl
 affects: Kubernetes 1.36.3
 evidence: source
 suites: [control-plane, scheduler, network]
-properties: [workloads/jobs-end]
+properties: [workloads/jobs-end, workloads/deleted-objects-go]
 scenario: scenarios/control-plane/indexed-job-holds-its-namespace.yaml
-# canRemoveFinalizer waits for a new pod, which the namespace refuses. deleteAllContent deletes Jobs only after all
-# pods are gone. With these edits, a Job that is refused such a pod deletes itself.
+# canRemoveFinalizer waits for a new pod, which the namespace refuses, or which a suspended Job does not ask for.
+# deleteAllContent deletes Jobs only after all pods are gone. With these edits, it deletes the Job of such a pod first.
 edits:
-  - file: models/controllers/job/manage.ts
-    find: "import { getRequest,"
-    replace: "import { deleteRequest, getRequest,"
-  - file: models/controllers/job/manage.ts
-    find: "  let { sight } = task;"
-    replace: |2-
-        let { sight } = task;
-        if (isNamespaceTerminating(response) && sight.awaiting.length > 0) {
-          const { namespace = "", name } = sight.job.metadata;
-          const request = deleteRequest("jobs", namespace, name, { propagationPolicy: "Background" });
-          return { kind: "call", request, task: { step: "fold", sight } };
-        }
+  - file: models/controllers/namespace/index.ts
+    find: "import { deleteCollectionRequest,"
+    replace: "import { deleteCollectionRequest, deleteRequest,"
+  - file: models/controllers/namespace/index.ts
+    find: |2
+          case "finalize":
+    replace: |2
+          case "job":
+            return retry("a Job had to go first");
+          case "finalize":
+  - file: models/controllers/namespace/index.ts
+    find: |2
+          turn.note(note.podsRemain);
+    replace: |2
+          turn.note(note.podsRemain);
+          const waiting = (items as readonly Pod[]).find(
+            ({ metadata, status }) =>
+              status?.phase === "Failed" &&
+              metadata.annotations?.["batch.kubernetes.io/job-index-failure-count"] !== undefined &&
+              metadata.finalizers?.includes("batch.kubernetes.io/job-tracking"),
+          );
+          const job = waiting?.metadata.ownerReferences?.find(({ kind }) => kind === "Job");
+          if (job !== undefined) {
+            const request = deleteRequest("jobs", namespace.metadata.name, job.name, { propagationPolicy: "Background" });
+            return { kind: "call", request, task: { step: "job" } };
+          }
