@@ -10,6 +10,7 @@ import { tolerationsLastTheirTime } from "./tolerations-last-their-time.ts";
 
 const CONTROLLER = "node-lifecycle";
 const QUICK = { nodeMonitorPeriodUs: 1_000_000, evictionIntervalUs: 2_000_000 };
+const CONFLICT = { kind: "status", status: { status: "Failure", reason: "Conflict" } };
 const UNREACHABLE = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" };
 
 function setsTaints(story: TermStory, node: Loose, taints: readonly Loose[]): string | null {
@@ -44,7 +45,8 @@ describe("pod-readiness-follows-nodes", () => {
     new TermStory(podReadinessFollowsNodes, CONTROLLER, QUICK)
       .put(nodeOf("a", "True"), nodeOf("b", "True"), pod)
       .after(5);
-  const marks = (run: TermStory) => run.asks("update", podOf("web", { node: "a", ready: false })).violated;
+  const unready = podOf("web", { node: "a", ready: false });
+  const marks = (run: TermStory) => run.asks("update", unready).violated;
 
   test("only the pods of a node that is or just was not ready may be marked", () => {
     expect(marks(story().put(nodeOf("a", "False")))).toBeNull();
@@ -54,6 +56,21 @@ describe("pod-readiness-follows-nodes", () => {
 
   test("violated when they stay ready", () => {
     expect(story().put(nodeOf("a", "False")).after(5).violated).toMatch(/^has not marked pod default\/web/);
+  });
+
+  test("a pod that its kubelet has made ready again must be marked when the node falls silent", () => {
+    const failed = () => story().put(nodeOf("a", "False")).asks("update", unready).after(1).put(unready, pod).after(5);
+    const silent = (response?: Loose) => failed().asks("update", nodeOf("a", "Unknown"), {}, response).after(1);
+    expect(failed().violated).toBeNull();
+    expect(silent().put(nodeOf("a", "Unknown"), unready).after(5).violated).toBeNull();
+    expect(silent(CONFLICT).after(5).violated).toBeNull();
+    expect(silent().put(nodeOf("a", "Unknown")).after(5).violated).toMatch(/^has not marked pod default\/web/);
+  });
+
+  test("a write that meets a conflict must be made again", () => {
+    const tries = (response?: Loose) => story().put(nodeOf("a", "False")).asks("update", unready, {}, response);
+    expect(tries().after(1).put(pod).after(5).violated).toBeNull();
+    expect(tries(CONFLICT).after(1).put(pod).after(5).violated).toMatch(/^has not marked pod default\/web/);
   });
 });
 
