@@ -55,7 +55,8 @@ function stateOf({ ledger }: Term, sync: Sync, item: KubeObject, reference: Owne
 
 /** The object as the sync has read it first. It decides on this version. */
 function itemOf({ exchanges: [first] }: Sync, request: ApiRequest): KubeObject | undefined {
-  const isIt = first?.request.resource === request.resource && keyOfRequest(first.request) === keyOfRequest(request);
+  if (first?.request.verb !== "get") return undefined;
+  const isIt = first.request.resource === request.resource && keyOfRequest(first.request) === keyOfRequest(request);
   return isIt && first.response?.kind === "object" ? first.response.object : undefined;
 }
 
@@ -77,6 +78,10 @@ function whyNotGarbage(term: Term, request: DeleteRequest, sync: Sync): string |
   const states = owners.map((reference) => stateOf(term, sync, item, reference));
   const live = owners.find((_, at) => states[at] === "solid" || states[at] === "unconfirmed");
   if (live !== undefined) return `collects ${nameOf(item)} without knowing that its owner ${live.name} is gone`;
+  const mayCloseCycle = unchangedDependents(term, sync.views, uidOf(item)).some((one) => awaits(one, FOREGROUND));
+  const blocking = ownersOf(sync.told(resource, key)!).find(({ blockOwnerDeletion }) => blockOwnerDeletion === true);
+  if (states.includes("waiting") && mayCloseCycle && blocking !== undefined)
+    return `collects ${nameOf(item)}, which may be in a cycle, while it still blocks its owner ${blocking.name}`;
   const allowed = policiesFor(term, item, states.includes("waiting"), sync);
   if (allowed.includes(options.propagationPolicy ?? "")) return null;
   return `collects ${nameOf(item)} with the policy ${options.propagationPolicy}, not ${allowed.join(" or ")}`;

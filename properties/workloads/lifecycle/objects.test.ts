@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
-import { type Loose, objectOf, podOf } from "../../cluster/testing.ts";
+import { type Loose, objectOf, podOf, withMeta } from "../../cluster/testing.ts";
 import { collectionFollowsPolicy } from "./collection-follows-policy.ts";
 import { garbageGoesAtOnce } from "./garbage-goes-at-once.ts";
 import { namespacesEmptyInOrder } from "./namespaces-empty-in-order.ts";
@@ -27,6 +27,29 @@ describe("collection-follows-policy", () => {
     expect(collects(story(item), "Background")).toBeNull();
     expect(collects(story(item), "Orphan")).toMatch(/with the policy Orphan, not Background/);
     expect(collects(story(item, owner), "Background")).toMatch(/without knowing that its owner owner is gone/);
+  });
+
+  test("an object in a cycle stops blocking its owner before it is collected", () => {
+    const collects = (blocks: boolean) => {
+      const item = dependent(blocks);
+      const back = { ...reference, name: "dependent", uid: item.metadata.uid };
+      const waiting = deleting(withMeta(owner, { ownerReferences: [back] }), "foregroundDeletion");
+      const run = story(item, waiting);
+      const { uid, resourceVersion } = run.cached(item).metadata;
+      const options = { preconditions: { uid, resourceVersion }, propagationPolicy: "Foreground" };
+      return run.asks("get", item).asks("get", owner).asks("delete", item, { options }).violated;
+    };
+    expect(collects(false)).toBeNull();
+    expect(collects(true)).toMatch(/while it still blocks its owner owner/);
+  });
+
+  test("an orphan may be patched twice", () => {
+    const item = dependent(true);
+    const patch = { metadata: { uid: item.metadata.uid, ownerReferences: [{ $patch: "delete", uid: reference.uid }] } };
+    const orphans = (of: Loose) =>
+      story(item, of).asks("patch", item, { patch }).asks("patch", item, { patch }).violated;
+    expect(orphans(deleting(owner, "orphan"))).toBeNull();
+    expect(orphans(owner)).toMatch(/is not being deleted/);
   });
 
   test("a foreground deletion ends after the dependents that block it", () => {
