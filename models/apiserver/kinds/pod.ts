@@ -5,13 +5,14 @@ import { mayRestartAll, restartsAfter } from "../../machinery/restarts.ts";
 import { type KindRules, specChanged, withMetaOf } from "./base.ts";
 import { type Errors, forbidden, invalid } from "./fields.ts";
 import { mapped } from "./fill.ts";
+import { withMergedLabelKeys } from "./label-keys.ts";
 import { podDefaults } from "./pod-defaults.ts";
 import { validatePodSpec } from "./pod-spec.ts";
 
 export const POD: KindRules<Pod> = {
   generation: specChanged,
   defaults: (pod) => mapped(pod, "spec", (spec) => podDefaults(withPositiveGrace(spec))),
-  create: newPod,
+  create: (pod) => newPod(withMergedLabelKeys(pod)),
   // An update of the status cannot change the owners (core/pod status strategy PrepareForUpdate).
   updateStatus: (pod, old) => withMetaOf(pod, old, "ownerReferences"),
   validate: (pod, errors) => validatePodSpec(pod.spec ?? { containers: [] }, "spec", errors),

@@ -15,6 +15,7 @@ import type {
 } from "../../machinery/kinds/index.ts";
 import { validateLabelSelector, validateOneOf } from "./common.ts";
 import { duplicate, type Errors, forbidden, invalid, invalidAll, notSupported, required } from "./fields.ts";
+import { validateLabelKeys } from "./label-keys.ts";
 import { validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, labelValue, qualifiedName } from "./names.ts";
 
@@ -102,12 +103,7 @@ function validatePodAffinityTerm(term: PodAffinityTerm, field: string, errors: E
   (term.namespaces ?? []).forEach((name, index) => {
     invalidAll(errors, `${field}.namespaces[${index}]`, name, dnsLabel(name));
   });
-  validateLabelKeys(term, "matchLabelKeys", field, errors);
-  validateLabelKeys(term, "mismatchLabelKeys", field, errors);
-  (term.matchLabelKeys ?? []).forEach((key, i) => {
-    if (term.mismatchLabelKeys?.includes(key))
-      errors.push(invalid(`${field}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
-  });
+  validateLabelKeys(term, field, errors);
   if (!term.topologyKey) errors.push(required(`${field}.topologyKey`, "can not be empty"));
   invalidAll(errors, `${field}.topologyKey`, term.topologyKey ?? "", qualifiedName(term.topologyKey ?? ""));
 }
@@ -201,22 +197,7 @@ function validateSpread(constraints: readonly TopologySpreadConstraint[], field:
       );
     validateOneOf(constraint.nodeAffinityPolicy, ["Honor", "Ignore"], `${at}.nodeAffinityPolicy`, errors);
     validateOneOf(constraint.nodeTaintsPolicy, ["Honor", "Ignore"], `${at}.nodeTaintsPolicy`, errors);
-    validateLabelKeys(constraint, "matchLabelKeys", at, errors);
+    validateLabelKeys(constraint, at, errors);
     validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`, errors);
-  });
-}
-
-/** Label keys extend a selector, so there must be one (validateMatchLabelKeysInTopologySpread, validateLabelKeys). */
-function validateLabelKeys(
-  around: PodAffinityTerm | TopologySpreadConstraint,
-  name: "matchLabelKeys" | "mismatchLabelKeys",
-  field: string,
-  errors: Errors,
-): void {
-  const keys = (around as PodAffinityTerm)[name] ?? [];
-  if (keys.length > 0 && around.labelSelector === undefined)
-    errors.push(forbidden(`${field}.${name}`, "must not be specified when labelSelector is not set"));
-  keys.forEach((key, i) => {
-    invalidAll(errors, `${field}.${name}[${i}]`, key, qualifiedName(key));
   });
 }
