@@ -2,6 +2,7 @@ import { unreachable } from "../kernel/index.ts";
 import { apply, create } from "./apply.ts";
 import { drain } from "./drain.ts";
 import { readWrite, remove, single } from "./edit.ts";
+import { get } from "./get.ts";
 import type { CommandRules } from "./outcome.ts";
 import { undo } from "./rollout.ts";
 import type { Command } from "./types.ts";
@@ -33,6 +34,8 @@ function rules(kind: Command["kind"]) {
       return undo;
     case "delete":
       return remove;
+    case "get":
+      return get;
     case "drain":
       return drain;
     default:

@@ -46,8 +46,8 @@ function singleRequest(command: Single, { wall }: KubectlTurn): ApiRequest {
     case "annotate":
       return strategic(command, { metadata: { annotations: command.values } });
     case "patch": {
-      const { resource, namespace, name, patch, type } = command;
-      return patchRequest(resource, namespace, name, patch, { type });
+      const { resource, namespace, name, patch, type, subresource = "", dryRun = false } = command;
+      return { ...patchRequest(resource, namespace, name, patch, { type, subresource }), dryRun };
     }
     default:
       return unreachable(command);
@@ -138,8 +138,11 @@ function withTaints(before: readonly Taint[], { add, remove }: Of<"taint">): rea
 
 /** `kubectl delete`. With `wait`, it polls until the object with that UID is gone. */
 export const remove: CommandRules<Of<"delete">> = {
-  begin: ({ resource, namespace, name, options }) =>
-    ask(deleteRequest(resource, namespace, name, options), { kind: "writing" }),
+  begin({ resource, namespace, name, options }) {
+    // The server would leave the pods of a Job. For all other kinds, its default is that of kubectl.
+    const sent = resource === "jobs" ? { propagationPolicy: "Background" as const, ...options } : options;
+    return ask(deleteRequest(resource, namespace, name, sent), { kind: "writing" });
+  },
   answered(command, { stage }, response, turn) {
     if (isNotFound(response)) return gone(turn);
     if (failureOf(response) !== null) return finished(response);

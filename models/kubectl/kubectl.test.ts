@@ -295,3 +295,24 @@ function pod(name: string, owner: string): KubeObject {
     spec: { nodeName: "node-1", containers: [] },
   } as KubeObject;
 }
+
+test("get follows the tokens of a list to its end", () => {
+  const desk = new Desk();
+  desk.answering = (_request, count) => {
+    const token = count < 3 ? `page-${count}` : "";
+    return { kind: "list", items: [], resourceVersion: "1", continue: token, remainingItemCount: -1 };
+  };
+  const selection = { namespace: "default", labelSelector: "app=web", fieldSelector: "" };
+  expect(desk.ask({ kind: "get", resource: "pods", ...selection, chunkSize: 2 })).toEqual(DONE);
+  expect(desk.requests).toMatchObject(
+    ["", "page-1", "page-2"].map((one) => ({ ...selection, limit: 2, continue: one })),
+  );
+});
+
+test("delete asks for the background deletion of a Job's pods, unless it is told otherwise", () => {
+  const desk = new Desk();
+  const job = { kind: "delete", resource: "jobs", namespace: "default", name: "once", wait: false } as const;
+  desk.ask({ ...job, options: {} });
+  desk.ask({ ...job, options: { propagationPolicy: "Orphan" } });
+  expect(desk.requests).toMatchObject(["Background", "Orphan"].map((one) => ({ options: { propagationPolicy: one } })));
+});

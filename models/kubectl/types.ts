@@ -44,7 +44,22 @@ export type Command =
       readonly kind: "label" | "annotate";
       readonly values: Readonly<Record<string, string | null>>;
     } & ObjectName)
-  | ({ readonly kind: "patch"; readonly type: "merge" | "strategic"; readonly patch: Json } & ObjectName)
+  | ({
+      readonly kind: "patch";
+      readonly type: "merge" | "strategic";
+      readonly patch: Json;
+      readonly subresource?: "status" | "scale";
+      readonly dryRun?: boolean;
+    } & ObjectName)
+  /** Lists objects in pages of `chunkSize`; 0: in one piece. An empty `namespace` means all. */
+  | {
+      readonly kind: "get";
+      readonly resource: ResourceName;
+      readonly namespace: NamespaceName;
+      readonly labelSelector: string;
+      readonly fieldSelector: string;
+      readonly chunkSize: number;
+    }
   /** Reads the object and writes it back with these annotations, to compete with other writers. */
   | ({ readonly kind: "rewrite"; readonly annotations: StringMap } & ObjectName);
 

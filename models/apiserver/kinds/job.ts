@@ -24,9 +24,8 @@ export const JOB: KindRules<Job> = {
   validate: validateJob,
   validateUpdate: validateJobUpdate,
   validateStatus: validateJobStatus,
-  // Without this option, dependents of a Job are deleted in the background (batch/job strategy
-  // DefaultGarbageCollectionPolicy).
-  defaultPropagation: "Background",
+  // A deletion that names no propagation leaves the pods of a Job (batch/job strategy DefaultGarbageCollectionPolicy).
+  defaultPropagation: "Orphan",
   fields: ({ status }) => ({ "status.successful": String(status?.succeeded ?? 0) }),
 };
 

@@ -330,6 +330,14 @@ describe("delete", () => {
     expect(missing("pods", "p")).toBe(true);
   });
 
+  test("orphans the pods of a Job by default", () => {
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
+    const metadata = { name: "once", namespace: "default" };
+    create({ apiVersion: "batch/v1", kind: "Job", metadata, spec: { template } } as KubeObject);
+    const response = world.call("a", deleteRequest("jobs", "default", "once"));
+    expect(response).toMatchObject({ object: { metadata: { finalizers: ["orphan"] } } });
+  });
+
   test("adds the finalizer that says what happens to dependents", () => {
     const propagated = (
       name: string,

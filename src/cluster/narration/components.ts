@@ -209,6 +209,7 @@ export function commandText({ command }: KubectlTypes["request"]): { readonly wh
     return { what: `kubectl ${command.unschedulable ? "cordon" : "uncordon"} ${command.node}`, about: [command.node] };
   if (command.kind === "drain" || command.kind === "taint")
     return { what: `kubectl ${command.kind} ${command.node}`, about: [command.node] };
+  if (command.kind === "get") return { what: `kubectl get ${command.resource}`, about: [] };
   const { resource, namespace, name } = command;
   const key = namespace === "" ? name : `${namespace}/${name}`;
   const object = `${resource} ${key}`;

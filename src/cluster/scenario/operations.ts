@@ -101,6 +101,8 @@ export const OperationSchema = Schema.Union([
       ...named,
       type: withDefault(Schema.Literals(["merge", "strategic"]), "strategic"),
       patch: ManifestSchema,
+      subresource: Schema.optionalKey(Schema.Literals(["status", "scale"])),
+      dryRun: Schema.optionalKey(described(Schema.Boolean, "Whether the server only checks the patch.")),
     },
     "kubectl patch",
   ),
@@ -112,6 +114,18 @@ export const OperationSchema = Schema.Union([
       everyMs: withDefault(Milliseconds, 100, "The time between two writes, in milliseconds."),
     },
     "Reads the object and writes it back, so that other writers get conflicts.",
+  ),
+  command(
+    "get",
+    {
+      ...common,
+      resource: named.resource,
+      namespace: withDefault(Schema.String, "default", "Empty: all namespaces."),
+      labelSelector: withDefault(Schema.String, ""),
+      fieldSelector: withDefault(Schema.String, ""),
+      chunkSize: withDefault(integer(0, 1_000_000), 500, "How many objects a page has; 0: all."),
+    },
+    "kubectl get, for all objects that match the selectors",
   ),
 ]);
 

@@ -62,8 +62,15 @@ export function commandOf(operation: ClusterOperation): Command {
     case "label":
     case "annotate":
       return { kind: operation.kind, ...nameOf(operation), values: operation.values };
-    case "patch":
-      return { kind: "patch", ...nameOf(operation), type: operation.type, patch: operation.patch as Json };
+    case "patch": {
+      const { type, patch, subresource, dryRun } = operation;
+      const options = { ...(subresource && { subresource }), ...(dryRun && { dryRun }) };
+      return { kind: "patch", ...nameOf(operation), type, patch: patch as Json, ...options };
+    }
+    case "get": {
+      const { resource, namespace, labelSelector, fieldSelector, chunkSize } = operation;
+      return { kind: "get", resource, namespace, labelSelector, fieldSelector, chunkSize };
+    }
     case "rewrite":
       return { kind: "rewrite", ...nameOf(operation), ...rewriteMark(0, 0) };
     default:
