@@ -13,6 +13,11 @@ import { objectsAt, remember } from "./history.ts";
 const POLICIES = ["limitranges", "resourcequotas", "priorityclasses", "storageclasses"] as const;
 const WEBHOOKS = ["validating", "mutating"].map((kind) => `${kind}webhookconfigurations.admissionregistration.k8s.io`);
 
+/** Whether the cluster has ever had an admission webhook. */
+export function hasWebhooks(ledger: ClusterLedger): boolean {
+  return WEBHOOKS.some((resource) => ledger.lastRevision(resource) > 0);
+}
+
 /** An answered create of an object in a namespace. */
 export interface Admission {
   readonly call: ApiCall;
@@ -44,7 +49,7 @@ export const admissionListenersOf: (context: ClusterContext) => ((admission: Adm
         known.delete(call.id);
         const request = call.request as CreateRequest;
         const policies = policiesSince(ledger, request.namespace, knownFrom);
-        if (policies === null || WEBHOOKS.some((resource) => ledger.lastRevision(resource) > 0)) return;
+        if (policies === null || hasWebhooks(ledger)) return;
         for (const listener of listeners) listener({ call, request, response, knownFrom, policies });
       },
     });

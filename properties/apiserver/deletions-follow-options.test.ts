@@ -17,5 +17,8 @@ test("grace period and propagation are those of a request", () => {
   expect(deleting({ propagationPolicy: "Orphan" }).put(marked(30)).violated).toMatch(/where orphan is due/);
   expect(deleting({}).put(marked(30)).put(marked(0)).violated).toMatch(/from 30 s to 0 s/);
   expect(deleting({}).put(marked(30)).remove(podA).violated).toMatch(/during its grace period/);
+  const forced = { gracePeriodSeconds: 0 };
+  expect(deleting(forced).remove(podA).violated).toBeNull();
+  expect(deleting({ ...forced, propagationPolicy: "Orphan" }).remove(podA).violated).toMatch(/finalizer orphan is due/);
   expect(deleting({}).put(podB).remove(podB).violated).toMatch(/nobody asked/);
 });

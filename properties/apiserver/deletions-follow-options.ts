@@ -68,8 +68,12 @@ function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<
     .filter((request) => request.resource === resource && concerns(request, key, before))
     .map((request) => optionsOf(request)!);
   if (asked.length === 0) return "is deleted, but nobody asked for that";
-  if (after === null)
-    return asked.some((options) => graceOf(options, before) === 0) ? null : "is removed without its grace period";
+  if (after === null) {
+    const immediate = asked.filter((options) => graceOf(options, before) === 0);
+    if (immediate.length === 0) return "is removed without its grace period";
+    const due = immediate.map((options) => finalizerFor(options, before));
+    return due.includes(undefined) ? null : `is removed at once, where the finalizer ${due[0]} is due`;
+  }
   if (isDeleting(before)) {
     // If the shorter period is already over, 1 s is left.
     const shortens = ({ gracePeriodSeconds: seconds = had }: DeleteOptions) =>
@@ -112,7 +116,5 @@ function finalizerOf({ metadata }: KubeObject): string | undefined {
 function finalizerFor({ propagationPolicy }: DeleteOptions, object: KubeObject): string | undefined {
   if (propagationPolicy !== undefined)
     return propagationPolicy === "Background" ? undefined : FINALIZERS[propagationPolicy];
-  return (
-    finalizerOf(object) ?? (["Job", "ReplicationController"].includes(object.kind) ? FINALIZERS.Orphan : undefined)
-  );
+  return finalizerOf(object) ?? (object.kind === "Job" ? FINALIZERS.Orphan : undefined);
 }

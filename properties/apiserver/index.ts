@@ -1,6 +1,7 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { admissionRefusesWhenDue } from "./admission-refuses-when-due.ts";
 import { admissionSetsDefaults } from "./admission-sets-defaults.ts";
+import { bindingsAreChecked } from "./bindings-are-checked.ts";
 import { conflictsAreDue } from "./conflicts-are-due.ts";
 import { deleteDecidedOnThatUid } from "./delete-decided-on-that-uid.ts";
 import { deletionIsFinal } from "./deletion-is-final.ts";
@@ -10,20 +11,24 @@ import { generationCountsChanges } from "./generation-counts-changes.ts";
 import { inFlightLimitsHold } from "./in-flight-limits-hold.ts";
 import { informersCatchUp } from "./informers-catch-up.ts";
 import { informersGoForward } from "./informers-go-forward.ts";
+import { invalidChangesAreRefused } from "./invalid-changes-are-refused.ts";
 import { limitsHold } from "./limits-hold.ts";
 import { noLostUpdate } from "./no-lost-update.ts";
 import { observedGenerationNotAhead } from "./observed-generation-not-ahead.ts";
 import { oneControllerOwner } from "./one-controller-owner.ts";
+import { onlyLeadersWrite } from "./only-leaders-write.ts";
 import { quotaUsageConverges } from "./quota-usage-converges.ts";
 import { quotaUsageIsCounted } from "./quota-usage-is-counted.ts";
 import { quotasAreCharged } from "./quotas-are-charged.ts";
 import { quotasHold } from "./quotas-hold.ts";
 import { readsAreFreshAndComplete } from "./reads-are-fresh-and-complete.ts";
+import { relistsAskForTheirVersion } from "./relists-ask-for-their-version.ts";
 import { apiServerSituations } from "./sometimes/index.ts";
 import { statusApartFromSpec } from "./status-apart-from-spec.ts";
 import { uidNeverReused } from "./uid-never-reused.ts";
 import { versionsAreTrue } from "./versions-are-true.ts";
 import { watchesAreComplete } from "./watches-are-complete.ts";
+import { writesDoWhatWasAsked } from "./writes-do-what-was-asked.ts";
 
 /** The guarantees of API servers to all clients and their caches. */
 export const apiServerProperties: readonly ClusterProperty[] = [
@@ -51,5 +56,10 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   quotasAreCharged,
   quotaUsageIsCounted,
   quotaUsageConverges,
+  bindingsAreChecked,
+  invalidChangesAreRefused,
+  onlyLeadersWrite,
+  relistsAskForTheirVersion,
+  writesDoWhatWasAsked,
   ...apiServerSituations,
 ];

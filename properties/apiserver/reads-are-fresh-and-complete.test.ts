@@ -27,3 +27,20 @@ test("a list has exactly the selected objects of a fresh version", () => {
   expect(listed(4, [])).toMatch(/without default\/a/);
   expect(listed(4, [at(podA, 4), at(podB, 3)])).toMatch(/default\/b of version 3, which does not belong/);
 });
+
+test("the pages of a list have one version, and are complete together", () => {
+  const second = (resourceVersion: string, items: readonly Loose[]) => {
+    const run = drill();
+    const page = (token: string, response: Loose) =>
+      run.answer(run.call("kubectl", listRequest("pods", { limit: 1, continue: token })), {
+        kind: "list",
+        ...response,
+      });
+    page("", { items: [at(podA, 4)], resourceVersion: "4", continue: "next" }).put(podA);
+    return page("next", { items, resourceVersion, continue: "" }).violated;
+  };
+  expect(second("4", [at(podB, 3)])).toBeNull();
+  expect(second("5", [at(podB, 3)])).toMatch(/after one of version 4/);
+  expect(second("4", [])).toMatch(/without default\/b/);
+  expect(second("4", [at(podA, 4)])).toMatch(/does not belong/);
+});

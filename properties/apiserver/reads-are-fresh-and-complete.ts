@@ -7,7 +7,13 @@ import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { joinKey, keyOf } from "../cluster/objects.ts";
 import { filterOf, objectsAt, remember, versionsSince } from "./history.ts";
 
-/** Of a list in pages, each page must be fresh, and have only objects that belong to the list. */
+/** The pages of a list so far. */
+interface Pages {
+  readonly version: Revision;
+  readonly keys: ReadonlySet<string>;
+}
+
+/** The pages of a list must all have one version, and be complete together. */
 export const readsAreFreshAndComplete: ClusterProperty = {
   id: "apiserver/reads-are-fresh-and-complete",
   kind: "always",
@@ -17,6 +23,8 @@ export const readsAreFreshAndComplete: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     /** `oldest`: the earliest revision that may answer it. */
     const reads = new Map<RequestId, { readonly request: GetRequest | ListRequest; readonly oldest: Revision }>();
+    /** By selection and token: the pages that a token continues. */
+    const pages = new Map<string, Pages>();
     return ledger.with({
       concerns: { changes: [], messages: ["apiCall", "apiAnswer"], notes: [] },
       onSend({ id: server }, client, message) {
@@ -32,7 +40,7 @@ export const readsAreFreshAndComplete: ClusterProperty = {
           const why =
             request.verb === "get"
               ? whyWrongGet(ledger, request, oldest, message.response)
-              : whyWrongList(ledger, request, oldest, message.response);
+              : whyWrongList(ledger, pages, request, oldest, message.response);
           if (why !== null)
             context.violate(`${server} answers a ${request.verb} of ${request.resource} by ${client} ${why}`);
         }
@@ -51,14 +59,25 @@ function whyWrongGet(ledger: ClusterLedger, request: GetRequest, oldest: Revisio
   return `with ${told === null ? "no" : `version ${told} of`} ${key}, which was out of date at revision ${oldest}`;
 }
 
-function whyWrongList(ledger: ClusterLedger, request: ListRequest, oldest: Revision, response: ApiResponse) {
+function whyWrongList(
+  ledger: ClusterLedger,
+  pages: Map<string, Pages>,
+  request: ListRequest,
+  oldest: Revision,
+  response: ApiResponse,
+) {
   if (response.kind !== "list") return null;
   const version = Number(response.resourceVersion);
   if (version < oldest) return `with version ${version}, where at least ${oldest} is due`;
+  const { resource, namespace, labelSelector, fieldSelector } = request;
+  const keyOfToken = (token: string) => [resource, namespace, labelSelector, fieldSelector, token].join(" ");
+  const earlier = request.continue === "" ? { version, keys: [] } : pages.get(keyOfToken(request.continue));
+  if (earlier !== undefined && earlier.version !== version)
+    return `with a page of version ${version}, after one of version ${earlier.version}`;
   const filter = filterOf(request);
   const stored = objectsAt(ledger, request.resource, version);
   if (filter === null || stored === null) return null;
-  const listed = new Set<string>();
+  const listed = new Set<string>(earlier?.keys);
   for (const item of response.items) {
     const key = keyOf(item);
     const { object, revision } = stored.get(key) ?? {};
@@ -71,7 +90,11 @@ function whyWrongList(ledger: ClusterLedger, request: ListRequest, oldest: Revis
       return `with ${key} of version ${item.metadata.resourceVersion}, which does not belong to the list at version ${version}`;
     listed.add(key);
   }
-  if (request.continue !== "" || response.continue !== "") return null;
+  if (earlier === undefined) return null;
+  if (response.continue !== "") {
+    remember(pages, keyOfToken(response.continue), { version, keys: listed });
+    return response.items.length > request.limit ? `with more than its limit of ${request.limit} objects` : null;
+  }
   for (const [key, { object }] of stored)
     if (!listed.has(key) && filter(object)) return `without ${key}, which belongs to the list at version ${version}`;
   return null;

@@ -21,3 +21,20 @@ test("each selected change comes once, with its type", () => {
   expect(watched(["ADDED", 3], ["BOOKMARK", 4])).toMatch(/skips/);
   expect(watched(["ADDED", 3], ["ADDED", 3])).toMatch(/after version 3/);
 });
+
+test("a watch expires only before the server's list, or beyond its cache", () => {
+  const expiring = (listRevision: number, ringEventsMin: number) =>
+    new ClusterDrill(watchesAreComplete)
+      .put(podA)
+      .put(podA)
+      .step("api-1", { reflector: { listRevision, revision: 3 }, config: { ringEventsMin } })
+      .send("kubelet-1", "api-1", {
+        kind: "apiWatch",
+        watchId: "w",
+        request: listRequest("pods", { resourceVersion: "2" }),
+      } as Loose)
+      .send("api-1", "kubelet-1", { kind: "apiWatchEnd", watchId: "w", status: { code: 410 } } as Loose).violated;
+  expect(expiring(3, 100)).toBeNull();
+  expect(expiring(2, 1)).toBeNull();
+  expect(expiring(2, 100)).toMatch(/must have all later changes/);
+});

@@ -1,6 +1,6 @@
 import type { ResourceName, WatchEvent, WatchId } from "../../models/machinery/api.ts";
 import type { Revision } from "../../models/store/types.ts";
-import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Filter, filterOf, remember } from "./history.ts";
 
@@ -16,7 +16,7 @@ export const watchesAreComplete: ClusterProperty = {
   id: "apiserver/watches-are-complete",
   kind: "always",
   summary:
-    "A watch gets every change that it selects, once, in order and with the right type, and no bookmark skips one.",
+    "A watch gets every change that it selects, once, in order and with the right type, and no bookmark skips one. It expires only if changes may be gone.",
   source:
     "kubernetes api-concepts, Efficient detection of changes, Watch bookmarks; apiserver storage/cacher/cache_watcher.go, convertToWatchEvent",
   monitor(context) {
@@ -24,7 +24,7 @@ export const watchesAreComplete: ClusterProperty = {
     const watches = new Map<WatchId, Watch>();
     return ledger.with({
       concerns: { changes: [], messages: ["apiWatch", "apiWatchEvents", "apiWatchEnd"], notes: [] },
-      onSend({ id }, client, message) {
+      onSend({ id, state }, client, message) {
         if (message.kind === "apiWatchEvents") {
           const watch = watches.get(message.watchId);
           if (watch === undefined) return;
@@ -37,11 +37,24 @@ export const watchesAreComplete: ClusterProperty = {
           const [filter, revision] = [filterOf(request), Number(request.resourceVersion)];
           if (filter !== null && revision > 0 && request.sendInitialEvents !== true)
             remember(watches, watchId, { resource: request.resource, filter, revision });
-        } else if (message.kind === "apiWatchEnd") watches.delete(message.watchId);
+        } else if (message.kind === "apiWatchEnd") {
+          const watch = watches.get(message.watchId);
+          watches.delete(message.watchId);
+          if (watch !== undefined && message.status?.code === 410 && hasAllSince(ledger, state, watch))
+            context.violate(
+              `${id} tells ${client} that version ${watch.revision} of ${watch.resource} has expired, although it must have all later changes`,
+            );
+        }
       },
     });
   },
 };
+
+/** A server has the changes since its own list, up to the least capacity of its cache. */
+function hasAllSince(ledger: ClusterLedger, server: ClusterState, { resource, revision }: Watch): boolean {
+  if (server.kind !== "apiServer" || revision < Math.max(server.reflector.listRevision, ledger.knownFrom)) return false;
+  return ledger.changesBetween(resource, revision, server.reflector.revision).length < server.config.ringEventsMin;
+}
 
 function whyWrong(ledger: ClusterLedger, watch: Watch, { type, object }: WatchEvent): string | null {
   const [from, to] = [watch.revision, Number(object.metadata.resourceVersion)];

@@ -2,7 +2,7 @@ id: B45
 title: After a conflict, a write is computed again from the old object
 suite: control-plane
 source: kubernetes etcd3/store.go, GuaranteedUpdate, without getState after a conflict
-violates: [apiserver/generation-counts-changes]
+violates: [apiserver/generation-counts-changes, apiserver/writes-do-what-was-asked]
 faults: conflict
 edits:
   - file: models/apiserver/rest/write.ts

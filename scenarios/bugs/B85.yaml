@@ -2,9 +2,8 @@ id: B85
 title: A pod that has a node can be bound to another one
 suite: control-plane
 source: kubernetes pkg/registry/core/pod/storage/storage.go, setPodNodeAndMetadata
-violates: [node/node-name-set-once]
+violates: [node/node-name-set-once, apiserver/bindings-are-checked]
 faults: pause, leader change
-properties: [node/node-name-set-once]
 edits:
   - file: models/apiserver/rest/binding.ts
     find: |2

@@ -2,7 +2,7 @@ id: K02
 title: An informer accepts any version when it lists again, and goes back in time
 suite: control-plane
 source: kubernetes#67998
-violates: [apiserver/informers-go-forward]
+violates: [apiserver/informers-go-forward, apiserver/relists-ask-for-their-version]
 faults: stale API server, broken watch
 edits:
   - file: models/machinery/client/informer.ts

@@ -2,7 +2,7 @@ id: K03
 title: An informer asks for ever for a version that its server never reaches
 suite: control-plane
 source: kubernetes#91073
-violates: [apiserver/informers-catch-up]
+violates: [apiserver/informers-catch-up, apiserver/relists-ask-for-their-version]
 faults: stale API server, idle resource
 edits:
   # "Too large resource version" is an error like any other.

@@ -2,9 +2,8 @@ id: K62
 title: A controller manager continues after it has lost its lease
 suite: control-plane
 source: kubernetes#23731
-violates: [workloads/one-acting-leader]
+violates: [workloads/one-acting-leader, apiserver/only-leaders-write]
 faults: error, conflict
-properties: [workloads/one-acting-leader]
 edits:
   - file: models/controllers/manager.ts
     find: |2

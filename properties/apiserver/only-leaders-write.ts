@@ -1,0 +1,22 @@
+import { callLedgerOf } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+
+/** Unlike `workloads/one-acting-leader`, this needs no second candidate, and holds under all faults. */
+export const onlyLeadersWrite: ClusterProperty = {
+  id: "apiserver/only-leaders-write",
+  kind: "always",
+  summary: "A controller manager or scheduler that knows that it does not lead writes nothing but its lease.",
+  source:
+    'kubernetes cmd/kube-controller-manager/app/controllermanager.go, OnStoppedLeading: "leaderelection lost"; kubernetes#23731',
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    calls.listen({
+      called({ request }, { id, state }) {
+        if (state.kind !== "controllerManager" && state.kind !== "scheduler") return;
+        if (request.resource !== "leases" && !state.election.leading)
+          context.violate(`${id} sends a request to ${request.verb} ${request.resource} while it does not lead`);
+      },
+    });
+    return calls.with();
+  },
+};

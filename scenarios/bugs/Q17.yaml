@@ -1,0 +1,10 @@
+id: Q17
+title: A dry run of a patch is stored
+suite: control-plane
+source: kubernetes apiserver registry/generic/registry/dryrun.go; a bug made up for this property
+violates: [apiserver/writes-do-what-was-asked]
+faults: none
+edits:
+  - file: models/apiserver/rest/write.ts
+    find: "request.verb === \"update\" || request.verb === \"patch\" || request.verb === \"create\""
+    replace: "request.verb === \"update\" || request.verb === \"create\""
