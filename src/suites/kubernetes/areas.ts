@@ -6,6 +6,7 @@ import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/worklo
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { weighted } from "../shared/arbitrary.ts";
 import type { EpisodeKind } from "./episodes.ts";
+import { WATCH_FEATURES } from "./features/admission/watches.ts";
 import { ADMISSION_FEATURES } from "./features/admission.ts";
 import { APPS_FEATURES } from "./features/apps.ts";
 import { BUDGET_FEATURES } from "./features/batch/budgets.ts";
@@ -113,7 +114,7 @@ const AREAS: Readonly<Record<string, Area>> = {
   masters: {
     weight: 2,
     workloads: [SERVING_KINDS],
-    features: {},
+    features: WATCH_FEATURES,
     episodes: ["masterGoes", "managerDies", "staleServer", "staleCaches", "clocksOff", "operatedDatabase"],
     isReplicated: true,
   },

@@ -1,6 +1,8 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
-import { anyOf, episodeStart, kubectl, objectRef, session } from "../episode.ts";
+import type { Fault } from "../../../simulator/faults.ts";
+import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import {
   changingPolicy,
@@ -12,6 +14,8 @@ import {
   someAmounts,
 } from "./admission/policies.ts";
 import { tenant } from "./admission/tenant.ts";
+import { WATCH_FEATURES } from "./admission/watches.ts";
+import { rivalWriters } from "./admission/writers.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "./feature.ts";
 
 /** Numbers near that of the pods with which the workloads begin, and one with much room. */
@@ -23,8 +27,8 @@ function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
   return [pods - 1, pods, pods + 1, pods + 2, pods + 20];
 }
 
-function settings(apiServer: Arbitrary<object>, client: object = {}): Arbitrary<ClusterPart> {
-  return apiServer.map((drawn) => ({ system: { config: { apiServer: drawn, client } } }));
+function settings(apiServer: Arbitrary<object>): Arbitrary<ClusterPart> {
+  return apiServer.map((drawn) => ({ system: { config: { apiServer: drawn } } }));
 }
 
 /** A pod that ignores SIGTERM is deleted several times, with any grace periods. */
@@ -70,6 +74,37 @@ function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc.array(fc.tuple(episodeStart(context, 0), session), { minLength: 1, maxLength: 4 }).map((times) => ({
     objects: [rival("rival-1"), rival("rival-2")],
     workload: times.map(([atMs, by], i) => kubectl.apply(atMs, by, [orphan(i)])),
+  }));
+}
+
+/** Bindings take longer than the scheduler waits, so that it binds the same pods again. */
+function lateBindings(context: FeatureContext): Arbitrary<ClusterPart> {
+  const name = "apiCall create pods/binding";
+  const durationMs = context.system.config.client.requestTimeoutMs + 2000;
+  return fc.oneof(fc.constant(0), episodeStart(context)).map((atMs) => {
+    const start = { atMs, on: { effect: "send", detail: name, nth: 1, edge: "before" } } as const;
+    const hold = (to: string): Fault => ({ kind: "clog", ...start, durationMs, from: "self", to, messages: [name] });
+    return { faults: context.cast.apiServers.map(hold) };
+  });
+}
+
+const OTHER_SELECTOR = { selector: { matchExpressions: [{ key: "other", operator: "DoesNotExist" }] } };
+
+/** Changes of a spec that the server must refuse. */
+const FORBIDDEN_CHANGES: Readonly<Record<WorkloadKind, readonly object[]>> = {
+  Deployment: [OTHER_SELECTOR, { replicas: -1 }],
+  ReplicaSet: [OTHER_SELECTOR, { replicas: -1 }],
+  DaemonSet: [OTHER_SELECTOR],
+  StatefulSet: [OTHER_SELECTOR, { replicas: -1 }, { serviceName: "other" }],
+  Job: [OTHER_SELECTOR, { completions: 40 }, { managedBy: "example.com/another" }],
+  CronJob: [],
+};
+
+function immutableFields(context: FeatureContext): Arbitrary<ClusterPart> {
+  return fc.tuple(episodeStart(context, 0), session).map(([atMs, by]) => ({
+    workload: context.plans.flatMap((plan) =>
+      FORBIDDEN_CHANGES[plan.kind].map((spec) => kubectl.patch(atMs, by, workloadRef(plan), { spec })),
+    ),
   }));
 }
 
@@ -127,27 +162,21 @@ export const ADMISSION_FEATURES: FeatureTable = {
     forCluster: (context) => changingPolicy(context, "priorityclasses", defaultPriorityClass),
   },
   tenant: { weight: 1.5, forCluster: tenant },
-  smallWatchCache: {
-    // Watches end every few seconds, and begin again at versions that the ring may have dropped.
-    forCluster: () =>
-      settings(
-        fc.record({
-          ringEventsMin: fc.constantFrom(1, 2, 4),
-          ringEventsMax: fc.constantFrom(4, 16),
-          historyMs: fc.constantFrom(200, 2000),
-        }),
-        { watchTimeoutMs: 10_000 },
-      ),
-  },
+  ...WATCH_FEATURES,
+  rivalWriters: { weight: 1.5, forCluster: rivalWriters },
+  lateBindings: { weight: 0.7, forCluster: lateBindings },
+  immutableFields: { forCluster: immutableFields },
   frequentCompaction: {
     forCluster: () => settings(fc.record({ compactionIntervalMs: fc.constantFrom(1000, 2000, 5000) })),
   },
   fewRequestsInFlight: {
-    weight: 0.5,
+    weight: 0.7,
     forCluster: () =>
-      settings(fc.record({ readsInFlightMax: fc.constantFrom(2, 4, 400), writesInFlightMax: fc.constantFrom(6, 12) })),
+      settings(
+        fc.record({ readsInFlightMax: fc.constantFrom(2, 3, 4, 400), writesInFlightMax: fc.constantFrom(6, 12) }),
+      ),
   },
-  repeatedDeletions: { forCluster: repeatedDeletions },
+  repeatedDeletions: { weight: 1.5, forCluster: repeatedDeletions },
   rivalOwners: { weight: 0.5, forCluster: rivalOwners },
   replacedWorkload: {
     forCluster(context) {

@@ -98,6 +98,7 @@ export function joinParts(parts: readonly (ClusterPart | null)[]): ClusterPart {
   const system = parts.find((part) => part?.system !== undefined)?.system;
   return {
     objects: parts.flatMap((part) => part?.objects ?? []),
+    faults: parts.flatMap((part) => part?.faults ?? []),
     workload: parts.flatMap((part) => part?.workload ?? []),
     ...(system && { system }),
   };

@@ -35,6 +35,9 @@ const hard = someAmounts({
   [`${STORAGE_CLASSES[0]}.storageclass.storage.k8s.io/requests.storage`]: ["1Gi", "3Gi"],
 });
 
+/** A second quota for the same objects, which has room for all of them. */
+const WIDE = { pods: "20", persistentvolumeclaims: "20" };
+
 const limits = fc
   .tuple(
     fc.record(
@@ -86,8 +89,8 @@ const pod = fc
 
 const claim = fc
   .tuple(
-    fc.constantFrom("500Mi", "1Gi", "2Gi", "3Gi"),
-    fc.constantFrom<object[]>({}, {}, { storageClassName: "" }, { storageClassName: STORAGE_CLASSES[0] }),
+    fc.constantFrom("500Mi", "1Gi", "1Gi", "2Gi", "3Gi"),
+    fc.constantFrom<object[]>({}, { storageClassName: "" }, { storageClassName: STORAGE_CLASSES[0] }),
   )
   .map(([storage, named]) => ({
     spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, ...named },
@@ -99,7 +102,7 @@ const service = fc
 
 const anyObject = fc.oneof(
   { weight: 5, arbitrary: fc.tuple(fc.constant("Pod"), pod) },
-  { weight: 2, arbitrary: fc.tuple(fc.constant("PersistentVolumeClaim"), claim) },
+  { weight: 3, arbitrary: fc.tuple(fc.constant("PersistentVolumeClaim"), claim) },
   { weight: 1, arbitrary: fc.tuple(fc.constant("Service"), service) },
   { weight: 1, arbitrary: fc.tuple(fc.constantFrom("ConfigMap", "Secret"), fc.constant({})) },
 );
@@ -155,7 +158,9 @@ export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
       changingQuota(context, [TENANT, "all"], hard),
       sometimes(scoped),
       fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
-      ...STORAGE_CLASSES.map((name) => sometimes(changingPolicy(context, "storageclasses", storageClass(name)))),
+      sometimes(changingQuota(context, [TENANT, "wide"], fc.constant(WIDE))),
+      changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[0])),
+      sometimes(changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[1]))),
     )
     .map(joinParts);
 }
