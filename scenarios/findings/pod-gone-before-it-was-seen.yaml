@@ -42,3 +42,10 @@ edits:
           turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, keyOf(owner), { ...expected, made }) };
           turn.enqueue(keyOf(owner));
         }
+  # The list of those pods outlives the other changes of an expectation.
+  - file: models/machinery/client/expectations.ts
+    find: "creations: old.creations - count,"
+    replace: "made: old.made, creations: old.creations - count,"
+  - file: models/machinery/client/expectations.ts
+    find: "deletions: old.deletions - 1,"
+    replace: "made: old.made, deletions: old.deletions - 1,"
