@@ -32,3 +32,14 @@ test("scaling down waits for the stabilization window", () => {
   expect(scaled(story("50").ends().after(10).gets(target), 1)).toBeNull();
   expect(scaled(story("50").ends().after(9).gets(target), 1)).toMatch(/but 2 are right/);
 });
+
+test("the status has the replicas that were read, and says whether a limit has held the autoscaler back", () => {
+  const reported = (currentReplicas: number, ...types: string[]) => {
+    const conditions = ["AbleToScale", "ScalingActive", ...types].map((type) => ({ type, status: "True" }));
+    const status = { currentReplicas, desiredReplicas: 2, conditions };
+    return story("210").updates(objectOf("HorizontalPodAutoscaler", "web", { status })).violated;
+  };
+  expect(reported(2)).toBeNull();
+  expect(reported(3)).toBe("writes that status.currentReplicas is 3 instead of 2");
+  expect(reported(2, "ScalingLimited")).toBe("writes that ScalingLimited is true");
+});

@@ -4,7 +4,7 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { HorizontalPodAutoscaler, Pod, ReplicaSet, ScalingRules } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { isTrue, keyOf, microsOf, selects, uidOf } from "../../cluster/objects.ts";
 import { sum, wrongCount } from "./counts.ts";
 import { type Reading, recommendationOf } from "./recommendation.ts";
 import { sizeOf } from "./replicasets.ts";
@@ -26,16 +26,25 @@ interface Past {
   readonly uid: string;
   recommendations: readonly Sample[];
   changes: readonly Sample[];
-  /** The replicas that the present sync has read, and those that it should set. */
-  step: readonly [from: number, to: number];
+  /** That of the present sync. */
+  step: Step;
 }
+
+/** The replicas that a sync has read, those that it should set, and the conditions that it should report. */
+interface Step {
+  readonly from: number;
+  readonly to: number;
+  readonly conditions: { readonly ScalingActive?: boolean; readonly ScalingLimited?: boolean };
+}
+
+const NO_STEP: Step = { from: 0, to: 0, conditions: {} };
 
 /** An autoscaler that takes the name of another may inherit its past, so it is not checked until the next leader. */
 export const autoscalersFollowTheirMetrics: ClusterProperty = {
   id: "workloads/apps/autoscalers-follow-their-metrics",
   kind: "always",
   summary:
-    "Each sync of an autoscaler sets exactly the replicas that its metrics, tolerance, stabilization windows, policies and limits give.",
+    "Each sync of an autoscaler sets exactly the replicas that its metrics, tolerance, stabilization windows, policies and limits give, and its status says so.",
   source: "kubernetes pkg/controller/podautoscaler/horizontal.go, reconcileAutoscaler",
   monitor(context) {
     const syncs = syncsOf(context);
@@ -51,10 +60,9 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       if (past !== undefined && past.uid !== uidOf(autoscaler)) return;
       if (last?.verb === "patch" && past !== undefined) {
         const recent = past.changes.filter(({ atUs }) => now - atUs < PERIOD_MAX_US);
-        past.changes = [...recent, { replicas: past.step[1] - past.step[0], atUs: now }];
-        const status = request && updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS)?.status;
-        const wrong = status && wrongCount(status, { currentReplicas: past.step[0], desiredReplicas: past.step[1] });
-        if (wrong) reportSync(context, sync, `writes that ${wrong}`);
+        past.changes = [...recent, { replicas: past.step.to - past.step.from, atUs: now }];
+        const wrong = wrongStatus(request, past.step, wall);
+        if (wrong !== null) reportSync(context, sync, wrong);
       }
       if (last?.verb !== "get") return;
       const target = objectOf<ReplicaSet>(response)!;
@@ -63,31 +71,45 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
         .list<Pod>("pods", namespace)
         .filter((pod) => selects(target.spec.selector, pod.metadata.labels));
       const recommendations = [{ replicas: current, atUs: now }];
-      const known: Past = past ?? { uid: uidOf(autoscaler), recommendations, changes: [], step: [0, 0] };
+      const known: Past = past ?? { uid: uidOf(autoscaler), recommendations, changes: [], step: NO_STEP };
       pasts.set(key, known);
       const reading = { autoscaler, config: sync.config as AutoscalerConfig, current, pods, wall };
-      known.step = [current, rightReplicas(reading, known, now)];
-      const why = wrongScale(request, known);
+      known.step = { from: current, ...rightStep(reading, known, now) };
+      const why = wrongScale(request, known) ?? wrongStatus(request, known.step, wall);
       if (why !== null) reportSync(context, sync as Sync, why);
     });
     return syncs.feed.with();
   },
 };
 
-function wrongScale(request: ApiRequest | null, { step: [from, to] }: Past): string | null {
+function wrongScale(request: ApiRequest | null, { step: { from, to } }: Past): string | null {
   const set = request?.verb === "patch" ? sizeOf(request.patch as unknown as ReplicaSet) : from;
   if (set === to) return null;
   return `${set === from ? `leaves its target at ${from}` : `scales its target from ${from} to ${set}`} replicas, but ${to} are right`;
 }
 
+/** Without a valid metric, the desired replicas stay as they were. Times have whole seconds. */
+function wrongStatus(request: ApiRequest | null, { from, to, conditions }: Step, wall: Micros): string | null {
+  const status = request && updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS)?.status;
+  if (!status) return null;
+  const isStuck = from > 0 && conditions.ScalingActive === false;
+  const wrong = wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) });
+  if (wrong !== null) return `writes that ${wrong}`;
+  for (const [type, right] of Object.entries({ AbleToScale: true, ...conditions }))
+    if (isTrue(status.conditions, type) !== right) return `writes that ${type} is ${!right}`;
+  const { lastScaleTime } = status;
+  const isNow = lastScaleTime !== undefined && Math.abs(wall - microsOf(lastScaleTime)) < SECOND_US;
+  return from === to || isNow ? null : "does not record the time at which it has scaled";
+}
+
 /** Also records the recommendation. A target without replicas is not scaled. */
-function rightReplicas(reading: Reading, past: Past, now: Micros): number {
+function rightStep(reading: Reading, past: Past, now: Micros): Omit<Step, "from"> {
   const { autoscaler, config, current } = reading;
   const { minReplicas = 1, maxReplicas, behavior } = autoscaler.spec;
-  if (current === 0) return 0;
-  if (current < minReplicas || current > maxReplicas) return within(minReplicas, current, maxReplicas);
-  const replicas = recommendationOf(reading);
-  if (replicas === null) return current;
+  if (current > 0 && (current < minReplicas || current > maxReplicas))
+    return { to: within(minReplicas, current, maxReplicas), conditions: {} };
+  const replicas = current === 0 ? null : recommendationOf(reading);
+  if (replicas === null) return { to: current, conditions: { ScalingActive: false } };
   const downSeconds = behavior?.scaleDown?.stabilizationWindowSeconds;
   const downUs = downSeconds === undefined ? config.downscaleStabilizationUs : downSeconds * SECOND_US;
   const upUs = (behavior?.scaleUp?.stabilizationWindowSeconds ?? 0) * SECOND_US;
@@ -95,10 +117,14 @@ function rightReplicas(reading: Reading, past: Past, now: Micros): number {
   const highest = Math.max(replicas, ...ofLast(downUs).map((one) => one.replicas));
   const lowest = Math.min(replicas, ...ofLast(upUs).map((one) => one.replicas));
   past.recommendations = [...ofLast(Math.max(upUs, downUs)), { replicas, atUs: now }];
-  if (behavior === undefined) return within(minReplicas, highest, Math.min(maxReplicas, Math.max(2 * current, 4)));
+  const limited = (least: number, stable: number, most: number) => {
+    const to = within(least, stable, most);
+    return { to, conditions: { ScalingActive: true, ScalingLimited: to !== stable } };
+  };
+  if (behavior === undefined) return limited(minReplicas, highest, Math.min(maxReplicas, Math.max(2 * current, 4)));
   const least = Math.max(minReplicas, current - allowedChange(behavior.scaleDown, -1, current, past, now));
   const most = Math.min(maxReplicas, current + allowedChange(behavior.scaleUp, 1, current, past, now));
-  return within(least, within(lowest, current, highest), most);
+  return limited(least, within(lowest, current, highest), most);
 }
 
 /** By how many replicas the policies allow a target to grow (1) or shrink (-1) now. Percentages round up. */

@@ -32,3 +32,10 @@ test("Recreate waits for old pods, unless they have ended", () => {
   expect(beside({ phase: "Failed" })).toBeNull();
   expect(beside({ deleting: true })).toBe("scales web-2 from 0 to 3 replicas, but pods of web-1 may still run");
 });
+
+test("the oldest set goes first, but unavailable replicas go before all others", () => {
+  const beside = (available: number) => [webSet(0, 1), webSet(1, 2, available), webSet(2, 1)];
+  expect(scaled({}, beside(2), webSet(0, 0, 0, sized(3, 4)))).toBeNull();
+  expect(scaled({}, beside(1), webSet(1, 1, 1, sized(3, 4)))).toBeNull();
+  expect(scaled({}, beside(2), webSet(1, 1, 1, sized(3, 4)))).toMatch(/the older set web-0 goes first/);
+});

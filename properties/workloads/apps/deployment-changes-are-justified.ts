@@ -8,7 +8,9 @@ import {
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, uidOf } from "../../cluster/objects.ts";
 import {
+  availableOf,
   boundsOf,
+  byAge,
   isRecreate,
   isScaling,
   newSetOf,
@@ -25,7 +27,7 @@ export const deploymentChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/deployment-changes-are-justified",
   kind: "always",
   summary:
-    "A Deployment creates one ReplicaSet for each template, scales in proportion, does not roll out in a pause, and with Recreate waits for all old pods.",
+    "A Deployment creates one ReplicaSet for each template, scales in proportion, removes the oldest replicas first, does not roll out in a pause, and with Recreate waits for all old pods.",
   source: "kubernetes pkg/controller/deployment: sync.go, scale and getNewReplicaSet; recreate.go; rolling.go",
   monitor: (context) => judgeRequests(context, { deployment: judge }),
 };
@@ -55,13 +57,23 @@ function whyNot(sync: Sync<Deployment>, { sets, before, after }: Resize, { view 
   }
   if (before !== undefined && before !== newSetOf(owner, sets)) {
     if (isRecreate(owner)) return size === 0 ? null : "Recreate removes all old pods";
-    return size < sizeOf(before) ? null : "it has an old template";
+    return size < sizeOf(before) ? olderSetLeft(owner, sets, before, size) : "it has an old template";
   }
   if (size > wanted || (size < wanted && (isRecreate(owner) || size < (before ? sizeOf(before) : 0))))
     return `it is the new set, and the Deployment wants ${wanted}`;
   const used = isRecreate(owner) ? oldSetInUse(owner, sets, view) : null;
   if (used !== null) return `pods of ${used} may still run`;
   return before === undefined ? wrongNewSet(owner, sets, after) : null;
+}
+
+/** A rolling update first removes unavailable replicas and then available ones, each time from the oldest set on. */
+function olderSetLeft(owner: Deployment, sets: readonly ReplicaSet[], set: ReplicaSet, size: number): string | null {
+  const newSet = newSetOf(owner, sets);
+  const takesAvailable = size < availableOf(set);
+  const older = sets
+    .filter((one) => one !== newSet && one !== set && byAge(one, set) < 0)
+    .find((one) => sizeOf(one) > (takesAvailable ? 0 : availableOf(one)));
+  return older === undefined ? null : `the older set ${older.metadata.name} goes first`;
 }
 
 function wrongNewSet(owner: Deployment, sets: readonly ReplicaSet[], set: ReplicaSet): string | null {

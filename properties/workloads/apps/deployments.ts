@@ -32,7 +32,7 @@ export function boundsOf(deployment: Deployment): { readonly most: number; reado
 }
 
 /** Sorts by creation, and then by name. */
-function byAge({ metadata: one }: ReplicaSet, { metadata: two }: ReplicaSet): number {
+export function byAge({ metadata: one }: ReplicaSet, { metadata: two }: ReplicaSet): number {
   return `${one.creationTimestamp} ${one.name}` < `${two.creationTimestamp} ${two.name}` ? -1 : 1;
 }
 

@@ -4,14 +4,14 @@ import { idleDeploymentsAreDone } from "./idle-deployments-are-done.ts";
 import { SyncStory, web, webSet } from "./testing.ts";
 
 /** Three old pods are available, and the new ones are not. */
-function story(fresh: number, spec: Loose = {}): SyncStory {
+function story(fresh: number, spec: Loose = {}, annotations: Loose = {}): SyncStory {
   const conditions = [
     { type: "Available", status: "True" },
     { type: "Progressing", reason: "ReplicaSetUpdated", lastUpdateTime: "2026-01-01T00:00:00Z" },
   ];
   const counts = { replicas: 3 + fresh, updatedReplicas: fresh, unavailableReplicas: fresh };
   const status = { observedGeneration: 1, readyReplicas: 3, availableReplicas: 3, ...counts, conditions };
-  const metadata = { annotations: { "deployment.kubernetes.io/revision": "2" } };
+  const metadata = { annotations: { "deployment.kubernetes.io/revision": "2", ...annotations } };
   const owner = web("Deployment", { progressDeadlineSeconds: 10, ...spec }, { metadata, status });
   return new SyncStory(idleDeploymentsAreDone, owner, [webSet(1, 3), webSet(2, fresh, 0)]);
 }
@@ -27,4 +27,8 @@ test("a rollout uses all of maxSurge and maxUnavailable", () => {
 test("a rollout that waits has a timer for its deadline", () => {
   expect(story(1).ends().violated).toBe("no timer is set for its progress deadline");
   expect(story(1).ends(20).violated).toBe("no timer is set for its progress deadline");
+});
+
+test("the new set inherits the annotations of the Deployment", () => {
+  expect(story(1, {}, { note: "a" }).ends(11).violated).toBe("web-2 has not got its annotation note");
 });

@@ -1,6 +1,7 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
+import { LAST_APPLIED_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import { combineMonitors } from "../../../src/checkers/shared-monitor.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue } from "../../cluster/objects.ts";
@@ -67,6 +68,11 @@ function revisionsLeft({ owner, view }: Idle<Deployment>, sets: readonly Replica
     if (revisionOf(owner) !== revisionOf(newSet)) return `it has not got the revision of ${name}`;
     if ((newSet.spec.minReadySeconds ?? 0) !== (owner.spec.minReadySeconds ?? 0))
       return `${name} has not got its minReadySeconds`;
+    const [lacking] =
+      Object.entries(owner.metadata.annotations ?? {}).find(
+        ([key, value]) => isInherited(key) && newSet.metadata.annotations?.[key] !== value,
+      ) ?? [];
+    if (lacking !== undefined) return `${name} has not got its annotation ${lacking}`;
   }
   const { paused, revisionHistoryLimit = 10 } = owner.spec;
   const history = old.filter((set) => !isDeleting(set));
@@ -74,6 +80,11 @@ function revisionsLeft({ owner, view }: Idle<Deployment>, sets: readonly Replica
   const cleansUp = paused === true || isRolledOut;
   const isDue = cleansUp && history.length > revisionHistoryLimit && history.every(isUnused);
   return isDue ? `it keeps ${history.length} old sets, and its limit is ${revisionHistoryLimit}` : null;
+}
+
+/** The new set gets all annotations but those of the controller and of apply (deployment/util, annotationsToSkip). */
+function isInherited(annotation: string): boolean {
+  return annotation !== LAST_APPLIED_ANNOTATION && !/^(deployment\.kubernetes\.io\/|deprecated\.)/.test(annotation);
 }
 
 function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | null {

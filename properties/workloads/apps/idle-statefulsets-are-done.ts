@@ -1,5 +1,6 @@
+import type { StatefulSetConfig } from "../../../models/controllers/statefulset/types.ts";
 import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
-import { POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import { POD_INDEX_LABEL, POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
@@ -9,6 +10,7 @@ import {
   byOrdinal,
   isOrdered,
   isRolledOut,
+  isRunningAndReady,
   ordinalOf,
   ordinalsOf,
   statefulSetCounts,
@@ -41,7 +43,7 @@ function workLeft(idle: Idle<StatefulSet>): string | null {
       updatedReplicas: having(updateRevision),
     }) ??
     historyLeft(idle, all) ??
-    (wakeAt === null ? (wrongCount(set.status, { availableReplicas }) ?? podsLeft(set, pods)) : null)
+    (wakeAt === null ? (wrongCount(set.status, { availableReplicas }) ?? podsLeft(idle, pods)) : null)
   );
 }
 
@@ -49,16 +51,24 @@ function revisionOf({ metadata }: Pod): string | undefined {
   return metadata.labels?.[REVISION_HASH_LABEL];
 }
 
-function podsLeft(set: StatefulSet, pods: ReadonlyMap<number, Pod>): string | null {
+function podsLeft({ owner: set, config }: Idle<StatefulSet>, pods: ReadonlyMap<number, Pod>): string | null {
   const ordinals = ordinalsOf(set);
+  const isDue = (ordinal: number) =>
+    isRolledOut(set, ordinal) && revisionOf(pods.get(ordinal)!) !== set.status?.updateRevision;
   const isHealthy = (ordinal: number) => whyUnavailable(set, pods.get(ordinal), END_OF_TIME) === null;
   for (const ordinal of ordinals) {
     const pod = pods.get(ordinal);
     const name = `${set.metadata.name}-${ordinal}`;
     if (pod === undefined) return `pod ${name} is missing`;
     if (isTerminal(pod) && !isDeleting(pod)) return `pod ${name} has ended`;
-    if (isOrdered(set) && !isHealthy(ordinal)) return null;
-    if (!isTerminal(pod) && pod.metadata.labels?.[POD_NAME_LABEL] !== name) return `pod ${name} lacks its name label`;
+    if (isOrdered(set) && !isHealthy(ordinal)) {
+      const isBroken = !isDeleting(pod) && !isRunningAndReady(pod) && isDue(ordinal);
+      const isReplaced = isBroken && (config as StatefulSetConfig).replacesBrokenPods;
+      return isReplaced ? `it waits for pod ${name}, which has an old revision and is not ready` : null;
+    }
+    const { [POD_NAME_LABEL]: ownName, [POD_INDEX_LABEL]: index } = pod.metadata.labels ?? {};
+    if (!isTerminal(pod) && (ownName !== name || index !== String(ordinal)))
+      return `pod ${name} lacks a label of its identity`;
   }
   const surplus = [...pods.keys()].filter((ordinal) => !ordinals.includes(ordinal));
   // An ordered set removes its highest pod, unless that one and a lower one are both unavailable.
@@ -67,7 +77,6 @@ function podsLeft(set: StatefulSet, pods: ReadonlyMap<number, Pod>): string | nu
   const next = surplus.find((ordinal) => !isDeleting(pods.get(ordinal)!) && (!isOrdered(set) || isNext(ordinal)));
   if (next !== undefined) return `pod ${set.metadata.name}-${next} is surplus`;
   if ((isOrdered(set) && surplus.length > 0) || !ordinals.every(isHealthy)) return null;
-  const isOutdated = (ordinal: number) => revisionOf(pods.get(ordinal)!) !== set.status?.updateRevision;
-  const due = ordinals.findLast((ordinal) => isRolledOut(set, ordinal) && isOutdated(ordinal));
+  const due = ordinals.findLast(isDue);
   return due === undefined ? null : `pod ${set.metadata.name}-${due} is due for its update`;
 }

@@ -8,13 +8,15 @@ import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
-import { resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
+import { type ControllerName, resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import { type Owner, View } from "./view.ts";
 
 /** An object that its controller neither works on nor will try again, although its caches show all writes. */
 export interface Idle<O extends KubeObject> {
   readonly owner: O;
   readonly view: View;
+  /** The settings of the controller. */
+  readonly config: unknown;
   /** When a timer enqueues it, by the calendar clock; null: only an event will. */
   readonly wakeAt: Micros | null;
   /** Its latest sync that made a request, if this leader has made one. */
@@ -31,7 +33,7 @@ const EVERY_US: Micros = 300_000;
  * @param reads the resources that the controller reads, beside its own
  * @param workLeft says what is due, as in "it has 2 of 3 pods"; null: nothing
  */
-export function judgeIdle<C extends "replicaset" | "deployment" | "statefulset" | "daemonset">(
+export function judgeIdle<C extends Exclude<ControllerName, "horizontal-pod-autoscaler">>(
   context: ClusterContext,
   controller: C,
   reads: readonly ResourceName[],
@@ -62,7 +64,8 @@ export function judgeIdle<C extends "replicaset" | "deployment" | "statefulset" 
         if (isBusy(slot, key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
         const due = mapGet(slot.queue.dueOf, key);
         const latest = ofLeader(state, syncs.latest(process, controller, key));
-        const why = workLeft({ owner, view, wakeAt: due === undefined ? null : wall + due - now, latest });
+        const wakeAt = due === undefined ? null : wall + due - now;
+        const why = workLeft({ owner, view, config: slot.config, wakeAt, latest });
         if (why !== null)
           context.violate(`${process.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
             uid: uidOf(owner),

@@ -7,6 +7,7 @@ import { deploymentProgressIsReported } from "./deployment-progress-is-reported.
 import { failedDaemonsBackOff } from "./failed-daemons-back-off.ts";
 import { historyIsKept } from "./history-is-kept.ts";
 import { idleDaemonSetsAreDone } from "./idle-daemonsets-are-done.ts";
+import { idleDatabasesAreDone } from "./idle-databases-are-done.ts";
 import { idleDeploymentsAreDone } from "./idle-deployments-are-done.ts";
 import { idleReplicaSetsAreDone } from "./idle-replicasets-are-done.ts";
 import { idleStatefulSetsAreDone } from "./idle-statefulsets-are-done.ts";
@@ -16,7 +17,7 @@ import { scaleDownOrder } from "./scale-down-order.ts";
 import { statefulSetChangesAreJustified } from "./statefulset-changes-are-justified.ts";
 import { statusesMatchTheView } from "./statuses-match-the-view.ts";
 
-/** The documented promises of Deployments, ReplicaSets, StatefulSets, DaemonSets and autoscalers. */
+/** The documented promises of Deployments, ReplicaSets, StatefulSets, DaemonSets, autoscalers and an operator. */
 export const appsProperties: readonly ClusterProperty[] = [
   adoptionsAreJustified,
   podsMatchTheirTemplate,
@@ -34,4 +35,5 @@ export const appsProperties: readonly ClusterProperty[] = [
   idleDeploymentsAreDone,
   idleStatefulSetsAreDone,
   idleDaemonSetsAreDone,
+  idleDatabasesAreDone,
 ];

@@ -3,6 +3,7 @@
  * a controller remembers during a sync is never read.
  */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import { DATABASES, type Database } from "../../../models/controllers/database-operator/types.ts";
 import type { ControllerManagerState } from "../../../models/controllers/types.ts";
 import { type Micros, mapDifference, mapHas } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
@@ -29,12 +30,13 @@ export interface Subjects {
   readonly statefulset: StatefulSet;
   readonly daemonset: DaemonSet;
   readonly "horizontal-pod-autoscaler": HorizontalPodAutoscaler;
+  readonly "database-operator": Database;
 }
 
 export type ControllerName = keyof Subjects;
 
 export function resourceOf(controller: ControllerName): ResourceName {
-  return `${controller.replaceAll("-", "")}s`;
+  return controller === "database-operator" ? DATABASES : `${controller.replaceAll("-", "")}s`;
 }
 
 /** What a controller could read in one step of a sync. */

@@ -2,13 +2,22 @@ import { emptyOrderedMap, orderedMapFrom } from "../../../models/kernel/index.ts
 import { cacheOf, emptyCache } from "../../../models/machinery/client/cache.ts";
 import { EMPTY_QUEUE, queueAdd, queueAddAfter } from "../../../models/machinery/client/workqueue.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
-import { POD_NAME_LABEL, REVISION_ANNOTATION, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import {
+  POD_INDEX_LABEL,
+  POD_NAME_LABEL,
+  REVISION_ANNOTATION,
+  REVISION_HASH_LABEL,
+} from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf } from "../../cluster/objects.ts";
 import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
 
 const MANAGER = "controller-manager-1";
-const RESOURCES = ["pods", "nodes", "replicasets", "controllerrevisions"];
+const RESOURCES = ["pods", "nodes", "replicasets", "controllerrevisions", "persistentvolumeclaims"];
+const CONTROLLERS: Readonly<Record<string, string>> = {
+  HorizontalPodAutoscaler: "horizontal-pod-autoscaler",
+  Database: "database-operator",
+};
 const LABELS = { app: "web" };
 
 export const REFUSED = { kind: "status", status: { status: "Failure", reason: "Forbidden", code: 403 } };
@@ -25,7 +34,7 @@ export class SyncStory {
   #answer: Loose = null;
 
   constructor(property: ClusterProperty, owner: Loose, others: readonly Loose[] = [], config: Loose = {}) {
-    const name = owner.kind === "HorizontalPodAutoscaler" ? "horizontal-pod-autoscaler" : owner.kind.toLowerCase();
+    const name = CONTROLLERS[owner.kind] ?? owner.kind.toLowerCase();
     this.#key = keyOf(owner);
     this.#slot = { name, config: { burstReplicas: 500, ...config }, state: null, started: true, queue: EMPTY_QUEUE };
     const api = { calls: emptyOrderedMap(), informers: [] };
@@ -166,6 +175,7 @@ export function webPod(kind: string, index: number, version = 2, more: Loose = {
     ...LABELS,
     [REVISION_HASH_LABEL]: `v${version}`,
     [POD_NAME_LABEL]: `web-${index}`,
+    [POD_INDEX_LABEL]: String(index),
   };
   return podOf(`web-${index}`, { owner: web(kind), labels, node: `node-${index}`, ...more });
 }
