@@ -140,6 +140,12 @@ function withReplicas(manifest: ManifestSpec, replicas: number): ManifestSpec {
   return scales ? { ...manifest, spec: { ...(manifest["spec"] as object), replicas } } : manifest;
 }
 
+/**
+ * The strategy of StatefulSets with minReadySeconds. Each update of such a set that reaches its first pod shows
+ * kubernetes#136831, which ends the run. So only those get there that a feature gives another strategy.
+ */
+export const FIRST_POD_HELD_BACK = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } };
+
 function workloadOf(plan: WorkloadPlan): ManifestSpec {
   const { kind, name, replicas, surge, unavailable, recreate, parallel } = plan;
   const selector = { matchLabels: { app: name } };
@@ -156,7 +162,8 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
     case "StatefulSet": {
       const podManagementPolicy = parallel ? "Parallel" : "OrderedReady";
       const spec = { ...minReady, replicas, serviceName: name, selector, podManagementPolicy, template };
-      return { apiVersion: "apps/v1", kind, spec: { ...spec, ...claimTemplatesOf(plan) } };
+      const strategy = plan.minReadySeconds === 0 ? {} : FIRST_POD_HELD_BACK;
+      return { apiVersion: "apps/v1", kind, spec: { ...spec, ...strategy, ...claimTemplatesOf(plan) } };
     }
     case "DaemonSet": {
       const rollingUpdate = parallel ? { maxSurge: 1, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: 1 };
