@@ -1,8 +1,10 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { fc } from "../../../harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import type { Fault } from "../../../simulator/faults.ts";
 import { weighted } from "../../shared/arbitrary.ts";
-import { type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
+import { onSend, outage } from "../../shared/episode.ts";
+import { type ClusterEpisodeContext, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
 import { IMAGES } from "../workloads.ts";
 import { perturbationOf } from "./perturbed-changes.ts";
 
@@ -29,36 +31,63 @@ const OPERATOR = {
   watches: ["pods", "persistentvolumeclaims", DATABASE.resource],
 };
 
-const PERTURBATIONS = ["restart", "restart", "staleInformer", "missedEvents", "staleRestart", "lateAnswers"] as const;
+const PERTURBATIONS = ["restart", "staleInformer", "missedEvents", "staleRestart", "lateAnswers"] as const;
 
-const image = fc.constantFrom(IMAGES.v1, IMAGES.stubborn);
+/** A change of a database, and the write with which its operator begins to carry it out. */
+interface Change {
+  specAt(atMs: number): object;
+  readonly write: string;
+}
 
-/** A change of a database. Its claims only grow, so their size follows from the time. */
-const change = fc.oneof(
-  { weight: 3, arbitrary: fc.nat(3).map((replicas) => () => ({ replicas })) },
-  { weight: 2, arbitrary: fc.constant((atMs: number) => ({ storage: `${1024 + atMs}Mi` })) },
-  { weight: 1, arbitrary: image.map((name) => () => ({ image: name })) },
+/** Claims only grow, so their size follows from the time. */
+const GROWTH: Change = { specAt: (atMs) => ({ storage: `${1024 + atMs}Mi` }), write: "update persistentvolumeclaims" };
+
+const UPGRADE: Change = { specAt: () => ({ image: IMAGES.v2 }), write: "delete pods" };
+
+/** The three kinds of change in any order, or two of them. A database that has shrunk may grow again at once. */
+function changesOf(replicas: number): Arbitrary<readonly Change[]> {
+  const shrink: Change = { specAt: () => ({ replicas: replicas - 1 }), write: "delete pods" };
+  const regrow: Change = { specAt: () => ({ replicas }), write: "create pods" };
+  return fc
+    .constantFrom([shrink], [shrink, regrow])
+    .chain((scaling) => fc.shuffledSubarray([[GROWTH], [UPGRADE], scaling], { minLength: 2 }))
+    .map((groups) => groups.flat());
+}
+
+const gapMs = fc.oneof(
+  fc.integer({ min: 50, max: 2000 }),
+  ...[4000, 7000].map((max) => fc.integer({ min: 2000, max })),
 );
+
+/** The operator dies after its first write, or has any other fault, or none. */
+function faultsIn({ write }: Change, atMs: number, context: ClusterEpisodeContext): Arbitrary<readonly Fault[]> {
+  const dies = outage("kill", { atMs, on: onSend(OPERATOR.process, `apiCall ${write}`) }, "self", 100);
+  return fc.oneof(fc.constant([dies]), perturbationOf(OPERATOR, atMs, context, PERTURBATIONS), fc.constant([]));
+}
 
 /** A database is scaled, gets larger claims or another image, or is deleted, while its operator dies or sees stale state. */
 export const operatedDatabase: EpisodeGenerator = (context) =>
-  fc
-    .record({
-      startMs: episodeStart(context, 25_000),
-      spec: fc.record({ replicas: fc.integer({ min: 1, max: 3 }), image }),
-      changes: fc.array(fc.tuple(fc.integer({ min: 1000, max: 7000 }), change), { minLength: 1, maxLength: 4 }),
-      deletion: weighted([3, "none"], [1, "delete"], [1, "recreate"]),
-    })
+  weighted([1, 1], [5, 2], [1, 3])
+    .chain((replicas) =>
+      fc.record({
+        startMs: episodeStart(context, 25_000),
+        spec: fc.record({ replicas: fc.constant(replicas), image: weighted([2, IMAGES.v1], [1, IMAGES.stubborn]) }),
+        changes: changesOf(replicas).chain((changes) =>
+          fc.tuple(...changes.map((change) => fc.tuple(gapMs, fc.constant(change)))),
+        ),
+        deletion: weighted([3, "none"], [1, "delete"], [1, "recreate"]),
+      }),
+    )
     .chain(({ startMs, spec, changes, deletion }) => {
-      let atMs = startMs;
-      const patches = changes.map(([afterMs, specAt]) => {
+      let atMs = startMs + 1000;
+      const workload = [create(startMs, spec)];
+      const faults = changes.map(([afterMs, change]) => {
         atMs += afterMs;
-        return kubectl.patch(atMs, SESSION, DATABASE, { spec: specAt(atMs) });
+        workload.push(kubectl.patch(atMs, SESSION, DATABASE, { spec: change.specAt(atMs) }));
+        return faultsIn(change, atMs - 1, context);
       });
-      const workload = [create(startMs, spec), ...patches];
       if (deletion !== "none") workload.push(kubectl.delete(atMs + 5000, SESSION, DATABASE, { wait: true }));
       if (deletion === "recreate") workload.push(create(atMs + 5001, spec));
-      const faults = patches.map((patch) => perturbationOf(OPERATOR, patch.atMs - 1, context, PERTURBATIONS));
       return fc.tuple(...faults).map((drawn) => ({ workload, faults: drawn.flat() }));
     });
 

@@ -1,14 +1,14 @@
-import { NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
+import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../harness/fast-check.ts";
-import { anyNode, kubectl, objectRef } from "../../episode.ts";
+import { anyNode, type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
-import { failPod, inTurn, patchSpec, rollout, type Step, slowRollout } from "./steps.ts";
+import { failPod, inTurn, patchSpec, rollout, SETTLE, type Step, slowRollout } from "./steps.ts";
 
 const kinds = ["DaemonSet"] as const;
 
-/** Exactly one of the two must be 0. */
+/** Exactly one of the two must be 0. With two to four nodes, 60 % gives another number if it is rounded down. */
 const bounds = fc
-  .tuple(fc.boolean(), fc.constantFrom<(number | string)[]>(1, 2, "10%", "50%", "100%"))
+  .tuple(fc.boolean(), fc.constantFrom<(number | string)[]>(1, 1, 2, "10%", "60%", "60%", "100%"))
   .map(([surges, most]) => ({ maxSurge: surges ? most : 0, maxUnavailable: surges ? 0 : most }))
   .map((rollingUpdate) => ({ updateStrategy: { type: "RollingUpdate", rollingUpdate } }));
 
@@ -20,6 +20,14 @@ const requiring = (operator: string) => {
   return { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } } };
 };
 
+function onOneNode(context: ClusterEpisodeContext) {
+  return anyNode(context).map((node) => ({ nodeSelector: { [HOSTNAME_LABEL]: node } }));
+}
+
+/** Attempts to make a pod fail. Those that meet a failed pod change nothing. */
+const FAILURES = 14;
+const FAILURE_EVERY_MS = 900;
+
 export const DAEMONSET_FEATURES: FeatureTable = {
   daemonBounds: {
     kinds,
@@ -27,7 +35,9 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     groups: ["strategy"],
     forWorkload: (plan, context) => {
       const change = fc.oneof(rollout(plan), slowRollout(plan), patchSpec(plan, bounds));
-      return fc.record({ spec: bounds, workload: inTurn(context, change, change, rollout(plan)) });
+      // An update that is stuck shows how far it may go, and the next one begins with unavailable pods.
+      const workload = inTurn(context, slowRollout(plan), SETTLE, change, rollout(plan));
+      return fc.record({ spec: bounds, workload });
     },
   },
 
@@ -57,15 +67,20 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     },
   },
 
-  /** Pods fail again and again, and the backoff is long enough to matter. */
+  /** Pods fail again and again, and the backoff is long enough to matter. Each node has its own, so most sets have one. */
   daemonsFail: {
     kinds,
     forWorkload: (plan, context) =>
       fc.record({
+        pod: fc.oneof(fc.constant({}), onOneNode(context), onOneNode(context)),
         system: fc
-          .integer({ min: 1, max: 6 })
+          .integer({ min: 2, max: 4 })
           .map((seconds) => controllerSettings({ daemonset: { failedPodsBackoffUs: seconds * 1_000_000 } })),
-        workload: inTurn(context, ...Array.from({ length: 6 }, () => failPod(plan))),
+        workload: fc
+          .tuple(episodeStart(context, FAILURES * FAILURE_EVERY_MS), session, failPod(plan))
+          .map(([startMs, session, step]) =>
+            Array.from({ length: FAILURES }, (_, i) => step(startMs + i * FAILURE_EVERY_MS, session)),
+          ),
       }),
   },
 

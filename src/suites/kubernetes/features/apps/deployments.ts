@@ -2,7 +2,18 @@ import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts
 import { fc } from "../../../../harness/fast-check.ts";
 import { workloadRef } from "../../episode.ts";
 import type { FeatureTable } from "../feature.ts";
-import { disturbance, inTurn, patchSpec, rollout, type Step, scale, slowRollout, undo } from "./steps.ts";
+import {
+  disturbance,
+  failPod,
+  inTurn,
+  patchSpec,
+  rollout,
+  SETTLE,
+  type Step,
+  scale,
+  slowRollout,
+  undo,
+} from "./steps.ts";
 
 const kinds = ["Deployment"] as const;
 
@@ -11,8 +22,8 @@ const RECREATE = { strategy: { type: "Recreate", rollingUpdate: null } };
 /** The API refuses two zeros, but a small percentage may round to 0. */
 const rolling = fc
   .record({
-    maxSurge: fc.constantFrom<(number | string)[]>(0, "0%", 1, 3, "10%", "50%", "100%"),
-    maxUnavailable: fc.constantFrom<(number | string)[]>(0, 1, 7, "10%", "50%", "100%"),
+    maxSurge: fc.constantFrom<(number | string)[]>(0, "0%", 1, 3, "10%", "60%", "100%"),
+    maxUnavailable: fc.constantFrom<(number | string)[]>(0, 1, 7, "10%", "60%", "100%"),
   })
   .filter(({ maxSurge, maxUnavailable }) => maxUnavailable !== 0 || (maxSurge !== 0 && maxSurge !== "0%"))
   .map((rollingUpdate) => ({ strategy: { type: "RollingUpdate", rollingUpdate } }));
@@ -33,7 +44,7 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
       const change = fc.oneof(rollout(plan), undo(plan), scale(plan));
       return fc.record({
         spec: fc.constant(RECREATE),
-        workload: inTurn(context, disturbance(plan), rollout(plan), change),
+        workload: inTurn(context, fc.oneof(failPod(plan), disturbance(plan)), SETTLE, rollout(plan), change),
       });
     },
   },
@@ -64,7 +75,9 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     weight: 1.5,
     forWorkload: (plan, context) => {
       const change = fc.oneof(scale(plan), slowRollout(plan));
-      return fc.record({ workload: inTurn(context, slowRollout(plan), change, scale(plan), rollout(plan)) });
+      // Small changes of size leave nothing to distribute.
+      const farAway = scale(plan, fc.constantFrom(...(plan.replicas > 3 ? [1, 2] : [5, 6])));
+      return fc.record({ workload: inTurn(context, slowRollout(plan), farAway, change, scale(plan), rollout(plan)) });
     },
   },
 

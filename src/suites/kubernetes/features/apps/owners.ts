@@ -1,9 +1,36 @@
 import { DELETION_COST_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../../harness/fast-check.ts";
-import { kubectl, objectRef, workloadRef } from "../../episode.ts";
-import { IMAGES, manifestsOf } from "../../workloads.ts";
+import { weighted } from "../../../shared/arbitrary.ts";
+import { anyNode, type ClusterEpisodeContext, kubectl, objectRef, workloadRef } from "../../episode.ts";
+import { FIRST_POD_HELD_BACK, IMAGES, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable, SERVING_KINDS } from "../feature.ts";
-import { anyPod, disturbance, inTurn, patchPod, patchSpec, rollout, type Step, scale, undo } from "./steps.ts";
+import {
+  anyPod,
+  disturbance,
+  inTurn,
+  patchPod,
+  patchSpec,
+  rollout,
+  SETTLE,
+  type Step,
+  scale,
+  slowRollout,
+  undo,
+} from "./steps.ts";
+
+/**
+ * A pod that is there before its workload, which adopts it, and whose program ends. The pods of the workload's own
+ * template restart, and so never get the phase Succeeded.
+ */
+function endingPod({ kind, name, namespace }: WorkloadPlan, context: ClusterEpisodeContext) {
+  return fc.tuple(anyNode(context), weighted([3, IMAGES.job], [1, IMAGES.failingJob])).map(([nodeName, image]) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: `${name}-${kind === "StatefulSet" ? 0 : "old"}`, namespace, labels: { app: name } },
+    spec: { nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 1, containers: [{ name: "main", image }] },
+  }));
+}
 
 /** Features that several kinds of workload share. */
 export const OWNER_FEATURES: FeatureTable = {
@@ -22,7 +49,7 @@ export const OWNER_FEATURES: FeatureTable = {
     kinds: ["Deployment", "StatefulSet", "DaemonSet"],
     weight: 1.5,
     forWorkload: (plan, context) => {
-      const limit = fc.record({ revisionHistoryLimit: fc.nat(2) });
+      const limit = fc.record({ revisionHistoryLimit: weighted([1, 0], [3, 1], [1, 2]) });
       const change = fc.oneof(rollout(plan), rollout(plan), undo(plan), patchSpec(plan, limit));
       return fc.record({ spec: limit, workload: inTurn(context, rollout(plan), change, change, change) });
     },
@@ -40,7 +67,17 @@ export const OWNER_FEATURES: FeatureTable = {
     groups: ["minReadySeconds"],
     forWorkload: (plan, context) => {
       const seconds = fc.record({ minReadySeconds: fc.nat(6) });
-      return fc.record({ spec: seconds, workload: inTurn(context, rollout(plan), patchSpec(plan, seconds)) });
+      const strategy = plan.kind === "StatefulSet" ? FIRST_POD_HELD_BACK : {};
+      // The pods that are ready stop being available, maybe next to one that is not ready.
+      const longer = patchSpec(plan, fc.constant({ minReadySeconds: 40 }));
+      const steps =
+        plan.kind === "ReplicaSet"
+          ? [slowRollout(plan), scale(plan, fc.constant(plan.replicas + 1)), longer, scale(plan), rollout(plan)]
+          : [fc.oneof(rollout(plan), disturbance(plan)), longer, rollout(plan)];
+      return fc.record({
+        spec: seconds.map((drawn) => ({ ...drawn, ...strategy })),
+        workload: inTurn(context, ...steps, patchSpec(plan, seconds)),
+      });
     },
   },
 
@@ -95,6 +132,27 @@ export const OWNER_FEATURES: FeatureTable = {
     },
   },
 
+  inheritedPod: {
+    kinds: ["ReplicaSet", "StatefulSet"],
+    weight: 0.7,
+    forWorkload: (plan, context) => fc.record({ objects: fc.tuple(endingPod(plan, context)) }),
+  },
+
+  /** A DaemonSet keeps a pod of another template only with OnDelete. */
+  inheritedDaemonPod: {
+    kinds: ["DaemonSet"],
+    weight: 1.5,
+    groups: ["strategy"],
+    forWorkload: (plan, context) => {
+      const rolling = patchSpec(plan, fc.constant({ updateStrategy: { type: "RollingUpdate" } }));
+      return fc.record({
+        objects: fc.tuple(endingPod(plan, context)),
+        spec: fc.constant({ updateStrategy: { type: "OnDelete", rollingUpdate: null } }),
+        workload: inTurn(context, SETTLE, rolling),
+      });
+    },
+  },
+
   /** The workload is deleted without its dependents, and created again, maybe with another template. */
   readopted: {
     kinds: SERVING_KINDS,
@@ -118,17 +176,19 @@ export const OWNER_FEATURES: FeatureTable = {
     kinds: ["Deployment", "ReplicaSet"],
     forWorkload: (plan, context) => {
       const cost = fc
-        .constantFrom("-5", "0", "7")
+        .constantFrom("-5", "-5", "0", "7", "7")
         .map((cost) => ({ annotations: { [DELETION_COST_ANNOTATION]: cost } }));
-      const [up, down] = [scale(plan, fc.integer({ min: 3, max: 6 })), scale(plan, fc.integer({ min: 1, max: 3 }))];
-      return fc.record({ workload: inTurn(context, up, patchPod(plan, cost), down) });
+      // Each step down is a choice of its own.
+      const to = (replicas: number) => scale(plan, fc.constant(replicas));
+      const costs = patchPod(plan, cost);
+      return fc.record({ workload: inTurn(context, to(4), SETTLE, costs, to(3), to(2), costs, to(1), scale(plan)) });
     },
   },
 
   smallBursts: {
     weight: 0.5,
     forCluster: () =>
-      fc.integer({ min: 1, max: 3 }).map((burstReplicas) => ({
+      weighted([3, 1], [2, 2], [1, 3]).map((burstReplicas) => ({
         system: controllerSettings({ replicaset: { burstReplicas }, daemonset: { burstReplicas } }),
       })),
   },

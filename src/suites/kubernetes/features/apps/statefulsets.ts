@@ -1,7 +1,8 @@
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../harness/fast-check.ts";
+import { FIRST_POD_HELD_BACK } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
-import { deletePod, inTurn, patchPod, patchSpec, rollout, scale, slowRollout, undo } from "./steps.ts";
+import { deletePod, inTurn, patchPod, patchSpec, rollout, SETTLE, scale, slowRollout, undo } from "./steps.ts";
 
 const kinds = ["StatefulSet"] as const;
 
@@ -66,10 +67,23 @@ export const STATEFULSET_FEATURES: FeatureTable = {
     forWorkload: (plan, context) =>
       fc.record({
         spec: fc
-          .constantFrom<(number | string)[]>(1, 2, "10%", "50%")
+          .constantFrom<(number | string)[]>(1, 2, "10%", "70%")
           .map((most) => rollingUpdate({ maxUnavailable: most })),
         system: fc.constant(controllerSettings({ statefulset: { allowsMaxUnavailable: true } })),
         workload: inTurn(context, fc.oneof(rollout(plan), slowRollout(plan)), rollout(plan)),
+      }),
+  },
+
+  /** Only a parallel set comes to its update while a pod is not available. It updates all pods but the first. */
+  parallelUpdate: {
+    kinds,
+    groups: ["minReadySeconds"],
+    forWorkload: (plan, context) =>
+      fc.record({
+        spec: fc
+          .integer({ min: 1, max: 3 })
+          .map((minReadySeconds) => ({ ...FIRST_POD_HELD_BACK, podManagementPolicy: "Parallel", minReadySeconds })),
+        workload: inTurn(context, scale(plan, fc.constant(Math.max(3, plan.replicas))), SETTLE, rollout(plan)),
       }),
   },
 
@@ -98,7 +112,6 @@ export const STATEFULSET_FEATURES: FeatureTable = {
 
   identityLabelLost: {
     kinds,
-    weight: 0.5,
     forWorkload: (plan, context) => {
       const labels = fc.constantFrom(POD_NAME_LABEL, POD_INDEX_LABEL).map((label) => ({ labels: { [label]: null } }));
       return fc.record({ workload: inTurn(context, patchPod(plan, labels)) });

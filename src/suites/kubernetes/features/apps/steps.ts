@@ -3,6 +3,7 @@ import type { ClusterOperation } from "../../../../cluster/scenario/operations.t
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
+import { weighted } from "../../../shared/arbitrary.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { goodImage } from "../../operations.ts";
 import { IMAGES } from "../../workloads.ts";
@@ -13,9 +14,20 @@ export type Step = (atMs: number, session: number) => ClusterOperation;
 /** From within one sync up to the start of a few pods. */
 const gapMs = fc.oneof(fc.integer({ min: 1, max: 100 }), ...[1500, 6000].map((max) => fc.integer({ min: 300, max })));
 
+/** Among steps: the next one waits until pods have had the time to start or to end. */
+export const SETTLE = "settle";
+
+const settlingMs = fc.integer({ min: 2000, max: 4000 });
+
 /** The steps in their order, in one session. They move closer together if the fault phase is too short for them. */
-export function inTurn(context: ClusterEpisodeContext, ...steps: Arbitrary<Step>[]): Arbitrary<ClusterOperation[]> {
-  const timed = fc.tuple(...steps.map((step) => fc.tuple(gapMs, step)));
+export function inTurn(
+  context: ClusterEpisodeContext,
+  ...parts: (Arbitrary<Step> | typeof SETTLE)[]
+): Arbitrary<ClusterOperation[]> {
+  const steps = parts.flatMap((part, i) =>
+    part === SETTLE ? [] : [fc.tuple(parts[i - 1] === SETTLE ? settlingMs : gapMs, part)],
+  );
+  const timed = fc.tuple(...steps);
   return fc.tuple(episodeStart(context, 4000 * steps.length), session, timed).map(([startMs, session, drawn]) => {
     const totalMs = drawn.reduce((sum, [gap]) => sum + gap, 0);
     const scale = Math.min(1, (context.chaosMs - startMs) / totalMs);
@@ -27,14 +39,18 @@ export function inTurn(context: ClusterEpisodeContext, ...steps: Arbitrary<Step>
   });
 }
 
+/** Mostly one that the workload has not had, so that it gets a new revision. */
+const nextImage = fc.oneof(goodImage, fc.constantFrom("app:v3", "app:v4", "app:v5"));
+
 /** Sets an image whose pods get ready. */
-export function rollout(plan: WorkloadPlan, image: Arbitrary<string> = goodImage): Arbitrary<Step> {
+export function rollout(plan: WorkloadPlan, image: Arbitrary<string> = nextImage): Arbitrary<Step> {
   return image.map((image) => (atMs, session) => kubectl.setImage(atMs, session, workloadRef(plan), image));
 }
 
-/** Sets an image whose pods get ready late or never. */
+/** Sets an image whose pods get ready late or never. Without a probe, a pod is ready as soon as it runs. */
 export function slowRollout(plan: WorkloadPlan): Arbitrary<Step> {
-  return rollout(plan, fc.constantFrom<string[]>("slow:v2", IMAGES.broken, IMAGES.missing));
+  const images = plan.readinessProbe ? ["slow:v2", IMAGES.broken, IMAGES.missing] : [IMAGES.missing, "missing:v2"];
+  return rollout(plan, fc.constantFrom<string[]>(...images));
 }
 
 export function undo(plan: WorkloadPlan): Arbitrary<Step> {
@@ -43,7 +59,10 @@ export function undo(plan: WorkloadPlan): Arbitrary<Step> {
     .map((toRevision) => (atMs, session) => ({ kind: "rolloutUndo", atMs, session, ...workloadRef(plan), toRevision }));
 }
 
-export function scale(plan: WorkloadPlan, replicas: Arbitrary<number> = fc.nat(6)): Arbitrary<Step> {
+/** Mostly few, because each pod costs events. */
+const anySize = weighted([2, 0], [3, 1], [3, 2], [3, 3], [2, 4], [1, 5], [1, 6]);
+
+export function scale(plan: WorkloadPlan, replicas: Arbitrary<number> = anySize): Arbitrary<Step> {
   return replicas.map((replicas) => (atMs, session) => kubectl.scale(atMs, session, workloadRef(plan), replicas));
 }
 
