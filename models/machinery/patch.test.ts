@@ -111,3 +111,9 @@ describe("strategic merge patches", () => {
     expect(strategicMergePatch(pod, { metadata: { labels: { x: null } } })).toMatchObject({ metadata: { labels: {} } });
   });
 });
+
+test("a deletion in a list removes all elements with its key", () => {
+  const target = { ownerReferences: [{ uid: "a", name: "one" }, { uid: "b" }, { uid: "a", name: "two" }] };
+  const patch = { ownerReferences: [{ uid: "a", $patch: "delete" }] };
+  expect(strategicMergePatch(target, patch)).toEqual({ ownerReferences: [{ uid: "b" }] });
+});

@@ -143,12 +143,12 @@ function mergedList(place: Place, target: readonly Json[], patch: readonly Json[
     return patch.filter((one) => !isObject(one) || one["$patch"] !== "replace").map(withoutDirectives);
   const key = keyAt(place, patch);
   if (key === null) return patch;
-  const result: Json[] = [...target];
+  let result: Json[] = [...target];
   for (const element of patch as readonly JsonObject[]) {
-    const index = result.findIndex((one) => isObject(one) && one[key] === element[key]);
-    if (element["$patch"] === "delete") {
-      if (index >= 0) result.splice(index, 1);
-    } else if (index < 0) result.push(withoutDirectives(element));
+    const isNamed = (one: Json) => isObject(one) && one[key] === element[key];
+    const index = result.findIndex(isNamed);
+    if (element["$patch"] === "delete") result = result.filter((one) => !isNamed(one));
+    else if (index < 0) result.push(withoutDirectives(element));
     else result[index] = mergedObject(elementOf(place), result[index] as JsonObject, element);
   }
   return ordered(result, patch, target, key);

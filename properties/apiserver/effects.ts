@@ -166,6 +166,8 @@ function fitsByKey(before: unknown, patch: unknown, after: unknown, key: string)
     const element = asked.get(id);
     if (element === undefined) return same(old.get(id), now.get(id));
     if (element["$patch"] === "delete") return !now.has(id);
+    const isRepeated = (list: unknown) => listOf(list).filter((one) => fieldsOf(one)[key] === id).length > 1;
+    if (isRepeated(before) || isRepeated(patch)) return now.has(id);
     return now.has(id) && fits(old.get(id), element, now.get(id), "strategic");
   });
 }
