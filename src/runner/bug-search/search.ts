@@ -13,7 +13,7 @@ import { UsageError } from "../../loader/usage-error.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
-import { loadFindings, propertiesBroken } from "../bugs/known-findings.ts";
+import { findingsForWorkers, loadFindings, propertiesBroken } from "../bugs/known-findings.ts";
 import { localBackend, RUNS_UNBOUNDED } from "../campaign/batches.ts";
 import { Guide } from "../campaign/guide.ts";
 import type { Session } from "../campaign/suite-run.ts";
@@ -126,10 +126,11 @@ export async function searchBugs(
   const lanes = Math.min(workers, searches.length);
   const results = new Map<BugSearch, BugSearchResult>();
   const waiting = [...searches];
+  const findings = findingsForWorkers(loadFindings(suitesOf(searches)));
   const runLane = async (lane: number) => {
     const share = Math.floor(workers / lanes) + (lane < workers % lanes ? 1 : 0);
     while (waiting.length > 0 && !signal.aborted) {
-      const pool = new WorkerPool({ workers: share, suites: options.suites ?? [] });
+      const pool = new WorkerPool({ workers: share, suites: options.suites ?? [], findings });
       try {
         for (let tried = 0; tried < BUGS_PER_POOL && waiting.length > 0 && !signal.aborted; tried++) {
           const search = waiting.shift()!;
@@ -231,9 +232,13 @@ async function saveAndReplay(
   };
 }
 
+function suitesOf(searches: readonly BugSearch[]): readonly AnySuite[] {
+  return [...new Set(searches.map(({ suite }) => suite))];
+}
+
 /** The properties that neither a bug nor a known finding has violated, so that nothing shows that they can fail. */
 export function unbrokenProperties(searches: readonly BugSearch[], rows: readonly BugResult[]): readonly string[] {
-  const suites = [...new Set(searches.map(({ suite }) => suite))];
+  const suites = suitesOf(searches);
   const broken = new Set([...rows.map(({ property }) => property), ...propertiesBroken(loadFindings(suites))]);
   const properties = suites.flatMap((suite) => suite.properties);
   return properties.filter(({ id, kind }) => kind !== "sometimes" && !broken.has(id)).map(({ id }) => id);

@@ -74,6 +74,11 @@ export class ViolationAttributor {
     }
   }
 
+  /** Whether known findings explain a violation that needs the seeded bug. A campaign would then not report it. */
+  async hidesBug(scenario: Scenario, violation: Violation): Promise<boolean> {
+    return this.#bug !== null && (await this.isKnownWith(this.#bug.patch, scenario, violation));
+  }
+
   async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {

@@ -175,7 +175,8 @@ async function attribute(
   for (const found of batch.violations) {
     onRun(found.run);
     const attribution = await attributor.judge(found.scenario, found.violation);
-    if (attribution.kind === "new") violations.push(found);
+    if (attribution.kind === "new" && !(await attributor.hidesBug(found.scenario, found.violation)))
+      violations.push(found);
     if (attribution.kind === "known") known.push({ ...found, findings: attribution.findings });
   }
   return { ...batch, violations, known };

@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import type { AnySuite } from "../../harness/suite.ts";
+import { raftSuite } from "../../suites/raft/suite.ts";
+import { type PatchedFinding, ViolationAttributor } from "./judge.ts";
+import { performTask } from "./tasks.ts";
+
+const BUG = { patch: { name: "bug", edits: [] }, properties: null };
+const finding = (name: string) => ({ id: name, suites: ["raft"], properties: ["test"], patch: { name, edits: [] } });
+
+/** Its one property is violated with the bug, unless the patch "fix" is applied too. */
+async function suite(_name: string, patches: readonly { readonly name: string }[] = []): Promise<AnySuite> {
+  const has = (name: string) => patches.some((patch) => patch.name === name);
+  const monitor = ({ violate }: { violate(text: string): void }) => ({
+    atEnd: () => (has("bug") && !has("fix") ? violate("wrong") : undefined),
+  });
+  return { ...raftSuite, properties: [{ id: "test", kind: "always", summary: "", source: "", monitor }] };
+}
+
+async function violationsWith(...findings: readonly PatchedFinding[]): Promise<number> {
+  const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
+  const options = { stopAtViolation: true, selfCheck: false, progress: new SharedArrayBuffer(4) };
+  const task = { suite: "raft", bug: BUG, plan, runs: [0], ...options };
+  return (await performTask("batch", new ViolationAttributor({ suite }, "raft", findings, BUG), task)).violations
+    .length;
+}
+
+test("a violation shows a seeded bug only if no known finding explains it", async () => {
+  expect(await violationsWith(finding("unrelated"))).toBe(1);
+  expect(await violationsWith(finding("unrelated"), finding("fix"))).toBe(0);
+});
