@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createRequest } from "../../models/machinery/client/requests.ts";
 import type { Loose } from "../cluster/testing.ts";
 import { admissionSetsDefaults } from "./admission-sets-defaults.ts";
 import { creating, pod, range } from "./testing.ts";
@@ -11,4 +12,17 @@ test("a pod gets what it lacks, and keeps what it has", () => {
   expect(stored({ requests: { cpu: "100m" }, limits: { cpu: "1" } })).toBeNull();
   expect(stored({ requests: { cpu: "100m" } })).toMatch(/other limits for container main/);
   expect(stored({ requests: { cpu: "1" }, limits: { cpu: "1" } })).toMatch(/other requests/);
+});
+
+test("a selector gets the pod's values of its label keys", () => {
+  const spread = (labelSelector: Loose) => {
+    const topologySpreadConstraints = [{ labelSelector, matchLabelKeys: ["app", "absent"] }];
+    return { ...pod(), spec: { ...pod().spec, topologySpreadConstraints } };
+  };
+  const stored = (labelSelector: Loose) => {
+    const { run } = creating(admissionSetsDefaults, range({}));
+    return run.done(run.call("kubectl", createRequest(spread({}))), spread(labelSelector)).violated;
+  };
+  expect(stored({ matchExpressions: [{ key: "app", operator: "In", values: ["web"] }] })).toBeNull();
+  expect(stored({})).toMatch(/app In web/);
 });

@@ -1,10 +1,10 @@
-import type { KubeObject, PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
+import type { KubeObject, PersistentVolumeClaim, Pod, PodAffinityTerm } from "../../models/machinery/kinds/index.ts";
 import { CLAIM_PROTECTION_FINALIZER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../models/machinery/well-known.ts";
 import { type Policies, withDefaults } from "../cluster/admission.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
-import { keyOf, same } from "../cluster/objects.ts";
+import { keyOf, podAffinityTermsOf, same } from "../cluster/objects.ts";
 import { milliOf } from "../cluster/quota-usage.ts";
 import { admissionListenersOf } from "./admissions.ts";
 
@@ -12,9 +12,9 @@ export const admissionSetsDefaults: ClusterProperty = {
   id: "apiserver/admission-sets-defaults",
   kind: "always",
   summary:
-    "A new pod or claim gets the default resources, classes, tolerations and protection, and keeps what it states itself.",
+    "A new pod or claim gets the default resources, classes, tolerations, label keys and protection, and keeps what it states itself.",
   source:
-    "kubernetes reference, Admission Control: LimitRanger, Priority, DefaultStorageClass, DefaultTolerationSeconds, StorageObjectInUseProtection",
+    "kubernetes reference, Admission Control: LimitRanger, Priority, DefaultStorageClass, DefaultTolerationSeconds, StorageObjectInUseProtection; pkg/registry/core/pod/strategy.go, mutatePodAffinity",
   monitor(context) {
     admissionListenersOf(context).push(({ request, response, policies }) => {
       if (response.kind !== "object" || !["pods", "persistentvolumeclaims"].includes(request.resource)) return;
@@ -28,7 +28,8 @@ export const admissionSetsDefaults: ClusterProperty = {
 
 function differenceOf(policies: Policies, sent: KubeObject, stored: KubeObject): string | null {
   const due = withDefaults(policies, sent);
-  if (stored.kind === "Pod") return podDifference(policies, due as Pod, stored as Pod);
+  if (stored.kind === "Pod")
+    return podDifference(policies, due as Pod, stored as Pod) ?? selectorDifference(sent as Pod, stored as Pod);
   const [wanted, given] = [due, stored].map((claim) => (claim as PersistentVolumeClaim).spec.storageClassName);
   if (wanted !== given) return `the storage class ${given || "none"}, where ${wanted || "none"} is due`;
   return stored.metadata.finalizers?.includes(CLAIM_PROTECTION_FINALIZER) ? null : "no protection";
@@ -60,6 +61,32 @@ function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): st
   return same(stored.spec.tolerations?.slice(tolerations.length) ?? [], added)
     ? null
     : "other default tolerations than are due";
+}
+
+/** The selectors of terms and constraints get a requirement for each of their label keys that the pod has. */
+function selectorDifference(sent: Pod, stored: Pod): string | null {
+  const { labels = {} } = stored.metadata;
+  const added = (operator: string, keys: readonly string[] = []) =>
+    keys.filter((key) => key in labels).map((key) => `${key} ${operator} ${labels[key]}`);
+  const requirementsOf = (term?: Partial<PodAffinityTerm>) =>
+    (term?.labelSelector?.matchExpressions ?? []).map(
+      ({ key, operator, values = [] }) => `${key} ${operator} ${values}`,
+    );
+  const given = termsOf(stored);
+  for (const [i, term] of termsOf(sent).entries()) {
+    if (term.labelSelector === undefined) continue;
+    const due = [
+      ...requirementsOf(term),
+      ...added("In", term.matchLabelKeys),
+      ...added("NotIn", term.mismatchLabelKeys),
+    ];
+    if (!same(due, requirementsOf(given[i]))) return `a selector with other requirements than [${due.join(", ")}]`;
+  }
+  return null;
+}
+
+function termsOf(pod: Pod): readonly Partial<PodAffinityTerm>[] {
+  return [...podAffinityTermsOf(pod), ...(pod.spec.topologySpreadConstraints ?? [])];
 }
 
 function amountsOf(list: Readonly<Record<string, string | number>> = {}): object {

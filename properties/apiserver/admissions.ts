@@ -8,7 +8,7 @@ import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { sharedByRun } from "../cluster/shared.ts";
-import { objectsAt, remember } from "./history.ts";
+import { cachedRevisionOf, objectsAt, remember } from "./history.ts";
 
 const POLICIES = ["limitranges", "resourcequotas", "priorityclasses", "storageclasses"] as const;
 const WEBHOOKS = ["validating", "mutating"].map((kind) => `${kind}webhookconfigurations.admissionregistration.k8s.io`);
@@ -40,8 +40,7 @@ export const admissionListenersOf: (context: ClusterContext) => ((admission: Adm
       called({ id, server, request }) {
         if (request.verb !== "create" || request.subresource !== "" || request.namespace === "") return;
         if (request.resource === "events" || request.dryRun) return;
-        const state = context.processes.find((process) => process.id === server)?.state;
-        remember(known, id, state?.kind === "apiServer" ? state.reflector.revision : 0);
+        remember(known, id, cachedRevisionOf(context, server));
       },
       answered(call, response) {
         const knownFrom = known.get(call.id);

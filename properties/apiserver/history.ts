@@ -1,4 +1,5 @@
 /** What the store had while a request was on its way. */
+import type { ProcessId } from "../../models/kernel/index.ts";
 import type { ResourceName, Selection } from "../../models/machinery/api.ts";
 import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
@@ -48,6 +49,12 @@ export function isUnknownToAServer({ processes }: ClusterContext, revision: Revi
   return processes.some(
     ({ status, state }) => status === "up" && state.kind === "apiServer" && state.reflector.revision < revision,
   );
+}
+
+/** The revision that the caches of an API server show. */
+export function cachedRevisionOf({ processes }: ClusterContext, server: ProcessId): Revision {
+  const state = processes.find(({ id }) => id === server)?.state;
+  return state?.kind === "apiServer" ? state.reflector.revision : 0;
 }
 
 export type Filter = (object: KubeObject) => boolean;

@@ -21,6 +21,7 @@ import { quotaUsageConverges } from "./quota-usage-converges.ts";
 import { quotaUsageIsCounted } from "./quota-usage-is-counted.ts";
 import { quotasAreCharged } from "./quotas-are-charged.ts";
 import { quotasHold } from "./quotas-hold.ts";
+import { quotasLimitUpdates } from "./quotas-limit-updates.ts";
 import { readsAreFreshAndComplete } from "./reads-are-fresh-and-complete.ts";
 import { relistsAskForTheirVersion } from "./relists-ask-for-their-version.ts";
 import { apiServerSituations } from "./sometimes/index.ts";
@@ -61,5 +62,6 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   onlyLeadersWrite,
   relistsAskForTheirVersion,
   writesDoWhatWasAsked,
+  quotasLimitUpdates,
   ...apiServerSituations,
 ];

@@ -9,6 +9,7 @@ import type {
   ObjectMeta,
   OwnerReference,
   Pod,
+  PodAffinityTerm,
   StringMap,
   Uid,
 } from "../../models/machinery/kinds/index.ts";
@@ -65,6 +66,14 @@ export function isTerminal(pod: Pod): boolean {
 /** Whether a pod has neither ended nor is being deleted (controller_utils.go, IsPodActive). */
 export function isActive(pod: Pod): boolean {
   return !isTerminal(pod) && !isDeleting(pod);
+}
+
+/** The required and preferred terms of a pod's affinity and anti-affinity to other pods. */
+export function podAffinityTermsOf({ spec: { affinity } }: Pod): readonly PodAffinityTerm[] {
+  return [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((side) => [
+    ...(side?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
+  ]);
 }
 
 /** An empty selector matches everything, and a missing one nothing. */

@@ -9,7 +9,7 @@ import type {
   Service,
 } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
-import { isTerminal, quantityOf, requestOf, selects } from "./objects.ts";
+import { isTerminal, podAffinityTermsOf, quantityOf, requestOf, selects } from "./objects.ts";
 
 /** An amount in thousandths, so that sums are exact. */
 export function milliOf(quantity: string | number | undefined): number {
@@ -92,13 +92,10 @@ function hasScope(pod: Pod, scope: string): boolean {
   if (scope.startsWith("Not")) return !hasScope(pod, scope.slice("Not".length));
   if (scope === "Terminating") return pod.spec.activeDeadlineSeconds !== undefined;
   if (scope === "BestEffort") return ["cpu", "memory"].every((name) => requestOf(pod, name) + limitOf(pod, name) === 0);
-  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-  const terms = [podAffinity, podAntiAffinity].flatMap((side) => [
-    ...(side?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-    ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
-  ]);
   return (
     scope === "CrossNamespacePodAffinity" &&
-    terms.some(({ namespaces = [], namespaceSelector }) => namespaces.length > 0 || namespaceSelector !== undefined)
+    podAffinityTermsOf(pod).some(
+      ({ namespaces = [], namespaceSelector }) => namespaces.length > 0 || namespaceSelector !== undefined,
+    )
   );
 }

@@ -35,8 +35,10 @@ const hard = someAmounts({
   [`${STORAGE_CLASSES[0]}.storageclass.storage.k8s.io/requests.storage`]: ["1Gi", "3Gi"],
 });
 
-/** A second quota for the same objects, which has room for all of them. */
-const WIDE = { pods: "20", persistentvolumeclaims: "20" };
+/** A second quota for the same objects. It has room for all pods and claims. */
+const wide = fc
+  .constantFrom("1", "1", "2")
+  .map((ports) => ({ pods: "20", persistentvolumeclaims: "20", "services.nodeports": ports }));
 
 const limits = fc
   .tuple(
@@ -139,6 +141,18 @@ function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterO
   );
 }
 
+/** A service whose type changes, and with it the number of its node ports. */
+function growingService(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
+  const change = fc.tuple(episodeStart(context, 0), session, weighted([3, "NodePort"], [1, "ClusterIP"]));
+  const ports = [80, 81].map((port) => ({ name: `p${port}`, port }));
+  return fc.array(change, { minLength: 1, maxLength: 3 }).map((changes) => ({
+    workload: changes.map(([atMs, by, type]) =>
+      kubectl.apply(atMs, by, [namespaced("Service", TENANT, "growing", { spec: { type, ports } })]),
+    ),
+    objects: [namespaced("Service", TENANT, "growing", { spec: { type: "ClusterIP", ports } })],
+  }));
+}
+
 export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
   const priorityClass = {
     apiVersion: "scheduling.k8s.io/v1",
@@ -158,7 +172,8 @@ export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
       changingQuota(context, [TENANT, "all"], hard),
       sometimes(scoped),
       fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
-      sometimes(changingQuota(context, [TENANT, "wide"], fc.constant(WIDE))),
+      fc.option(changingQuota(context, [TENANT, "wide"], wide), { freq: 4 }),
+      growingService(context),
       changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[0])),
       sometimes(changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[1]))),
     )

@@ -1,0 +1,56 @@
+import type { RequestId } from "../../models/kernel/index.ts";
+import type { ResourceQuota } from "../../models/machinery/kinds/index.ts";
+import type { Revision } from "../../models/store/types.ts";
+import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { Change } from "../cluster/ledger.ts";
+import { namespaceOf } from "../cluster/objects.ts";
+import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
+import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
+
+/** The resources whose usage an update can increase. */
+const GROWING = ["services", "persistentvolumeclaims"];
+
+/** A quota counts only if it had no room in any version that the server could know. */
+export const quotasLimitUpdates: ClusterProperty = {
+  id: "apiserver/quotas-limit-updates",
+  kind: "always",
+  summary: "An update increases the usage of a service or a claim only if its quotas have room for the difference.",
+  source: "kubernetes pkg/quota/v1/evaluator/core, Handles; apiserver pkg/admission/plugin/resourcequota, CheckRequest",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    const { ledger } = calls;
+    /** The updates that may still be carried out, with the revision of their server's caches. */
+    const open = new Map<RequestId, { readonly object: string; readonly knownFrom: Revision }>();
+    calls.listen({
+      resources: GROWING,
+      called({ id, server, request }) {
+        const object = `${request.resource} ${keyOfRequest(request)}`;
+        remember(open, id, { object, knownFrom: cachedRevisionOf(context, server) });
+      },
+      answered({ id }, response) {
+        if (response.kind !== "status" || response.status.code < 500) open.delete(id);
+      },
+    });
+    ledger.on(GROWING, (change) => {
+      const { resource, key, revision } = change;
+      const updates = [...open.values()].filter(({ object }) => object === `${resource} ${key}`);
+      const from = Math.min(revision, ...updates.map(({ knownFrom }) => knownFrom));
+      for (const name of ledger.all("resourcequotas").keys()) {
+        if (namespaceOf(name) !== namespaceOf(key)) continue;
+        const versions = versionsSince<ResourceQuota>(ledger, "resourcequotas", name, from);
+        if (versions?.every(({ object }) => object !== null && exceeds(object, change)))
+          context.violate(`${resource} ${key} grows, although quota ${name} has no room for that`, { revision });
+      }
+    });
+    return calls.with();
+  },
+};
+
+function exceeds(quota: ResourceQuota, { resource, before, after }: Change): boolean {
+  if (before === null || after === null || !isInScope(quota, after)) return false;
+  return Object.entries(quota.status?.hard ?? {}).some(([name, hard]) => {
+    const added = (usageOf(name, resource, after) ?? 0) - (usageOf(name, resource, before) ?? 0);
+    return added > 0 && milliOf(quota.status?.used?.[name]) + added > milliOf(hard);
+  });
+}
