@@ -2,7 +2,7 @@ id: B53
 title: A watch from a version that the server has not reached begins with older events
 suite: control-plane
 source: kubernetes apiserver storage/cacher/cache_watcher.go, process, without the comparison with the requested version; etcd#20221
-violates: [apiserver/informers-go-forward]
+violates: [apiserver/informers-go-forward, apiserver/watches-are-complete]
 faults: stale API server
 edits:
   - file: models/apiserver/cacher/watches.ts

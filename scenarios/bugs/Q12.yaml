@@ -2,7 +2,7 @@ id: Q12
 title: A claim that asks for no class gets the default one
 suite: control-plane
 source: kubernetes plugin/pkg/admission/storage/storageclass/setdefault/admission.go, Admit; a bug made up for this property
-violates: [apiserver/admission-sets-defaults]
+violates: [apiserver/admission-sets-defaults, apiserver/admission-refuses-when-due]
 faults: none
 edits:
   - file: models/apiserver/admission/storage.ts

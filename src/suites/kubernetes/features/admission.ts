@@ -2,6 +2,8 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
+import { weighted } from "../../shared/arbitrary.ts";
+import { onSend } from "../../shared/episode.ts";
 import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import {
@@ -34,16 +36,16 @@ function settings(apiServer: Arbitrary<object>): Arbitrary<ClusterPart> {
 /** A pod that ignores SIGTERM is deleted several times, with any grace periods. */
 function repeatedDeletions(context: FeatureContext): Arbitrary<ClusterPart> {
   const deletion = fc.record({
-    afterMs: fc.nat(2500),
+    afterMs: fc.oneof(fc.nat(500), fc.nat(2500)),
     by: session,
-    seconds: fc.constantFrom(undefined, -1, 0, 1, 2, 4, 8),
+    seconds: fc.constantFrom(undefined, -1, 0, 1, 2, 2, 4, 4, 6, 8),
   });
   const containers = [
     { name: "main", image: IMAGES.stubborn, resources: { requests: { cpu: "10m", memory: "16Mi" } } },
   ];
   const pod = namespaced("Pod", "default", "lingering", { spec: { containers, terminationGracePeriodSeconds: 3 } });
   return fc
-    .tuple(episodeStart(context), fc.array(deletion, { minLength: 2, maxLength: 4 }))
+    .tuple(episodeStart(context), fc.array(deletion, { minLength: 4, maxLength: 6 }))
     .map(([atMs, deletions]) => ({
       workload: [
         kubectl.apply(Math.max(0, atMs - 2000), 0, [pod]),
@@ -77,15 +79,28 @@ function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
   }));
 }
 
+/** A leader's requests of one kind are held back, from the first one after a time on. */
+function late(context: FeatureContext, process: string, request: string, atMs: number, durationMs: number) {
+  const name = `apiCall ${request}`;
+  const start = { atMs, on: onSend(process, name, 1, "before") };
+  const hold = (to: string): Fault => ({ kind: "clog", ...start, durationMs, from: "self", to, messages: [name] });
+  return { faults: context.cast.apiServers.map(hold) };
+}
+
 /** Bindings take longer than the scheduler waits, so that it binds the same pods again. */
 function lateBindings(context: FeatureContext): Arbitrary<ClusterPart> {
-  const name = "apiCall create pods/binding";
   const durationMs = context.system.config.client.requestTimeoutMs + 2000;
-  return fc.oneof(fc.constant(0), episodeStart(context)).map((atMs) => {
-    const start = { atMs, on: { effect: "send", detail: name, nth: 1, edge: "before" } } as const;
-    const hold = (to: string): Fault => ({ kind: "clog", ...start, durationMs, from: "self", to, messages: [name] });
-    return { faults: context.cast.apiServers.map(hold) };
-  });
+  return fc
+    .oneof({ weight: 2, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: episodeStart(context) })
+    .map((atMs) => late(context, "schedulerLeader", "create pods/binding", atMs, durationMs));
+}
+
+/** A leader cannot renew its lease for about as long as it may try, while all its other requests succeed. */
+function lateRenewals(context: FeatureContext): Arbitrary<ClusterPart> {
+  const { renewDeadlineMs } = context.system.config.election;
+  return fc
+    .tuple(weighted([3, "managerLeader"], [1, "schedulerLeader"]), episodeStart(context), weighted([1, -500], [4, 500]))
+    .map(([leader, atMs, moreMs]) => late(context, leader, "update leases", atMs, renewDeadlineMs + moreMs));
 }
 
 const OTHER_SELECTOR = { selector: { matchExpressions: [{ key: "other", operator: "DoesNotExist" }] } };
@@ -165,6 +180,7 @@ export const ADMISSION_FEATURES: FeatureTable = {
   ...WATCH_FEATURES,
   rivalWriters: { weight: 1.5, forCluster: rivalWriters },
   lateBindings: { weight: 0.7, forCluster: lateBindings },
+  lateRenewals: { forCluster: lateRenewals },
   immutableFields: { forCluster: immutableFields },
   frequentCompaction: {
     forCluster: () => settings(fc.record({ compactionIntervalMs: fc.constantFrom(1000, 2000, 5000) })),
