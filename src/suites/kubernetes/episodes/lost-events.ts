@@ -13,7 +13,7 @@ import {
   workloadRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
-import { lostEvent } from "./owners.ts";
+import { unseenEvent } from "./owners.ts";
 import { delayedWatchEvents } from "./watch-delays.ts";
 
 /** Resources that controllers write or depend on. */
@@ -41,7 +41,7 @@ export const eventsLost: EpisodeGenerator = (context) =>
     else if (action === "scale" || plan.kind === "ReplicaSet")
       workload.push(kubectl.scale(atMs, 0, ref, plan.replicas + 1), kubectl.scale(at, 0, ref, plan.replicas));
     else workload.push(kubectl.setImage(atMs, 0, ref, IMAGES.v2));
-    return { faults: lost.map(([resource, nth]) => lostEvent(resource, atMs, nth)), workload };
+    return { faults: lost.flatMap(([resource, nth]) => unseenEvent(context, resource, atMs, nth)), workload };
   });
 
 /** A Job starts, while its controller misses events of the Job or of its pods, or gets them late. */
@@ -67,7 +67,7 @@ export const missedJobEvents: EpisodeGenerator = (context) =>
         workload.push(kubectl.delete(atMs + afterMs, 1, objectRef("pods", plan.namespace, `${name}-*`)));
     // Events are lost, or late if `heldMs` is set.
     const faults = lost.flatMap(([resource, nth]) => {
-      if (heldMs === 0) return [lostEvent(resource, atMs, nth)];
+      if (heldMs === 0) return unseenEvent(context, resource, atMs, nth);
       const on = onSend("managerLeader", "apiCall", nth, "before");
       return delayedWatchEvents(context.cast, resource, { atMs, on }, heldMs);
     });
@@ -91,11 +91,11 @@ export const servicesChange: EpisodeGenerator = (context) =>
         : action === "deleteSlices"
           ? [kubectl.delete(atMs, 0, slices)]
           : [kubectl.patch(atMs, 0, slices, { endpoints: [] })];
-    const faults: Fault[] =
+    const faults: readonly Fault[] =
       faultKind === "none"
         ? []
         : faultKind === "manager"
           ? [{ kind: "kill", atMs: atMs + 2, target: "managerLeader", downMs: 200 }]
-          : [lostEvent("endpointslices", atMs, 1)];
+          : unseenEvent(context, "endpointslices", atMs, 1);
     return { faults, workload };
   });

@@ -133,8 +133,9 @@ export const cutWatch: EpisodeGenerator = (context) => {
     afterMs: fc.integer({ min: 0, max: 1000 }),
   }).map(({ atMs, from, to, mode, durationMs, plan, action, afterMs }) => ({
     faults: [
-      mode === "clog"
-        ? { kind: mode, atMs, durationMs, from, to }
+      // Nothing is lost within a host, and a sole master has the API server and both leaders.
+      mode === "clog" || (cast.masters.length === 1 && to.endsWith("Leader"))
+        ? { kind: "clog", atMs, durationMs, from, to }
         : { kind: mode, atMs, durationMs, from, to, loss: 1 },
     ],
     workload:

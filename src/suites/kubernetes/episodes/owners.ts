@@ -4,8 +4,17 @@ import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import { onSend } from "../../shared/episode.ts";
-import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
+import {
+  anyWorkload,
+  type ClusterEpisodeContext,
+  drawEpisode,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  workloadRef,
+} from "../episode.ts";
 import { manifestsOf, namespaceManifest, resourceOf } from "../workloads.ts";
+import { delayedWatchEvents } from "./watch-delays.ts";
 
 /** An object is deleted a second time during its deletion, with another propagation. */
 export const deletedTwice: EpisodeGenerator = (context) =>
@@ -60,13 +69,24 @@ export const orphanDeletion: EpisodeGenerator = (context) =>
       kubectl.scale(atMs + afterMs, 1, ref, plan.replicas + 3),
     ];
     if (recreate) workload.push(kubectl.apply(atMs + 3000, 2, manifestsOf(plan)));
-    return { faults: unseen ? [lostEvent("pods", atMs, nth)] : [], workload };
+    return { faults: unseen ? unseenEvent(context, "pods", atMs, nth) : [], workload };
   });
 
 /** The active controller manager misses one watch event of a resource. */
 export function lostEvent(resource: string, atMs: number, nth: number): Fault {
   const on = { effect: "send", detail: `apiWatchEvents ${resource}`, nth, edge: "before" } as const;
   return { kind: "link", atMs, on, durationMs: 0, from: "self", to: "managerLeader", loss: 1 };
+}
+
+/** The event is lost, and the following ones are late. Nothing is lost within a host, so there it is only late. */
+export function unseenEvent(
+  { cast }: ClusterEpisodeContext,
+  resource: string,
+  atMs: number,
+  nth: number,
+): readonly Fault[] {
+  const lost = lostEvent(resource, atMs, nth);
+  return [lost, ...delayedWatchEvents(cast, resource, { atMs, on: lost.on! }, 2500)];
 }
 
 /**
