@@ -31,7 +31,6 @@ const WRITTEN_BY_THE_CLUSTER: Readonly<Record<string, string>> = {
 const NOT_GENERATED: readonly string[] = [
   "LifecycleHandler.tcpSocket.port",
   "PersistentVolumeSpec.local",
-  "PodTemplateSpec.metadata.finalizers",
   "PriorityClass.description",
   "Volume.persistentVolumeClaim.readOnly",
 ];

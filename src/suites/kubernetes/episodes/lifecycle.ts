@@ -27,12 +27,13 @@ export const nodeAndManagerFail: EpisodeGenerator = (context) => {
     detail: fc.constantFrom(
       "apiCall update nodes/status",
       "apiCall update nodes/status",
+      "apiCall update nodes/status",
       "apiCall update pods/status",
       "apiCall patch nodes",
       "apiCall delete pods",
     ),
-    edge: fc.constantFrom("before", "after"),
-    downMs: fc.constantFrom(200, leaseMs * 2),
+    edge: fc.constantFrom("before", "after", "after", "after"),
+    downMs: fc.constantFrom(200, 200, leaseMs),
   }).map(({ atMs, node, durationMs, detail, edge, downMs }) => {
     const on = onSend("managerLeader", detail, 1, edge);
     const faults: Fault[] = [

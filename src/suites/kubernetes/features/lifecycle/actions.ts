@@ -15,20 +15,34 @@ export type Action = (atMs: number) => readonly ClusterOperation[];
 /** Some actions race with the controllers' reaction to the one before, and others find it finished. */
 const gapMs = fc.constantFrom(0, 5, 30, 300, 1000, 1000, 2500, 5000);
 
+/** The actions one after another. */
+export function sequence(startMs: number, actions: readonly Action[]): Arbitrary<readonly ClusterOperation[]> {
+  return fc.tuple(...actions.map(() => gapMs)).map((gaps) => {
+    let atMs = startMs;
+    return actions.flatMap((act, i) => {
+      atMs += gaps[i]!;
+      return act(atMs);
+    });
+  });
+}
+
 /** Between half of `count` and `count` actions, one after another. */
 export function timeline(
   context: ClusterEpisodeContext,
   action: Arbitrary<Action>,
   count: number,
 ): Arbitrary<readonly ClusterOperation[]> {
-  const steps = fc.array(fc.tuple(gapMs, action), { minLength: Math.ceil(count / 2), maxLength: count, size: "max" });
-  return fc.tuple(episodeStart(context, count * 1500), steps).map(([startMs, drawn]) => {
-    let atMs = startMs;
-    return drawn.flatMap(([gap, act]) => {
-      atMs += gap;
-      return act(atMs);
-    });
-  });
+  const actions = fc.array(action, { minLength: Math.ceil(count / 2), maxLength: count, size: "max" });
+  return fc.tuple(episodeStart(context, count * 1500), actions).chain(([startMs, drawn]) => sequence(startMs, drawn));
+}
+
+/** All of these parts in one. They must have no settings. */
+export function joined(parts: readonly Arbitrary<ClusterPart>[]): Arbitrary<ClusterPart> {
+  return fc.tuple(...parts).map((drawn) => ({
+    objects: drawn.flatMap(({ objects = [] }) => objects),
+    workload: drawn.flatMap(({ workload = [] }) => workload),
+    faults: drawn.flatMap(({ faults = [] }) => faults),
+  }));
 }
 
 /** What the controller manager writes, as verb and resource, and what it watches. */
@@ -76,7 +90,7 @@ export function release(atMs: number, session: number, object: ObjectRef, finali
   return { kind: "patch", atMs, session, ...object, type: "strategic", patch };
 }
 
-export const propagation = fc.constantFrom("Background", "Foreground", "Foreground", "Orphan");
+export const propagation = fc.constantFrom("Background", "Foreground", "Orphan");
 
 /** A pod without a workload. */
 export function barePod(metadata: ManifestSpec, spec: ManifestSpec = {}, image: string = IMAGES.v1): ManifestSpec {

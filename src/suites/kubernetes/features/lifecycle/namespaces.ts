@@ -4,7 +4,7 @@ import { weighted } from "../../../shared/arbitrary.ts";
 import { episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
-import { type Action, barePod, HOLD, release, timeline } from "./actions.ts";
+import { type Action, barePod, HOLD, release } from "./actions.ts";
 
 const SESSION = 1;
 const NAMESPACE = "tenant";
@@ -40,6 +40,7 @@ const DEFINITION: ManifestSpec = {
 export const NAMESPACE_FEATURES: FeatureTable = {
   /** A namespace is deleted with its objects. Finalizers hold some of them, and one comes at the last moment. */
   namespaceDeletion: {
+    weight: 1.5,
     forCluster: (context) =>
       fc
         .record({
@@ -77,19 +78,26 @@ export const NAMESPACE_FEATURES: FeatureTable = {
 
   /** Controllers keep a service account and the root certificate in each namespace, and people change these. */
   namespaceContents: {
-    weight: 0.3,
+    weight: 1.2,
     forCluster: (context) => {
       const certificate = objectRef("configmaps", "default", "kube-root-ca.crt");
-      const action = fc.constantFrom<Action>(
-        (atMs) => [kubectl.delete(atMs, SESSION, certificate)],
-        (atMs) => [kubectl.patch(atMs, SESSION, certificate, { data: { "ca.crt": "another" } })],
+      const actions = fc.shuffledSubarray<Action>(
+        [
+          (atMs) => [kubectl.delete(atMs, SESSION, certificate)],
+          (atMs) => [kubectl.patch(atMs, SESSION, certificate, { data: { "ca.crt": "another" } })],
+          (atMs) => [kubectl.delete(atMs, SESSION, objectRef("serviceaccounts", "default", "default"))],
+        ],
+        { minLength: 3 },
       );
       const system = controllerSettings({
         serviceaccount: {},
         "root-ca-certificate-publisher": { authority: "certificate" },
         namespace: { customResources: ["serviceaccounts"] },
       });
-      return timeline(context, action, 2).map((workload) => ({ system, workload }));
+      // Each change stands alone for a while, because the next one may cause its repair.
+      return fc
+        .tuple(episodeStart(context, 10_000), actions)
+        .map(([atMs, drawn]) => ({ system, workload: drawn.flatMap((act, i) => act(atMs + i * 4000)) }));
     },
   },
 };

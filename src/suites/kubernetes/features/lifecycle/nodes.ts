@@ -3,14 +3,14 @@ import {
   OUT_OF_SERVICE_TAINT,
   ZONE_LABEL,
 } from "../../../../../models/machinery/well-known.ts";
-import { fc } from "../../../../harness/fast-check.ts";
-import type { Fault } from "../../../../simulator/faults.ts";
+import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { outage } from "../../../shared/episode.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
-import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { type Action, barePod, deletePod, HOLD, release, timeline } from "./actions.ts";
+import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
+import { barePod, deletePod, HOLD, joined, release } from "./actions.ts";
 
 const SESSION = 2;
 
@@ -24,23 +24,89 @@ const anyIndex = ({ cast }: FeatureContext) => fc.nat(cast.nodes.length - 1);
 const CONDITIONS = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"];
 
 /** A Node that a person has created, and that has no kubelet. It has never reported, or only once. */
-const unattendedNode = fc
-  .record({
-    ready: fc.constantFrom(null, "True", "True", "False"),
-    conditions: fc.subarray(CONDITIONS, { maxLength: 2 }),
-    zone: weighted([3, "zone-1"], [1, "zone-2"]),
-  })
-  .map(({ ready, conditions, zone }) => (name: string) => ({
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name, labels: { [ZONE_LABEL]: zone } },
-    status: {
-      conditions: [
-        ...(ready === null ? [] : [{ type: "Ready", status: ready }]),
-        ...conditions.map((type) => ({ type, status: "True" })),
-      ],
-    },
+function unattendedNode(name: string, zone: string) {
+  return fc
+    .record({
+      ready: fc.constantFrom(null, "True", "False", "False"),
+      conditions: fc.subarray(CONDITIONS, { maxLength: 2 }),
+    })
+    .map(({ ready, conditions }) => ({
+      apiVersion: "v1",
+      kind: "Node",
+      metadata: { name, labels: { [ZONE_LABEL]: zone } },
+      status: {
+        conditions: [
+          ...(ready === null ? [] : [{ type: "Ready", status: ready }]),
+          ...conditions.map((type) => ({ type, status: "True" })),
+        ],
+      },
+    }));
+}
+
+/** Thresholds at which a zone with so many nodes is just partially disrupted or just not, and just large or just small. */
+function thresholdsNear(lost: number, size: number) {
+  const percent = Math.floor((100 * lost) / size);
+  return fc.record({
+    largeClusterThreshold: weighted([2, size], [1, size - 1]),
+    unhealthyZonePercent: weighted([3, percent], [1, percent + 1]),
+  });
+}
+
+/** A node shuts down, and a person declares it to be out of service after a while. */
+export function outOfService({ chaosMs }: FeatureContext, node: string, atMs: number, afterMs: number) {
+  const taint = {
+    kind: "taint",
+    session: SESSION,
+    node,
+    key: OUT_OF_SERVICE_TAINT,
+    value: "nodeshutdown",
+    effect: "NoExecute",
+  } as const;
+  return {
+    faults: [outage("crash", { atMs }, node, chaosMs)],
+    workload: [
+      { ...taint, atMs: atMs + afterMs + 1, remove: false },
+      { ...taint, atMs: chaosMs, remove: true },
+    ],
+  };
+}
+
+function finishedPod(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
+  return fc.tuple(episodeStart(context), fc.constantFrom(IMAGES.job, IMAGES.failingJob)).map(([atMs, image]) => ({
+    workload: [kubectl.apply(atMs, SESSION, [barePod({ name }, { restartPolicy: "Never" }, image)])],
   }));
+}
+
+/** A pod is deleted before it has a node, and a finalizer holds it. */
+function unscheduledPod(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
+  const pod = barePod({ name, finalizers: [HOLD] }, { nodeSelector: { "example.com/absent": "yes" } });
+  return episodeStart(context, 10_000).map((atMs) => ({
+    workload: [
+      kubectl.apply(atMs, SESSION, [pod]),
+      deletePod(atMs, SESSION, name),
+      release(context.chaosMs, SESSION, objectRef("pods", "default", name)),
+    ],
+  }));
+}
+
+/** A pod names a node that does not exist. That may come near the end of its quarantine, and the informer may lag. */
+function podOfAbsentNode(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
+  const { cast, chaosMs, graceMs } = context;
+  const node = { apiVersion: "v1", kind: "Node", metadata: { name: "absent" } };
+  return fc.tuple(episodeStart(context, 2 * graceMs), weighted([2, false], [1, true])).map(([atMs, comes]) => {
+    const creation = kubectl.apply(atMs, SESSION, [barePod({ name }, { nodeName: "absent" })]);
+    if (!comes) return { workload: [creation] };
+    const comesAt = atMs + graceMs;
+    return {
+      workload: [
+        creation,
+        kubectl.apply(comesAt, SESSION, [node]),
+        kubectl.delete(chaosMs, SESSION, nodeRef("absent")),
+      ],
+      faults: delayedWatchEvents(cast, "nodes", { atMs: comesAt }, graceMs),
+    };
+  });
+}
 
 /** Features of the health of nodes and zones, and of the pods that nodes leave behind. */
 export const NODE_FEATURES: FeatureTable = {
@@ -60,43 +126,71 @@ export const NODE_FEATURES: FeatureTable = {
     },
   },
 
-  /** A node reports that it is not ready, because its runtime is down. Before or after that, it may fall silent. */
+  /**
+   * A node with a pod reports that it is not ready, because its runtime is down. Mostly it also falls silent, before or
+   * after that.
+   */
   runtimeDown: {
-    weight: 0.7,
+    weight: 1.2,
     forCluster: (context) => {
       const { cast, graceMs } = context;
-      const silence = fc.option(fc.tuple(fc.nat(2 * graceMs), lostMs(context)), { freq: 2 });
+      const runtimeDownMs = Math.floor(graceMs / 3);
+      const silence = fc.oneof(
+        { weight: 1, arbitrary: fc.constant(null) },
+        { weight: 1, arbitrary: fc.nat(graceMs) },
+        { weight: 3, arbitrary: fc.integer({ min: graceMs, max: graceMs + runtimeDownMs }) },
+      );
+      const silentMs = fc.integer({ min: graceMs + runtimeDownMs, max: 2 * graceMs });
       return fc
-        .tuple(episodeStart(context, 3 * graceMs), anyIndex(context), lostMs(context), silence)
-        .map(([atMs, at, forMs, silent]) => {
-          const faults = [outage("kill", { atMs }, cast.runtimes[at]!, graceMs + forMs)];
-          if (silent !== null) faults.push(outage("partition", { atMs: atMs + silent[0] }, cast.nodes[at]!, silent[1]));
-          return { faults };
+        .tuple(episodeStart(context, 3 * graceMs, 6000), anyIndex(context), silence, silentMs)
+        .map(([atMs, at, afterMs, forMs]) => {
+          const nodeName = cast.nodes[at]!;
+          const faults = [outage("kill", { atMs }, cast.runtimes[at]!, afterMs === null ? forMs : 4 * graceMs)];
+          if (afterMs !== null) faults.push(outage("partition", { atMs: atMs + afterMs }, nodeName, forMs));
+          const objects = [barePod({ name: "resident" }, { nodeName })];
+          return { objects, faults, system: { config: { kubelet: { runtimeDownMs } } } };
         });
     },
   },
 
-  /** Nodes without a kubelet join, and are deleted later. They disrupt zones at little cost, under low thresholds. */
+  /** A kubelet cannot renew its lease, but it reports its status often enough to count as alive. */
+  leaseHeldUp: {
+    weight: 0.4,
+    forCluster: (context) => {
+      const { cast, graceMs } = context;
+      const held = { kind: "clog", durationMs: 2 * graceMs, messages: ["apiCall update leases"] } as const;
+      return fc.tuple(episodeStart(context, 2 * graceMs), anyIndex(context)).map(([atMs, at]) => ({
+        system: { config: { kubelet: { nodeStatusReportMs: graceMs / 2 } } },
+        faults: cast.apiServers.map((to) => ({ ...held, atMs, from: cast.kubelets[at]!, to })),
+      }));
+    },
+  },
+
+  /** Nodes without a kubelet join the first zone and a new one, and so disrupt them at little cost. They go later. */
   unattendedNodes: {
-    weight: 0.7,
+    weight: 1.2,
     forCluster: (context) =>
-      fc
-        .record({
-          atMs: episodeStart(context, context.chaosMs),
-          nodes: fc.array(unattendedNode, { minLength: 1, maxLength: 5, size: "max" }),
-          largeClusterThreshold: fc.constantFrom(4, 5, 6, 50),
-          unhealthyZonePercent: fc.constantFrom(50, 55, 60, 75),
-        })
-        .map(({ atMs, nodes, ...settings }) => {
-          const objects = nodes.map((node, i) => node(`unattended-${i + 1}`));
-          const deletions = objects.map(({ metadata }) =>
-            kubectl.delete(context.chaosMs, SESSION, nodeRef(metadata.name)),
-          );
-          return {
+      fc.tuple(weighted([1, 0], [1, 2], [4, 3]), weighted([1, 0], [3, 1], [1, 2])).chain(([lost, apart]) => {
+        const zones = [...Array<string>(lost).fill("zone-1"), ...Array<string>(apart).fill("zone-apart")];
+        const attended = Math.ceil(context.cast.nodes.length / context.system.zones);
+        return fc
+          .record({
+            atMs: episodeStart(context, context.chaosMs),
+            objects: fc.tuple(...zones.map((zone, i) => unattendedNode(`unattended-${i + 1}`, zone))),
+            settings: thresholdsNear(Math.max(lost, 2), Math.max(lost, 2) + attended),
+          })
+          .map(({ atMs, objects, settings }) => ({
             system: controllerSettings({ "node-lifecycle": settings }),
-            workload: [kubectl.apply(atMs, SESSION, objects), ...deletions],
-          };
-        }),
+            workload: objects.flatMap((node) => [
+              kubectl.apply(atMs, SESSION, [node]),
+              kubectl.delete(
+                Math.min(context.chaosMs, atMs + 3 * context.graceMs),
+                SESSION,
+                nodeRef(node.metadata.name),
+              ),
+            ]),
+          }));
+      }),
   },
 
   /** Some nodes do not count for the state of their zone. */
@@ -123,57 +217,25 @@ export const NODE_FEATURES: FeatureTable = {
   /** A person declares a node that has shut down to be out of service, perhaps before it counts as lost. */
   outOfService: {
     weight: 0.5,
-    forCluster: (context) => {
-      const { chaosMs, graceMs } = context;
-      return fc
-        .tuple(episodeStart(context, 3 * graceMs), anyNode(context), fc.nat(graceMs))
-        .map(([atMs, node, afterMs]) => {
-          const taint = {
-            kind: "taint",
-            session: SESSION,
-            node,
-            key: OUT_OF_SERVICE_TAINT,
-            value: "nodeshutdown",
-            effect: "NoExecute",
-          } as const;
-          const faults: Fault[] = [outage("crash", { atMs }, node, chaosMs)];
-          return {
-            faults,
-            workload: [
-              { ...taint, atMs: atMs + afterMs + 1, remove: false },
-              { ...taint, atMs: chaosMs, remove: true },
-            ],
-          };
-        });
-    },
+    forCluster: (context) =>
+      fc
+        .tuple(anyNode(context), episodeStart(context, 3 * context.graceMs), fc.nat(context.graceMs))
+        .map((drawn) => outOfService(context, ...drawn)),
   },
 
   /** Few finished pods are kept. Other pods name a node that does not exist, or are deleted before they have one. */
   podCollection: {
-    weight: 0.7,
-    forCluster: (context) => {
-      const names = ["left-1", "left-2", "left-3", "left-4"];
-      const finishes = fc.constantFrom(IMAGES.job, IMAGES.failingJob);
-      const action = fc.tuple(fc.constantFrom(...names), finishes, fc.nat(5)).map(
-        ([name, image, choice]): Action =>
-          (atMs) => {
-            if (choice === 0) return [kubectl.apply(atMs, SESSION, [barePod({ name }, { nodeName: "absent" })])];
-            if (choice > 1)
-              return [kubectl.apply(atMs, SESSION, [barePod({ name }, { restartPolicy: "Never" }, image)])];
-            const unscheduled = barePod(
-              { name, finalizers: [HOLD] },
-              { nodeSelector: { "example.com/absent": "yes" } },
-            );
-            return [kubectl.apply(atMs, SESSION, [unscheduled]), deletePod(atMs, SESSION, name)];
-          },
-      );
-      return fc.tuple(timeline(context, action, 6), fc.nat(2)).map(([changes, terminatedThreshold]) => ({
-        system: controllerSettings({ "pod-garbage-collector": { terminatedThreshold } }),
-        workload: [
-          ...changes,
-          ...names.map((name) => release(context.chaosMs, SESSION, objectRef("pods", "default", name))),
-        ],
-      }));
-    },
+    weight: 1.2,
+    forCluster: (context) =>
+      weighted([1, 0], [4, 1], [1, 2]).chain((terminatedThreshold) =>
+        joined([
+          unscheduledPod(context, "unscheduled"),
+          podOfAbsentNode(context, "stranded"),
+          ...Array.from({ length: terminatedThreshold + 1 }, (_, i) => finishedPod(context, `finished-${i + 1}`)),
+        ]).map((part) => ({
+          ...part,
+          system: controllerSettings({ "pod-garbage-collector": { terminatedThreshold } }),
+        })),
+      ),
   },
 };

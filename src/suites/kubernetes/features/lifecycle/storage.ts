@@ -1,11 +1,18 @@
-import { NO_PROVISIONER, VOLUME_PROTECTION_FINALIZER } from "../../../../../models/machinery/well-known.ts";
+import {
+  BOUND_BY_CONTROLLER_ANNOTATION,
+  NO_PROVISIONER,
+  PROVISIONED_BY_ANNOTATION,
+  VOLUME_PROTECTION_FINALIZER,
+} from "../../../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
-import { anyNode, kubectl, objectRef } from "../../episode.ts";
+import { outage } from "../../../shared/episode.ts";
+import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
-import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { type Action, barePod, deletePod, release, timeline } from "./actions.ts";
+import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
+import { type Action, barePod, deletePod, joined, type ObjectRef, release, sequence, timeline } from "./actions.ts";
+import { outOfService } from "./nodes.ts";
 
 const SESSION = 1;
 const DRIVER = "csi.example.com";
@@ -16,7 +23,7 @@ const reclaimPolicy = fc.constantFrom("Retain", "Delete");
 
 const attachSettings = fc
   .record({
-    unmountUs: fc.constantFrom(3_000_000, 10_000_000, 40_000_000),
+    unmountUs: fc.constantFrom(1_000_000, 3_000_000, 10_000_000, 40_000_000),
     attachUs: fc.constantFrom(100_000, 500_000, 2_000_000),
     detachUs: fc.constantFrom(100_000, 500_000, 2_000_000),
   })
@@ -26,9 +33,9 @@ function claimOf(name: string, spec: ManifestSpec): ManifestSpec {
   return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name, namespace: "default" }, spec };
 }
 
-function volumeOf(name: string, spec: ManifestSpec, labels: ManifestSpec = {}): ManifestSpec {
+function volumeOf(name: string, spec: ManifestSpec, metadata: ManifestSpec = {}): ManifestSpec {
   const csi = { driver: DRIVER, volumeHandle: name };
-  return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, labels }, spec: { ...spec, csi } };
+  return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, ...metadata }, spec: { ...spec, csi } };
 }
 
 function classOf(name: string, fields: ManifestSpec): ManifestSpec {
@@ -47,33 +54,33 @@ function defined(fields: ManifestSpec): ManifestSpec {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-const POOL_CLAIMS = ["pooled-1", "pooled-2", "pooled-3"];
-const POOL_VOLUMES = ["pool-1", "pool-2", "pool-3", "pool-4"];
+const POOL_CLAIMS = ["pooled-1", "pooled-2", "pooled-3", "pooled-4"];
+const POOL_VOLUMES = ["pool-1", "pool-2", "pool-3", "pool-4", "pool-5", "pool-6"];
 
 /** Fields that claims and volumes share. Most values are the usual ones, so that several volumes suit a claim. */
 const shared = {
-  storageClassName: weighted([7, "pool"], [1, "other-pool"]),
+  storageClassName: weighted([8, "static"], [1, "dynamic"], [1, "delayed"]),
   volumeMode: rarely(fc.constantFrom("Block", "Filesystem")),
 };
 
-const poolVolume = (name: string) =>
+const poolVolume = (name: string, claimRef: ManifestSpec | undefined, annotations: ManifestSpec = {}) =>
   fc
     .record({
       ...shared,
-      capacity: fc.constantFrom("1Gi", "2Gi", "3Gi").map((storage) => ({ storage })),
-      accessModes: weighted([4, ["ReadWriteOnce"]], [2, ["ReadWriteOnce", "ReadOnlyMany"]], [1, ["ReadOnlyMany"]]),
+      capacity: fc.constantFrom("1Gi", "2Gi", "3Gi", "4Gi").map((storage) => ({ storage })),
+      accessModes: weighted([6, ["ReadWriteOnce"]], [2, ["ReadWriteOnce", "ReadOnlyMany"]], [1, ["ReadOnlyMany"]]),
       persistentVolumeReclaimPolicy: reclaimPolicy,
-      claimRef: rarely(fc.constantFrom(...POOL_CLAIMS).map((claim) => ({ namespace: "default", name: claim }))),
       tier: fc.constantFrom("fast", "slow"),
     })
-    .map(({ tier, ...spec }) => volumeOf(name, defined(spec), { tier }));
+    .map(({ tier, ...spec }) => volumeOf(name, defined({ ...spec, claimRef }), { labels: { tier }, annotations }));
 
-const poolClaim = (name: string) =>
+const poolClaim = (name: string, storageClassName = shared.storageClassName) =>
   fc
     .record({
       ...shared,
-      resources: fc.constantFrom("1Gi", "1Gi", "2Gi").map((storage) => ({ requests: { storage } })),
-      accessModes: weighted([4, ["ReadWriteOnce"]], [1, ["ReadOnlyMany"]]),
+      storageClassName,
+      resources: fc.constantFrom("1Gi", "1Gi", "2Gi", "4Gi").map((storage) => ({ requests: { storage } })),
+      accessModes: weighted([5, ["ReadWriteOnce"]], [1, ["ReadOnlyMany"]]),
       selector: rarely(fc.constant({ matchLabels: { tier: "fast" } })),
       volumeName: rarely(fc.constantFrom(...POOL_VOLUMES)),
     })
@@ -83,27 +90,121 @@ const create =
   (object: ManifestSpec): Action =>
   (atMs) => [{ kind: "create", atMs, session: SESSION, objects: [object], manifests: [] }];
 
-/** Pods use claims: for a long time, until they complete, or on a node that the scheduler has not chosen. */
-function userAction(context: FeatureContext, names: readonly string[], claims: readonly string[]): Arbitrary<Action> {
-  const name = fc.constantFrom(...names);
-  const creation = fc
-    .tuple(
-      name,
-      fc.constantFrom(...claims),
-      fc.option(anyNode(context), { freq: 2 }),
-      fc.constantFrom(IMAGES.stubborn, IMAGES.job),
-    )
-    .map(([pod, claim, nodeName, image]) =>
-      create(podWith(pod, claim, { restartPolicy: "Never", ...(nodeName !== null && { nodeName }) }, image)),
-    );
-  return fc.oneof(
-    creation,
-    creation,
-    name.map(
-      (pod): Action =>
-        (atMs) => [deletePod(atMs, SESSION, pod)],
+const remove =
+  (object: ObjectRef): Action =>
+  (atMs) => [kubectl.delete(atMs, SESSION, object)];
+
+/** The object is there from the start, or comes later. */
+function arrival(context: FeatureContext, object: ManifestSpec, isLate: boolean): Arbitrary<ClusterPart> {
+  if (!isLate) return fc.constant({ objects: [object] });
+  return episodeStart(context, 3000, Math.floor(context.chaosMs / 2)).map((atMs) => ({
+    workload: create(object)(atMs),
+  }));
+}
+
+/** A volume comes, perhaps reserved for a claim. Few are deleted, or get another reclaim policy. */
+function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arbitrary<ClusterPart> {
+  const namespace = weighted([2, "default"], [1, "kube-public"]);
+  const reserved = rarely(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }).map((ref) => ({ ...ref })));
+  const change = fc.oneof(
+    fc.constant(remove(volumeRef(name))),
+    reclaimPolicy.map(
+      (persistentVolumeReclaimPolicy): Action =>
+        (atMs) => [kubectl.patch(atMs, SESSION, volumeRef(name), { spec: { persistentVolumeReclaimPolicy } })],
     ),
   );
+  return joined([
+    reserved.chain((claimRef) => poolVolume(name, claimRef)).chain((volume) => arrival(context, volume, isLate)),
+    fc.tuple(rarely(change), episodeStart(context)).map(([act, atMs]) => ({ workload: act?.(atMs) ?? [] })),
+  ]);
+}
+
+/** A volume is restored from a backup. It names its claim by UID, which may have got another volume meanwhile. */
+function restoredVolume(context: FeatureContext, claim: string): Arbitrary<ClusterPart> {
+  const claimRef = { namespace: "default", name: claim, uid: `uidOf/persistentvolumeclaims/default/${claim}` };
+  return fc
+    .constantFrom({}, { [BOUND_BY_CONTROLLER_ANNOTATION]: "yes" }, { [PROVISIONED_BY_ANNOTATION]: DRIVER })
+    .chain((annotations) => poolVolume("restored", claimRef, annotations))
+    .chain((volume) => arrival(context, volume, true));
+}
+
+/** A claim comes. It may be deleted, and another one may take its name. */
+function claimLife(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
+  const creation = poolClaim(name).map(create);
+  return fc
+    .tuple(episodeStart(context, context.chaosMs), creation, creation, fc.integer({ min: 1, max: 3 }))
+    .chain(([atMs, first, second, steps]) => sequence(atMs, [first, remove(claimRef(name)), second].slice(0, steps)))
+    .map((workload) => ({ workload }));
+}
+
+/** A pod uses a claim: for a long time or until it completes, perhaps without the scheduler. Both are deleted. */
+function usedClaim(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
+  return fc
+    .record({
+      atMs: episodeStart(context, 10_000),
+      claim: poolClaim(name, weighted([3, "dynamic"], [2, "delayed"])),
+      nodeName: fc.option(anyNode(context), { freq: 2 }),
+      image: weighted<string>([1, IMAGES.v1], [3, IMAGES.job]),
+      claimMs: fc.constantFrom(5, 2000, 2000, 5000),
+      podMs: fc.constantFrom(1000, 7000, 7000, 7000),
+    })
+    .map(({ atMs, claim, nodeName, image, claimMs, podMs }) => ({
+      workload: [
+        ...create(claim)(atMs),
+        ...create(podWith(name, name, { restartPolicy: "Never", ...(nodeName !== null && { nodeName }) }, image))(atMs),
+        ...remove(claimRef(name))(atMs + claimMs),
+        deletePod(Math.min(context.chaosMs, atMs + podMs), SESSION, name),
+      ],
+    }));
+}
+
+function poolClass(context: FeatureContext, name: string, provisioner: string, volumeBindingMode: string) {
+  return fc
+    .tuple(reclaimPolicy, weighted([7, false], [1, true]))
+    .chain(([policy, isLate]) =>
+      arrival(context, classOf(name, { provisioner, volumeBindingMode, reclaimPolicy: policy }), isLate),
+    );
+}
+
+/** What happens to the node that has a disk, before its pod is deleted. */
+function nodeLoss(context: FeatureContext, node: string, atMs: number): Arbitrary<ClusterPart> {
+  return weighted<ClusterPart>(
+    [3, {}],
+    [3, { faults: [outage("partition", { atMs }, node, 2 * context.graceMs)] }],
+    [1, outOfService(context, node, atMs, context.graceMs)],
+  );
+}
+
+/** A pod has a disk, and a pod on another node wants it. The first one is deleted, mostly by force, or completes. */
+function diskHandover(context: FeatureContext, claim: string, [first, second]: readonly [string, string]) {
+  const { cast, chaosMs, graceMs } = context;
+  const { nodes } = cast;
+  return fc.tuple(fc.nat(nodes.length - 1), episodeStart(context, 2 * graceMs, 7000)).chain(([at, atMs]) => {
+    const user = (name: string, nodeName: string | undefined, image: string) =>
+      podWith(name, claim, defined({ nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 5 }), image);
+    return fc
+      .record({
+        loss: nodeLoss(context, nodes[at]!, atMs),
+        isForced: weighted([3, true], [1, false]),
+        image: weighted<string>([5, IMAGES.stubborn], [1, IMAGES.job]),
+        next: weighted<string | undefined>([4, nodes[(at + 1) % nodes.length]], [1, undefined]),
+        wantedMs: fc.constantFrom(-3000, -3000, 0, 1000),
+      })
+      .map(({ loss: { faults = [], workload = [] }, isForced, image, next, wantedMs }): ClusterPart => {
+        const deletedAt = atMs + (faults.length > 0 ? graceMs : 0);
+        const deletion = kubectl.delete(deletedAt, SESSION, objectRef("pods", "default", first));
+        return {
+          objects: [user(first, nodes[at], image)],
+          faults,
+          workload: [
+            ...workload,
+            isForced ? { ...deletion, gracePeriodSeconds: 0 } : deletion,
+            ...create(user(second, next, IMAGES.v1))(Math.max(0, deletedAt + wantedMs)),
+            ...[first, second].map((name) => deletePod(chaosMs, SESSION, name)),
+          ],
+        };
+      });
+  });
 }
 
 /** Features of claims, volumes and attachments. */
@@ -131,77 +232,40 @@ export const STORAGE_FEATURES: FeatureTable = {
 
   /** Claims and volumes of different sizes, modes, classes and labels come and go, and pods use some of them. */
   volumePool: {
-    weight: 1.5,
-    forCluster: (context) => {
-      const [claim, volume] = [fc.constantFrom(...POOL_CLAIMS), fc.constantFrom(...POOL_VOLUMES)];
-      const users = ["pool-user-1", "pool-user-2"];
-      const action = fc.oneof(
-        { weight: 4, arbitrary: claim.chain(poolClaim).map(create) },
-        { weight: 3, arbitrary: userAction(context, users, POOL_CLAIMS) },
-        {
-          weight: 3,
-          arbitrary: claim.map(
-            (name): Action =>
-              (atMs) => [kubectl.delete(atMs, SESSION, claimRef(name))],
-          ),
-        },
-        { weight: 1, arbitrary: volume.chain(poolVolume).map(create) },
-        {
-          weight: 1,
-          arbitrary: volume.map(
-            (name): Action =>
-              (atMs) => [kubectl.delete(atMs, SESSION, volumeRef(name))],
-          ),
-        },
-      );
-      return fc
-        .record({
-          storageClass: fc.record({
-            provisioner: fc.constantFrom(NO_PROVISIONER, DRIVER),
-            reclaimPolicy,
-            volumeBindingMode: fc.constantFrom("Immediate", "Immediate", "WaitForFirstConsumer"),
-          }),
-          volumes: fc.subarray(POOL_VOLUMES).chain((names) => fc.tuple(...names.map(poolVolume))),
-          claims: fc.subarray(POOL_CLAIMS, { minLength: 1 }).chain((names) => fc.tuple(...names.map(poolClaim))),
-          changes: timeline(context, action, 12),
-        })
-        .map(({ storageClass, volumes, claims, changes }) => ({
-          objects: [classOf("pool", storageClass), ...volumes, ...claims],
-          workload: [...changes, ...users.map((name) => deletePod(context.chaosMs, SESSION, name))],
-        }));
-    },
+    weight: 2.5,
+    forCluster: (context) =>
+      fc
+        .constantFrom(NO_PROVISIONER, DRIVER)
+        .chain((provisioner) =>
+          joined([
+            poolClass(context, "static", NO_PROVISIONER, "Immediate"),
+            poolClass(context, "dynamic", DRIVER, "Immediate"),
+            poolClass(context, "delayed", provisioner, "WaitForFirstConsumer"),
+            ...POOL_VOLUMES.map((name, i) => volumeLife(context, name, i >= 4)),
+            restoredVolume(context, POOL_CLAIMS[0]!),
+            ...POOL_CLAIMS.map((name) => claimLife(context, name)),
+            ...["used-1", "used-2"].map((name) => usedClaim(context, name)),
+          ]),
+        ),
   },
 
-  /** Pods on several nodes want one disk, and its claim is deleted under them and created again. */
+  /** A disk passes from one node to another. Its claim may be deleted under its pods, and created again. */
   sharedDisk: {
+    weight: 2,
     forCluster: (context) => {
-      const users = ["disk-user-1", "disk-user-2"];
-      const modes = fc.constantFrom("ReadWriteOnce", "ReadWriteOnce", "ReadWriteMany");
+      const modes = weighted([3, "ReadWriteOnce"], [1, "ReadWriteMany"]);
       return fc.tuple(modes, reclaimPolicy, attachSettings).chain(([mode, policy, system]) => {
         const claim = claimOf("disk", {
           storageClassName: "shared-disk",
           accessModes: [mode],
           resources: { requests: { storage: "1Gi" } },
         });
-        const other = fc.constantFrom<Action>(
-          create(claim),
-          (atMs) => [kubectl.delete(atMs, SESSION, claimRef("disk"))],
-          ...users.map(
-            (name): Action =>
-              (atMs) => [
-                { ...kubectl.delete(atMs, SESSION, objectRef("pods", "default", name)), gracePeriodSeconds: 0 },
-              ],
-          ),
-        );
-        return timeline(context, fc.oneof(userAction(context, users, ["disk"]), other), 8).map((changes) => ({
-          system,
-          objects: [
-            classOf("shared-disk", { provisioner: DRIVER, reclaimPolicy: policy }),
-            claim,
-            podWith(users[0]!, "disk", { terminationGracePeriodSeconds: 5 }, IMAGES.stubborn),
-          ],
-          workload: [...changes, ...users.map((name) => deletePod(context.chaosMs, SESSION, name))],
-        }));
+        const changes = rarely(timeline(context, fc.constantFrom(remove(claimRef("disk")), create(claim)), 3));
+        return joined([
+          fc.constant({ objects: [classOf("shared-disk", { provisioner: DRIVER, reclaimPolicy: policy }), claim] }),
+          diskHandover(context, "disk", ["disk-user-1", "disk-user-2"]),
+          changes.map((workload = []) => ({ workload })),
+        ]).map((part) => ({ ...part, system }));
       });
     },
   },
@@ -218,7 +282,7 @@ export const STORAGE_FEATURES: FeatureTable = {
         const action = fc.constantFrom<Action>(
           create(claim),
           create(volume),
-          (atMs) => [kubectl.delete(atMs, SESSION, claimRef("by-hand"))],
+          remove(claimRef("by-hand")),
           (atMs) => [kubectl.patch(atMs, SESSION, ref, { spec: { claimRef: null } })],
           (atMs) => [kubectl.delete(atMs, SESSION, ref), release(atMs, SESSION, ref, VOLUME_PROTECTION_FINALIZER)],
         );

@@ -24,6 +24,9 @@ function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
   }));
 }
 
+/** A toleration that does not apply to NoExecute taints. */
+const otherEffect = fc.constantFrom(...KEYS).map((key) => ({ key, operator: "Exists", effect: "NoSchedule" }));
+
 function taint(atMs: number, node: string, key: string, taintValue: string | null): ClusterOperation {
   const fields = { key, value: taintValue ?? "", effect: "NoExecute", remove: taintValue === null } as const;
   return { kind: "taint", atMs, session: SESSION, node, ...fields };
@@ -60,7 +63,7 @@ export const TAINT_FEATURES: FeatureTable = {
       const seconds = fc.constantFrom(null, null, -1, 0, 1, 3, 3, 6, 10);
       const tolerations = fc
         .shuffledSubarray([...KEYS, ...KEYS, NOT_READY_TAINT, UNREACHABLE_TAINT], { minLength: 3 })
-        .chain((keys) => fc.tuple(...keys.map((key) => tolerationOf(key, seconds))));
+        .chain((keys) => fc.tuple(otherEffect, ...keys.map((key) => tolerationOf(key, seconds))));
       const start = episodeStart(context, context.chaosMs);
       return fc
         .tuple(anyNode(context), fc.array(tolerations, { minLength: 2, maxLength: 3 }), start)
@@ -71,7 +74,9 @@ export const TAINT_FEATURES: FeatureTable = {
             ([i, later]): Action =>
               (at) => {
                 const ref = objectRef("pods", "default", names[i]!);
-                const changed = lists[i]!.map((one) => ({ ...one, tolerationSeconds: later }));
+                const changed = lists[i]!.map((one) =>
+                  one.effect === "NoExecute" ? { ...one, tolerationSeconds: later } : one,
+                );
                 return later === null
                   ? [
                       { ...deletePod(at, SESSION, names[i]!), gracePeriodSeconds: 0 } as ClusterOperation,
@@ -90,7 +95,16 @@ export const TAINT_FEATURES: FeatureTable = {
               },
           );
           const onNode = taintAction(context, fc.constant(nodeName));
-          return timeline(context, fc.oneof(onNode, onNode, podAction), 5).map((changes) => ({
+          const newcomer = fc.tuple(onNode, tolerations).map(
+            ([taints, list]): Action =>
+              (at) => [
+                ...taints(at),
+                kubectl.apply(at + 100, SESSION, [
+                  barePod({ name: `guest-at-${at}` }, { nodeName, tolerations: list }),
+                ]),
+              ],
+          );
+          return timeline(context, fc.oneof(onNode, newcomer, podAction), 5).map((changes) => ({
             workload: [kubectl.apply(Math.min(atMs, changes[0]!.atMs), SESSION, pods), ...changes],
           }));
         });
