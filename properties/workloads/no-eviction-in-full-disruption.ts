@@ -14,7 +14,8 @@ import { Views } from "./lifecycle/views.ts";
 const TOGETHER_US: Micros = 400_000;
 
 /**
- * Applies once the node lifecycle controller has seen no ready node for two of its periods.
+ * Applies once the node lifecycle controller has seen no ready node for two of its periods, or has itself made the last
+ * ones Unknown.
  *
  * If the last nodes become unknown together, their pods must not be marked as not ready, or no service would have an
  * endpoint left. But the controller decides when it looks at all nodes, and a stale cache may show another one as ready
@@ -86,7 +87,7 @@ function watchTaints(term: Term): void {
     const before = last.get(zone);
     last.set(zone, { name, atUs: term.nowUs });
     if (!health.knowsZones(name)) return null;
-    if (!counted.some(({ metadata }) => health.mayBe(metadata.name, "True")))
+    if (counted.every(({ metadata }) => health.isLost(metadata.name)))
       return `taints ${name} to evict its pods, but no node is ready`;
     if (before === undefined || before.name === name || term.nowUs - before.atUs >= intervalUs) return null;
     return `taints ${name} ${Math.round((term.nowUs - before.atUs) / 1_000)} ms after ${before.name} in the same zone, but may taint only one node in ${Math.round(intervalUs / 1_000)} ms`;

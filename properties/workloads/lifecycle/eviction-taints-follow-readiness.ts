@@ -82,7 +82,7 @@ function partialDisruptionLimit(term: Term, health: NodeHealth): (node: Node) =>
     const { name } = node.metadata;
     const zone = zoneOf(node);
     const peers = term.views.all<Node>("nodes").filter((one) => isCounted(one) && zoneOf(one) === zone);
-    const lost = peers.filter(({ metadata }) => !health.mayBe(metadata.name, "True")).length;
+    const lost = peers.filter(({ metadata }) => health.isLost(metadata.name)).length;
     const hasReady = peers.some(({ metadata }) => !health.mayBe(metadata.name, "False", "Unknown", "none"));
     if (!health.knowsZones(name) || !hasReady || !isPartial(term, lost, peers.length)) return null;
     const intervalUs = reducedIntervalOf(term, peers.length);

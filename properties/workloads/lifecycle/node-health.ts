@@ -24,6 +24,8 @@ interface Health {
   /** Until when it had each readiness, by the term's `awakeUs`. */
   readonly until: Partial<Record<Readiness, Micros>>;
   hasMoved: boolean;
+  /** When a look of the controller last found it silent, by the term's `awakeUs`, and its `signs` at that time. */
+  foundSilent?: { readonly atUs: Micros; readonly signs: number };
 }
 
 export function readinessOf({ status }: Node): Readiness {
@@ -56,6 +58,12 @@ export class NodeHealth {
     this.periodUs = term.setting(NODE_LIFECYCLE, "nodeMonitorPeriodUs", 5_000_000);
     term.onSeen<Node>("nodes", (key, before, after) => this.#nodeSeen(key, before, after));
     term.onSeen<Lease>("leases", (_key, _before, after) => this.#leaseSeen(after));
+    term.judge(NODE_LIFECYCLE, (request, { isRetry }) => {
+      const marksUnknown = request.verb === "update" && request.resource === "nodes" && !isRetry;
+      const health = marksUnknown ? this.#nodes.get(request.name) : undefined;
+      if (health !== undefined) health.foundSilent = { atUs: term.awakeUs, signs: health.signs };
+      return null;
+    });
     let isHindered = true;
     term.onStep(() => {
       const slot = term.slot(NODE_LIFECYCLE);
@@ -86,6 +94,14 @@ export class NodeHealth {
     if (health === undefined) return true;
     const present = this.#statesOf(health);
     return states.some((state) => present.includes(state) || this.#isRecent(health.until[state] ?? NEVER));
+  }
+
+  /** Whether the controller's last look has certainly found a node not ready. Making it Unknown shows that at once. */
+  isLost(name: string): boolean {
+    if (!this.mayBe(name, "True")) return true;
+    const { foundSilent, signs, node } = this.#nodes.get(name) ?? {};
+    if (foundSilent === undefined || foundSilent.signs !== signs) return false;
+    return readinessOf(node!) === "Unknown" || this.#term.awakeUs - foundSilent.atUs < this.periodUs;
   }
 
   /** Whether the controller must know the present nodes of all zones, and has never seen this node in another. */

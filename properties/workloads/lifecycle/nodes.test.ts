@@ -106,6 +106,13 @@ describe("eviction-taints-follow-readiness", () => {
     expect(setsTaints(story("True", "True"), first, [UNREACHABLE])).toMatch(/its Ready condition is True/);
   });
 
+  test("a node counts as lost as soon as the controller makes it Unknown", () => {
+    const run = () => story("Unknown", "Unknown", "True", "True");
+    const third = nodeOf("n2", "Unknown");
+    expect(setsTaints(run().put(third), first, [UNREACHABLE])).toBeNull();
+    expect(setsTaints(run().asks("update", third).after(1).put(third), first, [UNREACHABLE])).toMatch(/3 of the 4/);
+  });
+
   test("violated when it gets no taint, unless no node is ready", () => {
     expect(story("Unknown", "Unknown").after(10).violated).toBeNull();
     expect(story("Unknown", "True").after(10).violated).toMatch(/^has not tainted any of the lost nodes n0/);
