@@ -19,6 +19,9 @@ const nodeRef = (name: string) => objectRef("nodes", "", name);
 /** From a little less than a node may be silent, to long enough for its pods to be evicted. */
 const lostMs = ({ graceMs }: FeatureContext) => fc.integer({ min: Math.floor(graceMs / 2), max: 3 * graceMs });
 
+/** A node that goes until the end of the faults would hide other features, so it goes late. */
+const lateStart = (context: FeatureContext) => episodeStart(context, 12_000, Math.max(3000, context.chaosMs - 20_000));
+
 const anyIndex = ({ cast }: FeatureContext) => fc.nat(cast.nodes.length - 1);
 
 const CONDITIONS = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"];
@@ -47,8 +50,8 @@ function unattendedNode(name: string, zone: string) {
 function thresholdsNear(lost: number, size: number) {
   const percent = Math.floor((100 * lost) / size);
   return fc.record({
-    largeClusterThreshold: weighted([2, size], [1, size - 1]),
-    unhealthyZonePercent: weighted([3, percent], [1, percent + 1]),
+    largeClusterThreshold: weighted([3, size], [1, size - 1]),
+    unhealthyZonePercent: weighted([4, percent], [1, percent + 1]),
   });
 }
 
@@ -127,29 +130,27 @@ export const NODE_FEATURES: FeatureTable = {
   },
 
   /**
-   * A node with a pod reports that it is not ready, because its runtime is down. Mostly it also falls silent, before or
-   * after that.
+   * A node with a pod reports that it is not ready, because its runtime is down. Mostly it also falls silent, before
+   * that or after its kubelet has made the pod ready again. All this takes long, so it begins early.
    */
   runtimeDown: {
-    weight: 1.2,
+    weight: 2,
     forCluster: (context) => {
       const { cast, graceMs } = context;
-      const runtimeDownMs = Math.floor(graceMs / 3);
       const silence = fc.oneof(
         { weight: 1, arbitrary: fc.constant(null) },
         { weight: 1, arbitrary: fc.nat(graceMs) },
-        { weight: 3, arbitrary: fc.integer({ min: graceMs, max: graceMs + runtimeDownMs }) },
+        { weight: 4, arbitrary: fc.integer({ min: graceMs * 1.125, max: graceMs * 1.25 }) },
       );
-      const silentMs = fc.integer({ min: graceMs + runtimeDownMs, max: 2 * graceMs });
-      return fc
-        .tuple(episodeStart(context, 3 * graceMs, 6000), anyIndex(context), silence, silentMs)
-        .map(([atMs, at, afterMs, forMs]) => {
-          const nodeName = cast.nodes[at]!;
-          const faults = [outage("kill", { atMs }, cast.runtimes[at]!, afterMs === null ? forMs : 4 * graceMs)];
-          if (afterMs !== null) faults.push(outage("partition", { atMs: atMs + afterMs }, nodeName, forMs));
-          const objects = [barePod({ name: "resident" }, { nodeName })];
-          return { objects, faults, system: { config: { kubelet: { runtimeDownMs } } } };
-        });
+      // A healthy runtime may be silent for one and a half periods of the node's status, so this must be longer.
+      const system = { config: { kubelet: { runtimeDownMs: graceMs / 2 } } };
+      const forMs = graceMs * 1.5;
+      return fc.tuple(fc.integer({ min: 5000, max: 7000 }), anyIndex(context), silence).map(([atMs, at, afterMs]) => {
+        const nodeName = cast.nodes[at]!;
+        const faults = [outage("kill", { atMs }, cast.runtimes[at]!, afterMs === null ? forMs : 3 * graceMs)];
+        if (afterMs !== null) faults.push(outage("partition", { atMs: atMs + afterMs }, nodeName, forMs));
+        return { objects: [barePod({ name: "resident" }, { nodeName })], faults, system };
+      });
     },
   },
 
@@ -205,21 +206,21 @@ export const NODE_FEATURES: FeatureTable = {
   /** A Node is deleted. It comes back when its host restarts, before or after its pods are collected. */
   nodeDeleted: {
     weight: 0.5,
+    groups: ["nodeRetired"],
     forCluster: (context) =>
-      fc
-        .tuple(episodeStart(context, 2 * context.graceMs), anyNode(context), lostMs(context))
-        .map(([atMs, node, forMs]) => ({
-          faults: [outage("crash", { atMs }, node, forMs)],
-          workload: [kubectl.delete(atMs + 100, SESSION, nodeRef(node))],
-        })),
+      fc.tuple(lateStart(context), anyNode(context), lostMs(context)).map(([atMs, node, forMs]) => ({
+        faults: [outage("crash", { atMs }, node, forMs)],
+        workload: [kubectl.delete(atMs + 100, SESSION, nodeRef(node))],
+      })),
   },
 
   /** A person declares a node that has shut down to be out of service, perhaps before it counts as lost. */
   outOfService: {
     weight: 0.5,
+    groups: ["nodeRetired"],
     forCluster: (context) =>
       fc
-        .tuple(anyNode(context), episodeStart(context, 3 * context.graceMs), fc.nat(context.graceMs))
+        .tuple(anyNode(context), lateStart(context), fc.nat(context.graceMs))
         .map((drawn) => outOfService(context, ...drawn)),
   },
 
