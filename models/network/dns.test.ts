@@ -55,6 +55,13 @@ function ask(name: string, type: DnsType = "A"): string {
   return code === "NOERROR" && records.length > 0 ? records.map(({ value }) => value).join(" | ") : code;
 }
 
+test("pods that share an address keep their own names", () => {
+  const endpoints = ["db-0", "db-1"].map((hostname) => ({ addresses: ["192.168.0.1"], hostname }));
+  const view = { ...VIEW, slices: () => [slice("db", endpoints)] };
+  for (const name of ["db-0.db", "db-1.db", "db"])
+    expect(answerOf(view, "cluster.local", `${name}.shop.svc.cluster.local`, "A").records).toHaveLength(1);
+});
+
 describe("names (kubernetes/dns specification)", () => {
   test.each<[string, DnsType, string]>([
     ["web.shop.svc.cluster.local", "A", "10.96.0.9"],

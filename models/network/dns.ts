@@ -69,7 +69,7 @@ function ofService(
   if (endpoints.length === 0) return NXDOMAIN;
   if (type === "SRV" && host === undefined) return typed(portRecords(service, slices, suffix, asked, null), type);
   return typed(
-    endpoints.map(({ address }) => addressRecord(asked, address)),
+    [...new Set(endpoints.map(({ address }) => address))].map((address) => addressRecord(asked, address)),
     type,
   );
 }
@@ -85,17 +85,18 @@ interface NamedEndpoint {
   readonly ports: NonNullable<EndpointSlice["ports"]>;
 }
 
-/** The ready endpoints, sorted by address and without duplicates. */
+/** The ready endpoints, sorted by address and without duplicates. Pods with one address keep their own names. */
 function readyEndpoints(slices: readonly EndpointSlice[]): readonly NamedEndpoint[] {
   const byAddress = new Map<string, NamedEndpoint>();
   for (const { endpoints, ports = [] } of slices)
     for (const endpoint of endpoints ?? []) {
       const address = endpoint.addresses[0];
       if (address === undefined || endpoint.conditions?.ready === false) continue;
-      const known = byAddress.get(address)?.ports ?? [];
-      byAddress.set(address, { label: labelOf(endpoint, address), address, ports: [...known, ...ports] });
+      const label = labelOf(endpoint, address);
+      const known = byAddress.get(`${address} ${label}`)?.ports ?? [];
+      byAddress.set(`${address} ${label}`, { label, address, ports: [...known, ...ports] });
     }
-  return [...byAddress.keys()].sort().map((address) => byAddress.get(address)!);
+  return [...byAddress.keys()].sort().map((key) => byAddress.get(key)!);
 }
 
 function labelOf({ hostname }: Endpoint, address: string): string {

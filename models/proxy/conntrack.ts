@@ -1,5 +1,6 @@
 /** Finds flows that lead to endpoints that no longer serve (kubernetes pkg/proxy/conntrack/cleanup.go). */
 import { type Micros, mapEach, mapGet, type Note } from "../kernel/index.ts";
+import { targetKey } from "./endpoints.ts";
 import { isExpired } from "./kernel.ts";
 import { note } from "./notes.ts";
 import { frontendKey, nodePortKey } from "./rules.ts";
@@ -35,7 +36,7 @@ function whyStale(before: Kernel, kernel: Kernel, config: ProxyConfig, flow: Flo
   if (rule === null)
     return flow.target !== null && ruleFor(before, config.address, flow) !== null ? note.flowOfNoService : null;
   // If no endpoint serves, all flows are stale (kubernetes#110301, kubernetes#139628).
-  if (flow.target !== null) return rule.serving.includes(flow.target.ip) ? null : note.staleFlow;
+  if (flow.target !== null) return rule.serving.includes(targetKey(flow.target)) ? null : note.staleFlow;
   // The flow began before the rule, and would never reach the endpoints (kubernetes#105657).
   return note.blackHole;
 }

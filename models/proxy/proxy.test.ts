@@ -176,7 +176,7 @@ describe("packets", () => {
   test("reach a load balancer's address only from allowed sources", () => {
     const net = new Net(config(1));
     net.api.put({
-      ...service({ type: "LoadBalancer", loadBalancerSourceRanges: ["203.0.113.0/24"] }),
+      ...service({ type: "LoadBalancer", loadBalancerSourceRanges: [" 203.0.113.0/24"] }),
       status: { loadBalancer: { ingress: [{ ip: "198.51.100.7" }] } },
     });
     net.api.put(slice(["1.2"]));
@@ -307,6 +307,14 @@ describe("flows of datagrams", () => {
     net.run(2 * SECOND);
     expect(net.ask({})).toBe("pod-2.3");
     expect(net.notes).toContain("proxy-1 proxy/conntrack/flow-to-a-removed-endpoint-cleared");
+  });
+
+  test("are cleared when their endpoint has another port", () => {
+    const net = ready(["1.2"]);
+    net.ask({});
+    net.api.put({ ...slice(["1.2"]), ports: [{ name: "p", port: 5454, protocol: "UDP" }] } as EndpointSlice);
+    net.run(2 * SECOND);
+    expect(net.flows()).toEqual([]);
   });
 
   test("go on to an endpoint that terminates and still serves", () => {

@@ -190,7 +190,7 @@ describe("rules", () => {
   test("flows may stay with every endpoint that serves, whatever the traffic policies", () => {
     const endpoints = [endpoint(2, "leaving"), endpoint(3), endpoint(4, "unready"), endpoint(5, "ready", away)];
     const [rule] = rulesOf(service({ internalTrafficPolicy: "Local" }), [slice(endpoints)], HERE);
-    expect(rule!.serving).toEqual(["10.244.1.2", "10.244.1.3", "10.244.1.5"]);
+    expect(rule!.serving).toEqual(["10.244.1.2:8080", "10.244.1.3:8080", "10.244.1.5:8080"]);
   });
 
   test("the health check port answers 200 only if the node has a ready endpoint", () => {

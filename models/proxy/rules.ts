@@ -1,7 +1,7 @@
 /** Computes the rules of a service on a node from the service and its slices (kubernetes pkg/proxy/serviceport.go). */
 import type { EndpointSlice, Json, Service, ServicePort } from "../machinery/kinds/index.ts";
 import type { Protocol } from "../network/types.ts";
-import { categorize, endpointsOf, type NodeTopology } from "./endpoints.ts";
+import { categorize, endpointsOf, type NodeTopology, targetKey } from "./endpoints.ts";
 import type { PortRule } from "./types.ts";
 
 /** core/v1 DefaultClientIPServiceAffinitySeconds. */
@@ -48,14 +48,15 @@ function ruleOf(
     nodePort: isAccessible ? nodePort : 0,
     externalIPs,
     loadBalancerIPs,
-    sourceRanges: spec.loadBalancerSourceRanges ?? [],
+    // Validation allows spaces around a range.
+    sourceRanges: (spec.loadBalancerSourceRanges ?? []).map((range) => range.trim()),
     affinityUs: affinityOf(spec),
     internalLocal,
     externalLocal,
     cluster,
     local,
     hasAny,
-    serving: [...new Set(endpoints.filter(({ serving }) => serving).map(({ target }) => target.ip))],
+    serving: endpoints.filter(({ serving }) => serving).map(({ target }) => targetKey(target)),
   };
   return rule;
 }

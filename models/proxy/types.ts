@@ -68,7 +68,7 @@ export interface PortRule {
   readonly local: readonly Target[];
   /** Some node has a usable endpoint. */
   readonly hasAny: boolean;
-  /** The addresses of all endpoints that serve, whatever the traffic policies. Flows to them may continue. */
+  /** All endpoints that serve, as `ip:port`, whatever the traffic policies. Flows to them may continue. */
   readonly serving: readonly string[];
 }
 

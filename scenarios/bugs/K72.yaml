@@ -7,6 +7,6 @@ faults: none; endpoints come and go while clients send requests
 edits:
   - file: models/proxy/conntrack.ts
     find: |2
-        if (flow.target !== null) return rule.serving.includes(flow.target.ip) ? null : note.staleFlow;
+        if (flow.target !== null) return rule.serving.includes(targetKey(flow.target)) ? null : note.staleFlow;
     replace: |2
         if (flow.target !== null) return null;

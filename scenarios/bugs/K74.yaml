@@ -9,7 +9,7 @@ properties: [network/rules-have-real-endpoints]
 edits:
   - file: models/proxy/conntrack.ts
     find: |2
-        if (flow.target !== null) return rule.serving.includes(flow.target.ip) ? null : note.staleFlow;
+        if (flow.target !== null) return rule.serving.includes(targetKey(flow.target)) ? null : note.staleFlow;
     replace: |2
         if (flow.target !== null && rule.serving.length === 0) return null;
-        if (flow.target !== null) return rule.serving.includes(flow.target.ip) ? null : note.staleFlow;
+        if (flow.target !== null) return rule.serving.includes(targetKey(flow.target)) ? null : note.staleFlow;

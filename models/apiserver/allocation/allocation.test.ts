@@ -178,6 +178,8 @@ describe("what a service takes and gives back", () => {
     const same = to({ type: "NodePort" });
     expect(same.spec).toMatchObject({ clusterIP: "10.96.0.9", ports: [{ nodePort: 30_080 }] });
     expect(planOfUpdate(same, nodePort)).toEqual({ before: [], after: [] });
+    const renumbered = to({ type: "NodePort", ports: [{ port: 81, protocol: "TCP" }] });
+    expect(renumbered.spec.ports, "the name identifies a port").toMatchObject([{ nodePort: 30_080 }]);
     const internal = to({ ...nodePort.spec, type: "ClusterIP" });
     expect(internal.spec).toEqual({
       type: "ClusterIP",

@@ -70,18 +70,14 @@ export function withAllocated(service: Service, old: Service): Service {
   return spec === service.spec ? service : { ...service, spec };
 }
 
-/** A port without a node port keeps the one that it had, unless another port of the update asks for it. */
+/** A port without a node port keeps that of the port with its name, unless another port of the update asks for it. */
 function withNodePorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   const { ports = [] } = spec;
-  const said = new Set(ports.map(({ nodePort = 0, protocol = "TCP" }) => `${protocol}/${nodePort}`));
   let changed = false;
   const kept = ports.map((port): ServicePort => {
-    const { protocol = "TCP" } = port;
     if ((port.nodePort ?? 0) !== 0) return port;
-    const before = (old.ports ?? []).find((one) => one.port === port.port && (one.protocol ?? "TCP") === protocol);
-    const nodePort = before?.nodePort ?? 0;
-    if (nodePort === 0 || said.has(`${protocol}/${nodePort}`)) return port;
-    said.add(`${protocol}/${nodePort}`);
+    const nodePort = old.ports?.find(({ name = "" }) => name === (port.name ?? ""))?.nodePort ?? 0;
+    if (nodePort === 0 || ports.some((other) => other.nodePort === nodePort)) return port;
     changed = true;
     return { ...port, nodePort };
   });
