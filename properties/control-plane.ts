@@ -1,5 +1,6 @@
 import { apiServerProperties } from "./apiserver/index.ts";
 import type { ClusterProperty } from "./cluster/cluster-property.ts";
+import { sliceProperties } from "./network/index.ts";
 import { nodeProperties } from "./node/index.ts";
 import { appsProperties } from "./workloads/apps/index.ts";
 import { batchProperties } from "./workloads/batch/index.ts";
@@ -17,4 +18,5 @@ export const controlPlaneProperties: readonly ClusterProperty[] = [
   ...appsProperties,
   ...batchProperties,
   ...lifecycleProperties,
+  ...sliceProperties,
 ];

@@ -189,7 +189,7 @@ function begin(turn: ClientTurn, plan: TrafficPlan, at: number): void {
     goOn(turn, { ...base, id: "", stage: "data", flow });
     return;
   }
-  if (target.kind !== "service") {
+  if (target.kind === "address" || target.kind === "node") {
     connect(
       turn,
       plan,
@@ -200,8 +200,9 @@ function begin(turn: ClientTurn, plan: TrafficPlan, at: number): void {
   }
   const id = turn.newId();
   turn.keep({ ...base, id, stage: "name", flow });
-  const name = `${target.name}.${target.namespace}.svc.${turn.config.domain}`;
-  turn.send(turn.config.dns, { kind: "dnsQuery", id, name, type: "A" });
+  const isLookup = target.kind === "lookup";
+  const name = isLookup ? target.name : `${target.name}.${target.namespace}.svc.${turn.config.domain}`;
+  turn.send(turn.config.dns, { kind: "dnsQuery", id, name, type: isLookup ? target.type : "A" });
 }
 
 /** Sends the next request on an existing flow. */
@@ -254,6 +255,10 @@ function receive(turn: ClientTurn, message: Types["message"]): void {
 }
 
 function named(turn: ClientTurn, pending: TrafficPending, { code, records }: DnsResult): void {
+  if (turn.config.plans[pending.plan]!.target.kind === "lookup") {
+    end(turn, pending, records.length > 0 ? "answered" : "noSuchName", "");
+    return;
+  }
   const addresses = records.filter(({ type }) => type === "A");
   if (code !== "NOERROR" || addresses.length === 0) {
     end(turn, pending, "noSuchName", "");

@@ -128,6 +128,16 @@ class Net extends NetworkBench {
 }
 
 describe("traffic", () => {
+  test("a lookup only asks the DNS server", () => {
+    const net = new Net().service({});
+    const lookup = (name: string) =>
+      plan({ name, times: 1, target: { kind: "lookup", name: `${name}.default.svc.cluster.local`, type: "SRV" } });
+    net.client([lookup("web"), lookup("other")]);
+    net.run(4 * SECOND);
+    expect(net.outcomes()).toEqual(["answered", "noSuchName"]);
+    expect(net.results.map(({ network }) => network)).toEqual(["", ""]);
+  });
+
   test("each request to a service looks up its name and opens a new connection", () => {
     const net = new Net().service({}).endpoints("10.244.1.2", "10.244.2.3");
     net.client([plan({ times: 12 })]);

@@ -122,11 +122,12 @@ export interface DnsTypes extends MachineTypes {
 
 // ---- Clients
 
-/** Where requests go: to a service by its name, to an address, or to a node port. */
+/** Where requests go: to a service by its name, to an address, or to a node port. A lookup only asks the DNS server. */
 export type TrafficTarget =
   | { readonly kind: "service"; readonly namespace: string; readonly name: string }
   | { readonly kind: "address"; readonly address: string }
-  | { readonly kind: "node" };
+  | { readonly kind: "node" }
+  | { readonly kind: "lookup"; readonly name: string; readonly type: DnsType };
 
 /** A series of requests of a client. Durations are in microseconds. */
 export interface TrafficPlan {

@@ -1,8 +1,9 @@
 import { type Micros, mapGet } from "../../models/kernel/index.ts";
-import type { ProxyState, Target } from "../../models/proxy/types.ts";
+import type { ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Beginning, beginningsOf } from "./beginnings.ts";
+import { endpointOf } from "./kernel.ts";
 
 const AFFINITY_SECONDS = 10_800;
 
@@ -82,8 +83,4 @@ function whyNot(after: ProxyState, known: Map<string, Visits>, beginning: Beginn
 
 function ruleOf({ kernel }: ProxyState, service: string, portName: string) {
   return mapGet(kernel.rules, service)?.find((rule) => rule.portName === portName);
-}
-
-function endpointOf({ ip, port }: Target): string {
-  return `${ip}:${port}`;
 }

@@ -1,18 +1,33 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { podAddressesAreUnique } from "../node/pod-addresses-are-unique.ts";
+import { slicesAreMadeOnce } from "../workloads/slices-are-made-once.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
+import { flowsLastWhileTheyServe } from "./flows-last-while-they-serve.ts";
+import { givenBlocksStayTaken } from "./given-blocks-stay-taken.ts";
 import { heldIsTaken } from "./held-is-taken.ts";
+import { idleSlicesAreDone } from "./idle-slices-are-done.ts";
+import { loadBalancersFollowServices } from "./load-balancers-follow-services.ts";
+import { loadIsSpread } from "./load-is-spread.ts";
 import { localTrafficStays } from "./local-traffic-stays.ts";
+import { namesMatchTheView } from "./names-match-the-view.ts";
 import { nodeBlocksAreDisjoint } from "./node-blocks-are-disjoint.ts";
 import { nothingIsLeaked } from "./nothing-is-leaked.ts";
+import { packetsFollowTheRules } from "./packets-follow-the-rules.ts";
 import { proxiesSyncInTime } from "./proxies-sync-in-time.ts";
 import { readyEndpointsAreReadyPods } from "./ready-endpoints-are-ready-pods.ts";
+import { repairsWaitForServices } from "./repairs-wait-for-services.ts";
 import { requestsFailForAReason } from "./requests-fail-for-a-reason.ts";
 import { rulesFollowSlices } from "./rules-follow-slices.ts";
 import { rulesHaveRealEndpoints } from "./rules-have-real-endpoints.ts";
+import { rulesMatchTheView } from "./rules-match-the-view.ts";
 import { serviceAddressesAreUnique } from "./service-addresses-are-unique.ts";
 import { servicesAnswer } from "./services-answer.ts";
+import { servicesGetWhatTheyNeed } from "./services-get-what-they-need.ts";
+import { sliceWritesMatchTheView } from "./slice-writes-match-the-view.ts";
 import { networkSituations } from "./sometimes/index.ts";
+
+/** Properties of the EndpointSlice controller, which also runs in a cluster without proxies. */
+export const sliceProperties: readonly ClusterProperty[] = [sliceWritesMatchTheView, idleSlicesAreDone];
 
 /** Properties of addresses and ports, of the proxies' rules and flows, and of the clients of services. */
 export const networkProperties: readonly ClusterProperty[] = [
@@ -26,8 +41,19 @@ export const networkProperties: readonly ClusterProperty[] = [
   clientsStayWithTheirEndpoint,
   proxiesSyncInTime,
   requestsFailForAReason,
+  givenBlocksStayTaken,
+  servicesGetWhatTheyNeed,
+  repairsWaitForServices,
+  slicesAreMadeOnce,
+  ...sliceProperties,
+  rulesMatchTheView,
+  flowsLastWhileTheyServe,
+  packetsFollowTheRules,
+  loadIsSpread,
+  namesMatchTheView,
   rulesFollowSlices,
   servicesAnswer,
   nothingIsLeaked,
+  loadBalancersFollowServices,
   ...networkSituations,
 ];

@@ -2,6 +2,7 @@ import type { Node } from "../../models/machinery/kinds/index.ts";
 import { overlap } from "../../models/network/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
+import { blocksOf } from "./targets.ts";
 
 export const nodeBlocksAreDisjoint: ClusterProperty = {
   id: "network/node-blocks-are-disjoint",
@@ -25,7 +26,3 @@ export const nodeBlocksAreDisjoint: ClusterProperty = {
     return ledger.with();
   },
 };
-
-function blocksOf({ spec }: Node): readonly string[] {
-  return spec?.podCIDRs ?? (spec?.podCIDR === undefined || spec.podCIDR === "" ? [] : [spec.podCIDR]);
-}

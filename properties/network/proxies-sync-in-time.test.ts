@@ -35,6 +35,12 @@ describe("syncs of a proxy", () => {
     expect(seen(1, true, 3).restart("proxy-1").violated).toBeNull();
   });
 
+  test("are violated when they follow each other too soon", () => {
+    const again = (time: number) => seen(1, true, 0).step("proxy-1", { syncs: 2 }, { now: time * SECOND } as Loose);
+    expect(again(1).violated).toBeNull();
+    expect(again(0.4).violated).toBe("proxy-1 syncs again after 400 ms");
+  });
+
   test("are violated when the proxy stays late", () => {
     expect(seen(1, true, 3, 3.6).violated).toBe("proxy-1 knows of changes, but has not written its rules for 3600 ms");
     expect(seen(1, false, 34, 35).violated).toMatch(/has not written its rules for 35000 ms/);

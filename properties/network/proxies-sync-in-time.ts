@@ -12,7 +12,7 @@ export const proxiesSyncInTime: ClusterProperty = {
   id: "network/proxies-sync-in-time",
   kind: "always",
   summary:
-    "A proxy writes what it was told after the minimum interval at the latest, and syncs once per maximum interval.",
+    "A proxy writes what it was told when the minimum interval is over, not before, and syncs once per maximum interval.",
   source: "kubernetes pkg/proxy/runner/bounded_frequency_runner.go; minSyncPeriod, syncPeriod",
   monitor(context) {
     /** When each proxy began to be late, by its own clock. */
@@ -20,8 +20,15 @@ export const proxiesSyncInTime: ClusterProperty = {
     return {
       concerns: { changes: ["kernel", "informers"] },
       onBoot: ({ id }) => void lateSince.delete(id),
-      onStep({ id }, _before, after, { now }) {
+      onStep({ id }, before, after, { now }) {
         if (after.kind !== "proxy") return;
+        const { syncs, syncedAt } = before as ProxyState;
+        if (
+          syncs > 0 &&
+          after.syncs > syncs &&
+          now - syncedAt < Math.min(after.config.minSyncUs, after.config.maxSyncUs)
+        )
+          context.violate(`${id} syncs again after ${Math.round((now - syncedAt) / 1000)} ms`);
         const why = whyLate(after, now);
         if (why === null) {
           lateSince.delete(id);

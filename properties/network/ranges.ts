@@ -20,6 +20,16 @@ export function isMarked({ range, offsets }: Marked, item: string): boolean | nu
   return offset === null ? null : offsets.has(offset);
 }
 
+/** Whether an item is one of the first of its range, which are allocated last, although many others are free. */
+export function isInStaticBand(marked: Marked | undefined, item: string): boolean {
+  if (marked === undefined) return false;
+  const { range, offsets } = marked;
+  const [start, end] = range.split(/[-/]/).map(Number) as [number, number];
+  const [size, share, bandMax] = range.includes("/") ? [2 ** (32 - end), 16, 256] : [end - start + 1, 32, 128];
+  const band = Math.min(Math.max(16, Math.floor(size / share)), bandMax);
+  return offsets.size < (size - band) / 2 && (offsetIn(range, item) ?? band) < band;
+}
+
 function offsetIn(range: string, item: string): number | null {
   const [start = "", end = ""] = range.split(/[-/]/);
   if (!range.includes("/")) {
@@ -30,7 +40,8 @@ function offsetIn(range: string, item: string): number | null {
   return offset < 0 || offset > 2 ** (32 - Number(end)) - 3 ? null : offset;
 }
 
-function numberOf(address: string): number {
+/** An IPv4 address as a number. */
+export function numberOf(address: string): number {
   return address.split(".").reduce((number, part) => number * 256 + Number(part), 0);
 }
 

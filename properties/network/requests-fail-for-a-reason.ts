@@ -10,6 +10,7 @@ import type {
 } from "../../models/network/types.ts";
 import type { ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import { keyOfFlow, rulesFor } from "./kernel.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
 import { portFor, serviceOfPlan } from "./targets.ts";
 
@@ -91,10 +92,10 @@ class RequestWatch {
   /** A proxy has taken a packet. */
   taken(proxy: ProxyState, tuple: Tuple): void {
     if (tuple.protocol !== "UDP" || proxy.syncs === 0) return;
-    const flow = mapGet(proxy.kernel.flows, flowKey(tuple));
+    const flow = mapGet(proxy.kernel.flows, keyOfFlow(tuple));
     if (flow === undefined || flow.target !== null) return;
-    const service = this.#serviceFor(proxy, tuple);
-    if (service !== null)
+    const service = rulesFor(proxy, tuple)[0]?.service;
+    if (service !== undefined)
       this.#context.violate(`a datagram for ${service} uses a flow of ${proxy.config.id} that began without a rule`, {
         ...tuple,
       });
@@ -116,8 +117,8 @@ class RequestWatch {
     if (address === packet.tuple.destination || (packet.tuple.protocol === "TCP" && !trace.isNew)) return;
     // The proxy has just started, and uses the rules that the kernel had before.
     if (proxy.syncs === 0) return;
-    const service = this.#serviceFor(proxy, packet.tuple);
-    if (service === null) return;
+    const service = rulesFor(proxy, packet.tuple)[0]?.service;
+    if (service === undefined) return;
     const endpoints = this.slices.endpointsAt(service, trace.versions.slices);
     if (endpoints === undefined || endpoints.some(({ addresses }) => addresses.includes(address))) return;
     this.#context.violate(
@@ -188,31 +189,10 @@ class RequestWatch {
         { ...versions },
       );
   }
-
-  /** The service whose rule on the node matches a packet. */
-  #serviceFor({ kernel, config }: ProxyState, tuple: Tuple): string | null {
-    let found: string | null = null;
-    mapEach(kernel.rules, "", null, (rules, service) => {
-      const isFor = rules.some(
-        ({ protocol, clusterIP, externalIPs, loadBalancerIPs, port, nodePort }) =>
-          protocol === tuple.protocol &&
-          ((port === tuple.destinationPort &&
-            [clusterIP, ...externalIPs, ...loadBalancerIPs].includes(tuple.destination)) ||
-            (nodePort !== 0 && nodePort === tuple.destinationPort && tuple.destination === config.address)),
-      );
-      if (isFor) found ??= service;
-    });
-    return found;
-  }
 }
 
 function isReady({ conditions }: { readonly conditions?: { readonly ready?: boolean } }): boolean {
   return conditions?.ready !== false;
-}
-
-/** The key of a flow in the kernel's table. */
-function flowKey({ protocol, source, sourcePort, destination, destinationPort }: Tuple): string {
-  return `${protocol} ${source}:${sourcePort}>${destination}:${destinationPort}`;
 }
 
 function flowOf(client: ProcessId, { protocol, sourcePort, destination, destinationPort }: Tuple): string {

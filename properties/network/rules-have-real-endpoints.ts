@@ -89,13 +89,15 @@ function checkEmpty(
       const lacksLocal = (rule.internalLocal || (rule.externalLocal && isExternal)) && rule.local.length === 0;
       const lacksAny = (!rule.internalLocal || isExternal) && rule.cluster.length === 0;
       if (!lacksLocal && !lacksAny) continue;
-      const usable = slices
-        .endpointsAt(service, syncedVersions.slices, rule.portName)
-        ?.find(
-          ({ conditions, nodeName }) =>
-            (lacksAny || nodeName === config.node) &&
-            (conditions?.ready !== false || (conditions.serving !== false && conditions.terminating === true)),
-        );
+      const endpoints = slices.endpointsAt(service, syncedVersions.slices, rule.portName, rule.protocol) ?? [];
+      // If a pod of another node has the same address, it is undefined which one counts (endpointslicecache.go).
+      const isLocal = (address?: string) =>
+        endpoints.every(({ addresses, nodeName }) => addresses[0] !== address || nodeName === config.node);
+      const usable = endpoints.find(
+        ({ conditions, addresses }) =>
+          (lacksAny || isLocal(addresses[0])) &&
+          (conditions?.ready !== false || (conditions.serving !== false && conditions.terminating === true)),
+      );
       if (usable !== undefined)
         context.violate(
           `${id} refuses clients of ${service}:${rule.portName}${lacksAny ? "" : " from outside or on its node"}, but ${usable.addresses.join()} serves`,

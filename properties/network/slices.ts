@@ -20,18 +20,27 @@ export class SliceLedger {
   }
 
   /**
-   * The endpoints of a service at a revision; undefined: that revision is no longer known.
+   * The IPv4 endpoints of a service at a revision; undefined: that revision is no longer known.
    *
    * @param portName select only endpoints with this port
+   * @param protocol and only if the port has this protocol
    */
-  endpointsAt(service: string, revision: number, portName?: string): readonly Endpoint[] | undefined {
+  endpointsAt(
+    service: string,
+    revision: number,
+    portName?: string,
+    protocol?: string,
+  ): readonly Endpoint[] | undefined {
     const endpoints: Endpoint[] = [];
     for (const key of this.#keys.get(service)?.keys() ?? []) {
       const change = this.ledger.changeUpTo("endpointslices", key, revision);
       if (change === undefined) return undefined;
       const slice = change?.after as EndpointSlice | null | undefined;
-      if (slice == null || serviceOfSlice(slice) !== service) continue;
-      if (portName !== undefined && !(slice.ports ?? []).some(({ name = "" }) => name === portName)) continue;
+      if (slice == null || serviceOfSlice(slice) !== service || slice.addressType !== "IPv4") continue;
+      const hasPort = slice.ports?.some(
+        ({ name = "", protocol: own = "TCP" }) => name === portName && own === (protocol ?? own),
+      );
+      if (portName !== undefined && !hasPort) continue;
       endpoints.push(...(slice.endpoints ?? []));
     }
     return endpoints;

@@ -1,6 +1,7 @@
 import type { Endpoint, Node, Service, ServicePort } from "../../models/machinery/kinds/index.ts";
 import type { TrafficPlan, Tuple } from "../../models/network/types.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
+import { numberOf } from "./ranges.ts";
 
 /** The service to which a client's plan sends requests: by its name, its address, or its node port. */
 export function serviceOfPlan(ledger: ClusterLedger, { target, port, protocol }: TrafficPlan): string | null {
@@ -9,6 +10,7 @@ export function serviceOfPlan(ledger: ClusterLedger, { target, port, protocol }:
     const key = `${target.namespace}/${target.name}`;
     return services.has(key) ? key : null;
   }
+  if (target.kind === "lookup") return null;
   const address = target.kind === "node" ? null : target.address;
   for (const [key, { object }] of services)
     if (portFor(object, { protocol, destination: address ?? "", destinationPort: port }) !== null) return key;
@@ -17,18 +19,28 @@ export function serviceOfPlan(ledger: ClusterLedger, { target, port, protocol }:
 
 /** The port of a service that receives packets for a destination. An empty destination means the address of a node. */
 export function portFor(
-  { spec, status }: Service,
+  service: Service,
   { protocol, destination, destinationPort }: Pick<Tuple, "protocol" | "destination" | "destinationPort">,
   isNode = destination === "",
 ): ServicePort | null {
-  const { clusterIP = "", externalIPs = [], ports = [] } = spec;
-  const { ingress = [] } = (status?.loadBalancer ?? {}) as { readonly ingress?: readonly { readonly ip?: string }[] };
-  const isOwn = [clusterIP, ...externalIPs, ...ingress.map(({ ip = "" }) => ip)].includes(destination) && !isNode;
+  const { clusterIP = "", externalIPs = [], ports = [] } = service.spec;
+  const isOwn =
+    [clusterIP, ...externalIPs, ...ingressOf(service).map(({ ip = "" }) => ip)].includes(destination) && !isNode;
   const found = ports.find(
     ({ protocol: own = "TCP", port, nodePort = 0 }) =>
       own === protocol && ((isOwn && port === destinationPort) || (isNode && nodePort === destinationPort)),
   );
   return found ?? null;
+}
+
+/** The addresses of a service's load balancer. */
+export function ingressOf({ status }: Service): readonly { readonly ip?: string; readonly ipMode?: string }[] {
+  return (status?.loadBalancer as { readonly ingress?: readonly object[] } | undefined)?.ingress ?? [];
+}
+
+/** The blocks of a node's pod addresses. */
+export function blocksOf({ spec }: Node): readonly string[] {
+  return spec?.podCIDRs ?? (spec?.podCIDR === undefined || spec.podCIDR === "" ? [] : [spec.podCIDR]);
 }
 
 /**
@@ -44,9 +56,7 @@ export function isRouted(ledger: ClusterLedger, { nodeName = "", addresses }: En
 export function isWithin(block: string, address: string): boolean {
   const [base = "", bits = ""] = block.split("/");
   const size = 2 ** (32 - Number(bits));
-  const blockOf = (one: string) =>
-    Math.floor(one.split(".").reduce((number, part) => number * 256 + Number(part), 0) / size);
-  return blockOf(address) === blockOf(base);
+  return Math.floor(numberOf(address) / size) === Math.floor(numberOf(base) / size);
 }
 
 /** Whether the service only allows some sources, so that it may refuse the client of this plan. */

@@ -54,7 +54,7 @@ export const rule = (cluster: readonly string[], more: Partial<PortRule> = {}): 
   cluster: cluster.map((ip) => ({ ip, port: 8080, node: "node-1", pod: `Pod-${ip}` })),
   local: [],
   hasAny: true,
-  serving: cluster,
+  serving: cluster.map((ip) => `${ip}:8080`),
   ...more,
 });
 

@@ -2,9 +2,8 @@ id: K05
 title: A repair loop frees the address of a new service before the service is written
 suite: network
 source: kubernetes#37488; pkg/registry/core/service/ipallocator/controller/repair.go before "pretend it is still in use"
-violates: [network/held-is-taken]
+violates: [network/held-is-taken, network/repairs-wait-for-services]
 faults: none, only an interleaving
-properties: [network/held-is-taken, network/service-addresses-are-unique]
 edits:
   - file: models/apiserver/allocation/repair.ts
     find: |

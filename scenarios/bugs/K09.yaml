@@ -2,7 +2,7 @@ id: K09
 title: A new leader assigns blocks of addresses before it knows those of existing nodes
 suite: network
 source: "kubernetes#21458, #29058; pkg/controller/nodeipam/ipam/range_allocator.go, NewCIDRRangeAllocator, without the blocks of its node list"
-violates: [network/node-blocks-are-disjoint]
+violates: [network/node-blocks-are-disjoint, network/given-blocks-stay-taken]
 faults: the controller manager dies, a node is there late
 edits:
   - file: models/controllers/node-ipam/index.ts

@@ -2,7 +2,7 @@ id: K11
 title: A block of addresses is free again after a patch without a known outcome, and goes to another node
 suite: network
 source: cloud-provider-azure#4556; pkg/controller/nodeipam/ipam/range_allocator.go, updateCIDRsAllocation, "releasing" after each failure
-violates: [network/node-blocks-are-disjoint]
+violates: [network/node-blocks-are-disjoint, network/given-blocks-stay-taken]
 faults: Am
 properties: [network/node-blocks-are-disjoint]
 edits:

@@ -2,7 +2,7 @@ id: K12
 title: After a restart, the block of each node is counted twice, and none is left soon
 suite: network
 source: kubernetes#96416; pkg/controller/nodeipam/ipam/cidrset/cidr_set.go, Occupy, which counts used blocks again
-violates: [network/nothing-is-leaked]
+violates: [network/nothing-is-leaked, network/given-blocks-stay-taken]
 faults: the controller manager dies, a node joins late
 properties: [network/nothing-is-leaked]
 edits:

@@ -2,7 +2,7 @@ id: K42
 title: A controller compares endpoints with an older slice than it has last written
 suite: control-plane
 source: "kubernetes#125638, #127429"
-violates: [workloads/endpoints-follow-pods]
+violates: [workloads/endpoints-follow-pods, network/idle-slices-are-done, network/slice-writes-match-the-view]
 # Of Endpoints; in EndpointSlice, where a tracker of generations keeps it from happening, it is the tracker that fails.
 faults: delayed watch
 edits:

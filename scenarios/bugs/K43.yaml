@@ -2,7 +2,7 @@ id: K43
 title: A new service takes over the slices of a deleted one with the same name
 suite: control-plane
 source: kubernetes#47711
-violates: [workloads/endpoints-follow-pods]
+violates: [workloads/endpoints-follow-pods, network/slice-writes-match-the-view]
 # Of Endpoints; in EndpointSlice, the collector then deletes what was taken for the successor's.
 faults: none
 edits:

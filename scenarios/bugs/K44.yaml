@@ -2,7 +2,7 @@ id: K44
 title: The endpoint slice controller does not watch its slices
 suite: control-plane
 source: kubernetes#85353
-violates: [workloads/endpoints-follow-pods]
+violates: [workloads/endpoints-follow-pods, network/idle-slices-are-done]
 faults: manual edit
 edits:
   - file: models/controllers/endpointslice/index.ts

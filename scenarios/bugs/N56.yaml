@@ -2,7 +2,7 @@ id: N56
 title: A service keeps the endpoint of a pod that does not match its selector any more
 suite: control-plane
 source: kubernetes pkg/controller/util/endpoint, GetServicesToUpdateOnPodChange; a bug made up for this rule
-violates: [workloads/endpoints-follow-pods]
+violates: [workloads/endpoints-follow-pods, network/idle-slices-are-done]
 faults: none
 properties: [workloads/endpoints-follow-pods]
 edits:

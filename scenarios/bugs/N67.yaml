@@ -2,7 +2,7 @@ id: N67
 title: Session affinity ends 60 times too early
 suite: network
 source: kubernetes#35677
-violates: [network/clients-stay-with-their-endpoint]
+violates: [network/clients-stay-with-their-endpoint, network/rules-match-the-view]
 faults: none
 edits:
   - file: models/proxy/rules.ts

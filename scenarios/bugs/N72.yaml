@@ -2,7 +2,7 @@ id: N72
 title: Topology hints of unready endpoints decide which endpoints are near
 suite: network
 source: kubernetes#106507
-violates: [network/rules-follow-slices]
+violates: [network/rules-follow-slices, network/rules-match-the-view, network/rules-have-real-endpoints]
 faults: rolling update
 edits:
   - file: models/proxy/endpoints.ts

@@ -22,6 +22,14 @@ const TargetSchema = described(
       Schema.Struct({ kind: Schema.Literal("node") }),
       "The address of the node through which the client reaches the cluster.",
     ),
+    described(
+      Schema.Struct({
+        kind: Schema.Literal("lookup"),
+        name: described(Schema.String, "The whole name, such as web.default.svc.cluster.local."),
+        type: withDefault(Schema.Literals(["A", "AAAA", "SRV", "CNAME", "PTR"]), "A"),
+      }),
+      "Only a query to the DNS server. The plan's protocol and port do not matter.",
+    ),
   ]),
   "The target of the requests.",
 );

@@ -3,6 +3,8 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../kubernetes/episode.ts";
+import { weighted } from "../shared/arbitrary.ts";
+import { outage } from "../shared/episode.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
 /** Addresses and ports for these services, which no generated service chooses. */
@@ -53,21 +55,22 @@ export const competingServices: EpisodeGenerator<NetworkEpisodeContext> = (conte
   });
 
 /** Many services are created and deleted, while an API server that allocates their addresses restarts. */
-export const serviceChurn: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
-  const { apiServers } = context.cast;
-  return drawEpisode({
+export const serviceChurn: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
+  drawEpisode({
     atMs: episodeStart(context, 8000, 4000),
     app: fc.constantFrom(...context.backends.map(({ name }) => name)),
     type: fc.constantFrom<Type[]>("ClusterIP", "NodePort", "LoadBalancer"),
     count: fc.integer({ min: 2, max: 6 }),
     everyMs: fc.constantFrom(1, 20, 300),
     staysMs: fc.constantFrom(1, 400, 5000),
-    server: fc.option(fc.constantFrom(...apiServers)),
-    killMs: fc.integer({ min: 0, max: 1500 }),
+    isKilled: weighted([3, true], [1, false]),
+    note: fc.constantFrom("taken-for-a-service", "taken-for-a-service", "released"),
+    nth: fc.integer({ min: 1, max: 2 }),
     downMs: fc.constantFrom(20, 300, 3000),
-  }).map(({ atMs, app, type, count, everyMs, staysMs, server, killMs, downMs }) => {
+  }).map(({ atMs, app, type, count, everyMs, staysMs, isKilled, note, nth, downMs }) => {
     const names = Array.from({ length: count }, (_, i) => `c${atMs}-${i}`);
-    const faults: Fault[] = server === null ? [] : [{ kind: "kill", atMs: atMs + killMs, target: server, downMs }];
+    const on = { effect: "note", detail: `apiserver/allocation/${note}`, nth, edge: "after" } as const;
+    const faults = isKilled ? [outage("kill", { atMs, on }, "self", downMs)] : [];
     return {
       faults,
       workload: [
@@ -76,22 +79,40 @@ export const serviceChurn: EpisodeGenerator<NetworkEpisodeContext> = (context) =
       ],
     };
   });
-};
+
+/** The controller manager gives a node its block, but the write to the store or the store's answer is lost. */
+export const blockPatchFails: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
+  drawEpisode({
+    nth: fc.integer({ min: 1, max: context.cast.nodes.length }),
+    isAnswer: weighted([3, true], [1, false]),
+  }).map(({ nth, isAnswer }) => {
+    const on = { effect: "note", detail: "controllers/node-ipam/block-allocated", nth, edge: "after" } as const;
+    const { apiServers, members } = context.cast;
+    const faults = apiServers.flatMap((server) =>
+      members.map((member): Fault => {
+        const [from, to] = isAnswer ? [member, server] : [server, member];
+        return { kind: "link", atMs: 0, on, durationMs: 60, from, to, loss: 1 };
+      }),
+    );
+    return { faults, workload: [] };
+  });
 
 /**
  * A node joins late, or is deleted and registers again, while another controller manager takes over and has to learn
- * which node has which block of addresses.
+ * which node has which block of addresses. While a node is missing, a pod behind the services is replaced.
  */
 export const nodeJoinsLate: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
   const { nodes, kubelets } = context.cast;
   return drawEpisode({
     index: fc.integer({ min: 0, max: nodes.length - 1 }),
-    isNew: fc.boolean(),
+    isNew: weighted([3, true], [1, false]),
+    missingMs: fc.constantFrom(500, 3000),
+    backend: fc.constantFrom(...context.backends),
     atMs: episodeStart(context, 10_000, 4000),
     beforeMs: fc.integer({ min: -2000, max: 6000 }),
     managerMs: fc.constantFrom(0, 50, 2000, 8000),
     session: fc.integer({ min: 0, max: 3 }),
-  }).map(({ index, isNew, atMs, beforeMs, managerMs, session }) => {
+  }).map(({ index, isNew, missingMs, backend, atMs, beforeMs, managerMs, session }) => {
     const killed = Math.max(1, atMs - beforeMs);
     const faults: Fault[] =
       managerMs === 0 ? [] : [{ kind: "kill", atMs: killed, target: "managerLeader", downMs: managerMs }];
@@ -102,8 +123,11 @@ export const nodeJoinsLate: EpisodeGenerator<NetworkEpisodeContext> = (context) 
       };
     const ref = { resource: "nodes", namespace: "", name: nodes[index]! };
     return {
-      faults: [...faults, { kind: "kill", atMs: atMs + 500, target: kubelets[index]!, downMs: 200 }],
-      workload: [kubectl.delete(atMs, session, ref)],
+      faults: [...faults, { kind: "kill", atMs: atMs + missingMs, target: kubelets[index]!, downMs: 200 }],
+      workload: [
+        kubectl.delete(atMs, session, ref),
+        kubectl.delete(atMs + 100, session, objectRef("pods", "default", `${backend.name}-*`)),
+      ],
     };
   });
 };

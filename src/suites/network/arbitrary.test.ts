@@ -43,13 +43,14 @@ describe("a generated scenario", () => {
     '"loadBalancerSourceRanges"',
     '"protocol":"UDP"',
     '"target":{"kind":"node"}',
+    '"kind":"lookup"',
+    '"nodeMaskSize":29',
   ])("sometimes has %s", (piece) => expect(text).toContain(piece));
 
-  test("has few clients", () => {
-    for (const { system } of scenarios) {
-      expect(system.traffic.onNodes.length).toBeLessThanOrEqual(3);
-      expect(system.traffic.outside.length).toBeLessThanOrEqual(2);
-    }
+  test("has few plans that never end", () => {
+    for (const { system } of scenarios)
+      for (const plans of [system.traffic.onNodes, system.traffic.outside])
+        expect(plans.filter(({ times }) => times === 0).length).toBeLessThanOrEqual(1);
   });
 });
 

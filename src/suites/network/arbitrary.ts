@@ -11,25 +11,27 @@ import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { decode } from "../../harness/schema.ts";
 import type { Profile } from "../../harness/suite.ts";
+import type { Area } from "../kubernetes/areas.ts";
+import type { ClusterEpisode } from "../kubernetes/episode.ts";
+import { SERVING_KINDS } from "../kubernetes/features/feature.ts";
+import { SERVICE_FEATURES } from "../kubernetes/features/services.ts";
 import { type ClusterShape, clusterScenario, type GeneratorConfig } from "../kubernetes/scenario.ts";
 import { resourceOf } from "../kubernetes/workloads.ts";
 import { inTimeOrder, weighted } from "../shared/arbitrary.ts";
+import { type AddressRanges, addressRanges, firstPodAddresses } from "./address-ranges.ts";
 import { NETWORK_EPISODE_KINDS, networkEpisode, USER_SERVICE_EPISODES } from "./episodes.ts";
+import { manualSlices } from "./manual-slices.ts";
 import {
   type Backend,
-  externalTrafficPlans,
-  nodeTrafficPlans,
   type ServicePlan,
   serviceManifest,
   servicePlansFor,
-  type TrafficShape,
-  trafficShape,
   userServiceTrafficPlans,
 } from "./services.ts";
+import { type TrafficPlans, trafficFor } from "./traffic.ts";
 
-/** Limits for the plans of clients. More of them would cost events and find nothing more. */
-const ON_NODES_MAX = 3;
-const OUTSIDE_MAX = 2;
+/** The most ports of the user's own services that get requests. More would cost events and find nothing more. */
+const USER_PLANS_MAX = 3;
 
 const sizes: Arbitrary<ClusterShape> = fc.record({
   masters: weighted([12, 1], [3, 2], [1, 3]),
@@ -41,6 +43,14 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
   liveRestore: fc.boolean(),
   snapshots: weighted([3, false], [1, true]),
 });
+
+/** Few other features, so that most pods become ready and can answer. */
+const SERVICES: Area = {
+  weight: 1,
+  workloads: [["Deployment", "ReplicaSet", "StatefulSet"], SERVING_KINDS],
+  features: SERVICE_FEATURES,
+  episodes: ["nodeGoesDuringRollout", "rollover", "podsDeletedInUpdate", "managerDies", "eventsLost"],
+};
 
 /** The episodes of the control plane in which pods and nodes come and go, or caches are stale. */
 const GENERATOR_CONFIG: GeneratorConfig = {
@@ -65,6 +75,7 @@ const GENERATOR_CONFIG: GeneratorConfig = {
   ],
   sizes,
   workloadsMax: 3,
+  areas: weighted<readonly Area[]>([3, [SERVICES]], [1, []]),
 };
 
 /**
@@ -80,66 +91,78 @@ export function networkScenario(profile: Profile, given?: readonly unknown[]): A
   );
 }
 
+/** Proxies with the real settings, or with timeouts so short that a run reaches them. */
+const proxySettings = weighted<Partial<NetworkSystem["proxy"]>>(
+  [3, {}],
+  [1, { minSyncMs: 200, udpTimeoutMs: 1500, udpStreamTimeoutMs: 4000 }],
+  [1, { minSyncMs: 3000, maxSyncMs: 10_000, fullSyncMs: 25_000 }],
+);
+
 /** @param isGiven whether the objects are the user's own, including the services */
 function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean): Arbitrary<NetworkScenario> {
-  const backends = backendsOf(base.system.objects);
-  if (backends.length === 0) return fc.constant(withServices(base, [], [], [], []));
+  const { objects, nodes } = base.system;
+  const backends = backendsOf(objects);
+  const ofUser = { onNodes: userServiceTrafficPlans(objects).slice(0, USER_PLANS_MAX), outside: [] };
+  if (backends.length === 0) return fc.constant(withServices(base, [], ofUser, {}, []));
+  const pods = backends.reduce(
+    (sum, { resource, replicas }) => sum + (resource === "daemonsets" ? nodes : replicas),
+    0,
+  );
   return fc
     .record({
       services: isGiven ? fc.constant([]) : servicePlansFor(backends.map(({ name }) => name)),
-      shapes: fc.array(trafficShape, { minLength: 3, maxLength: 3 }),
-      kinds: fc.subarray([...(isGiven ? USER_SERVICE_EPISODES : NETWORK_EPISODE_KINDS)], { minLength: 1 }),
-      clusterCIDR: fc.constantFrom(...CLUSTER_CIDRS),
+      kinds: fc.subarray([...(isGiven ? USER_SERVICE_EPISODES : NETWORK_EPISODE_KINDS)], { minLength: 3 }),
+      ranges: isGiven ? fc.constant(USER_RANGES) : addressRanges(nodes, pods),
+      proxy: proxySettings,
     })
-    .chain(({ services, shapes, kinds, clusterCIDR }) => {
+    .chain(({ services, kinds, ranges, proxy }) => {
       const cast = topologyOf({ ...base.system, traffic: true });
-      const context = { cast, chaosMs: base.phases.chaosMs, services, backends };
+      const podAddresses = firstPodAddresses(ranges, nodes);
+      const context = { cast, chaosMs: base.phases.chaosMs, services, backends, podAddresses };
+      const changes = () => fc.array(networkEpisode(["serviceChanges"], context), { minLength: 3, maxLength: 3 });
+      const lengths = { minLength: profile.episodesMax, maxLength: 2 * profile.episodesMax };
       return fc
-        .array(networkEpisode(kinds, context), { minLength: 1, maxLength: profile.episodesMax, size: "max" })
-        .map((episodes) => {
-          const faults = episodes.flatMap((episode) => episode.faults);
-          const workload = episodes.flatMap((episode) => episode.workload);
-          return withServices(withBlocksOf(clusterCIDR, base), services, shapes, faults, workload);
-        });
+        .record({
+          traffic: isGiven ? fc.constant(ofUser) : trafficFor(context),
+          episodes: fc.array(networkEpisode(kinds, context), lengths),
+          // These cost few events, so every run has them.
+          cheap: isGiven ? fc.constant([]) : fc.tuple(manualSlices(context), changes()).map((drawn) => drawn.flat()),
+        })
+        .map(({ traffic, episodes, cheap }) =>
+          withServices(withRanges(ranges, base), services, traffic, proxy, [...episodes, ...cheap]),
+        );
     });
 }
 
-/** One range with enough blocks for any number of nodes, and one with few more blocks than nodes. */
-const CLUSTER_CIDRS = [CLUSTER_CIDR, "10.244.0.0/21"];
+/** Ranges with room for any number of the user's own pods and nodes. */
+const USER_RANGES: AddressRanges = { clusterCIDR: CLUSTER_CIDR, nodeMaskSize: 24 };
 
-function withBlocksOf(clusterCIDR: string, base: ClusterScenario): ClusterScenario {
+function withRanges(ranges: AddressRanges, base: ClusterScenario): ClusterScenario {
   const { config } = base.system;
-  const controllers = { ...config.controllers, "node-ipam": { clusterCIDR } };
+  const controllers = { ...config.controllers, "node-ipam": { ...ranges } };
   return { ...base, system: { ...base.system, config: { ...config, controllers } } };
 }
 
 function withServices(
   base: ClusterScenario,
   services: readonly ServicePlan[],
-  shapes: readonly TrafficShape[],
-  faults: NetworkScenario["faults"],
-  workload: NetworkScenario["workload"],
+  traffic: TrafficPlans,
+  proxy: Partial<NetworkSystem["proxy"]>,
+  episodes: readonly ClusterEpisode[],
 ): NetworkScenario {
   const { chaosMs } = base.phases;
-  const plans = (of: typeof nodeTrafficPlans) =>
-    services.flatMap((service, i) => of(service, shapes[i % shapes.length]!));
-  const onNodes = services.length === 0 ? userServiceTrafficPlans(base.system.objects) : plans(nodeTrafficPlans);
   const system: NetworkSystem = {
     ...base.system,
     objects: [...base.system.objects, ...services.map(serviceManifest)],
-    proxy: DEFAULTS.proxy,
-    traffic: {
-      onNodes: onNodes.slice(0, ON_NODES_MAX),
-      outside: plans(externalTrafficPlans).slice(0, OUTSIDE_MAX),
-      timeoutMs: DEFAULTS.traffic.timeoutMs,
-    },
+    proxy: { ...DEFAULTS.proxy, ...proxy },
+    traffic: { ...DEFAULTS.traffic, ...traffic },
   };
   return {
     ...base,
     suite: "network",
     system,
-    faults: inTimeOrder([...base.faults, ...faults], chaosMs),
-    workload: inTimeOrder([...base.workload, ...workload], chaosMs),
+    faults: inTimeOrder([...base.faults, ...episodes.flatMap(({ faults }) => faults)], chaosMs),
+    workload: inTimeOrder([...base.workload, ...episodes.flatMap(({ workload }) => workload)], chaosMs),
   };
 }
 

@@ -1,4 +1,4 @@
-import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../../models/machinery/well-known.ts";
+import { ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
@@ -13,7 +13,8 @@ import {
   session,
 } from "../kubernetes/episode.ts";
 import { episodeGenerator, outage } from "../shared/episode.ts";
-import { competingServices, nodeJoinsLate, serviceChurn } from "./allocation-episodes.ts";
+import { blockPatchFails, competingServices, nodeJoinsLate, serviceChurn } from "./allocation-episodes.ts";
+import { foreignSliceManifest } from "./manual-slices.ts";
 import { type NetworkEpisodeContext, PORT_BY_PROTOCOL, type ServicePlan, serviceManifest } from "./services.ts";
 
 const NAMESPACE = "default";
@@ -44,7 +45,7 @@ const serviceChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({
     atMs: start(context, 8000),
     plan: fc.constantFrom(...context.services),
-    field: fc.constantFrom("selector", "ports", "type", "type", "policy", "sticky"),
+    field: fc.constantFrom("selector", "ports", "ports", "type", "type", "policy", "externalPolicy", "sticky"),
     durationMs: fc.integer({ min: 300, max: 8000 }),
     isReverted: fc.boolean(),
     session,
@@ -57,7 +58,7 @@ const serviceChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     return { faults: [], workload };
   });
 
-type ServiceField = "selector" | "ports" | "type" | "policy" | "sticky";
+type ServiceField = "selector" | "ports" | "type" | "policy" | "externalPolicy" | "sticky";
 
 function changeOf(
   plan: ServicePlan,
@@ -75,8 +76,8 @@ function changeOf(
       return [{ selector: { app: other } }, back("selector")];
     }
     case "ports": {
-      const ports = spec["ports"] as readonly object[];
-      return [{ ports: ports.map((port) => ({ ...port, targetPort: 8080 })) }, back("ports")];
+      // The node ports are left out, so the service keeps them.
+      return [{ ports: withoutNodePorts(spec).map((port) => ({ ...port, targetPort: 8080 })) }, back("ports")];
     }
     case "type":
       if (plan.type === "ClusterIP") return [{ type: "NodePort" }, { type: "ClusterIP" }];
@@ -86,6 +87,13 @@ function changeOf(
       ];
     case "policy":
       return [{ internalTrafficPolicy: plan.internalLocal ? "Cluster" : "Local" }, back("internalTrafficPolicy")];
+    case "externalPolicy": {
+      const externalTrafficPolicy = plan.externalLocal ? "Cluster" : "Local";
+      return [
+        { type: "LoadBalancer", externalTrafficPolicy },
+        { type: plan.type, ...back("externalTrafficPolicy") },
+      ];
+    }
     case "sticky":
       return plan.affinitySeconds === 0
         ? [{ sessionAffinity: "ClientIP" }, { sessionAffinity: "None", sessionAffinityConfig: null }]
@@ -213,17 +221,10 @@ const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   drawEpisode({
     atMs: start(context, 6000),
     service: fc.constantFrom(...context.services),
-    block: fc.integer({ min: 0, max: context.cast.nodes.length }),
-    last: fc.integer({ min: 2, max: 8 }),
     durationMs: fc.integer({ min: 1000, max: 15_000 }),
-  }).map(({ atMs, service: { name, protocols }, block, last, durationMs }) => {
-    const metadata = {
-      name: `zz-${name}`,
-      namespace: NAMESPACE,
-      labels: { [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: "somebody" },
-    };
-    const endpoints = Array.from({ length: last - 1 }, (_, i) => ({
-      addresses: [`10.244.${block}.${i + 2}`],
+  }).map(({ atMs, service: { name, protocols }, durationMs }) => {
+    const endpoints = (context.podAddresses ?? []).map((address) => ({
+      addresses: [address],
       conditions: { ready: false, serving: false, terminating: true },
     }));
     const ports = protocols.map((protocol) => ({
@@ -231,18 +232,24 @@ const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
       port: PORT_BY_PROTOCOL[protocol],
       protocol,
     }));
-    const slice = {
-      apiVersion: "discovery.k8s.io/v1",
-      kind: "EndpointSlice",
-      metadata,
-      addressType: "IPv4",
-      endpoints,
-      ports,
-    };
-    const ref = { resource: "endpointslices", namespace: NAMESPACE, name: metadata.name };
-    const workload: ClusterOperation[] = [kubectl.apply(atMs, 2, [slice]), kubectl.delete(atMs + durationMs, 2, ref)];
+    const workload = [
+      kubectl.apply(atMs, 2, [foreignSliceManifest(`zz-${name}`, name, { endpoints, ports })]),
+      kubectl.delete(atMs + durationMs, 2, objectRef("endpointslices", NAMESPACE, `zz-${name}`)),
+    ];
     return { faults: [], workload };
   });
+
+/** A node moves to another zone, so that other endpoints are near. */
+const zoneChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
+  drawEpisode({
+    atMs: start(context, 3000),
+    node: fc.constantFrom(...context.cast.nodes),
+    zone: fc.constantFrom("zone-1", "zone-2"),
+    session,
+  }).map(({ atMs, node, zone, session }) => ({
+    faults: [],
+    workload: [kubectl.label(atMs, session, objectRef("nodes", "", node), { [ZONE_LABEL]: zone })],
+  }));
 
 /** The kinds of episode, with the functions that generate them. */
 const KINDS = {
@@ -257,6 +264,8 @@ const KINDS = {
   rivalServices: competingServices,
   servicesComeAndGo: serviceChurn,
   nodeComesLate: nodeJoinsLate,
+  blockPatchFails,
+  zoneChanges,
 } as const satisfies Record<string, EpisodeGenerator<NetworkEpisodeContext>>;
 
 export type NetworkEpisodeKind = keyof typeof KINDS;

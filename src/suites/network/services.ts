@@ -41,6 +41,8 @@ export interface NetworkEpisodeContext {
   readonly chaosMs: number;
   readonly services: readonly ServicePlan[];
   readonly backends: readonly Backend[];
+  /** Addresses that pods are likely to get. */
+  readonly podAddresses?: readonly string[];
 }
 
 /** How often clients send requests to a service. */
@@ -55,25 +57,25 @@ const FIRST_NODE_PORT = 30_100;
 export function servicePlansFor(apps: readonly string[]): Arbitrary<readonly ServicePlan[]> {
   const one = fc.record({
     app: fc.constantFrom(...apps),
-    type: weighted<ServicePlan["type"]>([4, "ClusterIP"], [3, "NodePort"], [2, "LoadBalancer"], [1, "headless"]),
+    type: weighted<ServicePlan["type"]>([2, "ClusterIP"], [2, "NodePort"], [4, "LoadBalancer"], [1, "headless"]),
     protocols: fc.constantFrom<ServicePlan["protocols"][]>(["TCP"], ["UDP"], ["TCP", "UDP"]),
-    affinitySeconds: weighted([4, 0], [1, 5], [1, 10_800]),
+    affinitySeconds: weighted([5, 0], [3, 1], [1, 5], [3, 10_800]),
     internalLocal: weighted([4, false], [1, true]),
-    externalLocal: weighted([2, false], [1, true]),
+    externalLocal: fc.boolean(),
     publishNotReady: weighted([7, false], [1, true]),
-    distribution: weighted<ServicePlan["distribution"]>([4, null], [1, "PreferSameZone"], [1, "PreferSameNode"]),
-    external: weighted([4, false], [1, true]),
+    distribution: weighted<ServicePlan["distribution"]>([2, null], [1, "PreferSameZone"], [1, "PreferSameNode"]),
+    external: weighted([2, false], [1, true]),
     sources: weighted<ServicePlan["sources"]>([4, "all"], [1, "outside"], [1, "nobody"]),
-    chosen: fc.boolean(),
+    chosen: weighted([4, true], [1, false]),
   });
   return fc
-    .array(one, { minLength: 1, maxLength: 3, size: "max" })
+    .array(one, { minLength: 2, maxLength: 3, size: "max" })
     .map((list) => list.map((made, index) => ({ ...made, index, name: `s${index + 1}` })));
 }
 
 export const trafficShape: Arbitrary<TrafficShape> = fc.record({
-  everyMs: fc.constantFrom(500, 1000, 2000),
-  perFlow: weighted([2, 1], [2, 3], [3, 1000]),
+  everyMs: fc.constantFrom(500, 1200, 2000),
+  perFlow: weighted([3, 1], [1, 3], [3, 1000]),
 });
 
 /** A headless service has none of the fields that need a cluster IP. */
@@ -95,11 +97,11 @@ export function serviceManifest(plan: ServicePlan): ManifestSpec {
       ? {}
       : { sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: affinitySeconds } } }),
     ...(plan.internalLocal && !isHeadless ? { internalTrafficPolicy: "Local" } : {}),
-    ...(externalLocal && isAccessible ? { externalTrafficPolicy: "Local" } : {}),
+    ...(externalLocal && (isAccessible || (external && !isHeadless)) ? { externalTrafficPolicy: "Local" } : {}),
     ...(plan.publishNotReady ? { publishNotReadyAddresses: true } : {}),
     ...(plan.distribution === null || isHeadless ? {} : { trafficDistribution: plan.distribution }),
     ...(type === "LoadBalancer" && plan.sources !== "all"
-      ? { loadBalancerSourceRanges: [plan.sources === "outside" ? "203.0.113.0/24" : "192.0.2.0/24"] }
+      ? { loadBalancerSourceRanges: [plan.sources === "outside" ? " 203.0.113.0/24" : "192.0.2.0/24"] }
       : {}),
     ...(external && !isHeadless ? { externalIPs: [externalIP(plan)] } : {}),
   };
@@ -160,23 +162,27 @@ function perFlowOf(protocol: "TCP" | "UDP", perFlow: number): number {
   return protocol === "TCP" ? Math.min(perFlow, 5) : perFlow;
 }
 
-/** Requests of the client outside: to the load balancer, to node ports, and to the external IP. */
+/** Requests to the external addresses of each port: to the load balancer, to node ports, and to the external IP. */
 export function externalTrafficPlans(plan: ServicePlan, { everyMs, perFlow }: TrafficShape): TrafficPlanSpec[] {
   const { name, type, protocols, index, external, chosen } = plan;
-  const [protocol = "TCP"] = protocols;
-  const from = { protocol, startsAfterMs: 4000, everyMs, times: 0, requestsPerFlow: perFlowOf(protocol, perFlow) };
-  const toAddress = (label: string, address: string): TrafficPlanSpec => {
-    return {
-      name: `${name} ${label}`,
-      target: { kind: "address", address },
-      port: PORT_BY_PROTOCOL[protocol],
-      ...from,
-    };
-  };
-  const plans: TrafficPlanSpec[] = [];
-  if (type === "LoadBalancer" && chosen) plans.push(toAddress("balanced", balancedIP(plan)));
-  if ((type === "NodePort" || type === "LoadBalancer") && chosen)
-    plans.push({ name: `${name} node port`, target: { kind: "node" }, port: FIRST_NODE_PORT + index, ...from });
-  if (external && type !== "headless") plans.push(toAddress("external", externalIP(plan)));
-  return plans;
+  return protocols.flatMap((protocol) => {
+    const to = (label: string, target: TrafficPlanSpec["target"], port: number): TrafficPlanSpec => ({
+      name: `${name} ${label} ${protocol}`,
+      target,
+      port,
+      protocol,
+      startsAfterMs: 4000,
+      everyMs,
+      times: 0,
+      requestsPerFlow: perFlowOf(protocol, perFlow),
+    });
+    const toAddress = (label: string, address: string) =>
+      to(label, { kind: "address", address }, PORT_BY_PROTOCOL[protocol]);
+    const plans: TrafficPlanSpec[] = [];
+    if (type === "LoadBalancer" && chosen) plans.push(toAddress("balanced", balancedIP(plan)));
+    if ((type === "NodePort" || type === "LoadBalancer") && chosen)
+      plans.push(to("node port", { kind: "node" }, FIRST_NODE_PORT + index));
+    if (external && type !== "headless") plans.push(toAddress("external", externalIP(plan)));
+    return plans;
+  });
 }

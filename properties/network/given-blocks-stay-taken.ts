@@ -1,0 +1,70 @@
+import type { Node } from "../../models/machinery/kinds/index.ts";
+import type { CidrSet } from "../../models/machinery/net/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { uidOf } from "../cluster/objects.ts";
+import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
+import { numberOf } from "./ranges.ts";
+import { blocksOf, isWithin } from "./targets.ts";
+
+const IPAM = "node-ipam";
+
+/**
+ * Two nodes only get one block when the search wraps around, so this looks at the controller's bitmap. A new block also
+ * has the configured size, and lies in the cluster's range and outside of that of services.
+ */
+export const givenBlocksStayTaken: ClusterProperty = {
+  id: "network/given-blocks-stay-taken",
+  kind: "always",
+  summary: "The block of a node counts as taken, once, if the controller has seen it there or has put it there.",
+  source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go; kubernetes#21458, #96416",
+  monitor: eachTerm((term) => {
+    const violate = term.reporter();
+    /** The blocks that this leader has sent to each node that it still sees. */
+    const sent = new Map<string, Set<string>>();
+    term.onSeen("nodes", (name, before, after) => {
+      if (before?.metadata.uid !== after?.metadata.uid) sent.delete(name);
+    });
+    term.judge(IPAM, (request) => {
+      if (request.verb !== "patch") return null;
+      const { name } = request;
+      const [block = ""] = blocksOf(request.patch as unknown as Node);
+      sent.set(name, (sent.get(name) ?? new Set<string>()).add(block));
+      const why = wrongBlock(term, block);
+      return why === null ? null : `gives node ${name} the block ${block}, ${why}`;
+    });
+    let checked: readonly unknown[] = [];
+    term.onStep(() => {
+      const set = (term.slot(IPAM)?.state as { readonly blocks: CidrSet | null } | undefined)?.blocks;
+      const nodes = term.views.objects("nodes");
+      if (!set || (set === checked[0] && nodes === checked[1])) return;
+      checked = [set, nodes];
+      const why = wrongSet(term, set, sent);
+      if (why !== null) violate(why);
+    });
+  }),
+};
+
+function wrongBlock(term: Term, block: string): string | null {
+  const [base = "", bits] = block.split("/");
+  const services = term.setting<string>(IPAM, "serviceCIDR", "10.96.0.0/12");
+  if (Number(bits) !== term.setting(IPAM, "nodeMaskSize", 24)) return "which has another size than configured";
+  if (!isWithin(term.setting(IPAM, "clusterCIDR", "10.244.0.0/16"), base)) return "which is outside of the cluster";
+  return services !== "" && isWithin(services, base) ? "which is for services" : null;
+}
+
+function wrongSet({ views, ledger }: Term, set: CidrSet, sent: ReadonlyMap<string, Set<string>>): string | null {
+  const bits = set.used.words.map((word) => [...word.toString(2).padStart(32, "0")].reverse().join("")).join("");
+  const count = bits.replaceAll("0", "").length;
+  if (count !== set.used.count) return `counts ${set.used.count} blocks as taken, but has marked ${count}`;
+  for (const seen of views.all<Node>("nodes")) {
+    const { name } = seen.metadata;
+    const stored = ledger.byUid(uidOf(seen))?.object as Node | undefined;
+    const given = stored === undefined ? [] : blocksOf(stored).filter((block) => sent.get(name)?.has(block));
+    for (const block of [...blocksOf(seen), ...given]) {
+      const [base = ""] = block.split("/");
+      const index = Math.floor((numberOf(base) - numberOf(set.cluster.split("/")[0]!)) / 2 ** (32 - set.prefix));
+      if (isWithin(set.cluster, base) && bits[index] !== "1") return `has the block ${block} of node ${name} as free`;
+    }
+  }
+  return null;
+}

@@ -1,0 +1,114 @@
+/** Computes what the EndpointSlices of a service should say a second time, from the documentation of EndpointSlices. */
+import type { Endpoint, EndpointSlice, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
+import {
+  HEADLESS_LABEL,
+  SERVICE_NAME_LABEL,
+  SLICE_MANAGED_BY_LABEL,
+  ZONE_LABEL,
+} from "../../models/machinery/well-known.ts";
+import { type Fields, isDeleting, isReady, isTerminal, keyOf, same, selects } from "../cluster/objects.ts";
+import type { Views } from "../workloads/lifecycle/views.ts";
+import { serviceOfSlice } from "./slices.ts";
+
+export const SLICE_CONTROLLER = "endpointslice";
+const MANAGER = "endpointslice-controller.k8s.io";
+
+/** Whether the controller keeps slices for a service. */
+export function hasSlices({ spec }: Service): boolean {
+  return spec.selector !== undefined && spec.type !== "ExternalName";
+}
+
+export function isManaged({ metadata }: EndpointSlice): boolean {
+  return metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER;
+}
+
+export function managedSlices(views: Views, service: Service): readonly EndpointSlice[] {
+  const key = keyOf(service);
+  return views.all<EndpointSlice>("endpointslices").filter((one) => isManaged(one) && serviceOfSlice(one) === key);
+}
+
+/** The pods that a service selects, that have an address, and that have not ended. */
+export function podsBehind(views: Views, { metadata, spec }: Service): readonly Pod[] {
+  return views
+    .all<Pod>("pods")
+    .filter((pod) => pod.metadata.namespace === metadata.namespace && pod.status?.podIP && !isTerminal(pod))
+    .filter((pod) => selects({ matchLabels: spec.selector ?? {} }, pod.metadata.labels));
+}
+
+export function lacksNode(views: Views, { spec: { nodeName } }: Pod): boolean {
+  return nodeName !== undefined && views.get("nodes", nodeName) === undefined;
+}
+
+/**
+ * Says what is wrong with a slice of a service, as in "has the labels …"; null: nothing.
+ *
+ * @param isFresh whether it was computed from these views. A change of a node alone does not lead to a sync.
+ */
+export function wrongSlice(views: Views, service: Service, slice: EndpointSlice, isFresh: boolean): string | null {
+  const labels = {
+    ...service.metadata.labels,
+    ...(service.spec.clusterIP === "None" && { [HEADLESS_LABEL]: "" }),
+    [SERVICE_NAME_LABEL]: service.metadata.name,
+    [SLICE_MANAGED_BY_LABEL]: MANAGER,
+  };
+  if (!same(slice.metadata.labels, labels)) return difference("the labels", slice.metadata.labels, labels);
+  const pods = podsBehind(views, service);
+  for (const endpoint of slice.endpoints ?? []) {
+    const pod = pods.find(({ metadata }) => metadata.uid === endpoint.targetRef?.uid);
+    if (pod === undefined) return `has ${endpoint.addresses.join()}, which is not one of the service's pods`;
+    const { name } = pod.metadata;
+    if (isFresh && lacksNode(views, pod) && !service.spec.publishNotReadyAddresses)
+      return `has pod ${name}, whose node is missing`;
+    const node = views.get<Node>("nodes", pod.spec.nodeName ?? "");
+    const wanted = endpointFor(service, pod, isFresh ? node?.metadata.labels?.[ZONE_LABEL] : endpoint.zone);
+    const actual: Fields = { ...endpoint, ports: slice.ports ?? [] };
+    const field = Object.keys(wanted).find((one) => !same(inOrder(actual[one]), inOrder(wanted[one])));
+    if (field !== undefined) return difference(`for pod ${name} the ${field}`, actual[field], wanted[field]);
+  }
+  return null;
+}
+
+/** Ports may be listed in any order. */
+function inOrder(value: unknown): unknown {
+  return Array.isArray(value) ? value.toSorted((one, other) => (one.name < other.name ? -1 : 1)) : value;
+}
+
+function difference(what: string, actual: unknown, wanted: unknown): string {
+  return `has ${what} ${JSON.stringify(actual ?? null)} instead of ${JSON.stringify(wanted ?? null)}`;
+}
+
+/** The fields of a pod's endpoint, and the ports of its slice. */
+function endpointFor(service: Service, pod: Pod, zone: string | undefined): Fields {
+  const { nodeName, hostname, subdomain } = pod.spec;
+  const { name, namespace, uid } = pod.metadata;
+  const [serving, terminating] = [isReady(pod), isDeleting(pod)];
+  const ready = service.spec.publishNotReadyAddresses === true || (serving && !terminating);
+  return {
+    addresses: [pod.status?.podIP],
+    conditions: { ready, serving, terminating },
+    targetRef: { kind: "Pod", namespace, name, uid },
+    nodeName,
+    zone,
+    hostname: hostname && subdomain === service.metadata.name ? hostname : undefined,
+    hints: ready ? hintsFor(service.spec.trafficDistribution, nodeName, zone) : undefined,
+    ports: portsFor(service, pod),
+  };
+}
+
+function hintsFor(distribution = "", node?: string, zone?: string): Endpoint["hints"] {
+  const isForZones = zone !== undefined && ["PreferClose", "PreferSameZone", "PreferSameNode"].includes(distribution);
+  const isForNodes = node !== undefined && distribution === "PreferSameNode";
+  if (!isForZones && !isForNodes) return undefined;
+  return { ...(isForZones && { forZones: [{ name: zone }] }), ...(isForNodes && { forNodes: [{ name: node }] }) };
+}
+
+/** A named port is looked up in the containers and then in the sidecars. It is left out if the pod lacks it. */
+function portsFor({ spec }: Service, pod: Pod): readonly Fields[] {
+  const sidecars = (pod.spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");
+  const declared = [...pod.spec.containers, ...sidecars].flatMap(({ ports }) => ports ?? []);
+  return (spec.ports ?? []).flatMap(({ name = "", protocol = "TCP", appProtocol, targetPort, port: own }) => {
+    const named = declared.find((one) => one.name === targetPort && (one.protocol ?? "TCP") === protocol);
+    const port = typeof targetPort === "string" ? named?.containerPort : targetPort || own;
+    return port === undefined ? [] : [{ name, protocol, port, appProtocol }];
+  });
+}

@@ -1,0 +1,88 @@
+/** Computes the rule for a port of a service a second time, from the documentation of Services. */
+import type { Endpoint, EndpointSlice, Service, ServicePort } from "../../models/machinery/kinds/index.ts";
+import { SERVICE_PROXY_NAME_LABEL } from "../../models/machinery/well-known.ts";
+import { same } from "../cluster/objects.ts";
+import { ingressOf } from "./targets.ts";
+
+/** Whether kube-proxy serves a service: it has a cluster IP, and no other proxy is named. */
+export function isProxied({ metadata, spec: { type, clusterIP = "" } }: Service): boolean {
+  const hasAddress = type !== "ExternalName" && clusterIP !== "" && clusterIP !== "None";
+  return hasAddress && metadata.labels?.[SERVICE_PROXY_NAME_LABEL] === undefined;
+}
+
+/** The fields of a rule that follow from the service alone. */
+export function wantedFrontend(service: Service, { name = "", protocol = "TCP", port, nodePort = 0 }: ServicePort) {
+  const { type = "ClusterIP", clusterIP, externalIPs = [], loadBalancerSourceRanges = [], ...spec } = service.spec;
+  const balanced = ingressOf(service).filter(({ ip, ipMode }) => type === "LoadBalancer" && ip && ipMode !== "Proxy");
+  const seconds = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 3 * 3600;
+  return {
+    portName: name,
+    protocol,
+    clusterIP,
+    port,
+    nodePort,
+    externalIPs,
+    loadBalancerIPs: balanced.map(({ ip }) => ip),
+    sourceRanges: loadBalancerSourceRanges.map((range) => range.trim()),
+    affinityUs: spec.sessionAffinity === "ClientIP" ? seconds * 1_000_000 : 0,
+    internalLocal: spec.internalTrafficPolicy === "Local",
+    externalLocal: spec.externalTrafficPolicy === "Local" && (type !== "ClusterIP" || externalIPs.length > 0),
+  };
+}
+
+/** An endpoint of one port. */
+type Backend = Endpoint & { readonly target: string };
+
+const isReady = ({ conditions }: Endpoint) => conditions?.ready !== false;
+const isServing = ({ conditions }: Endpoint) => conditions?.serving !== false;
+const isTerminating = ({ conditions }: Endpoint) => conditions?.terminating === true;
+const rankOf = (one: Endpoint) => `${+isReady(one)}${+isServing(one)}${+!isTerminating(one)}`;
+
+/**
+ * The endpoints of a port as `ip:port`, for each use. Null: two equally usable endpoints with one address differ, and
+ * either may count.
+ */
+export function wantedEndpoints(slices: readonly EndpointSlice[], port: ServicePort, node: string, zone: string) {
+  const listed = slices.flatMap((slice) => backendsIn(slice, port));
+  const twins = (one: Backend) => listed.filter(({ target }) => target === one.target);
+  const all = listed.filter((one) => twins(one).every((other) => rankOf(other) <= rankOf(one)));
+  const isAlike = (one: Backend, other: Backend) => one.nodeName === other.nodeName && same(one.hints, other.hints);
+  if (all.some((one) => all.some((other) => other.target === one.target && !isAlike(one, other)))) return null;
+  const cluster = usableOf(all, (ready) => nearest(ready, node, zone));
+  const local = usableOf(all.filter(({ nodeName }) => nodeName === node));
+  const targets = (some: readonly Backend[]) => [...new Set(some.map(({ target }) => target))].sort();
+  return { cluster: targets(cluster), local: targets(local), serving: targets(all.filter(isServing)) };
+}
+
+function backendsIn({ addressType, ports, endpoints }: EndpointSlice, wanted: ServicePort): readonly Backend[] {
+  const isWanted = (name = "", protocol = "TCP") =>
+    addressType === "IPv4" && name === (wanted.name ?? "") && protocol === (wanted.protocol ?? "TCP");
+  return (ports ?? [])
+    .filter(({ name, protocol, port }) => port && isWanted(name, protocol))
+    .flatMap(({ port }) => (endpoints ?? []).map((one) => ({ ...one, target: `${one.addresses[0]}:${port}` })));
+}
+
+/** The ready endpoints that `near` selects; if none is ready, those that serve while they terminate. */
+export function usableOf<E extends Endpoint>(
+  endpoints: readonly E[],
+  near = (ready: readonly E[]) => ready,
+): readonly E[] {
+  const ready = endpoints.filter(isReady);
+  return ready.length > 0 ? near(ready) : endpoints.filter((one) => isServing(one) && isTerminating(one));
+}
+
+/**
+ * Endpoints with hints for this node, or else for its zone. Hints do not count if an endpoint has none, or none is for
+ * here.
+ */
+export function nearest<E extends Endpoint>(ready: readonly E[], node: string, zone: string): readonly E[] {
+  for (const [hint, here] of [
+    ["forNodes", node],
+    ["forZones", zone],
+  ] as const) {
+    const isFor = ({ hints }: Endpoint) => hints?.[hint]?.some(({ name }) => name === here) ?? false;
+    const all = ready.every(({ hints }) => (hints?.[hint]?.length ?? 0) > 0);
+    if (here !== "" && all && ready.some(isFor)) return ready.filter(isFor);
+  }
+  return ready;
+}
