@@ -1,5 +1,5 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { type Exchange, failsWith, syncsOf } from "./syncs.ts";
+import { type Exchange, failsWith, isAccepted, statusWritten, syncsOf } from "./syncs.ts";
 
 const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption"];
 
@@ -16,10 +16,11 @@ export const failedSyncsAreRetried: ClusterProperty = {
       syncs.listen(controller, {
         ended({ leader, key, exchanges }, isRetried) {
           if (isRetried) return;
-          // The real controller only logs that it could not trim a history (cronjob_controllerv2.go, deleteJob).
-          const failed = exchanges.find(
-            (one) => mayPass(one) && (controller !== "cronjob" || one.request.verb !== "delete"),
-          );
+          const failed = exchanges.find((one, at) => {
+            // The real controller only logs that it could not trim a history (cronjob_controllerv2.go, deleteJob).
+            if (controller === "cronjob" && one.request.verb === "delete") return false;
+            return mayPass(one) && !isMadeGood(one, exchanges.slice(at + 1));
+          });
           if (failed === undefined) return;
           const { verb, resource } = failed.request;
           context.violate(`${leader.id} does not retry ${controller} ${key} after it failed to ${verb} ${resource}`);
@@ -35,4 +36,9 @@ function mayPass(exchange: Exchange): boolean {
   if (response === null) return true;
   if (response.kind !== "status" || failsWith(exchange, "NamespaceTerminating")) return false;
   return response.status.code >= 429 || failsWith(exchange, "Conflict") || failsWith(exchange, "Forbidden");
+}
+
+/** A status replaces the whole earlier one, so a sync may also write it again by itself. */
+function isMadeGood(failed: Exchange, later: readonly Exchange[]): boolean {
+  return statusWritten(failed) !== null && later.some((one) => statusWritten(one) !== null && isAccepted(one));
 }

@@ -88,7 +88,7 @@ export const BUDGET_FEATURES: FeatureTable = {
       }));
     },
   },
-  // Whoever evicts pods dies before it has deleted them.
+  // Whoever evicts pods dies before it has deleted them. The timeouts outlast a restart, so that a timer ends them.
   abandonedEvictions: {
     weight: 4,
     forCluster: (context) =>
@@ -96,7 +96,7 @@ export const BUDGET_FEATURES: FeatureTable = {
         .oneof(abandonedByApiServer(context), abandonedByManager(context), abandonedByManager(context))
         .map((episode) => ({
           ...episode,
-          system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 4_000_000 } }),
+          system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 10_000_000 } }),
         })),
   },
 };
@@ -166,9 +166,9 @@ function contestedDrains(plan: WorkloadPlan, context: FeatureContext): Arbitrary
 
 function abandonedByApiServer(context: FeatureContext) {
   const on = { effect: "note", detail: "apiserver/rest/evicted-within-budget", nth: 1, edge: "after" } as const;
-  return fc.tuple(episodeStart(context), session, anyNode(context)).map(([atMs, session, node]) => ({
-    workload: drain(atMs, session, node),
-    faults: [{ kind: "kill", atMs, on, target: "self", downMs: 500 } as const],
+  return drains(context, 7000).map((workload) => ({
+    workload,
+    faults: [{ kind: "kill", atMs: 0, on, target: "self", downMs: 500 } as const],
   }));
 }
 

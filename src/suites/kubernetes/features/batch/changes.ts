@@ -1,7 +1,8 @@
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
-import { kubectl, type objectRef, session } from "../../episode.ts";
+import { kubectl, objectRef, session } from "../../episode.ts";
 import type { FeatureContext } from "../feature.ts";
 
 /** The time between two steps of a feature: within one sync, within one batch of changes, or long after it. */
@@ -12,6 +13,11 @@ export function whileJobsRun({ chaosMs }: FeatureContext): Arbitrary<number> {
   return fc
     .constantFrom(7000, 14_000)
     .chain((max) => fc.integer({ min: Math.min(3000, chaosMs), max: Math.min(max, chaosMs) }));
+}
+
+/** The Job of a workload. For a CronJob, it is the oldest one. */
+export function jobRef({ kind, name, namespace }: WorkloadPlan) {
+  return objectRef("jobs", namespace, kind === "Job" ? name : `${name}-*`);
 }
 
 /** Patches the spec of an object with each of these values in turn. */

@@ -3,6 +3,7 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { fc } from "../../../../harness/fast-check.ts";
 import type { Fault } from "../../../../simulator/faults.ts";
+import { weighted } from "../../../shared/arbitrary.ts";
 import type { Trigger } from "../../../shared/episode.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
@@ -14,6 +15,11 @@ const CRON_JOBS = ["CronJob"] as const;
 
 /** Runs begin on Thursday, 1 January, at midnight. These fire within minutes, except for the last two. */
 const SCHEDULES = ["* * * * *", "1-3 0 * jan *", "*/2 * 1 * mon", "* * 15 * thu", "* * * * fri", "@hourly"];
+
+const historyLimits = fc.record({
+  successfulJobsHistoryLimit: fc.constantFrom(0, 0, 1, 1, 2),
+  failedJobsHistoryLimit: fc.nat(2),
+});
 
 /**
  * Features of CronJobs. A Job is named after the minute of its run, so a short interval gives another Job only if the
@@ -49,25 +55,29 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   },
   historyLimits: {
     kinds: CRON_JOBS,
-    weight: 4,
-    forWorkload: () =>
-      fc
-        .record({ successfulJobsHistoryLimit: fc.constantFrom(0, 0, 1, 1, 2), failedJobsHistoryLimit: fc.nat(2) })
-        .map((spec) => ({ spec })),
+    weight: 2,
+    forWorkload: () => historyLimits.map((spec) => ({ spec })),
   },
   // As `kubectl create job --from=cronjob/…`. These Jobs fill the history without the cost of pods.
   manualRuns: {
     kinds: CRON_JOBS,
     weight: 3,
-    forWorkload: (plan, context) =>
-      fc.tuple(whileJobsRun(context), session, upTo(5, fc.boolean(), 3)).map(([fromMs, session, outcomes]) => ({
-        workload: outcomes.map((succeeds, i) =>
+    forWorkload(plan, context) {
+      const step = fc.record({ limits: upTo(1, historyLimits), succeeds: weighted([2, true], [1, false]) });
+      return fc.tuple(whileJobsRun(context), session, upTo(5, step, 3)).map(([fromMs, session, steps]) => {
+        const timeOf = (i: number) => Math.min(fromMs + i * 1100, context.chaosMs);
+        const limit = (i: number, spec: ManifestSpec) => kubectl.patch(timeOf(i), session, workloadRef(plan), { spec });
+        const runs = steps.flatMap(({ limits, succeeds }, i) => [
+          ...limits.map((spec) => limit(i, spec)),
           // Their names are not in the order of their start.
-          kubectl.apply(Math.min(fromMs + i * 1100, context.chaosMs), session, [
-            manualRun(plan, (i * 3) % 5, succeeds),
-          ]),
-        ),
-      })),
+          kubectl.apply(timeOf(i), session, [manualRun(plan, (i * 3) % 5, succeeds)]),
+        ]);
+        // Without a history, each interval would start a Job with pods.
+        return {
+          workload: [...runs, limit(steps.length, { successfulJobsHistoryLimit: 2, failedJobsHistoryLimit: 1 })],
+        };
+      });
+    },
   },
   cronSuspension: {
     kinds: CRON_JOBS,

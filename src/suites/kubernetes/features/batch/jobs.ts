@@ -3,24 +3,24 @@ import { JOB_CONTROLLER_NAME } from "../../../../../models/machinery/well-known.
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
-import type { Fault } from "../../../../simulator/faults.ts";
 import { mostly, weighted } from "../../../shared/arbitrary.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
-import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
+import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { anyRule } from "./disturbances.ts";
+import { JOB_FAULT_FEATURES } from "./job-faults.ts";
 
 const JOBS = ["Job", "CronJob"] as const;
 
 const int = (min: number, max: number) => fc.integer({ min, max });
 
-/** Programs that end at once. */
-const PROGRAMS = [
-  { image: "batch-quick:v1", exitsAfterMs: 500 },
-  { image: "batch-exit-42:v1", exitsAfterMs: 1500, exitCode: 42 },
-  { image: "batch-exit-1:v1", exitsAfterMs: 300, exitCode: 1 },
-] as const;
+/** Programs that end at once. Most other Jobs succeed, so most of these fail. */
+const quickProgram = weighted<ManifestSpec & { readonly image: string }>(
+  [1, { image: "batch-quick:v1", exitsAfterMs: 500 }],
+  [2, { image: "batch-exit-42:v1", exitsAfterMs: 1500, exitCode: 42 }],
+  [3, { image: "batch-exit-1:v1", exitsAfterMs: 300, exitCode: 1 }],
+);
 
 /** Programs that succeed by themselves but take time to stop, so that deletions give one Job mixed outcomes. */
 const slowProgram = weighted<ManifestSpec & { readonly image: string }>(
@@ -30,15 +30,6 @@ const slowProgram = weighted<ManifestSpec & { readonly image: string }>(
 );
 
 const OVERRUNNING = { image: "batch-overrunning:v1", exitsAfterMs: 30_000 };
-
-/** Rules of the controller, with the requests that follow them. */
-const REQUESTS = [
-  [note.creating, "create pods"],
-  [note.deleting, "delete pods"],
-  [note.finalizerRemoved, "patch pods"],
-  [note.counted, "update jobs/status"],
-  [note.folded, "update jobs/status"],
-] as const;
 
 /** A shorter backoff would be over before the controller has noticed the failure. */
 const VISIBLE_BACKOFF = controllerSettings({ job: { podBackoffUs: 2_500_000, podBackoffMaxUs: 7_000_000 } });
@@ -53,7 +44,7 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 3,
     groups: ["image"],
     forWorkload: () =>
-      fc.tuple(fc.constantFrom(...PROGRAMS), int(1, 3)).map(([program, backoffLimit]) => ({
+      fc.tuple(quickProgram, int(2, 3)).map(([program, backoffLimit]) => ({
         container: { image: program.image },
         job: "exitCode" in program ? { backoffLimit } : {},
         system: { images: [program], ...VISIBLE_BACKOFF },
@@ -193,53 +184,24 @@ export const JOB_FEATURES: FeatureTable = {
   },
   jobPodsDisrupted: {
     kinds: JOBS,
-    weight: 2,
+    weight: 1.3,
     forWorkload: (plan, context) =>
       podDeletions(plan, context, whileJobsRun(context)).map((workload) => ({ workload })),
   },
-  jobPodsRefused: { kinds: JOBS, weight: 0.8, forWorkload: podsRefused },
-  jobEventsLate: {
-    weight: 3,
-    forCluster(context) {
-      const start = anyRule(
-        note.creating,
-        note.creating,
-        note.finalizerRemoved,
-        note.finalizerRemoved,
-        note.deleting,
-        note.folded,
-      );
-      const lag = lateEvents(context, start, "pods", "pods", "pods", "jobs");
-      return withJobs(context, upTo(4, lag, 2));
-    },
-  },
-  // A request times out, and takes effect later.
-  jobRequestsLate: {
-    forCluster(context) {
-      const { requestTimeoutMs } = context.system.config.client;
-      const late = fc
-        .constantFrom(...REQUESTS)
-        .chain(([rule, request]) =>
-          anyRule(rule).map((start) => heldRequests(context, request, start, requestTimeoutMs + 300)),
-        );
-      return withJobs(context, upTo(2, late, 1));
-    },
-  },
-  jobStatusContested: {
+  // A pod goes while it is counted, or right after that.
+  finishedPodsDeleted: {
     kinds: JOBS,
-    forWorkload: (plan, context) =>
-      fc.tuple(anyRule(note.complete, note.counted, note.finalizerRemoved), session).map(([start, session]) => ({
-        faults: heldRequests(context, "update jobs/status", start, 200),
-        workload: [{ ...kubectl.label(0, session, jobRef(plan), { contested: "true" }), ...start }],
+    weight: 1.5,
+    forWorkload: ({ name, namespace }) =>
+      fc.tuple(upTo(2, anyRule(note.finalizerRemoved, note.folded), 1), session).map(([starts, session]) => ({
+        workload: starts.map((start) => ({
+          ...kubectl.delete(0, session, objectRef("pods", namespace, `${name}-*`)),
+          ...start,
+        })),
       })),
   },
-  jobControllerRestarts: {
-    weight: 1.2,
-    forCluster(context) {
-      const restart = restartAfter(context, "create pods", "create pods", "create pods", "patch pods", "create jobs");
-      return withJobs(context, fc.tuple(restart));
-    },
-  },
+  jobPodsRefused: { kinds: JOBS, weight: 0.8, forWorkload: podsRefused },
+  ...JOB_FAULT_FEATURES,
   jobSettings: {
     forCluster: () =>
       fc
@@ -257,11 +219,6 @@ export const JOB_FEATURES: FeatureTable = {
   },
 };
 
-/** The Job of a workload. For a CronJob, it is the oldest one. */
-function jobRef({ kind, name, namespace }: WorkloadPlan) {
-  return objectRef("jobs", namespace, kind === "Job" ? name : `${name}-*`);
-}
-
 /** A part of a Job's spec, and later changes of it. */
 function withChanges(
   plan: WorkloadPlan,
@@ -270,12 +227,6 @@ function withChanges(
   changes: Arbitrary<readonly ManifestSpec[]>,
 ) {
   return fc.record({ job, workload: specChanges(context, jobRef(plan), changes) });
-}
-
-/** These faults, if the run has Jobs. */
-function withJobs({ plans }: FeatureContext, faults: Arbitrary<readonly (readonly Fault[])[]>) {
-  const hasJobs = plans.some(({ kind }) => kind === "Job" || kind === "CronJob");
-  return hasJobs ? faults.map((drawn) => ({ faults: drawn.flat() })) : null;
 }
 
 /** Deletes any pod of the Job, and then perhaps others, or those of certain indexes. */
