@@ -19,3 +19,14 @@ test("violated by a run that does not start, or a finished Job that stays active
   expect(idle({})).toMatch(/without its run of 2026-01-01T00:02:00Z/);
   expect(idle({}, runOf(1, "Failed"))).toMatch(/active Job work-1, which has ended/);
 });
+
+test("a retry is an excuse only if the API has refused something", () => {
+  const retrying = (code: number, reason: string) =>
+    story()
+      .sees(cronOf({}, activeRun(1)))
+      .sends({ verb: "get", resource: "jobs", name: "work-1" })
+      .refused(code, reason, "retries")
+      .idles(6).violated;
+  expect(retrying(504, "Timeout")).toBeNull();
+  expect(retrying(404, "NotFound")).toMatch(/active Job work-1, which has ended/);
+});

@@ -1,9 +1,10 @@
 /** Finds work that a controller leaves undone although its own caches and clock call for it. */
-import type { Micros } from "../../../models/kernel/index.ts";
+import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
-import { failsWith, isBusy, type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
+import { type Exchange, failsWith, isAccepted, isBusy, type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
 
 /** How long a controller may be idle with a duty, beyond the time for which it collects changes. */
 const GRACE_US: Micros = 2_000_000;
@@ -34,6 +35,7 @@ interface Waiting {
 /**
  * Reports a violation if a duty lasts while the controller neither works on its key nor waits to retry it. The time
  * counts from a moment at which the caches of these resources were up to date, so lag is never held against it.
+ * A retry is no excuse if it will fail in the same way: the last sync had such caches, and the API refused nothing.
  */
 export function watchDuties(
   context: ClusterContext,
@@ -43,21 +45,33 @@ export function watchDuties(
 ): void {
   const ledger = clusterLedgerOf(context);
   const waitingOf = new Map<Leader, ReadonlyMap<string, Waiting>>();
+  const isFresh = (view: View) =>
+    resources.every((resource) => Number(view.informer(resource)?.resourceVersion) >= ledger.lastRevision(resource));
+  /** Syncs that had no reason to fail, with the number of failures of their key after them. */
+  const undisturbed = new WeakMap<Sync, number | undefined>();
+  const retriesInVain = ({ dirty, processing, failures }: WorkQueue, key: string, sync: Sync | undefined) =>
+    sync !== undefined &&
+    undisturbed.has(sync) &&
+    undisturbed.get(sync) === mapGet(failures, key) &&
+    !mapHas(dirty, key) &&
+    !mapHas(processing, key);
   syncsOf(context).listen(controller, {
+    ended(sync, _isRetried, { failures }) {
+      if (sync.exchanges.every(isAnswered) && isFresh(sync.exchanges[0]!.view))
+        undisturbed.set(sync, mapGet(failures, sync.key));
+    },
     polled(leader, view, now) {
       const slot = view.slot(controller);
       if (slot?.started !== true) return;
       const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
-      const isFresh = (resource: ResourceName) =>
-        Number(view.informer(resource)?.resourceVersion) >= ledger.lastRevision(resource);
       const { batchUs = 0 } = slot.config as { readonly batchUs?: Micros };
       const waiting = new Map<string, Waiting>();
       for (const [key, omission] of dutiesAt({ leader, view, timerWall: now + leader.leastOffsetUs, lastSync })) {
-        if (isBusy(slot.queue, key)) continue;
         const sync = lastSync(key);
+        if (isBusy(slot.queue, key) && !retriesInVain(slot.queue, key, sync)) continue;
         const old = waitingOf.get(leader)?.get(key);
         if (old?.omission !== omission || old.sync !== sync) {
-          if (resources.every(isFresh)) waiting.set(key, { omission, sync, since: now, polls: 1 });
+          if (isFresh(view)) waiting.set(key, { omission, sync, since: now, polls: 1 });
           continue;
         }
         waiting.set(key, { ...old, polls: old.polls + 1 });
@@ -67,6 +81,11 @@ export function watchDuties(
       waitingOf.set(leader, waiting);
     },
   });
+}
+
+/** Whether a request has succeeded, or has told the controller that its object is gone, or exists already. */
+function isAnswered(exchange: Exchange): boolean {
+  return isAccepted(exchange) || failsWith(exchange, exchange.request.verb === "create" ? "AlreadyExists" : "NotFound");
 }
 
 /** Whether an informer has listed since a sync began, and so may have skipped the events that the sync caused. */

@@ -79,7 +79,7 @@ export interface SyncListener {
   requested?(sync: Sync, exchange: Exchange): void;
   answered?(sync: Sync, exchange: Exchange): void;
   /** The sync has made its last request. `isRetried`: its key waits for a retry, or was queued again anyway. */
-  ended?(sync: Sync, isRetried: boolean): void;
+  ended?(sync: Sync, isRetried: boolean, queue: WorkQueue): void;
   /** Called about once a second for each leader. `now` is its monotonic clock. */
   polled?(leader: Leader, view: View, now: Micros): void;
 }
@@ -143,7 +143,7 @@ class Syncs {
           const wasQueued = mapHas(before.slots[at]!.queue.dirty, sync.key);
           if (mapHas(slot.queue.processing, sync.key) && !wasQueued) continue;
           const isRetried = wasQueued || isBusy(slot.queue, sync.key);
-          for (const listener of listeners) listener.ended?.(sync, isRetried);
+          for (const listener of listeners) listener.ended?.(sync, isRetried, slot.queue);
         }
       });
     if (input.now - leader.polledAt < POLL_US) return;

@@ -1,3 +1,4 @@
+import { timeOf } from "../../../../../models/machinery/time.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
@@ -30,6 +31,9 @@ const lenientLimit = fc.constantFrom<ManifestSpec[]>(
 
 /** The kinds whose size a budget can know. */
 const SCALED_KINDS: readonly WorkloadKind[] = ["Deployment", "ReplicaSet", "StatefulSet"];
+
+/** These outlast a restart of the manager, so that its timers have to end them. */
+const SHORT_TIMEOUTS = controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 10_000_000 } });
 
 const READINESS_PROBE = { httpGet: { path: "/", port: 80 }, periodSeconds: 2 };
 
@@ -88,18 +92,46 @@ export const BUDGET_FEATURES: FeatureTable = {
       }));
     },
   },
-  // Whoever evicts pods dies before it has deleted them. The timeouts outlast a restart, so that a timer ends them.
+  // Whoever evicts pods dies before it has deleted them.
   abandonedEvictions: {
-    weight: 4,
     forCluster: (context) =>
       fc
-        .oneof(abandonedByApiServer(context), abandonedByManager(context), abandonedByManager(context))
-        .map((episode) => ({
-          ...episode,
-          system: controllerSettings({ disruption: { deletionTimeoutUs: 10_000_000, staleTargetUs: 10_000_000 } }),
-        })),
+        .oneof(abandonedByApiServer(context), abandonedByManager(context))
+        .map((episode) => ({ ...episode, system: SHORT_TIMEOUTS })),
+  },
+  // Another program announces a disruption that never comes. This needs no restart, so many runs have it.
+  announcedDisruptions: {
+    weight: 6,
+    forCluster(context) {
+      const plan = anyOf(context.plans);
+      if (plan === null) return null;
+      const one = fc.tuple(episodeStart(context, 5000, 4000), session, plan);
+      return upTo(2, one, 1).map((drawn) => ({
+        workload: drawn.map(([atMs, session, plan]) => announcement(atMs, session, plan)),
+        system: SHORT_TIMEOUTS,
+      }));
+    },
   },
 };
+
+function announcement(atMs: number, session: number, { name, namespace }: WorkloadPlan): ClusterOperation {
+  const condition = {
+    type: "DisruptionTarget",
+    status: "True",
+    reason: "Rebalancing",
+    lastTransitionTime: timeOf(atMs * 1000),
+  };
+  const pod = objectRef("pods", namespace, `${name}-*`);
+  return {
+    kind: "patch",
+    atMs,
+    session,
+    ...pod,
+    type: "strategic",
+    subresource: "status",
+    patch: { status: { conditions: [condition] } },
+  };
+}
 
 function selectorOf(plans: readonly WorkloadPlan[]): ManifestSpec {
   return { matchExpressions: [{ key: "app", operator: "In", values: plans.map(({ name }) => name) }] };

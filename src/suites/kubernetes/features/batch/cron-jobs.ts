@@ -95,15 +95,28 @@ export const CRON_JOB_FEATURES: FeatureTable = {
     forWorkload: () =>
       fc.constant({ spec: { jobTemplate: { metadata: { labels: { team: "a" }, annotations: { note: "a" } } } } }),
   },
+  // The first status after a run lists its Job as active.
   cronJobsDeleted: {
     kinds: CRON_JOBS,
     weight: 1.5,
-    forWorkload: ({ name, namespace }, context) =>
-      upTo(2, fc.tuple(whileJobsRun(context), session), 1).map((times) => ({
-        workload: times.map(([atMs, session]) =>
-          kubectl.delete(atMs, session, objectRef("jobs", namespace, `${name}-*`)),
-        ),
-      })),
+    forWorkload({ name, namespace }, context) {
+      const atStatus = fc
+        .integer({ min: 1, max: 6 })
+        .map(
+          (nth) =>
+            ({
+              atMs: 0,
+              on: { effect: "send", detail: "apiCall update cronjobs/status", nth, edge: "after" },
+            }) as const,
+        );
+      const start = fc.oneof(atStatus, atStatus, fc.record({ atMs: whileJobsRun(context) }));
+      return fc.tuple(upTo(3, start, 1), session).map(([starts, session]) => ({
+        workload: starts.map((start) => ({
+          ...kubectl.delete(0, session, objectRef("jobs", namespace, `${name}-*`)),
+          ...start,
+        })),
+      }));
+    },
   },
   // The Job of a run is created, but the status cannot say so at first.
   cronStatusContested: {

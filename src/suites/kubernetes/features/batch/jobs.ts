@@ -44,11 +44,20 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 3,
     groups: ["image"],
     forWorkload: () =>
-      fc.tuple(quickProgram, int(2, 3)).map(([program, backoffLimit]) => ({
-        container: { image: program.image },
+      fc.tuple(quickProgram, int(2, 3), weighted([4, false], [1, true])).map(([program, backoffLimit, isInit]) => ({
+        ...(isInit
+          ? { pod: { initContainers: [{ name: "fetch", image: program.image }] } }
+          : { container: { image: program.image } }),
         job: "exitCode" in program ? { backoffLimit } : {},
         system: { images: [program], ...VISIBLE_BACKOFF },
       })),
+  },
+  // Restarts of containers then count against the backoff limit.
+  jobRestartsInPlace: {
+    kinds: JOBS,
+    weight: 0.6,
+    groups: ["restartPolicy"],
+    forWorkload: () => fc.constant({ pod: { restartPolicy: "OnFailure" } }),
   },
   // The policy for replacements matters only while a pod terminates.
   interruptedPods: {
