@@ -92,25 +92,26 @@ export const BUDGET_FEATURES: FeatureTable = {
       }));
     },
   },
+  // Another program announces a disruption that never comes. This needs no restart, so many runs have it.
+  announcedDisruptions: {
+    weight: 6,
+    forCluster(context) {
+      const plan = anyOf(context.plans.filter(({ kind }) => kind !== "CronJob"));
+      if (plan === null) return null;
+      // Two come with the end of the faults, when no other event makes up for a missing timer.
+      const { chaosMs } = context;
+      const at = (atMs: Arbitrary<number>) => fc.tuple(atMs, session, plan).map((drawn) => announcement(...drawn));
+      return fc
+        .tuple(at(episodeStart(context)), at(fc.constant(chaosMs)), at(fc.constant(chaosMs)))
+        .map((workload) => ({ workload, system: SHORT_TIMEOUTS }));
+    },
+  },
   // Whoever evicts pods dies before it has deleted them.
   abandonedEvictions: {
     forCluster: (context) =>
       fc
         .oneof(abandonedByApiServer(context), abandonedByManager(context))
         .map((episode) => ({ ...episode, system: SHORT_TIMEOUTS })),
-  },
-  // Another program announces a disruption that never comes. This needs no restart, so many runs have it.
-  announcedDisruptions: {
-    weight: 6,
-    forCluster(context) {
-      const plan = anyOf(context.plans);
-      if (plan === null) return null;
-      const one = fc.tuple(episodeStart(context, 5000, 4000), session, plan);
-      return upTo(2, one, 1).map((drawn) => ({
-        workload: drawn.map(([atMs, session, plan]) => announcement(atMs, session, plan)),
-        system: SHORT_TIMEOUTS,
-      }));
-    },
   },
 };
 

@@ -100,15 +100,13 @@ export const CRON_JOB_FEATURES: FeatureTable = {
     kinds: CRON_JOBS,
     weight: 1.5,
     forWorkload({ name, namespace }, context) {
-      const atStatus = fc
-        .integer({ min: 1, max: 6 })
-        .map(
-          (nth) =>
-            ({
-              atMs: 0,
-              on: { effect: "send", detail: "apiCall update cronjobs/status", nth, edge: "after" },
-            }) as const,
-        );
+      const atStatus = fc.integer({ min: 1, max: 6 }).map(
+        (nth) =>
+          ({
+            atMs: 0,
+            on: { effect: "send", detail: "apiCall update cronjobs/status", nth, edge: "after" },
+          }) as const,
+      );
       const start = fc.oneof(atStatus, atStatus, fc.record({ atMs: whileJobsRun(context) }));
       return fc.tuple(upTo(3, start, 1), session).map(([starts, session]) => ({
         workload: starts.map((start) => ({

@@ -39,6 +39,19 @@ const LAST_RESORT = { activeDeadlineSeconds: 18 };
 
 /** Features of Jobs, and of the Jobs of CronJobs. */
 export const JOB_FEATURES: FeatureTable = {
+  // Pods go while they are counted, or right after that. The Job has more to do then.
+  finishedPodsDeleted: {
+    kinds: JOBS,
+    weight: 1.5,
+    forWorkload: ({ name, namespace, kind }) =>
+      fc.tuple(upTo(4, anyRule(note.finalizerRemoved, note.folded), 2), session).map(([starts, session]) => ({
+        job: kind === "Job" ? { completions: 2, parallelism: 1 } : {},
+        workload: starts.map((start) => ({
+          ...kubectl.delete(0, session, objectRef("pods", namespace, `${name}-*`)),
+          ...start,
+        })),
+      })),
+  },
   jobPrograms: {
     kinds: JOBS,
     weight: 3,
@@ -196,18 +209,6 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 1.3,
     forWorkload: (plan, context) =>
       podDeletions(plan, context, whileJobsRun(context)).map((workload) => ({ workload })),
-  },
-  // A pod goes while it is counted, or right after that.
-  finishedPodsDeleted: {
-    kinds: JOBS,
-    weight: 1.5,
-    forWorkload: ({ name, namespace }) =>
-      fc.tuple(upTo(2, anyRule(note.finalizerRemoved, note.folded), 1), session).map(([starts, session]) => ({
-        workload: starts.map((start) => ({
-          ...kubectl.delete(0, session, objectRef("pods", namespace, `${name}-*`)),
-          ...start,
-        })),
-      })),
   },
   jobPodsRefused: { kinds: JOBS, weight: 0.8, forWorkload: podsRefused },
   ...JOB_FAULT_FEATURES,
