@@ -24,6 +24,11 @@ test("holds when the set still controls a pod that it does not select", () => {
   expect(story(1).sees("pods", relabelled).asks(pod("")).violated).toBeNull();
 });
 
+test("holds when a sync goes on after a smaller set has taken the name of its own", () => {
+  const successor = withMeta(set(1), { uid: "another" });
+  expect(story(3).sees("pods", pod("a")).sees("replicasets", successor).asks(pod("")).violated).toBeNull();
+});
+
 test("holds when a call got no answer, or the controller has restarted", () => {
   const run = story(1).asks(pod(""));
   expect(run.givesUp().asks(pod("")).violated).toBeNull();

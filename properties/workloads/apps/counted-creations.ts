@@ -23,7 +23,8 @@ export function watchCountedCreations<C extends "replicaset" | "daemonset">(
   syncs.listen(controller, () => {});
   creationsOf(context).listen((creation) => {
     const { process, owner, ownerSeen, known, seen } = creation;
-    if (owner.kind.toLowerCase() !== controller || ownerSeen === null) return;
+    // A sync goes on after its set is deleted, and a successor with that name says nothing about it.
+    if (owner.kind.toLowerCase() !== controller || ownerSeen === null || uidOf(ownerSeen) !== owner.uid) return;
     const sync = syncs.latest(process, controller, keyOf(ownerSeen));
     const set = (sync?.owner ?? ownerSeen) as Subjects[C];
     const cached = known.slice(0, seen).filter((pod) => isCounted(set, sync, pod));
