@@ -2,7 +2,7 @@ id: B74
 title: A StatefulSet whose update is stuck ignores the next update
 suite: control-plane
 source: kubernetes#67250; watched by the end state alone
-violates: [workloads/end-state-is-desired, workloads/statefulsets-converge]
+violates: [workloads/end-state-is-desired, workloads/statefulsets-converge, workloads/apps/idle-statefulsets-are-done]
 faults: bad template
 properties: [workloads/end-state-is-desired]
 edits:

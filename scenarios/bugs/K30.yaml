@@ -2,7 +2,7 @@ id: K30
 title: A ReplicaSet controller forgets its expectations when its cache is a few seconds behind
 suite: control-plane
 source: kubernetes#129795
-violates: [workloads/replicaset-no-overshoot]
+violates: [workloads/replicaset-no-overshoot, workloads/apps/syncs-see-own-writes]
 # The real one forgets after 5 min, to which its cache may lag; runs last minutes, so here it is seconds.
 faults: delayed watch
 properties: [workloads/replicaset-no-overshoot]

@@ -2,7 +2,7 @@ id: K31
 title: A ReplicaSet controller does not wait until its cache shows the pods that it has created
 suite: control-plane
 source: kubernetes#41675
-violates: [workloads/replicaset-no-overshoot]
+violates: [workloads/replicaset-no-overshoot, workloads/apps/syncs-see-own-writes]
 faults: delayed watch
 properties: [workloads/replicaset-no-overshoot]
 edits:

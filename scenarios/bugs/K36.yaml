@@ -2,7 +2,7 @@ id: K36
 title: An ordered StatefulSet waits for a pod of a broken revision for ever
 suite: control-plane
 source: kubernetes#67250
-violates: [workloads/statefulsets-converge, workloads/end-state-is-desired]
+violates: [workloads/statefulsets-converge, workloads/end-state-is-desired, workloads/apps/idle-statefulsets-are-done]
 faults: bad template
 properties: [workloads/statefulsets-converge]
 edits:

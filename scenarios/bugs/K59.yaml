@@ -2,7 +2,7 @@ id: K59
 title: A Deployment does not make its new ReplicaSet if another one has the name
 suite: control-plane
 source: kubernetes#29735
-violates: [workloads/deployments-converge]
+violates: [workloads/deployments-converge, workloads/apps/collisions-are-counted]
 # Hashes of 32 bits collide too rarely, so all templates get the same one.
 faults: weak hash
 properties: [workloads/deployments-converge]

@@ -2,7 +2,7 @@ id: K76
 title: An operator considers a resize finished when the claim has grown, and does not restart the instance
 suite: control-plane
 source: rabbitmq cluster-operator#782
-violates: [workloads/operator-databases-converge]
+violates: [workloads/operator-databases-converge, workloads/apps/idle-databases-are-done]
 faults: crash of the operator
 edits:
   - file: models/controllers/database-operator/plan.ts

@@ -2,7 +2,7 @@ id: K77
 title: An operator deletes a claim only if it has seen the deletion of its pod
 suite: control-plane
 source: cassandra-operator#398
-violates: [workloads/operator-databases-converge]
+violates: [workloads/operator-databases-converge, workloads/lifecycle/operator-steps-are-justified]
 faults: crash of the operator, delayed watch
 edits:
   - file: models/controllers/database-operator/plan.ts

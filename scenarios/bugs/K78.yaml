@@ -2,7 +2,7 @@ id: K78
 title: An operator with an old cache deletes a claim that is in use
 suite: control-plane
 source: cassandra-operator#402
-violates: [workloads/operator-spares-wanted-claims]
+violates: [workloads/operator-spares-wanted-claims, workloads/lifecycle/operator-steps-are-justified]
 faults: stale API server, crash of the operator
 properties: [workloads/operator-spares-wanted-claims]
 edits:

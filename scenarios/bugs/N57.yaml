@@ -2,7 +2,7 @@ id: N57
 title: The next availability check of a ReplicaSet is planned only if all its pods are ready
 suite: control-plane
 source: kubernetes#108266, kubernetes#41641
-violates: [workloads/available-pods-are-counted]
+violates: [workloads/available-pods-are-counted, workloads/apps/idle-replicasets-are-done]
 faults: crash
 properties: [workloads/available-pods-are-counted]
 edits:

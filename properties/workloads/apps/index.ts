@@ -1,6 +1,7 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { adoptionsAreJustified } from "./adoptions-are-justified.ts";
 import { autoscalersFollowTheirMetrics } from "./autoscalers-follow-their-metrics.ts";
+import { collisionsAreCounted } from "./collisions-are-counted.ts";
 import { daemonSetChangesAreJustified } from "./daemonset-changes-are-justified.ts";
 import { deploymentChangesAreJustified } from "./deployment-changes-are-justified.ts";
 import { deploymentProgressIsReported } from "./deployment-progress-is-reported.ts";
@@ -16,15 +17,18 @@ import { replicaSetChangesAreJustified } from "./replicaset-changes-are-justifie
 import { scaleDownOrder } from "./scale-down-order.ts";
 import { statefulSetChangesAreJustified } from "./statefulset-changes-are-justified.ts";
 import { statusesMatchTheView } from "./statuses-match-the-view.ts";
+import { syncsSeeOwnWrites } from "./syncs-see-own-writes.ts";
 
 /** The documented promises of Deployments, ReplicaSets, StatefulSets, DaemonSets, autoscalers and an operator. */
 export const appsProperties: readonly ClusterProperty[] = [
+  syncsSeeOwnWrites,
   adoptionsAreJustified,
   podsMatchTheirTemplate,
   replicaSetChangesAreJustified,
   scaleDownOrder,
   deploymentChangesAreJustified,
   deploymentProgressIsReported,
+  collisionsAreCounted,
   statefulSetChangesAreJustified,
   daemonSetChangesAreJustified,
   failedDaemonsBackOff,

@@ -1,0 +1,43 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import { isAlreadyExists } from "../../../models/machinery/status.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { controllerOf, uidOf } from "../../cluster/objects.ts";
+import { newSetOf } from "./deployments.ts";
+import { createdBy, reportSync, type Sync, syncsOf, updatedBy } from "./syncs.ts";
+
+export const collisionsAreCounted: ClusterProperty = {
+  id: "workloads/apps/collisions-are-counted",
+  kind: "always",
+  summary:
+    "A Deployment raises its collisionCount by one exactly when it finds that another ReplicaSet has the name of its new one.",
+  source: "kubernetes pkg/controller/deployment/sync.go, getNewReplicaSet; API, DeploymentStatus.collisionCount",
+  monitor(context) {
+    const syncs = syncsOf(context);
+    syncs.listen("deployment", (sync, request) => {
+      const why = wrongCollisionCount(sync, request);
+      if (why !== null) reportSync(context, sync, why);
+    });
+    return syncs.feed.with();
+  },
+};
+
+function wrongCollisionCount(sync: Sync<Deployment>, request: ApiRequest | null): string | null {
+  const before = sync.owner.status?.collisionCount ?? 0;
+  const written = request && updatedBy<Deployment>(request, "deployments");
+  const after = written ? (written.status?.collisionCount ?? 0) : before;
+  const taken = takenName(sync);
+  if (taken === null) return after === before ? null : `changes its collisionCount to ${after} without a collision`;
+  return after === before + 1 ? null : `does not count that the name ${taken} belongs to another set`;
+}
+
+/** The name that the last request could not create, if the cache shows a set of another owner or template under it. */
+function takenName({ owner, exchanges, moments }: Sync<Deployment>): string | null {
+  const last = exchanges.at(-1);
+  const wanted = last !== undefined && isAlreadyExists(last.response) ? createdBy(last.request, "replicasets") : null;
+  const found =
+    wanted && moments.at(-1)!.view.get<ReplicaSet>("replicasets", owner.metadata.namespace, wanted.metadata.name);
+  if (!found) return null;
+  const isOwn = controllerOf(found)?.uid === uidOf(owner) && newSetOf(owner, [found]) !== undefined;
+  return isOwn ? null : found.metadata.name;
+}

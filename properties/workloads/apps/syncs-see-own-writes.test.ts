@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { withMeta } from "../../cluster/testing.ts";
+import { syncsSeeOwnWrites } from "./syncs-see-own-writes.ts";
+import { SyncStory, web, webPod } from "./testing.ts";
+
+/** One sync creates a pod that gets this version, and the next one writes the status. */
+function afterCreating(resourceVersion: string): string | null {
+  const pod = withMeta(webPod("ReplicaSet", 0), { resourceVersion });
+  return new SyncStory(syncsSeeOwnWrites, web("ReplicaSet")).creates(pod).ends().updates(web("ReplicaSet")).violated;
+}
+
+test("the next sync waits until the cache has come to the version of a new pod", () => {
+  expect(afterCreating("1")).toBeNull();
+  expect(afterCreating("9999")).toBe("begins a sync before its cache of pods shows its write of web-0");
+});

@@ -1,0 +1,50 @@
+import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { DaemonSet, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { objectOf } from "../../../models/machinery/status.ts";
+import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { uidOf } from "../../cluster/objects.ts";
+import { createdBy, reportSync, resourceOf, type Sync, syncsOf, updatedBy } from "./syncs.ts";
+
+const CONTROLLERS = ["replicaset", "statefulset", "daemonset"] as const;
+
+/** Expectations and conflicts hide most consequences of such a sync, so the sync itself is checked. */
+export const syncsSeeOwnWrites: ClusterProperty = {
+  id: "workloads/apps/syncs-see-own-writes",
+  kind: "always",
+  summary:
+    "A ReplicaSet, StatefulSet or DaemonSet is not worked on again before the caches show the pods and the status that its last sync wrote.",
+  source:
+    "kubernetes pkg/controller/util/consistency, EnsureReady; feature gates StaleControllerConsistencyReplicaSet, StatefulSet and DaemonSet",
+  monitor(context) {
+    const syncs = syncsOf(context);
+    for (const controller of CONTROLLERS) {
+      /** By leader and UID. */
+      const latest = new Map<string, Sync>();
+      syncs.listen(controller, (sync) => {
+        const key = `${sync.leader} ${uidOf(sync.owner)}`;
+        const before = latest.get(key);
+        latest.set(key, sync);
+        const why = before === undefined || before === sync ? null : unseenWrite(before, sync, resourceOf(controller));
+        if (why !== null) reportSync(context, sync, why);
+      });
+    }
+    return syncs.feed.with();
+  },
+};
+
+/** The write with which a DaemonSet counts a collision is not waited for (daemon/update.go, snapshot). */
+function collisionsOf(object: KubeObject): number {
+  return object.kind === "DaemonSet" ? ((object as DaemonSet).status?.collisionCount ?? 0) : 0;
+}
+
+function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string | null {
+  for (const { request, response } of before.exchanges) {
+    const written = (createdBy(request, "pods") ?? updatedBy(request, own)) && objectOf(response);
+    if (!written || collisionsOf(written) > collisionsOf(before.owner)) continue;
+    const seen = moments[0]!.view.informer(request.resource)?.resourceVersion;
+    const { name, resourceVersion } = written.metadata;
+    if (Number(seen) < Number(resourceVersion))
+      return `begins a sync before its cache of ${request.resource} shows its write of ${name}`;
+  }
+  return null;
+}
