@@ -166,7 +166,9 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
       return { apiVersion: "apps/v1", kind, spec: { ...spec, ...strategy, ...claimTemplatesOf(plan) } };
     }
     case "DaemonSet": {
-      const rollingUpdate = parallel ? { maxSurge: 1, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: 1 };
+      // With two to four nodes, this share is no whole number.
+      const most = unavailable === 2 ? "60%" : 1;
+      const rollingUpdate = parallel ? { maxSurge: most, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: most };
       const updateStrategy = { type: "RollingUpdate", rollingUpdate };
       return { apiVersion: "apps/v1", kind, spec: { ...minReady, selector, updateStrategy, template } };
     }

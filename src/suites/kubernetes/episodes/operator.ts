@@ -44,13 +44,17 @@ const GROWTH: Change = { specAt: (atMs) => ({ storage: `${1024 + atMs}Mi` }), wr
 
 const UPGRADE: Change = { specAt: () => ({ image: IMAGES.v2 }), write: "delete pods" };
 
-/** The three kinds of change in any order, or two of them. A database that has shrunk may grow again at once. */
+/** Two or three kinds of change, in any order. A database that has shrunk may grow again at once. */
 function changesOf(replicas: number): Arbitrary<readonly Change[]> {
   const shrink: Change = { specAt: () => ({ replicas: replicas - 1 }), write: "delete pods" };
   const regrow: Change = { specAt: () => ({ replicas }), write: "create pods" };
+  // An upgrade restarts all instances, and so repairs what another change has left undone.
+  const others = weighted([4, [GROWTH]], [1, [UPGRADE]], [1, [GROWTH, UPGRADE]]);
   return fc
-    .constantFrom([shrink], [shrink, regrow])
-    .chain((scaling) => fc.shuffledSubarray([[GROWTH], [UPGRADE], scaling], { minLength: 2 }))
+    .tuple(fc.constantFrom([shrink], [shrink, regrow]), others)
+    .chain(([scaling, rest]) =>
+      fc.shuffledSubarray([scaling, ...rest.map((change) => [change])], { minLength: 1 + rest.length }),
+    )
     .map((groups) => groups.flat());
 }
 
@@ -62,7 +66,8 @@ const gapMs = fc.oneof(
 /** The operator dies after its first write, or has any other fault, or none. */
 function faultsIn({ write }: Change, atMs: number, context: ClusterEpisodeContext): Arbitrary<readonly Fault[]> {
   const dies = outage("kill", { atMs, on: onSend(OPERATOR.process, `apiCall ${write}`) }, "self", 100);
-  return fc.oneof(fc.constant([dies]), perturbationOf(OPERATOR, atMs, context, PERTURBATIONS), fc.constant([]));
+  const any = perturbationOf(OPERATOR, atMs, context, PERTURBATIONS);
+  return fc.oneof(fc.constant([dies]), fc.constant([dies]), any, fc.constant([]));
 }
 
 /** A database is scaled, gets larger claims or another image, or is deleted, while its operator dies or sees stale state. */

@@ -1,6 +1,7 @@
 import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../harness/fast-check.ts";
-import { anyNode, type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { anyNode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
 import { failPod, inTurn, patchSpec, rollout, SETTLE, type Step, slowRollout } from "./steps.ts";
 
@@ -20,13 +21,27 @@ const requiring = (operator: string) => {
   return { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } } };
 };
 
-function onOneNode(context: ClusterEpisodeContext) {
-  return anyNode(context).map((node) => ({ nodeSelector: { [HOSTNAME_LABEL]: node } }));
-}
+const backoff = fc
+  .integer({ min: 2, max: 3 })
+  .map((seconds) => controllerSettings({ daemonset: { failedPodsBackoffUs: seconds * 1_000_000 } }));
 
-/** Attempts to make a pod fail. Those that meet a failed pod change nothing. */
-const FAILURES = 14;
-const FAILURE_EVERY_MS = 900;
+/** Long enough for three failures and their backoffs. */
+const ENDING_MS = 13_000;
+
+function endingDaemonSet(node: string, image: string) {
+  const labels = { app: "ending" };
+  const spec = {
+    nodeSelector: { [HOSTNAME_LABEL]: node },
+    terminationGracePeriodSeconds: 1,
+    containers: [{ name: "main", image, restartPolicy: "Never" }],
+  };
+  return {
+    apiVersion: "apps/v1",
+    kind: "DaemonSet",
+    metadata: { name: "ending", namespace: "default" },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+}
 
 export const DAEMONSET_FEATURES: FeatureTable = {
   daemonBounds: {
@@ -67,21 +82,40 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     },
   },
 
-  /** Pods fail again and again, and the backoff is long enough to matter. Each node has its own, so most sets have one. */
+  /** Pods fail, maybe during an update, and the backoff is long enough to matter. */
   daemonsFail: {
     kinds,
+    weight: 0.7,
     forWorkload: (plan, context) =>
-      fc.record({
-        pod: fc.oneof(fc.constant({}), onOneNode(context), onOneNode(context)),
-        system: fc
-          .integer({ min: 2, max: 4 })
-          .map((seconds) => controllerSettings({ daemonset: { failedPodsBackoffUs: seconds * 1_000_000 } })),
-        workload: fc
-          .tuple(episodeStart(context, FAILURES * FAILURE_EVERY_MS), session, failPod(plan))
-          .map(([startMs, session, step]) =>
-            Array.from({ length: FAILURES }, (_, i) => step(startMs + i * FAILURE_EVERY_MS, session)),
-          ),
-      }),
+      fc.record({ system: backoff, workload: inTurn(context, failPod(plan), SETTLE, failPod(plan), failPod(plan)) }),
+  },
+
+  /**
+   * For a while, one node has a daemon whose program ends and is not restarted, so that each of its pods fails or
+   * succeeds. It is a set of its own, because each change of a set begins a new backoff.
+   */
+  endingDaemon: {
+    weight: 0.7,
+    forCluster: (context) =>
+      fc
+        .record({
+          atMs: episodeStart(context, ENDING_MS, 1000),
+          session,
+          node: anyNode(context),
+          image: fc.constantFrom(IMAGES.failingJob, IMAGES.failingJob, IMAGES.job),
+          system: backoff,
+        })
+        .map(({ atMs, session, node, image, system }) => ({
+          system,
+          workload: [
+            kubectl.apply(atMs, session, [endingDaemonSet(node, image)]),
+            kubectl.delete(
+              Math.min(context.chaosMs, atMs + ENDING_MS),
+              session,
+              objectRef("daemonsets", "default", "ending"),
+            ),
+          ],
+        })),
   },
 
   daemonOnOneNode: {

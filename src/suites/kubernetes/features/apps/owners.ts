@@ -7,6 +7,7 @@ import { FIRST_POD_HELD_BACK, IMAGES, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable, SERVING_KINDS } from "../feature.ts";
 import {
   anyPod,
+  breakPod,
   disturbance,
   inTurn,
   patchPod,
@@ -15,7 +16,6 @@ import {
   SETTLE,
   type Step,
   scale,
-  slowRollout,
   undo,
 } from "./steps.ts";
 
@@ -64,19 +64,22 @@ export const OWNER_FEATURES: FeatureTable = {
 
   minReadyChanges: {
     kinds: SERVING_KINDS,
+    weight: 1.3,
     groups: ["minReadySeconds"],
     forWorkload: (plan, context) => {
       const seconds = fc.record({ minReadySeconds: fc.nat(6) });
       const strategy = plan.kind === "StatefulSet" ? FIRST_POD_HELD_BACK : {};
       // The pods that are ready stop being available, maybe next to one that is not ready.
       const longer = patchSpec(plan, fc.constant({ minReadySeconds: 40 }));
-      const steps =
-        plan.kind === "ReplicaSet"
-          ? [slowRollout(plan), scale(plan, fc.constant(plan.replicas + 1)), longer, scale(plan), rollout(plan)]
-          : [fc.oneof(rollout(plan), disturbance(plan)), longer, rollout(plan)];
+      // Only a ReplicaSet may keep a pod whose image is not that of its template.
+      const before =
+        plan.kind === "Deployment" || plan.kind === "ReplicaSet"
+          ? [scale(plan, fc.constant(Math.max(2, plan.replicas))), breakPod(plan)]
+          : [fc.oneof(rollout(plan), disturbance(plan))];
+      const after = plan.kind === "ReplicaSet" ? scale(plan, fc.constant(1)) : rollout(plan);
       return fc.record({
         spec: seconds.map((drawn) => ({ ...drawn, ...strategy })),
-        workload: inTurn(context, ...steps, patchSpec(plan, seconds)),
+        workload: inTurn(context, ...before, SETTLE, longer, after, patchSpec(plan, seconds)),
       });
     },
   },
@@ -107,7 +110,7 @@ export const OWNER_FEATURES: FeatureTable = {
     forWorkload: (plan, context) => {
       const { kind, name, namespace } = plan;
       const owned = objectRef(kind === "Deployment" ? "replicasets" : "controllerrevisions", namespace, `${name}-*`);
-      const object = kind === "ReplicaSet" ? anyPod(plan) : fc.oneof(anyPod(plan), anyPod(plan), fc.constant(owned));
+      const object = kind === "ReplicaSet" ? anyPod(plan) : fc.oneof(anyPod(plan), fc.constant(owned));
       return object.chain((ref) => {
         const label = (app: string) => fc.constant<Step>((atMs, session) => kubectl.label(atMs, session, ref, { app }));
         return fc.record({ workload: inTurn(context, label(`${name}-released`), label(name)) });
@@ -141,7 +144,7 @@ export const OWNER_FEATURES: FeatureTable = {
   /** A DaemonSet keeps a pod of another template only with OnDelete. */
   inheritedDaemonPod: {
     kinds: ["DaemonSet"],
-    weight: 1.5,
+    weight: 0.6,
     groups: ["strategy"],
     forWorkload: (plan, context) => {
       const rolling = patchSpec(plan, fc.constant({ updateStrategy: { type: "RollingUpdate" } }));

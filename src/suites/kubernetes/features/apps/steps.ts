@@ -94,6 +94,14 @@ export function failPod(plan: WorkloadPlan): Arbitrary<Step> {
   return anyPod(plan).map((pod) => (atMs, session) => kubectl.patch(atMs, session, pod, { spec }));
 }
 
+/** A pod gets an image that does not exist, and so stops being ready. */
+export function breakPod(plan: WorkloadPlan): Arbitrary<Step> {
+  return anyPod(plan).map((pod) => (atMs, session) => ({
+    ...kubectl.setImage(atMs, session, pod, IMAGES.missing),
+    container: "main",
+  }));
+}
+
 /** Something happens to a workload shortly before or during a rollout. */
 export function disturbance(plan: WorkloadPlan): Arbitrary<Step> {
   return fc.oneof(failPod(plan), failPod(plan), deletePod(plan), slowRollout(plan));
