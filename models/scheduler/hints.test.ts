@@ -169,6 +169,18 @@ describe("an event of another pod helps if", () => {
     const abroad = { ...other, metadata: { ...other.metadata, namespace: "b" } };
     expect(asked("assignedPod/add", null, abroad)).toBe(false);
   });
+
+  test("it no longer shares the matchLabelKeys of a spread constraint", () => {
+    const constraint = { maxSkew: 1, topologyKey: ZONE, whenUnsatisfiable: "DoNotSchedule", labelSelector } as const;
+    const spread = named(
+      "p",
+      { topologySpreadConstraints: [{ ...constraint, matchLabelKeys: ["tier"] }] },
+      { tier: "x" },
+    );
+    const inTier = (tier: string) => named("o", { nodeName: "n" }, { ...other.metadata.labels, tier });
+    expect(helps("PodTopologySpread", "assignedPod/updateLabel", spread, inTier("x"), inTier("y"))).toBe(true);
+    expect(helps("PodTopologySpread", "assignedPod/updateLabel", spread, inTier("z"), inTier("y"))).toBe(false);
+  });
 });
 
 describe("an event of a storage object helps if", () => {

@@ -7,6 +7,7 @@ import { type AffinityTerm, affinityTermsOf, matchesTerm } from "../framework/af
 import { labelIn } from "../framework/node-affinity.ts";
 import { podInfoOf, portsConflict } from "../framework/pod-info.ts";
 import { isInlineMigratable } from "../plugins/csi-migration.ts";
+import { withLabelKeys } from "../plugins/spread-constraints.ts";
 import { hasDiskConflict } from "../plugins/volume-restrictions.ts";
 import { hardConstraints } from "./constraints.ts";
 import type { Hint, Interest } from "./index.ts";
@@ -54,7 +55,9 @@ const countsChanged: Hint = (pod, old, object) => {
   const isInvolved = (other: Pod) =>
     other.metadata.uid === pod.metadata.uid || (hadPlace(other) && other.metadata.namespace === pod.metadata.namespace);
   if ((now !== null && !isInvolved(now)) || (before !== null && !isInvolved(before))) return false;
-  const selectors = hardConstraints(pod).map(({ labelSelector }) => selectorOf(labelSelector));
+  const selectors = hardConstraints(pod).map(({ labelSelector, matchLabelKeys }) =>
+    withLabelKeys(selectorOf(labelSelector), matchLabelKeys, pod.metadata.labels),
+  );
   const matched = (labels: StringMap | undefined) => selectors.map((selector) => matchesLabels(selector, labels));
   if (before !== null && now !== null) return !deepEqual(matched(before.metadata.labels), matched(now.metadata.labels));
   return matched((now ?? before!).metadata.labels).includes(true);

@@ -72,7 +72,7 @@ export function ownershipFlaw({ metadata }: Pod, claim: PersistentVolumeClaim): 
   return `PVC ${namespace}/${claim.metadata.name} was not created for pod ${namespace}/${name} (pod is not owner)`;
 }
 
-/** Sorts the claims of a pod (binder.go, GetPodVolumeClaims). Returns a message if a claim or its class is missing. */
+/** Sorts the claims of a pod (binder.go, GetPodVolumeClaims). Returns a message if a claim is missing. */
 export function podClaimsOf(pod: Pod, { claims, classes }: Listers): PodClaims | string {
   const bound: PersistentVolumeClaim[] = [];
   const delayed: PersistentVolumeClaim[] = [];
@@ -88,7 +88,7 @@ export function podClaimsOf(pod: Pod, { claims, classes }: Listers): PodClaims |
     }
     const className = classOfClaim(claim);
     const storageClass = className === "" ? null : classes.get("", className);
-    if (className !== "" && storageClass === null) return notFound("storageclasses.storage.k8s.io", className);
+    // A claim of a missing class waits for the volume controller (pv_helpers.go, IsDelayBindingMode).
     const isDelayed = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
     // A claim that names its volume is bound by the volume controller.
     if (isDelayed && (claim.spec.volumeName ?? "") === "") delayed.push(claim);

@@ -117,6 +117,10 @@ describe("claims and volumes", () => {
     expect(against(bound)[0]).toEqual(["node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)"]);
   });
 
+  test("a claim of a missing class is no error, but waits to be bound", () => {
+    expect(against(claim({}))[0]).toEqual(["pod has unbound immediate PersistentVolumeClaims"]);
+  });
+
   test("a waiting claim gets a volume, or has one provisioned", () => {
     expect(against(claim({}), local("kubernetes.io/no-provisioner"), volume("v", "b"))).toEqual([[NONE], []]);
     expect(against(claim({}), local("csi.example.com"), volume("v", "b"))).toEqual([[], []]);

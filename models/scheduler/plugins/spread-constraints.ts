@@ -72,7 +72,7 @@ function read(
 }
 
 /** Counted pods must have the same values as this pod for matchLabelKeys (common.go, mergeLabelSetWithSelector). */
-function withLabelKeys(
+export function withLabelKeys(
   selector: Selector,
   keys: readonly string[] | undefined,
   labels: StringMap | undefined,
