@@ -1,7 +1,8 @@
-import { mapEach, mapEntries, mapGet, mapHas } from "../../models/kernel/index.ts";
+import { emptyOrderedMap, mapEach, mapEntries, mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { KubeObject, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { CachedNode, CachedPod, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { cachedObject } from "../cluster/informers.ts";
 import { keyOf } from "../cluster/objects.ts";
 import { informed, informerObjects, writesOf } from "./decisions.ts";
 
@@ -40,11 +41,11 @@ function isUntouched(before: SchedulerState, after: SchedulerState): boolean {
 
 /** The cache has the nodes of the informer, and deleted nodes only as long as they have pods. */
 function wrongNode(state: SchedulerState): string | null {
-  const nodes = new Map(informed(state, "nodes"));
+  const nodes = informerObjects(state, "nodes") ?? emptyOrderedMap<KubeObject>();
   let wrong: string | null = null;
   let present = 0;
   mapEach(state.cache.nodes, "", null, (cached: CachedNode, name) => {
-    wrong = wrongIn(cached, nodes.get(name));
+    wrong = wrongIn(cached, mapGet(nodes, name));
     if (cached.node !== null) present++;
     return wrong === null;
   });
@@ -55,7 +56,7 @@ function wrongNode(state: SchedulerState): string | null {
 function wrongIn({ name, node, pods }: CachedNode, known: KubeObject | undefined): string | null {
   if (node === null) return pods.length > 0 ? null : `keeps the deleted node ${name}, which has no pods`;
   if (known === undefined) return `has ${name} in its cache, but the node does not exist`;
-  return versionOf(node) === versionOf(known)
+  return node === known || versionOf(node) === versionOf(known)
     ? null
     : `has ${name} in its cache at version ${versionOf(node)}, but knows version ${versionOf(known)}`;
 }
@@ -66,11 +67,11 @@ function versionOf({ metadata }: KubeObject | Node): string {
 
 /** Every pod in the cache is bound to its node, or assumed there and being bound. */
 function wrongPod(state: SchedulerState): string | null {
-  const pods = new Map(informed(state, "pods"));
+  const pods = informerObjects(state, "pods") ?? emptyOrderedMap<KubeObject>();
   let wrong: string | null = null;
   let count = 0;
   mapEach(state.cache.pods, "", null, (cached: CachedPod, uid) => {
-    wrong = wrongCached(state, cached, uid, pods.get(cached.key) as Pod | undefined);
+    wrong = wrongCached(state, cached, uid, mapGet(pods, cached.key) as Pod | undefined);
     count++;
     return wrong === null;
   });
@@ -85,15 +86,18 @@ function wrongPod(state: SchedulerState): string | null {
 
 function wrongCached(state: SchedulerState, cached: CachedPod, uid: Uid, pod: Pod | undefined): string | null {
   const { key, node, assumed, bindingFinished } = cached;
-  const there = mapGet(state.cache.nodes, node)?.pods.some(({ id }) => id === uid) ?? false;
-  if (!there) return `has ${key} on ${node}, but does not count it there`;
+  const there = mapGet(state.cache.nodes, node)?.pods.find(({ id }) => id === uid);
+  if (there === undefined) return `has ${key} on ${node}, but does not count it there`;
   if (assumed) {
     if (bindingFinished || mapHas(state.bindings, uid) || mapHas(state.waiting, uid)) return null;
     return `has assumed ${key} on ${node}, but is not binding it`;
   }
   if (pod === undefined || pod.metadata.uid !== uid) return `has ${key} on ${node}, but the pod does not exist`;
   const bound = pod.spec.nodeName ?? "";
-  return bound === node ? null : `has ${key} on ${node}, but the pod is on ${bound === "" ? "no node" : bound}`;
+  if (bound !== node) return `has ${key} on ${node}, but the pod is on ${bound === "" ? "no node" : bound}`;
+  const { resourceVersion } = there.pod.metadata;
+  if (resourceVersion === pod.metadata.resourceVersion) return null;
+  return `counts ${key} at version ${resourceVersion}, but knows version ${pod.metadata.resourceVersion}`;
 }
 
 /** Every bound pod is in the cache. */
@@ -108,14 +112,13 @@ function missingPod(state: SchedulerState): string | null {
 }
 
 /** Only waiting pods are nominated. */
-function phantom({ queue, ...state }: SchedulerState): string | null {
+function phantom(state: SchedulerState): string | null {
   let wrong: string | null = null;
-  mapEach(queue.nominator.byPod, "", null, ({ node, pod: { pod } }, uid) => {
+  mapEach(state.queue.nominator.byPod, "", null, ({ node, pod: { pod } }, uid) => {
     const { namespace, name } = pod.metadata;
     const key = `${namespace}/${name}`;
-    const known = informed({ queue, ...state }, "pods").find(([other]) => other === key)?.[1] as Pod | undefined;
-    if (known === undefined || known.metadata.uid !== uid)
-      wrong = `keeps room on ${node} for ${key}, which does not exist`;
+    const known = cachedObject(state, "pods", key) as Pod | null;
+    if (known === null || known.metadata.uid !== uid) wrong = `keeps room on ${node} for ${key}, which does not exist`;
     else if ((known.spec.nodeName ?? "") !== "")
       wrong = `keeps room on ${node} for ${key}, which is on ${known.spec.nodeName}`;
     return wrong === null;

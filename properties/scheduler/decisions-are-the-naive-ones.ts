@@ -1,12 +1,9 @@
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
-import { naiveRefusals } from "./feasible.ts";
+import { type Decided, decisionsOf, evidenceOf, NODES_MAX } from "./decisions.ts";
+import { fitsOn } from "./feasible.ts";
 import { naiveScores } from "./naive/score.ts";
 import { withDefaultSpread } from "./spread.ts";
-
-/** In a larger cluster, the scheduler does not look at all nodes. */
-const NODES_MAX = 99;
 
 export const decisionsAreTheNaiveOnes: ClusterProperty = {
   id: "scheduler/decisions-are-the-naive-ones",
@@ -26,7 +23,7 @@ export const decisionsAreTheNaiveOnes: ClusterProperty = {
 
 function differenceOf(decided: Decided): string | null {
   const { known, pod, decision } = decided;
-  const feasible = known.cluster.nodes.filter((node) => naiveRefusals(known, pod, node).length === 0);
+  const feasible = known.cluster.nodes.filter((node) => fitsOn(known, pod, node));
   if (decision.node === "")
     return feasible.length === 0
       ? null

@@ -10,6 +10,9 @@ import { keyOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 import { type Known, labelsOf, onNode, storageOf } from "./feasible.ts";
 
+/** In a larger cluster, the scheduler does not look at all nodes. */
+export const NODES_MAX = 99;
+
 export class Decided {
   readonly process: ClusterProcess;
   readonly decision: Decision;
@@ -100,7 +103,8 @@ export function writesOf({ bindings, waiting }: SchedulerState, but: Uid): reado
   return cycles.flatMap(([uid, { toWrite, written }]) => (uid === but ? [] : [...toWrite, ...written]));
 }
 
-function versionOf({ metadata }: KubeObject): number {
+/** The resource version as a number. */
+export function versionOf({ metadata }: KubeObject): number {
   return Number(metadata.resourceVersion ?? 0);
 }
 

@@ -61,3 +61,14 @@ test("claims limit the nodes on which a pod fits", () => {
   const taken = { ...volume, spec: { ...volume.spec, claimRef: { namespace: "default", name: "d", uid: "other" } } };
   expect(run.put(taken).pending).toBeNull();
 });
+
+test("not pending for a nominated pod whose anti-affinity selects the replacements of its victims", () => {
+  const avoiding = (app: string) => {
+    const terms = [{ topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app } } }];
+    const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
+    const preemptor = pendingPod("a", { priority: 5, spec, status: { nominatedNodeName: "n1" } });
+    return drill().put(preemptor).put(pendingPod("low")).pending;
+  };
+  expect(avoiding("web")).toBeNull();
+  expect(avoiding("other")).toContain("pod default/a is not bound");
+});

@@ -1,8 +1,11 @@
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { conditionOf } from "../cluster/objects.ts";
-import { contestedPods, knownToStore, naiveRefusals, priorityOf, waitsForNode } from "./feasible.ts";
+import { contestedPods, fitsOn, knownToStore, priorityOf, STORAGE_RESOURCES, waitsForNode } from "./feasible.ts";
+
+/** The resources that filters read. While none of them changes, each poll has the same answer. */
+const READ = ["pods", "nodes", "namespaces", ...STORAGE_RESOURCES];
 
 /**
  * Whether a pod fits is decided from the objects in the store by a second implementation of the filters, whatever the
@@ -16,22 +19,30 @@ export const feasiblePodsAreBound: ClusterProperty = {
     "kubernetes pkg/scheduler/backend/queue/scheduling_queue.go: backoff of 10 s at most, leftover pods are flushed after 5 min; kubernetes#49314, #72122, #101877",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
+    let last: { readonly revision: number; readonly reason: string | null } = { revision: 0, reason: null };
     return ledger.with({
       pending() {
-        const waiting = [...ledger.all<Pod>("pods").values()].filter(({ object }) => waitsForNode(object));
-        if (waiting.length === 0) return null;
-        const known = knownToStore(ledger);
-        // Their victims are created again and again, and may wait again each time.
-        const contestedPriority = Math.max(Number.NEGATIVE_INFINITY, ...contestedPods(ledger).map(priorityOf));
-        for (const { key, object: pod } of waiting) {
-          if (priorityOf(pod) < contestedPriority) continue;
-          const node = known.cluster.nodes.find((one) => naiveRefusals(known, pod, one).length === 0);
-          if (node === undefined) continue;
-          const said = conditionOf(pod.status?.conditions, "PodScheduled")?.message ?? "its condition gives no reason";
-          return `pod ${key} is not bound, although ${node.metadata.name} can take it: ${said}`;
-        }
-        return null;
+        const revision = Math.max(...READ.map((resource) => ledger.lastRevision(resource)));
+        if (revision !== last.revision) last = { revision, reason: firstFeasible(ledger) };
+        return last.reason;
       },
     });
   },
 };
+
+function firstFeasible(ledger: ClusterLedger): string | null {
+  const waiting = [...ledger.all<Pod>("pods").values()].filter(({ object }) => waitsForNode(object));
+  if (waiting.length === 0) return null;
+  const known = knownToStore(ledger);
+  // Their victims are created again and again. Both fit for a moment each time, and then wait again.
+  const contested = contestedPods(ledger);
+  const contestedPriority = Math.max(Number.NEGATIVE_INFINITY, ...contested.map(priorityOf));
+  for (const { key, object: pod } of waiting) {
+    if (priorityOf(pod) < contestedPriority || contested.includes(pod)) continue;
+    const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one));
+    if (node === undefined) continue;
+    const said = conditionOf(pod.status?.conditions, "PodScheduled")?.message ?? "its condition gives no reason";
+    return `pod ${key} is not bound, although ${node.metadata.name} can take it: ${said}`;
+  }
+  return null;
+}

@@ -12,7 +12,7 @@ import type { CSINode } from "../../models/scheduler/framework/listers.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
-import { isAbout, type NaiveCluster, refusals } from "./naive/filter.ts";
+import { isAbout, type NaiveCluster, POD_FILTERS, refusals } from "./naive/filter.ts";
 import { type Storage, volumeRefusal } from "./volumes.ts";
 
 /** The objects that the decision is based on. Pods on nodes have `spec.nodeName`. */
@@ -35,6 +35,15 @@ export function naiveRefusals(known: Known, pod: Pod, node: Node): readonly stri
   if (others.length === 0) return all;
   return refusalsBeside(known, others, pod, node).map((plugin) => `${plugin}, with nominated pods`);
 }
+
+/** Whether no plugin refuses the node. Faster than {@link naiveRefusals}, because the first refusal is enough. */
+export function fitsOn(known: Known, pod: Pod, node: Node): boolean {
+  if (!POD_FILTER_LIST.every((passes) => passes(known.cluster, pod, node))) return false;
+  const isPlain = (pod.spec.volumes ?? []).length === 0 && !known.nominated.has(node.metadata.name);
+  return isPlain || naiveRefusals(known, pod, node).length === 0;
+}
+
+const POD_FILTER_LIST = Object.values(POD_FILTERS);
 
 function refusalsAmong({ cluster, storage }: Known, pods: readonly Pod[], pod: Pod, node: Node): readonly string[] {
   return [...refusals({ ...cluster, pods }, pod, node), ...diskRefusals(storage, pods, pod, node)];
@@ -108,6 +117,14 @@ export function labelsOf(namespaces: readonly Namespace[]): NaiveCluster["namesp
   return Object.fromEntries(namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
 }
 
+/** The resources that {@link storageOf} reads. */
+export const STORAGE_RESOURCES = [
+  "persistentvolumeclaims",
+  "persistentvolumes",
+  "storageclasses",
+  "csinodes.storage.k8s.io",
+] as const;
+
 export function storageOf(objects: <O>(resource: string) => readonly O[]): Storage {
   return {
     claims: new Map(
@@ -124,13 +141,17 @@ export function storageOf(objects: <O>(resource: string) => readonly O[]): Stora
 
 /**
  * Nominated pods that may never get their room. A pod elsewhere in the zone keeps them away, and after it is preempted,
- * its replacement may go to another node of the zone ("cross node preemption" does not exist).
+ * its replacement may go to another node of the zone ("cross node preemption" does not exist). And the replacement of a
+ * pod that their own anti-affinity selects may take the same node during their backoff (see {@link refusalsBeside}).
  */
 export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
   const pods = [...ledger.all<Pod>("pods").values()].map(({ object }) => object);
   return pods.filter((pod) => {
     if ((pod.status?.nominatedNodeName ?? "") === "" || !waitsForNode(pod)) return false;
     if (wideTerms(pod).length > 0) return true;
+    const isAvoided = (other: Pod) =>
+      antiAffinityOf(pod).some(({ labelSelector }) => selects(labelSelector, other.metadata.labels));
+    if (pods.some((other) => priorityOf(other) < priorityOf(pod) && isAvoided(other))) return true;
     return pods.some((other) =>
       wideTerms(other).some(({ labelSelector }) => selects(labelSelector, pod.metadata.labels)),
     );
@@ -138,7 +159,10 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
 }
 
 /** The required anti-affinity terms that reach beyond a single node. */
-function wideTerms({ spec }: Pod) {
-  const terms = spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return terms.filter(({ topologyKey }) => topologyKey !== HOSTNAME_LABEL);
+function wideTerms(pod: Pod) {
+  return antiAffinityOf(pod).filter(({ topologyKey }) => topologyKey !== HOSTNAME_LABEL);
+}
+
+function antiAffinityOf({ spec }: Pod) {
+  return spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 }

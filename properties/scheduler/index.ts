@@ -3,6 +3,8 @@ import { boundPodsPassedFilters } from "./bound-pods-passed-filters.ts";
 import { cacheIsWhatIsBound } from "./cache-is-what-is-bound.ts";
 import { decisionsAreTheNaiveOnes } from "./decisions-are-the-naive-ones.ts";
 import { feasiblePodsAreBound } from "./feasible-pods-are-bound.ts";
+import { filtersAreExact } from "./filters-are-exact.ts";
+import { helpfulEventsRequeue } from "./helpful-events-requeue.ts";
 import { noPodIsLost } from "./no-pod-is-lost.ts";
 import { nominatedRoomIsKept } from "./nominated-room-is-kept.ts";
 import { nominationsEnd } from "./nominations-end.ts";
@@ -22,6 +24,7 @@ import { victimsAreNeeded } from "./victims-are-needed.ts";
 import { victimsGoFirst } from "./victims-go-first.ts";
 import { volumeHasOneClaim } from "./volume-has-one-claim.ts";
 import { waitingPodsFitNowhere } from "./waiting-pods-fit-nowhere.ts";
+import { waitsEnd } from "./waits-end.ts";
 
 export const schedulerProperties: readonly ClusterProperty[] = [
   cacheIsWhatIsBound,
@@ -38,10 +41,13 @@ export const schedulerProperties: readonly ClusterProperty[] = [
   requestsFollowDecisions,
   statusesSayWhy,
   nominationsFollowStatuses,
+  filtersAreExact,
   queueIsInOrder,
   retriesBackOff,
   retriesAreOnTime,
+  waitsEnd,
   noPodIsLost,
+  helpfulEventsRequeue,
   waitingPodsFitNowhere,
   volumeHasOneClaim,
   feasiblePodsAreBound,

@@ -27,3 +27,12 @@ test("pods with gates, and those of other schedulers, are not tried", () => {
   expect(lastTried(pendingPod("a", { spec: { schedulingGates: [{ name: "g" }] } }))).toContain("has scheduling gates");
   expect(lastTried(pendingPod("a", { spec: { schedulerName: "other" } }))).toContain("names another scheduler");
 });
+
+test("no pod is tried before all informers have their first list", () => {
+  const pod = pendingPod("a");
+  const state = schedulerState([], [pod]);
+  const informers = state.api.informers.map((one: Loose) => ({ ...one, synced: one.spec.resource === "pods" }));
+  const run = new ClusterDrill(queueIsInOrder, ["scheduler-1"], { "scheduler-1": state });
+  run.step("scheduler-1", { api: { informers }, attempt: { queued: queued(pod)[1], pod: { pod } } });
+  expect(run.violated).toBe("scheduler-1 tries default/a, although it has not listed the nodes yet");
+});

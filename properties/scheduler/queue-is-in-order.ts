@@ -28,8 +28,10 @@ export const queueIsInOrder: ClusterProperty = {
   },
 };
 
-function whyNot({ phase }: SchedulerState, pod: Pod): string | null {
+function whyNot({ phase, api }: SchedulerState, pod: Pod): string | null {
   if (phase !== "leading") return "it does not lead";
+  const unlisted = api.informers.find(({ synced }) => !synced);
+  if (unlisted !== undefined) return `it has not listed the ${unlisted.spec.resource} yet`;
   if ((pod.spec.schedulingGates ?? []).length > 0) return "the pod has scheduling gates";
   return waitsForNode(pod) ? null : "the pod has a node, is being deleted, or names another scheduler";
 }

@@ -25,5 +25,7 @@ test("only a victim is deleted, and only with its condition", () => {
   const marked = { ...low, status: { conditions } };
   expect(after({ nominated: "n1", victims: [low] }, deletion, marked)).toBeNull();
   expect(after({ nominated: "n1", victims: [low] }, deletion)).toContain("without giving it the condition");
+  // The patch has removed it from the store.
+  expect(after({ nominated: "n1", victims: [low] }, deletion, pod)).toBeNull();
   expect(after({}, deletion, marked)).toContain("which it has not chosen as a victim");
 });

@@ -46,6 +46,8 @@ export const requestsFollowDecisions: ClusterProperty = {
     ledger.on<Pod>("pods", ({ after }) => {
       if (after !== null && isMarkedAsVictim(after)) marked.add(uidOf(after));
     });
+    // A patch of a pod that only awaits its removal removes it, and succeeds (store.go, ShouldDeleteDuringUpdate).
+    const isMarked = (uid: Uid) => marked.has(uid) || ledger.byUid(uid) === undefined;
     decisions.listen(({ process: { id }, pod, decision, known }) => {
       const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
       const claims = node === undefined ? [] : volumesToBind(known.storage, pod, node).map(([claim]) => keyOf(claim));
@@ -59,7 +61,7 @@ export const requestsFollowDecisions: ClusterProperty = {
         concerns: { changes: [], messages: ["apiCall"], notes: [] },
         onSend({ id, state }, _to, message) {
           if (state.kind !== "scheduler" || message.kind !== "apiCall" || message.request.resource !== "pods") return;
-          const wrong = whatIsWrong(message.request, state, (uid) => permitsOf(id, uid), marked);
+          const wrong = whatIsWrong(message.request, state, (uid) => permitsOf(id, uid), isMarked);
           if (wrong !== null) context.violate(`${id} ${wrong}`, { scheduler: id });
         },
       }),
@@ -71,14 +73,14 @@ function whatIsWrong(
   request: ApiRequest,
   state: SchedulerState,
   permitsOf: (uid: Uid) => Permits,
-  marked: ReadonlySet<Uid>,
+  isMarked: (uid: Uid) => boolean,
 ): string | null {
   const key = keyOfRequest(request);
   if (request.verb === "create") return wrongBinding(request.object as Binding, key, state, permitsOf);
   if (request.verb === "delete") {
     const uid = request.options.preconditions?.uid ?? "";
     if (!permitsOf(uid).isVictim) return `deletes ${key}, which it has not chosen as a victim`;
-    return marked.has(uid) ? null : `deletes ${key} without giving it the condition DisruptionTarget`;
+    return isMarked(uid) ? null : `deletes ${key} without giving it the condition DisruptionTarget`;
   }
   const patch = statusPatchIn(request);
   if (patch === null) return null;

@@ -3,7 +3,7 @@ import { nodesOf } from "../../models/scheduler/framework/snapshot.ts";
 import type { CachedNode, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
-/** Compares the versions of the nodes, and the pods on each. */
+/** Compares the versions of the nodes, and of the pods on each. */
 export const snapshotsAreFresh: ClusterProperty = {
   id: "scheduler/snapshots-are-fresh",
   kind: "always",
@@ -34,9 +34,9 @@ function staleIn({ cache, snapshot }: SchedulerState): string | null {
     } else if (info === undefined) wrong = `without ${name} in its snapshot`;
     else if (info.node !== node) wrong = `with ${name} in an old version in its snapshot`;
     else {
-      const ids = (list: readonly { readonly id: string }[]) =>
+      const ids = (list: CachedNode["pods"]) =>
         list
-          .map((pod) => pod.id)
+          .map(({ id, pod }) => `${id}@${pod.metadata.resourceVersion}`)
           .sort()
           .join(" ");
       if (ids(info.pods) !== ids(pods)) wrong = `with other pods on ${name} in its snapshot than there are`;

@@ -34,6 +34,7 @@ export function schedulerState(nodes: readonly Loose[], pods: readonly Loose[], 
   const { others = {}, assumed = [], ...rest } = more;
   const informers = Object.entries({ nodes, pods, ...others }).map(([resource, objects]) => ({
     spec: { resource },
+    synced: true,
     objects: orderedMapFrom((objects as Loose[]).map(named)),
   }));
   const counted = [...pods.filter(({ spec }) => spec.nodeName !== undefined), ...assumed];
@@ -74,6 +75,7 @@ export function schedulerState(nodes: readonly Loose[], pods: readonly Loose[], 
     lastDecision: null,
     bindings: orderedMapFrom(assumed.map((pod: Loose) => [pod.metadata.uid, NOTHING_WRITTEN])),
     waiting: empty,
+    preemptions: empty,
     ...rest,
   };
 }

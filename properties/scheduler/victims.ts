@@ -2,7 +2,7 @@
 import type { Node, Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
 import { conditionOf, isDeleting, microsOf, selects } from "../cluster/objects.ts";
 import type { Decided } from "./decisions.ts";
-import { type Known, naiveRefusals, priorityOf } from "./feasible.ts";
+import { fitsOn, type Known, naiveRefusals, priorityOf } from "./feasible.ts";
 import { isBlank, podsOn } from "./naive/filter.ts";
 
 /** Whether a pod has the condition that a scheduler gives its victims. */
@@ -42,8 +42,7 @@ export function choiceOn(known: Known, pod: Pod, node: Node, budgets: readonly P
   const lower = pods.filter((one) => isThere(one) && priorityOf(one) < priorityOf(pod));
   if (lower.length === 0) return null;
   const fits = (gone: ReadonlySet<Pod>) =>
-    naiveRefusals({ ...known, cluster: { ...known.cluster, pods: pods.filter((one) => !gone.has(one)) } }, pod, node)
-      .length === 0;
+    fitsOn({ ...known, cluster: { ...known.cluster, pods: pods.filter((one) => !gone.has(one)) } }, pod, node);
   const gone = new Set(lower);
   if (!fits(gone)) return null;
   const ordered = lower.toSorted(moreImportant);

@@ -3,7 +3,7 @@ import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { CachedNode, QueuedPod, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { informed, knownAmong } from "./decisions.ts";
-import { naiveRefusals, onNode, waitsForNode } from "./feasible.ts";
+import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
 
 /**
  * If such a pod fits, an event was missed that should have let it be tried again. Checked when the cache has changed
@@ -75,7 +75,7 @@ function feasibleIn(state: SchedulerState, waited: (pod: QueuedPod) => boolean) 
   for (const queued of waiting) {
     const pod = pods.get(queued.key) as Pod | undefined;
     if (pod === undefined || pod.metadata.uid !== queued.uid || !waitsForNode(pod)) continue;
-    const node = known.cluster.nodes.find((one) => naiveRefusals(known, pod, one).length === 0);
+    const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one));
     if (node !== undefined) return { queued, node: node.metadata.name };
   }
   return null;

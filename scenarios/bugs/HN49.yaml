@@ -3,7 +3,7 @@ id: HN49
 title: What is requested on a node leaves out init containers
 suite: scheduler
 source: "kubernetes#90177, PR 89222"
-violates: [scheduler/bound-pods-passed-filters, scheduler/scores-are-exact]
+violates: [scheduler/bound-pods-passed-filters, scheduler/scores-are-exact, scheduler/filters-are-exact]
 faults: pods whose init containers request more than their containers
 edits:
   - file: models/scheduler/framework/node-info.ts

@@ -2,7 +2,7 @@ id: K26
 title: An event during the attempt of a pod is lost, and the pod waits for another one
 suite: scheduler
 source: kubernetes#72122, kubernetes#73309
-violates: [scheduler/waiting-pods-fit-nowhere]
+violates: [scheduler/helpful-events-requeue, scheduler/waiting-pods-fit-nowhere]
 faults: interleaving
 properties: [scheduler/waiting-pods-fit-nowhere]
 edits:

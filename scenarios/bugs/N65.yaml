@@ -2,7 +2,7 @@ id: N65
 title: A pod is not tried again when the taint that kept it away is removed
 suite: scheduler
 source: kubernetes#109437
-violates: [scheduler/waiting-pods-fit-nowhere]
+violates: [scheduler/helpful-events-requeue, scheduler/waiting-pods-fit-nowhere]
 faults: none
 edits:
   - file: models/scheduler/hints/nodes.ts

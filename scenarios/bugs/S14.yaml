@@ -2,7 +2,7 @@ id: S14
 title: The host ports of sidecars are ignored
 suite: scheduler
 source: kubernetes pkg/scheduler/util/utils.go, GetHostPorts
-violates: [scheduler/bound-pods-passed-filters]
+violates: [scheduler/bound-pods-passed-filters, scheduler/filters-are-exact]
 faults: none
 edits:
   - file: models/scheduler/framework/pod-info.ts

@@ -4,7 +4,7 @@ reference: unreported; updateWithPod lacks the exceptions of countPodsMatchSelec
 affects: Kubernetes 1.36.3
 evidence: source
 suites: [scheduler, network, control-plane]
-properties: [scheduler/victims-are-needed, scheduler/preempts-when-allowed, scheduler/statuses-say-why, scheduler/decisions-are-the-naive-ones, scheduler/waiting-pods-fit-nowhere, scheduler/feasible-pods-are-bound, scheduler/nominations-end]
+properties: [scheduler/victims-are-needed, scheduler/preempts-when-allowed, scheduler/statuses-say-why, scheduler/decisions-are-the-naive-ones, scheduler/filters-are-exact, scheduler/waiting-pods-fit-nowhere, scheduler/feasible-pods-are-bound, scheduler/nominations-end]
 scenario: scenarios/scheduler/preemption-counts-terminating-pods.yaml
 edits:
   - file: models/scheduler/plugins/pod-topology-spread.ts

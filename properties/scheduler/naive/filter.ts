@@ -27,19 +27,24 @@ export interface NaiveCluster {
   readonly namespaces: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
+/** Whether a node passes, for each plugin that reads only nodes and pods. */
+export const POD_FILTERS: Readonly<Record<string, (cluster: NaiveCluster, pod: Pod, node: Node) => boolean>> = {
+  NodeUnschedulable: (_, pod, { spec }) =>
+    !spec?.unschedulable || tolerated({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" }, pod),
+  NodeName: (_, { spec }, { metadata }) => !spec.nodeName || spec.nodeName === metadata.name,
+  TaintToleration: (_, pod, node) => hardTaints(node).every((taint) => tolerated(taint, pod)),
+  NodeAffinity: (_, pod, node) => wantsNode(pod, node),
+  NodePorts: (cluster, pod, node) => !portsClash(pod, podsOn(cluster, node)),
+  NodeResourcesFit: hasRoom,
+  PodTopologySpread: isSpread,
+  InterPodAffinity: isAmongFriends,
+};
+
+const POD_PLUGINS = Object.keys(POD_FILTERS);
+
 /** The plugins that refuse the node; empty if the pod fits. */
 export function refusals(cluster: NaiveCluster, pod: Pod, node: Node): readonly string[] {
-  const refused: string[] = [];
-  if (node.spec?.unschedulable && !tolerated({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" }, pod))
-    refused.push("NodeUnschedulable");
-  if (pod.spec.nodeName && pod.spec.nodeName !== node.metadata.name) refused.push("NodeName");
-  if (hardTaints(node).some((taint) => !tolerated(taint, pod))) refused.push("TaintToleration");
-  if (!wantsNode(pod, node)) refused.push("NodeAffinity");
-  if (portsClash(pod, podsOn(cluster, node))) refused.push("NodePorts");
-  if (!hasRoom(cluster, pod, node)) refused.push("NodeResourcesFit");
-  if (!isSpread(cluster, pod, node)) refused.push("PodTopologySpread");
-  if (!isAmongFriends(cluster, pod, node)) refused.push("InterPodAffinity");
-  return refused;
+  return POD_PLUGINS.filter((plugin) => !POD_FILTERS[plugin]!(cluster, pod, node));
 }
 
 export function podsOn({ pods }: NaiveCluster, node: Node): readonly Pod[] {

@@ -223,6 +223,7 @@ interface Scheduling {
   readonly attempt?: unknown;
   readonly bindings: unknown;
   readonly waiting: unknown;
+  readonly preemptions?: unknown;
 }
 
 function isSameDecision(before: Scheduling, after: Scheduling): boolean {
@@ -235,7 +236,8 @@ function isSameScheduling(before: Scheduling, after: Scheduling): boolean {
     before.queue === after.queue &&
     before.attempt === after.attempt &&
     before.bindings === after.bindings &&
-    before.waiting === after.waiting
+    before.waiting === after.waiting &&
+    before.preemptions === after.preemptions
   );
 }
 

@@ -1,0 +1,80 @@
+/** What a scheduler has learned in one step, as far as filters read it. */
+import { mapDifference, mapGet, mapHas } from "../../../models/kernel/index.ts";
+import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { SchedulerState } from "../../../models/scheduler/types.ts";
+import { same, uidOf } from "../../cluster/objects.ts";
+import { informerObjects } from "../decisions.ts";
+import { onNode, STORAGE_RESOURCES, waitsForNode } from "../feasible.ts";
+
+/** Two versions of an object; null where it does not exist. */
+interface Versions<O> {
+  readonly before: O | null;
+  readonly after: O | null;
+}
+
+export type Change =
+  /** A pod that is bound or assumed, or a nominated one that gives up its node. All have `spec.nodeName`. */
+  | ({ readonly kind: "placedPod" | "nominatedPod" } & Versions<Pod>)
+  | { readonly kind: "waitingPod"; readonly before: Pod; readonly after: Pod }
+  | ({ readonly kind: "node" } & Versions<Node>)
+  | { readonly kind: StorageResource; readonly before: KubeObject | null; readonly after: KubeObject };
+
+type StorageResource = (typeof STORAGE_RESOURCES)[number];
+
+export function changesBetween(old: SchedulerState, state: SchedulerState): readonly Change[] {
+  const changes: Change[] = [];
+  const each = <O>(resource: string, visit: (before: O | null, after: O | null) => void) => {
+    const [left, right] = [informerObjects(old, resource), informerObjects(state, resource)];
+    if (left !== undefined && right !== undefined)
+      mapDifference(left, right, (_, before, after) =>
+        visit((before ?? null) as O | null, (after ?? null) as O | null),
+      );
+  };
+  mapDifference(old.cache.pods, state.cache.pods, (_, before, after) => {
+    if (after === undefined) changes.push({ kind: "placedPod", before: before!.info.pod, after: null });
+    else if (after.assumed) return;
+    // An assumed pod is no event until the informer shows it on its node.
+    else if (before === undefined || before.assumed)
+      changes.push({ kind: "placedPod", before: null, after: after.info.pod });
+    else if (!same(before.info.pod.metadata.labels, after.info.pod.metadata.labels))
+      changes.push({ kind: "placedPod", before: before.info.pod, after: after.info.pod });
+  });
+  each<Pod>("pods", (before, after) => {
+    if (before !== null && waitsForNode(before) && !mapHas(old.cache.pods, uidOf(before)))
+      changes.push(
+        ...changesOfWaitingPod(old, before, after !== null && uidOf(after) === uidOf(before) ? after : null),
+      );
+  });
+  each<Node>("nodes", (before, after) => {
+    if (before === null || after === null || !isAlike(before, after)) changes.push({ kind: "node", before, after });
+  });
+  for (const kind of STORAGE_RESOURCES)
+    each<KubeObject>(kind, (before, after) => {
+      if (after !== null) changes.push({ kind, before, after });
+    });
+  return changes;
+}
+
+function changesOfWaitingPod(old: SchedulerState, before: Pod, after: Pod | null): readonly Change[] {
+  const released = (node = ""): readonly Change[] =>
+    node === "" ? [] : [{ kind: "nominatedPod", before: onNode(before, node), after: null }];
+  if (after === null) return released(mapGet(old.queue.nominator.byPod, uidOf(before))?.node);
+  if (!waitsForNode(after)) return [];
+  const nominated = before.status?.nominatedNodeName;
+  const isSame =
+    same(before.metadata.labels, after.metadata.labels) && same(before.spec.tolerations, after.spec.tolerations);
+  return [
+    ...(nominated === after.status?.nominatedNodeName ? [] : released(nominated)),
+    ...(isSame ? [] : [{ kind: "waitingPod", before, after } as const]),
+  ];
+}
+
+function isAlike(one: Node, two: Node): boolean {
+  const read = ({ metadata, spec, status }: Node) => [
+    metadata.labels,
+    spec?.unschedulable,
+    spec?.taints,
+    status?.allocatable,
+  ];
+  return same(read(one), read(two));
+}

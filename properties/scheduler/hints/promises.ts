@@ -1,0 +1,97 @@
+/**
+ * The changes for which a plugin must have a queueing hint. Kubernetes 1.36.3 lacks the hints for the others. These
+ * are known findings, which `scheduler/waiting-pods-fit-nowhere` reports when a pod has really waited in vain.
+ */
+import type { Node, Pod, PodAffinityTerm } from "../../../models/machinery/kinds/index.ts";
+import type { CSINode } from "../../../models/scheduler/framework/listers.ts";
+import { uidOf } from "../../cluster/objects.ts";
+import { priorityOf } from "../feasible.ts";
+import { isAbout, type NaiveCluster, wantsNode } from "../naive/filter.ts";
+import type { Change } from "./changes.ts";
+
+const AMONG_PODS = ["PodTopologySpread", "InterPodAffinity"];
+
+/** Whether the plugin must have the pod tried again if the change makes it accept a node. */
+export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
+  switch (change.kind) {
+    case "nominatedPod":
+      // The room is only kept from other pods of no higher priority.
+      if (uidOf(change.before!) === uidOf(pod) || priorityOf(change.before!) < priorityOf(pod)) return false;
+      return isPromisedForPod(plugin, pod, change.before, null);
+    case "placedPod":
+      return isPromisedForPod(plugin, pod, change.before, change.after);
+    case "waitingPod":
+      return uidOf(change.after) === uidOf(pod) && hasSameSpreadKeys(change.before, change.after);
+    case "node":
+      return isPromisedForNode(plugin, pod, change.before, change.after);
+    case "persistentvolumeclaims":
+      return plugin === "VolumeBinding" || (plugin === "VolumeRestrictions" && change.before === null);
+    case "persistentvolumes":
+      return plugin === "VolumeBinding" || plugin === "VolumeZone";
+    case "storageclasses":
+      return plugin === "VolumeBinding";
+    case "csinodes.storage.k8s.io":
+      return plugin === "NodeVolumeLimits" && keepsLimits(change.before as CSINode | null, change.after as CSINode);
+  }
+}
+
+function isPromisedForPod(plugin: string, pod: Pod, before: Pod | null, after: Pod | null): boolean {
+  if (after !== null && !AMONG_PODS.includes(plugin)) return false;
+  if (before === null) return true;
+  // disk-of-another-namespace
+  if (plugin === "VolumeRestrictions") return before.metadata.namespace === pod.metadata.namespace;
+  if (plugin !== "InterPodAffinity") return true;
+  // kubernetes-139161
+  if (selectsInPart(pod, before) || (after === null && selectsInPart(before, pod))) return false;
+  // kubernetes-141354
+  return !(wants(pod, pod) && wants(pod, before));
+}
+
+function isPromisedForNode(plugin: string, pod: Pod, before: Node | null, after: Node | null): boolean {
+  // volume-limit-and-a-new-node
+  if (plugin === "NodeVolumeLimits") return false;
+  // spread-after-a-node-is-excluded
+  if (plugin === "PodTopologySpread")
+    return before === null || after === null || wantsNode(pod, before) === wantsNode(pod, after);
+  if (plugin !== "InterPodAffinity") return true;
+  // pods-of-a-deleted-node-in-the-way
+  if (after === null) return false;
+  const affinity = termsOf(pod, "podAffinity");
+  // node-for-an-avoided-pod
+  if (before === null) return affinity.length + termsOf(pod, "podAntiAffinity").length > 0;
+  // kubernetes-141354: the pods on a node without the key count as gone.
+  return !wants(pod, pod) || affinity.every(({ topologyKey }) => after.metadata.labels?.[topologyKey] !== undefined);
+}
+
+function termsOf({ spec }: Pod, kind: "podAffinity" | "podAntiAffinity"): readonly PodAffinityTerm[] {
+  return spec.affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+}
+
+/** Hints do not know the labels of namespaces (kubernetes-141953). */
+export const NO_NAMESPACES: NaiveCluster["namespaces"] = {};
+const NO_OBJECTS: NaiveCluster = { nodes: [], pods: [], namespaces: NO_NAMESPACES };
+
+function wants(pod: Pod, other: Pod): boolean {
+  const terms = termsOf(pod, "podAffinity");
+  return terms.length > 0 && terms.every((term) => isAbout(NO_OBJECTS, pod, term, other));
+}
+
+/** Whether some anti-affinity terms of the owner select the other pod, and some do not. */
+function selectsInPart(owner: Pod, other: Pod): boolean {
+  return new Set(termsOf(owner, "podAntiAffinity").map((term) => isAbout(NO_OBJECTS, owner, term, other))).size > 1;
+}
+
+/** A label in `matchLabelKeys` is not meant to change (concepts, Pod Topology Spread Constraints). */
+function hasSameSpreadKeys(before: Pod, after: Pod): boolean {
+  const keys = (after.spec.topologySpreadConstraints ?? []).flatMap(({ matchLabelKeys = [] }) => matchLabelKeys);
+  return keys.every((key) => before.metadata.labels?.[key] === after.metadata.labels?.[key]);
+}
+
+/** The hint compares the limits that the drivers still have. */
+function keepsLimits(before: CSINode | null, after: CSINode): boolean {
+  const limited = (csiNode: CSINode | null) =>
+    (csiNode?.spec?.drivers ?? [])
+      .filter(({ allocatable }) => allocatable?.count !== undefined)
+      .map(({ name }) => name);
+  return limited(before).every((name) => limited(after).includes(name));
+}

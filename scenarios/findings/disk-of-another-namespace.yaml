@@ -1,0 +1,14 @@
+id: disk-of-another-namespace
+title: A pod is not tried again when the pod that used its disk is deleted in another namespace
+reference: unreported; the hint of VolumeRestrictions skips other namespaces, which is right only for claims
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [scheduler, network, control-plane]
+properties: [scheduler/waiting-pods-fit-nowhere]
+scenario: scenarios/scheduler/disk-of-another-namespace.yaml
+edits:
+  - file: models/scheduler/hints/pods.ts
+    find: |2
+        if (gone.metadata.namespace !== pod.metadata.namespace) return false;
+    replace: |2
+        if (gone.metadata.namespace !== pod.metadata.namespace) return hasDiskConflict(pod, gone);
