@@ -74,7 +74,7 @@ describe("a generated scenario", () => {
       ...Object.keys(PRIORITIES),
     ])
       expect(text.filter((one) => one.includes(part)).length, part).toBeGreaterThan(5);
-    expect(share(({ system }) => system.masters > 1)).toBeGreaterThan(0.2);
+    expect(share(({ system }) => system.masters > 1)).toBeGreaterThan(0.1);
     expect(SCHEDULING_EPISODE_KINDS.length).toBeGreaterThanOrEqual(10);
   });
 });

@@ -18,6 +18,7 @@ import { COMMON_FAULTS } from "../shared/fault-arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS, type SchedulingEpisodeKind, schedulingEpisode } from "./episodes.ts";
 import { SCHEDULER_SUITE_FEATURES } from "./features.ts";
 import { type NodePlan, nodePlans } from "./nodes.ts";
+import { OBSTACLES_MS, obstructedPods } from "./obstacles/index.ts";
 import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 
 /** The same fields as in a scenario of `control-plane`. */
@@ -53,10 +54,10 @@ type Size = Pick<ClusterShape, "masters" | "nodes" | "etcd" | "etcdMembers" | "z
 
 /** Most clusters have one master, because the suite `control-plane` already tests failures of masters. */
 const size: Arbitrary<Size> = fc.record({
-  masters: weighted([14, 1], [5, 2], [1, 3]),
-  nodes: weighted([3, 1], [8, 2], [10, 3], [4, 4], [1, 6]),
+  masters: weighted([33, 1], [6, 2], [1, 3]),
+  nodes: weighted([4, 1], [12, 2], [7, 3], [1, 4]),
   etcd: weighted<"stacked" | "external">([1, "stacked"], [6, "external"]),
-  etcdMembers: weighted([14, 1], [1, 3]),
+  etcdMembers: weighted([30, 1], [1, 3]),
   zones: fc.constantFrom(1, 2, 2, 3),
   volumes: fc.integer({ min: 0, max: 2 }),
 });
@@ -109,10 +110,31 @@ function systemOf(drawn: Swarm): ClusterSpec {
   };
 }
 
+/**
+ * Kubelets report less often, because the scheduler does not read their heartbeats. A node without a kubelet is not
+ * given up while a run lasts, which would only cost writes.
+ */
+const QUIET_NODES = {
+  kubelet: {
+    leaseDurationSeconds: 24,
+    leaseRenewMs: 6000,
+    nodeStatusUpdateMs: 6000,
+    nodeStatusReportMs: 60_000,
+    runtimeDownMs: 18_000,
+  },
+  controllers: {
+    "node-lifecycle": {
+      nodeMonitorPeriodUs: 3_000_000,
+      nodeMonitorGraceUs: 15_000_000,
+      nodeStartupGraceUs: 120_000_000,
+    },
+  },
+};
+
 function configOf({ pace, size, hasShortTimeout, settings }: Swarm) {
   const members = size.etcd === "external" ? size.etcdMembers : size.masters;
   const changes = [
-    pace.name === "short" ? quietSettings(size.masters, members) : {},
+    ...(pace.name === "short" ? [quietSettings(size.masters, members), QUIET_NODES] : []),
     hasShortTimeout ? { client: { requestTimeoutMs: 1500 } } : {},
     { scheduler: settings, kubectl: { sessions: SESSIONS } },
   ];
@@ -122,9 +144,35 @@ function configOf({ pace, size, hasShortTimeout, settings }: Swarm) {
 function scenarioIn(drawn: Swarm, profile: Profile, own: UserObjects | null): Arbitrary<SchedulerScenario> {
   const base = { suite: "scheduler", system: systemOf(drawn) };
   const episodeIn = (context: ClusterEpisodeContext) => schedulingEpisode(drawn.episodes, context);
-  const scenario =
-    own === null
-      ? withFeaturesAndChaos(base, drawn, episodeIn, profile, SCHEDULER_SUITE_FEATURES)
-      : withFaultsAndOperations(base, drawn, episodeIn, profile);
-  return scenario as Arbitrary<SchedulerScenario>;
+  if (own !== null) return withFaultsAndOperations(base, drawn, episodeIn, profile) as Arbitrary<SchedulerScenario>;
+  const chaos = { ...drawn, chaosMs: Math.max(drawn.chaosMs - PRELUDE_MS, Math.ceil(drawn.chaosMs * 0.7)) };
+  const scenario = withFeaturesAndChaos(base, chaos, episodeIn, profile, SCHEDULER_SUITE_FEATURES);
+  return fc
+    .tuple(scenario as Arbitrary<SchedulerScenario>, fc.noBias(obstructedPods), fc.noBias(delayOfChaos))
+    .map(([main, obstacles, delayMs]) => withPrelude(main, obstacles, delayMs));
+}
+
+/** By then, the scheduler leads and the first objects exist. */
+const STARTED_MS = 1500;
+const PRELUDE_MS = STARTED_MS + OBSTACLES_MS;
+
+/** Faults keep the scheduler from working for much of their phase, so they mostly begin after the obstacles. */
+const delayOfChaos = weighted([6, PRELUDE_MS - 1000], [1, 0]);
+
+/** Begins the scenario with these operations, and delays its own operations and faults. */
+function withPrelude(
+  { system, workload, faults, phases, ...rest }: SchedulerScenario,
+  prelude: SchedulerScenario["workload"],
+  delayMs: number,
+): SchedulerScenario {
+  const later = <T extends { readonly atMs: number }>(list: readonly T[], byMs: number) =>
+    list.map((one) => ({ ...one, atMs: one.atMs + byMs }));
+  const hasLimits = prelude.some((one) => "objects" in one && one.objects.some(({ kind }) => kind === "CSINode"));
+  return {
+    ...rest,
+    system: hasLimits ? overlay(system, { config: { scheduler: { csi: true } } }) : system,
+    workload: [...later(prelude, STARTED_MS), ...later(workload, delayMs)].sort((one, two) => one.atMs - two.atMs),
+    faults: later(faults, delayMs),
+    phases: { ...phases, chaosMs: Math.max(PRELUDE_MS, phases.chaosMs + delayMs) },
+  };
 }

@@ -2,9 +2,10 @@ import type { FeatureTable } from "../kubernetes/features/feature.ts";
 import { FEATURES } from "../kubernetes/features/index.ts";
 import { POD_FEATURES } from "../kubernetes/features/pods.ts";
 import { SCHEDULING_FEATURES } from "../kubernetes/features/scheduling.ts";
-import { podChurn } from "./episodes/churn.ts";
+import { barePodChurn } from "./episodes/churn.ts";
+import { nodeReplaced } from "./episodes/nodes.ts";
 import { preemptingPods } from "./episodes/pods.ts";
-import { lateBindingClaims } from "./episodes/volumes.ts";
+import { lateBindingClaims, oneVolumeForTwo } from "./episodes/volumes.ts";
 
 /** Scheduling features whose weight is not 1. Nearly every run needs pods that fill nodes, and priorities among them. */
 const WEIGHTS: Readonly<Record<string, number>> = {
@@ -26,18 +27,20 @@ const WEIGHTS: Readonly<Record<string, number>> = {
 
 function weightOf(name: string, usual = 1): number {
   if (name in SCHEDULING_FEATURES) return WEIGHTS[name] ?? 1;
-  return usual * (name in POD_FEATURES ? 0.3 : 0.15);
+  return usual * (name in POD_FEATURES ? 0.1 : 0.05);
 }
 
 /**
  * The features of all clusters: those that the scheduler reads are frequent, and the others are rare. Most runs also
- * have the episodes that reach the most rules, which would be too rare as three kinds among many.
+ * have the episodes that reach the most rules, which would be too rare as a few kinds among many.
  */
 export const SCHEDULER_SUITE_FEATURES: FeatureTable = {
   ...Object.fromEntries(
     Object.entries(FEATURES).map(([name, feature]) => [name, { ...feature, weight: weightOf(name, feature.weight) }]),
   ),
-  podChurn: { weight: 8, forCluster: podChurn },
-  preemptingPods: { weight: 8, forCluster: preemptingPods },
+  barePodChurn: { weight: 10, forCluster: barePodChurn },
+  preemptingPods: { weight: 5, forCluster: preemptingPods },
   lateBindingClaims: { weight: 2, forCluster: lateBindingClaims },
+  oneVolumeForTwo: { weight: 1.5, forCluster: oneVolumeForTwo },
+  nodeReplaced: { weight: 1, forCluster: nodeReplaced },
 };

@@ -12,8 +12,8 @@ export const schedulerSuite: ClusterSuite = {
   profiles: standardProfiles(
     { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
     {
-      small: { chaosMsMax: 30_000, operationsMax: 8, faultsMax: 3, episodesMax: 4 },
-      ci: { chaosMsMax: 50_000, operationsMax: 16, faultsMax: 6, episodesMax: 5 },
+      small: { chaosMsMax: 30_000, operationsMax: 4, faultsMax: 3, episodesMax: 2 },
+      ci: { chaosMsMax: 50_000, operationsMax: 10, faultsMax: 6, episodesMax: 4 },
       long: { chaosMsMax: 180_000, operationsMax: 50, faultsMax: 25, episodesMax: 15 },
     },
   ),

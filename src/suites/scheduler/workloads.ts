@@ -198,13 +198,13 @@ export function manifestOf(
 export function plainPlans(kinds: readonly Kind[]): Arbitrary<readonly WorkloadPlan[]> {
   const one = fc.record({
     kind: fc.constantFrom(...kinds),
-    replicas: fc.integer({ min: 1, max: 6 }),
+    replicas: fc.integer({ min: 1, max: 4 }),
     image,
     graceSeconds,
     service: weighted([3, false], [1, true]),
     budget: weighted<WorkloadPlan["budget"]>([2, null], [1, { maxUnavailable: 1 }], [1, { minAvailable: 1 }]),
   });
-  return fc.array(one, { minLength: 1, maxLength: 4, size: "max" }).map((list) =>
+  return fc.array(one, { minLength: 1, maxLength: 3, size: "max" }).map((list) =>
     list.map(({ kind, replicas, ...drawn }, i) => ({
       ...plainPlan(kind, `w${i + 1}`, replicas),
       ...drawn,

@@ -37,7 +37,11 @@ function featureOf({ blocks, groups = [], draw, needs }: Placement): WorkloadFea
 /** During a long attempt or a long backoff, more happens concurrently. */
 export const schedulerSettings = fc
   .record({
-    attempt: weighted<object>([3, {}], [1, { attemptMaxMs: 50 }], [2, { attemptMinMs: 50, attemptMaxMs: 300 }]),
+    attempt: weighted<object>(
+      [1, {}],
+      [3, { attemptMinMs: 15, attemptMaxMs: 50 }],
+      [1, { attemptMinMs: 50, attemptMaxMs: 300 }],
+    ),
     backoff: weighted<object>(
       [3, {}],
       [1, { podInitialBackoffMs: 500, podMaxBackoffMs: 1500 }],

@@ -5,6 +5,7 @@ import { fc } from "../../../harness/fast-check.ts";
 import type { Fault } from "../../../simulator/faults.ts";
 import type { ClusterEpisodeContext } from "../../kubernetes/episode.ts";
 import { kubectl, objectRef } from "../../kubernetes/episode.ts";
+import { weighted } from "../../shared/arbitrary.ts";
 import { onSend, outage } from "../../shared/episode.ts";
 
 export const LEADER = "schedulerLeader";
@@ -47,24 +48,27 @@ function delayMessages(
   messages: readonly string[],
   when: object,
   durationMs: number,
+  to = LEADER,
 ): readonly Fault[] {
   return apiServers.map(
-    (from) => ({ kind: "clog", ...when, durationMs, from, to: LEADER, messages }) as Extract<Fault, { kind: "clog" }>,
+    (from) => ({ kind: "clog", ...when, durationMs, from, to, messages }) as Extract<Fault, { kind: "clog" }>,
   );
 }
 
-/** The active scheduler gets watch events late, for one resource or for all. */
+/** The active scheduler, or another process, gets watch events late, for one resource or for all. */
 export function watchDelay(
   topology: Topology,
   atMs: number,
   durationMs: number,
   resource: string | null,
+  to = LEADER,
 ): readonly Fault[] {
   return delayMessages(
     topology,
     [resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`],
     { atMs },
     durationMs,
+    to,
   );
 }
 
@@ -83,9 +87,12 @@ export function delayedResponses(topology: Topology, when: object, durationMs: n
 }
 
 /** The kinds of fault for the active scheduler. */
-export const SCHEDULER_FAULTS = ["none", "none", "kill", "pause", "partition", "lag", "loss"] as const;
+export const SCHEDULER_FAULTS = ["none", "kill", "pause", "partition", "lag", "loss"] as const;
 export type SchedulerFault = (typeof SCHEDULER_FAULTS)[number];
-export const schedulerFault = fc.constantFrom(...SCHEDULER_FAULTS);
+
+/** Mostly none: after an outage, no pod is scheduled until the lease has expired, and a run has several episodes. */
+const WEIGHTS: Partial<Record<SchedulerFault, number>> = { none: 14, lag: 4, loss: 4, kill: 2 };
+export const schedulerFault = weighted(...SCHEDULER_FAULTS.map((kind) => [WEIGHTS[kind] ?? 1, kind] as const));
 
 /** Faults that affect the active scheduler for a while. */
 export function schedulerFaults(

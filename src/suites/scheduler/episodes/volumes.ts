@@ -95,19 +95,20 @@ export const lateBindingClaims: EpisodeGenerator = (context) => {
   });
 };
 
-/** Two pods with different claims compete for the last volume. */
+/** Two pods with different claims compete for the last volume. Its binder may not see its own writes. */
 export const oneVolumeForTwo: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 8000),
     everyMs: fc.constantFrom(0, 1, 10),
     pods: podPlan,
-    wait: fc.boolean(),
+    isLagging: weighted([3, true], [1, false]),
     storageClass: fc.constantFrom(ZONAL_CLASS, IMMEDIATE_CLASS),
-  }).map(({ atMs, everyMs, pods, wait, storageClass }) => {
+  }).map(({ atMs, everyMs, pods, isLagging, storageClass }) => {
     const names = ["one", "two"];
     const plan = { ...pods, cpu: "100m", app: "pair", friend: "w1", wishes: [] };
+    const binder = storageClass === IMMEDIATE_CLASS ? "managerLeader" : LEADER;
     return {
-      faults: wait ? watchDelay(context.cast, atMs + 300, 2500, "persistentvolumes") : [],
+      faults: isLagging ? watchDelay(context.cast, atMs + 150, 2500, "persistentvolumes", binder) : [],
       workload: [
         ...applyInSequence([zonalVolume("only", "zone-1", storageClass)], atMs, { session: 1 }),
         ...names.flatMap((name, i) => applyInSequence([claim(name, storageClass)], atMs + 200, { session: i + 1 })),

@@ -1,7 +1,7 @@
 /** What pods take on their node: resources and host ports. Priorities decide who gets them. */
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
-import { fc } from "../../../../harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { IMAGES } from "../../workloads.ts";
 import { equippedNodes, GPU, oneOrTwo } from "./nodes.ts";
@@ -16,7 +16,7 @@ export const PRIORITY_CLASSES: readonly ManifestSpec[] = Object.entries(PRIORITI
   kind: "PriorityClass",
   metadata: { name },
   value,
-  ...(name === "patient" ? { preemptionPolicy: "Never" } : {}),
+  ...(name === "patient" ? { preemptionPolicy: "Never", description: "Preempts no pods." } : {}),
 }));
 
 export const anyPriority = weighted<Priority>([2, "low"], [2, "high"], [1, "urgent"], [1, "patient"]);
@@ -54,6 +54,15 @@ const initContainer = fc.record({
 function sidecarOrInit(name: string, isSidecar: boolean, more: object) {
   return { name, ...(isSidecar ? { image: IMAGES.v1, restartPolicy: "Always" } : { image: "init:v1" }), ...more };
 }
+
+/** The port of an init container that is no sidecar is free again when the pod runs. */
+export const hostPorts: Arbitrary<WorkloadPatch> = fc
+  .tuple(oneOrTwo(port), weighted([3, "main"], [3, "sidecar"], [1, "init"]))
+  .map(([drawn, owner]) => {
+    const ports = [...new Map(drawn.map((one) => [JSON.stringify(one), one])).values()];
+    if (owner === "main") return { container: { ports } };
+    return { pod: { initContainers: [sidecarOrInit("listener", owner === "sidecar", { ports })] } };
+  });
 
 export const RESOURCE_PLACEMENTS: PlacementTable = {
   /** `null` removes a request, for which scores then assume a default. */
@@ -108,15 +117,5 @@ export const RESOURCE_PLACEMENTS: PlacementTable = {
     draw: () => fc.constantFrom("256Mi", "512Mi", "1Gi").map((size) => requesting({ "ephemeral-storage": size })),
     needs: equippedNodes,
   },
-  /** The port of an init container that is no sidecar is free again when the pod runs. */
-  hostPorts: {
-    blocks: true,
-    groups: ["hostPort"],
-    draw: () =>
-      fc.tuple(oneOrTwo(port), weighted([3, "main"], [2, "sidecar"], [1, "init"])).map(([drawn, owner]) => {
-        const ports = [...new Map(drawn.map((one) => [JSON.stringify(one), one])).values()];
-        if (owner === "main") return { container: { ports } };
-        return { pod: { initContainers: [sidecarOrInit("listener", owner === "sidecar", { ports })] } };
-      }),
-  },
+  hostPorts: { blocks: true, groups: ["hostPort"], draw: () => hostPorts },
 };

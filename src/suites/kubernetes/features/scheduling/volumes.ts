@@ -19,7 +19,8 @@ export const PROVISIONED_CLASS = "made";
 export const CONFINED_CLASS = "confined";
 export const IMMEDIATE_CLASS = "instant";
 
-const DRIVER = "disks.example.com";
+/** The driver that provisions volumes. */
+export const DRIVER = "disks.example.com";
 
 export const STORAGE_CLASSES: readonly ManifestSpec[] = [
   { name: ZONAL_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" },
@@ -75,7 +76,8 @@ export function variedVolumes(prefix: string, storageClass: string, zones: numbe
   return fc.array(volume, { maxLength: countMax, size: "max" }).map((list) =>
     list.map(({ zone, storage, isLabelled, more }, i): ManifestSpec => {
       const labelled = { metadata: { labels: { [ZONE_LABEL]: zone } }, spec: { nodeAffinity: null } };
-      const parts = [{ spec: { capacity: { storage } } }, isLabelled ? labelled : {}, more];
+      const local = { spec: { hostPath: null, local: { path: `/disks/${i + 1}` } } };
+      const parts = [{ spec: { capacity: { storage } } }, isLabelled ? labelled : local, more];
       return parts.reduce<ManifestSpec>(overlay, zonalVolume(`${prefix}-${i + 1}`, zone, storageClass));
     }),
   );
@@ -108,7 +110,8 @@ export function claimTemplates(specs: readonly object[]): WorkloadPatch {
   return { spec: { volumeClaimTemplates } };
 }
 
-const inlineDisk = fc
+/** A disk that pods on one node can only share if both may read it. */
+export const inlineDisk: Arbitrary<WorkloadPatch> = fc
   .tuple(weighted([3, "a"], [1, "b"]), fc.boolean())
   .chain(([name, readOnly]) =>
     fc.constantFrom<object[]>(
@@ -117,16 +120,15 @@ const inlineDisk = fc
       { iscsi: { targetPortal: "portal.example", iqn: `iqn.2026-01.example:${name}`, lun: 0, readOnly } },
       { rbd: { monitors: ["monitor.example"], pool: "pool", image: name, readOnly } },
     ),
-  );
+  )
+  .map((source) => ({ pod: { volumes: [{ name: "inline-disk", ...source }] } }));
 
 export const VOLUME_PLACEMENTS: PlacementTable = {
-  inlineDisk: {
-    blocks: true,
-    draw: () => inlineDisk.map((source) => ({ pod: { volumes: [{ name: "inline-disk", ...source }] } })),
-  },
+  inlineDisk: { blocks: true, draw: () => inlineDisk },
 };
 
-function csiNode(name: string, count: number): ManifestSpec {
+/** Says how many volumes of the driver a node can attach. */
+export function csiNode(name: string, count: number): ManifestSpec {
   const drivers = [{ name: DRIVER, nodeID: name, allocatable: { count } }];
   return { apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name }, spec: { drivers } };
 }
@@ -167,7 +169,7 @@ export const CLAIM_FEATURES: FeatureTable = {
     forWorkload: ({ namespace }) => {
       const exclusive = claim("exclusive", PROVISIONED_CLASS, { accessModes: ["ReadWriteOncePod"] });
       return fc.constant({
-        pod: { volumes: [{ name: "exclusive", persistentVolumeClaim: { claimName: "exclusive" } }] },
+        pod: { volumes: [{ name: "exclusive", persistentVolumeClaim: { claimName: "exclusive", readOnly: true } }] },
         objects: [...STORAGE_CLASSES, overlay(exclusive, { metadata: { namespace } })],
       });
     },

@@ -1,0 +1,123 @@
+/**
+ * Random placements seldom reach a queueing hint: a pod must be rejected by its plugin, and then see the right event.
+ * Here each pod meets one obstacle, and then one of the events that remove it.
+ */
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { DEDICATED, GPU } from "../../kubernetes/features/scheduling/nodes.ts";
+import { weighted } from "../../shared/arbitrary.ts";
+import { bareNode, created } from "../bare-nodes.ts";
+import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
+import { CONTESTED, contender, type Obstacle, occupantOf } from "./obstacle.ts";
+import { PLACEMENT_OBSTACLES } from "./placement.ts";
+import { STORAGE_OBSTACLES } from "./storage.ts";
+
+const OBSTACLES = { ...PLACEMENT_OBSTACLES, ...STORAGE_OBSTACLES };
+
+/** Each kind of obstacle with each of its remedies, so that all hints are reached equally often. */
+const CASES = Object.entries(OBSTACLES).flatMap(([kind, { remedies }]) =>
+  remedies.map((_, remedy) => ({ kind, remedy })),
+);
+
+/** The time from the creation of the obstacles to their last remedy. */
+export const OBSTACLES_MS = 6000;
+
+const COUNT = { minLength: 9, maxLength: 15, size: "max" } as const;
+
+/** The pods arrive one by one, so that a remedy can wait for the attempt of its own pod. */
+const APART_MS = 120;
+
+/**
+ * - `plain`: the remedy comes when all pods wait, and after a new node.
+ * - `prompt`: it comes soon after the first attempt. Some hints take every event, and their pods are seldom at rest later.
+ * - `racing`: the remedy comes during the first attempt of the pod.
+ * - `preempting`: the pod has a higher priority than the occupant, and needs no remedy.
+ * - `withdrawn`: it has that priority too, and is deleted during its first attempt.
+ * - `terminating`: the occupant is being deleted when the pod arrives. Only spread constraints then ignore it.
+ */
+type Variant = "plain" | "prompt" | "racing" | "preempting" | "withdrawn" | "terminating";
+const withOccupant = weighted<Variant>(
+  [16, "plain"],
+  [4, "prompt"],
+  [2, "racing"],
+  [3, "preempting"],
+  [1, "withdrawn"],
+  [3, "terminating"],
+);
+const withoutOccupant = weighted<Variant>([4, "plain"], [6, "prompt"], [1, "racing"]);
+
+interface Trial extends Obstacle {
+  readonly name: string;
+  readonly remedy: ClusterOperation;
+  readonly variant: Variant;
+  readonly remedyMs: number;
+}
+
+function trialOf({ kind, remedy }: (typeof CASES)[number]): Arbitrary<Trial> {
+  const name = `${kind}-${remedy + 1}`;
+  const { draw, remedies } = OBSTACLES[kind]!;
+  return draw(name).chain((obstacle) =>
+    fc
+      .record({
+        variant: hasOccupant(name, obstacle) ? withOccupant : withoutOccupant,
+        remedyMs: fc.integer({ min: OBSTACLES_MS - 2000, max: OBSTACLES_MS }),
+      })
+      .map((drawn) => ({ ...obstacle, ...drawn, name, remedy: remedies[remedy]!(name) })),
+  );
+}
+
+function hasOccupant(name: string, { objects = [] }: Obstacle): boolean {
+  return objects.some(({ metadata }) => (metadata as { readonly name: string }).name === occupantOf(name));
+}
+
+/**
+ * A node that joins while the pods wait. One hint is enough to try a pod again, and would hide the lack of another. So
+ * the first plugins mostly refuse the node.
+ */
+const newNode = fc.record({
+  pool: weighted([1, CONTESTED], [5, "elsewhere"]),
+  unschedulable: weighted([2, true], [1, false]),
+  taints: weighted([2, [{ key: DEDICATED, effect: "NoSchedule" } as const]], [1, []]),
+});
+
+/** The operations of the obstacles, with times from 0. Their pods need the priority and storage classes of the suite. */
+export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
+  .tuple(
+    fc.shuffledSubarray(CASES, COUNT).chain((cases) => fc.tuple(...cases.map(trialOf))),
+    newNode,
+  )
+  .map(([trials, { pool, ...added }]) => {
+    const labels = Object.assign({}, ...trials.map((trial) => trial.labels));
+    const node = { labels, resources: { [GPU]: 1 } };
+    const objects = trials.flatMap((trial) => trial.objects ?? []);
+    const arrivalMs = (i: number) => 800 + i * APART_MS;
+    return [
+      created(0, 1, [bareNode(CONTESTED, CONTESTED, node), ...objects]),
+      ...trials.flatMap(({ preparation }) => (preparation === undefined ? [] : [{ ...preparation, atMs: 600 }])),
+      ...trials.flatMap((trial, i) => operationsOf(trial, arrivalMs(i))),
+      created(arrivalMs(trials.length) + 300, 1, [bareNode("added", pool, { ...node, ...added })]),
+    ];
+  });
+
+function operationsOf(trial: Trial, atMs: number): readonly ClusterOperation[] {
+  const { name, wish, remedy, remedyMs, variant } = trial;
+  const arrival = (more = {}) => created(atMs, 2, [contender(name, name, wish, more)]);
+  const important = { priorityClassName: "high" };
+  const atAttempt = { atMs, on: AT_ATTEMPT };
+  const later = { ...remedy, atMs: remedyMs };
+  switch (variant) {
+    case "plain":
+      return [arrival(), later];
+    case "prompt":
+      return [arrival(), { ...remedy, atMs: atMs + 2 * APART_MS }];
+    case "racing":
+      return [arrival(), { ...remedy, ...atAttempt }];
+    case "preempting":
+      return [arrival(important)];
+    case "withdrawn":
+      return [arrival(important), podDeleted(name, atMs, atAttempt)];
+    case "terminating":
+      // No kubelet completes the deletion.
+      return [podDeleted(occupantOf(name), atMs - 100, { gracePeriodSeconds: 30 }), arrival(), later];
+  }
+}

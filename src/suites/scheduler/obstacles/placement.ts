@@ -1,0 +1,123 @@
+/** Obstacles that nodes and other pods make. */
+import { UNSCHEDULABLE_TAINT } from "../../../../models/machinery/well-known.ts";
+import { fc } from "../../../harness/fast-check.ts";
+import { kubectl, objectRef } from "../../kubernetes/episode.ts";
+import { DEDICATED } from "../../kubernetes/features/scheduling/nodes.ts";
+import { hostPorts, requestingGpus } from "../../kubernetes/features/scheduling/resources.ts";
+import { appSelector, requiredPods, spreadPods } from "../../kubernetes/features/scheduling/topology.ts";
+import { bareNode, POOL_TOLERATIONS, taintsReplaced } from "../bare-nodes.ts";
+import {
+  contender,
+  createObject,
+  deleteOccupant,
+  type ObstacleTable,
+  occupant,
+  occupantOf,
+  occupied,
+  onOwnNode,
+  ownKey,
+  type Remedy,
+  relabel,
+  relabelContested,
+  relabelPod,
+} from "./obstacle.ts";
+
+/** The ways in which a term can name the pod's own namespace. */
+const ownNamespace = fc.constantFrom<object[]>({}, {}, { namespaces: ["default"] }, { namespaceSelector: {} });
+
+function termsAbout(name: string, app: string) {
+  return ownNamespace.map((more) => [{ topologyKey: ownKey(name), labelSelector: appSelector(app), ...more }]);
+}
+
+function spreadOver(name: string, more: object = {}) {
+  const constraint = { topologyKey: ownKey(name), labelSelector: appSelector(name), maxSkew: 1 };
+  return spreadPods([{ ...constraint, whenUnsatisfiable: "DoNotSchedule", ...more }]);
+}
+
+function tolerate(key: string): Remedy {
+  const tolerations = [...POOL_TOLERATIONS, { key, operator: "Exists" }];
+  return (name) => kubectl.patch(0, 3, objectRef("pods", "default", name), { spec: { tolerations } });
+}
+
+const TAINT = { key: DEDICATED, effect: "NoSchedule" } as const;
+const inDomain = (name: string) => ({ [ownKey(name)]: "a" });
+const friendOf = (name: string) => `${name}-friend`;
+
+export const PLACEMENT_OBSTACLES: ObstacleTable = {
+  cordoned: {
+    draw: (name) => fc.constant({ wish: onOwnNode(name), objects: [bareNode(name, name, { unschedulable: true })] }),
+    remedies: [
+      (name) => kubectl.patch(0, 3, objectRef("nodes", "", name), { spec: { unschedulable: null } }),
+      tolerate(UNSCHEDULABLE_TAINT),
+    ],
+  },
+  tainted: {
+    draw: (name) => fc.constant({ wish: onOwnNode(name), objects: [bareNode(name, name, { taints: [TAINT] })] }),
+    remedies: [(name) => taintsReplaced(name, []), tolerate(DEDICATED)],
+  },
+  unlabelled: {
+    draw: (name) => fc.constant({ wish: { pod: { nodeSelector: inDomain(name) } } }),
+    remedies: [relabelContested("a")],
+  },
+  "same-port": occupied(hostPorts),
+  /** The node has one device. */
+  "same-device": occupied(fc.constant(requestingGpus(1))),
+  avoiding: {
+    draw: (name) =>
+      termsAbout(name, occupantOf(name)).map((terms) => ({
+        wish: requiredPods("podAntiAffinity", terms),
+        objects: [occupant(name, occupantOf(name))],
+        labels: inDomain(name),
+      })),
+    remedies: [deleteOccupant, (name) => relabelPod(occupantOf(name), "other"), relabelContested(null)],
+  },
+  avoided: {
+    draw: (name) =>
+      termsAbout(name, name).map((terms) => ({
+        wish: {},
+        objects: [occupant(name, "other", requiredPods("podAntiAffinity", terms))],
+        labels: inDomain(name),
+      })),
+    remedies: [deleteOccupant, (name) => relabelPod(name, "other")],
+  },
+  /** No pod has the label that its affinity wants. */
+  lonely: {
+    draw: (name) =>
+      termsAbout(name, friendOf(name)).map((terms) => ({
+        wish: requiredPods("podAffinity", terms),
+        objects: [occupant(name, "other")],
+        labels: inDomain(name),
+      })),
+    remedies: [
+      (name) => createObject(contender(friendOf(name), friendOf(name))),
+      (name) => relabelPod(occupantOf(name), friendOf(name)),
+    ],
+  },
+  /** The pod is the first of its group, but the node lacks the topology key. */
+  "keyless-affinity": {
+    draw: (name) => termsAbout(name, name).map((terms) => ({ wish: requiredPods("podAffinity", terms) })),
+    remedies: [relabelContested("a")],
+  },
+  "keyless-spread": {
+    draw: (name) => fc.constant({ wish: spreadOver(name) }),
+    remedies: [relabelContested("a")],
+  },
+  /** The second domain is an empty node that the pod does not want. */
+  skewed: {
+    draw: (name) =>
+      fc.constant({
+        wish: spreadOver(name, { nodeAffinityPolicy: "Ignore", nodeTaintsPolicy: "Honor" }),
+        objects: [bareNode(name, name, { labels: { [ownKey(name)]: "b" } }), occupant(name, name)],
+        labels: inDomain(name),
+      }),
+    remedies: [
+      deleteOccupant,
+      (name) => relabelPod(occupantOf(name), "other"),
+      (name) => relabelPod(name, "other"),
+      (name) => createObject(contender(friendOf(name), name, onOwnNode(name))),
+      (name) => relabel("nodes", name, ownKey(name), "a"),
+      (name) => taintsReplaced(name, [TAINT]),
+      (name) => kubectl.delete(0, 3, objectRef("nodes", "", name)),
+    ],
+  },
+};
