@@ -57,7 +57,8 @@ export function podActions(worker: PodWorker, snapshot: PodSnapshot): PodActions
   for (const container of pod.spec.containers) {
     const latest = latestOf(snapshot, container.name);
     if (latest?.state !== "running") {
-      if (shouldRestart(pod, container, latest) || startsWithSandbox(worker, snapshot, container))
+      const isReplaced = latest !== null && worker.replaced.includes(latest.id);
+      if (isReplaced || shouldRestart(pod, container, latest) || startsWithSandbox(worker, snapshot, container))
         starts.push(container);
       continue;
     }

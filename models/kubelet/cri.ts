@@ -5,7 +5,7 @@ import type { CriResult, CriServerMessage, PodSnapshot } from "../runtime/types.
 import { containerHash } from "./actions.ts";
 import { dueOf } from "./agenda.ts";
 import { lengthened } from "./backoff.ts";
-import { postStartMessage, runPostStart } from "./hooks.ts";
+import { postStartError, postStartMessage, runPostStart } from "./hooks.ts";
 import { networkUpdated } from "./node.ts";
 import { note } from "./notes.ts";
 import { probeAnswered, probeErred } from "./probes.ts";
@@ -249,12 +249,12 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
       if (failure !== null) return waits(worker, about, "RunContainerError", failure, retryNow);
       return runPostStart(turn, worker, about) ?? withoutWait(worker, about);
     case "postStart":
-      return postStartOver(turn, worker, about, failure);
+      return postStartOver(turn, worker, about, failure ?? postStartError(turn, worker, about));
     case "preStop":
       return stopAfterHook(turn, worker, about);
     default:
       // Stopping or removing has failed: the next sync tries again.
-      return failure === null ? worker : workerWith(worker, { dueNow: retryNow });
+      return failure === null ? worker : workerWith(worker, { dueNow: retryNow, replaced: [] });
   }
 }
 

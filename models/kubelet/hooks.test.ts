@@ -158,3 +158,12 @@ describe("a postStart hook", () => {
     expect(stopsAfter(node)).toBeCloseTo(0.1, 1);
   });
 });
+
+test("a hook with tcpSocket fails at once", () => {
+  const hook = { tcpSocket: { port: 80 } };
+  const slow = [{ image: "app", preStopUs: 4 * SECOND }];
+  expect(stopsAfter(nodeWith([container("app", { preStop: hook })], slow))).toBeCloseTo(0.1, 1);
+  const node = nodeWith([container("app", { postStart: hook })]);
+  expect(names(node)).toEqual([]);
+  expect(node.noted("kubelet/hook/post-start-failed")).toBe(2);
+});

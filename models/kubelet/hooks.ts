@@ -30,9 +30,10 @@ function run(
   worker: PodWorker,
   { id: containerId }: RuntimeContainer,
   hook: Hook,
-  { exec, sleep }: LifecycleHandler,
+  { exec, sleep, tcpSocket }: LifecycleHandler,
   limitUs: Micros,
 ): PodWorker {
+  if (tcpSocket !== undefined) return turn.sleep(worker, hook, containerId, 0);
   if (sleep !== undefined)
     return turn.sleep(worker, hook, containerId, Math.min(limitUs, (sleep.seconds ?? 0) * SECOND_US));
   const request = { kind: hook, podUid: worker.uid, containerId, command: exec?.command ?? [] } as const;
@@ -51,9 +52,16 @@ export function runPostStart(turn: KubeletTurn, worker: PodWorker, container: st
   return run(turn, worker, started, "postStart", hook, UNLIMITED_US);
 }
 
+/** The API accepts a hook with `tcpSocket`, but the kubelet cannot run it (lifecycle/handlers.go, Run). */
+export function postStartError(turn: KubeletTurn, worker: PodWorker, containerId: string): string | null {
+  const container = turn.snapshot(worker.uid).containers.find(({ id }) => id === containerId);
+  return container && hookOf(worker, container, "postStart")?.tcpSocket ? "invalid handler: tcpSocket" : null;
+}
+
 /** The message of a failed postStart hook (lifecycle/handlers.go, Run). */
 export function postStartMessage(worker: PodWorker, container: RuntimeContainer, error: string): string {
-  const { exec, httpGet } = hookOf(worker, container, "postStart") ?? {};
+  const { exec, httpGet, tcpSocket } = hookOf(worker, container, "postStart") ?? {};
+  if (tcpSocket !== undefined) return `Cannot run handler: ${error}`;
   const where = `for Container "${container.container}" in Pod "${worker.name}_${worker.namespace}(${worker.uid})" failed - error: ${error}`;
   return exec === undefined
     ? `HTTP lifecycle hook (${httpGet?.path ?? ""}) ${where}`

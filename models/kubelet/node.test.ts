@@ -254,6 +254,22 @@ describe("a pod", () => {
     expect(node.noted("kubelet/status/written")).toBe(writes);
   });
 
+  test("corrects a change by others that it sees before the answer to its own write", () => {
+    const node = new TestNode();
+    const receive = node.api.receive.bind(node.api);
+    node.api.receive = (from, message) => {
+      receive(from, message);
+      if (!node.isReady("web")) return;
+      node.api.receive = receive;
+      const answer = node.api.out.pop()!;
+      const pod = node.pod("web")!;
+      node.api.put({ ...pod, status: { ...pod.status, conditions: [] } } as Pod);
+      node.api.out.push(answer);
+    };
+    expect(started(node, "web").isReady("web")).toBe(false);
+    expect(node.run(10).isReady("web")).toBe(true);
+  });
+
   test("writes its status again when there was no answer", () => {
     const node = new TestNode().run(30);
     node.addPod("web");
@@ -381,6 +397,26 @@ describe("containers", () => {
       expect(new Set(node.running("web").map(({ image }) => image))).toEqual(new Set(["two", "same"]));
       expect([node.status("web")?.restartCount, node.status("web", "b")?.restartCount]).toEqual(expected);
     }
+  });
+
+  test("restart for a new image under policy Never, and after a failed probe although they exit with 0", () => {
+    const node = started(new TestNode(), "web", { restartPolicy: "Never" });
+    const pod = node.pod("web")!;
+    node.api.put({ ...pod, spec: { ...pod.spec, containers: [container("app", "other")] } } as Pod);
+    node.flushApi();
+    expect(node.run(5).running("web")).toMatchObject([{ image: "other", attempt: 1 }]);
+
+    const livenessProbe = { periodSeconds: 1, failureThreshold: 1 };
+    const probed = (restartPolicy: "OnFailure" | "Never") =>
+      started(new TestNode({ behaviours: [behaviour("app", { hangsAfterUs: 2_000_000 })] }), "web", {
+        restartPolicy,
+        containers: [container("app", "app", { livenessProbe })],
+      }).run(1);
+    expect(probed("OnFailure").status("web")).toMatchObject({
+      restartCount: 1,
+      lastState: { terminated: { exitCode: 0 } },
+    });
+    expect(probed("Never").pod("web")?.status?.phase).toBe("Succeeded");
   });
 
   test("restart alone after a crash, and with rkt together with their pod after the backoff", () => {

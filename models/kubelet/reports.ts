@@ -125,7 +125,12 @@ function statusAnswered(turn: KubeletTurn, uid: Uid, version: number, response: 
     );
     if (version < known.version) queue(turn, uid);
     const pod = objectOf<Pod>(response);
-    if (pod !== null) deleteWhenOver(turn, uid, pod);
+    if (pod === null) return;
+    deleteWhenOver(turn, uid, pod);
+    // The informer may have shown a later change by another writer before this answer came.
+    const seen = turn.worker(uid)?.pod;
+    const isOvertaken = Number(seen?.metadata.resourceVersion) > Number(pod.metadata.resourceVersion);
+    if (isOvertaken && !isSameInApi(seen?.status, known.status)) checkLater(turn, uid);
     return;
   }
   if (isNotFound(response)) {

@@ -46,7 +46,8 @@ function syncActive(turn: KubeletTurn, given: PodWorker): void {
   if (beginsSync(turn, worker) && endOrReport(turn, worker)) return;
   const after = act(turn, worker);
   const isMidway = after.calls.length > 0;
-  const kept = turn.keep(copyWith(after, { isMidway, dueNow: earlier(after.dueNow, deadlineOf(turn, after)) }));
+  const dueNow = earlier(after.dueNow, deadlineOf(turn, after));
+  const kept = turn.keep(workerWith(after, { isMidway, dueNow, replaced: isMidway ? after.replaced : [] }));
   if (!isMidway && (worker.isMidway || after.waiting !== worker.waiting)) endOrReport(turn, kept);
 }
 
@@ -96,9 +97,10 @@ function deadlineOf(turn: KubeletTurn, { pod, startTime }: PodWorker): Micros {
  * One action out of kuberuntime_manager.go, SyncPod: kill the pod, kill containers, create the sandbox, or start a
  * container, in this order.
  */
-function act(turn: KubeletTurn, worker: PodWorker): PodWorker {
-  const snapshot = turn.snapshot(worker.uid);
-  const actions = inRestartUnits(turn, worker, podActions(worker, snapshot));
+function act(turn: KubeletTurn, given: PodWorker): PodWorker {
+  const snapshot = turn.snapshot(given.uid);
+  const actions = inRestartUnits(turn, given, podActions(given, snapshot));
+  const worker = withReplaced(given, actions);
   if (actions.removes.length > 0) return resetAll(turn, worker, actions.removes);
   if (actions.killsPod) {
     const running = snapshot.containers.filter(({ state }) => state === "running");
@@ -117,6 +119,13 @@ function act(turn: KubeletTurn, worker: PodWorker): PodWorker {
     );
   }
   return startNext(turn, worker, actions);
+}
+
+/** The real sync decides once which containers to kill and to start, so their exit codes do not matter to it. */
+function withReplaced(worker: PodWorker, { killsPod, kills, starts }: PodActions): PodWorker {
+  if (killsPod || kills.length === 0) return worker;
+  const ids = kills.filter(({ container }) => starts.includes(container)).map(({ running }) => running.id);
+  return workerWith(worker, { replaced: [...worker.replaced, ...ids] });
 }
 
 /**

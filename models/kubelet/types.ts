@@ -176,6 +176,8 @@ export interface PodWorker {
   readonly calls: readonly RequestId[];
   /** A sync has begun and not ended. The status is reported at its end. */
   readonly isMidway: boolean;
+  /** The containers that this sync has killed in order to start them again, whatever their exit code. */
+  readonly replaced: readonly ContainerId[];
   readonly probes: readonly Probing[];
   readonly backoffs: readonly Backoff[];
   readonly waiting: readonly WaitReason[];

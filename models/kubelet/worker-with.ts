@@ -22,6 +22,7 @@ export function workerWith(worker: PodWorker, changes: Partial<PodWorker>): PodW
     attached: worker.attached,
     calls: worker.calls,
     isMidway: worker.isMidway,
+    replaced: worker.replaced,
     probes: worker.probes,
     backoffs: worker.backoffs,
     waiting: worker.waiting,

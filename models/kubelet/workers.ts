@@ -151,6 +151,7 @@ function newWorker(turn: KubeletTurn, uid: Uid, pod: Pod, source: PodWorker["sou
     attached: [],
     calls: [],
     isMidway: false,
+    replaced: [],
     probes: [],
     backoffs: [],
     waiting: [],

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
 import { restartsFollowPolicy } from "./restarts-follow-policy.ts";
 import { containerOf, runs } from "./testing.ts";
@@ -77,4 +78,18 @@ test("a container whose start was not on disk yet need not survive", () => {
   });
   run.stepUnwritten("runtime-1", { containers: [containerOf("a")] });
   expect(run.restart("runtime-1", { containers: [] }).violated).toBeNull();
+});
+
+test("a container that was killed for a failed probe restarts although it exits with 0", () => {
+  const killed = (restartPolicy: string) => {
+    const pod = podOf("a", { spec: { restartPolicy, containers: [{ name: "main", image: "web:1", livenessProbe: {} }] } });
+    const byUid = (value: Loose) => mapSet(emptyOrderedMap(), "Pod-a", value);
+    const request = { kind: "stopContainer", podUid: "Pod-a", containerId: containerOf("a").id, graceUs: 1 } as const;
+    const run = runs(new ClusterDrill(restartsFollowPolicy).put(pod), "runtime-1", containerOf("a"))
+      .step("kubelet-1", { workers: byUid({ pod }), runtime: { pods: byUid({ containers: [containerOf("a")] }) } })
+      .send("kubelet-1", "runtime-1", { kind: "criCall", id: "1", request });
+    return runs(run, "runtime-1", containerOf("a", { state: "exited" }), containerOf("a", { attempt: 1 })).violated;
+  };
+  expect(killed("OnFailure")).toBeNull();
+  expect(killed("Never")).toMatch(/restartPolicy is Never/);
 });

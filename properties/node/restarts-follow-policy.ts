@@ -1,9 +1,11 @@
+import { mapGet } from "../../models/kernel/index.ts";
+import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { RuntimeContainer, RuntimeDurable, RuntimeState } from "../../models/runtime/types.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { type CallLedger, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { restartsAfter } from "../cluster/containers.ts";
+import { containerNamed, restartsAfter } from "../cluster/containers.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
@@ -25,9 +27,11 @@ export const restartsFollowPolicy: ClusterProperty = {
     const running = runningLedgerOf(context);
     /** Pods on nodes after a power failure, which may have lost the latest changes of their containers. */
     const mayForget = new Set<Uid>();
+    /** The containers that their kubelet has killed for a reason that restarts them, whatever their exit code. */
+    const replaced = new Set<string>();
     running.listen({
       started: ({ process, container }) =>
-        checkPolicy(context, process, container, ledger.byUid(container.podUid)?.object as Pod),
+        checkPolicy(context, process, container, ledger.byUid(container.podUid)?.object as Pod, replaced),
     });
     ledger.on<Pod>("pods", ({ key, before, after, beforeRevision }) => {
       const uid = after?.metadata.uid;
@@ -39,6 +43,13 @@ export const restartsFollowPolicy: ClusterProperty = {
     const crashed = new Map<number, RuntimeState>();
     return calls.with(
       running.with({
+        concerns: { changes: [], messages: ["criCall"], notes: [] },
+        onSend({ state }, _to, message) {
+          if (state.kind !== "kubelet" || message.kind !== "criCall") return;
+          const { request } = message;
+          if (request.kind === "stopContainer" && mayReplace(state, request.podUid, request.containerId))
+            replaced.add(request.containerId);
+        },
         onCrash({ index, state, durable }) {
           // A container whose start is not on disk yet was not started.
           if (state.kind === "runtime")
@@ -57,18 +68,29 @@ export const restartsFollowPolicy: ClusterProperty = {
   },
 };
 
+/** A new image restarts a container under any policy, and a failed probe under any but `Never`. */
+function mayReplace({ workers, runtime }: KubeletState, uid: Uid, containerId: string): boolean {
+  const pod = mapGet(workers, uid)?.pod;
+  const real = mapGet(runtime.pods, uid)?.containers.find(({ id }) => id === containerId);
+  const spec = pod && real && containerNamed(pod.spec, real.container);
+  if (!spec) return false;
+  const isProbed = (spec.livenessProbe ?? spec.startupProbe) !== undefined;
+  return spec.image !== real.image || (isProbed && (spec.restartPolicy ?? pod.spec.restartPolicy) !== "Never");
+}
+
 function checkPolicy(
   context: ClusterContext,
   process: ClusterProcess,
   now: RuntimeContainer,
   pod: Pod | undefined,
+  replaced: ReadonlySet<string>,
 ): void {
   if (pod === undefined || process.state.kind !== "runtime") return;
   const container = pod.spec.containers.find(({ name }) => name === now.container);
   const policy = container?.restartPolicy ?? pod.spec.restartPolicy ?? "Always";
   if (policy === "Always" || container === undefined || mayRestartAll(pod)) return;
   const before = lastBefore(process.state, now);
-  if (before === undefined || before.state !== "exited" || before.startedAt === 0) return;
+  if (before === undefined || before.state !== "exited" || before.startedAt === 0 || replaced.has(before.id)) return;
   // A container with a new image restarts whatever its policy.
   if (before.image !== now.image || restartsAfter(pod.spec, container, before.exitCode)) return;
   context.violate(

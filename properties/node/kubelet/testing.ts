@@ -42,6 +42,7 @@ export class KubeletDrill {
       bootedNow: 0,
       bootedWall: 0,
       calls: empty(),
+      reporting: "",
       node: { isRegistered: true, isBusy: false, leaseIsBusy: false, lease: null, memoryPressure: false },
       runtime: { isSynced: true, incarnation: 0, pods: empty(), images: [], podCIDR: "10.0.0.0/24" },
     };
@@ -133,6 +134,16 @@ export class KubeletDrill {
     this.step({ node: { ...this.state.node } });
     this.#drill.call("kubelet-1", request);
     return this;
+  }
+
+  /** The API answers a request with an object of this version. */
+  answered(request: Loose, resourceVersion: number): this {
+    const { api } = this.state;
+    const response = { kind: "object", object: { metadata: { resourceVersion: `${resourceVersion}` } } };
+    return this.step({ api: { ...api, calls: mapSet(empty(), "1", { request }) } }).step(
+      { api },
+      { kind: "receive", message: { kind: "apiAnswer", id: "1", response } },
+    );
   }
 
   #workersWith(fields: Loose) {

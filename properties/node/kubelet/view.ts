@@ -1,5 +1,5 @@
 import { type Micros, mapEach, mapGet } from "../../../models/kernel/index.ts";
-import type { KubeletConfig, KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
+import type { CriCall, KubeletConfig, KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
 import type { Informer } from "../../../models/machinery/client/types.ts";
 import type { Container, Node, PodStatus } from "../../../models/machinery/kinds/index.ts";
 import type { CriRequest, CriResult, PodSnapshot, RuntimeContainer } from "../../../models/runtime/types.ts";
@@ -74,6 +74,17 @@ export class KubeletView {
     if (this.shortNow !== Infinity) this.lastShortNow = now;
     if (this.before.runtime.pods !== state.runtime.pods || this.before.workers.size !== state.workers.size)
       this.shortNow = this.#usedBytes() > this.#memoryBytesMax ? Math.min(this.shortNow, now) : Infinity;
+  }
+
+  /** Takes the begin of a call. A hook with `tcpSocket` fails without one. */
+  begin(worker: PodWorker, { what, about }: CriCall): void {
+    if (what === "postStart" && this.containerOf(worker, about)?.spec.lifecycle?.postStart?.tcpSocket !== undefined)
+      this.#failedHooks.add(about);
+  }
+
+  /** The call or hook of a worker that is in progress for a container. */
+  callAbout({ calls }: PodWorker, containerId: string): CriCall | undefined {
+    return calls.map((id) => mapGet(this.state.calls, id)).find((call) => call?.about === containerId);
   }
 
   /** Takes the outcome of a call to the runtime. */

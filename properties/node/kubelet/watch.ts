@@ -2,7 +2,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { mapDifference, mapEach, mapGet, mapHas, type RequestId } from "../../../models/kernel/index.ts";
 import type { CriCall, KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
-import type { ApiRequest } from "../../../models/machinery/api.ts";
+import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import type { PodStatus } from "../../../models/machinery/kinds/index.ts";
 import type { CriRequest } from "../../../models/runtime/types.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
@@ -18,6 +18,8 @@ const TICK_US = 500_000;
 
 /** Listens to one kubelet until it crashes. The hooks of a step are called in this order. */
 export interface KubeletListener {
+  /** The API has answered a request for which the kubelet still waited. */
+  answered?(request: ApiRequest, response: ApiResponse): void;
   /** A call to the runtime has ended after `tookUs`. */
   ended?(request: CriRequest, outcome: Outcome, tookUs: number): void;
   /** A worker is new, or its pod, phase or verdict has changed. */
@@ -59,6 +61,11 @@ class Watched {
   step(before: KubeletState, after: KubeletState, input: ClusterInput): void {
     const isTimer = input.kind === "timer" && input.name === TIMER;
     this.#view.advance(after, input, isTimer);
+    if (input.kind === "receive" && input.message.kind === "apiAnswer") {
+      const { id, response } = input.message;
+      const request = mapGet(before.api.calls, id)?.request;
+      if (request !== undefined) this.#tell((listener) => listener.answered?.(request, response));
+    }
     if (before.calls !== after.calls) this.#endCalls(after, input);
     mapDifference(before.workers, after.workers, (_, old, now) => {
       if (now !== undefined) this.#compare(now, old);
@@ -105,7 +112,9 @@ class Watched {
     if (old?.calls === worker.calls) return;
     for (const id of worker.calls) {
       const call = old?.calls.includes(id) ? undefined : mapGet(this.#view.state.calls, id);
-      if (call !== undefined) this.#tell((listener) => listener.began?.(worker, call));
+      if (call === undefined) continue;
+      this.#view.begin(worker, call);
+      this.#tell((listener) => listener.began?.(worker, call));
     }
   }
 
