@@ -270,6 +270,14 @@ describe("a pod", () => {
     expect(node.run(10).isReady("web")).toBe(true);
   });
 
+  test("has only the address of its sandbox, whichever an earlier write has left", () => {
+    const node = started(new TestNode(), "web");
+    const pod = node.pod("web")!;
+    node.api.put({ ...pod, status: { ...pod.status, podIPs: [{ ip: "10.244.1.99" }] } } as Pod);
+    node.flushApi();
+    expect(node.run(11).pod("web")?.status?.podIPs).toEqual(pod.status?.podIPs);
+  });
+
   test("writes its status again when there was no answer", () => {
     const node = new TestNode().run(30);
     node.addPod("web");

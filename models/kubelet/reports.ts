@@ -83,10 +83,12 @@ export function flush(turn: KubeletTurn): void {
   }
 }
 
-/** A patch of everything that the kubelet writes. It names the UID, so that it fails for another pod of the name. */
-function statusPatch({ uid, status, reportedIp }: PodReport): Json {
+/**
+ * A patch of everything that the kubelet writes. It names the UID, so that it fails for another pod of the name. It
+ * replaces the list of addresses, because a write without an answer may have left one that the kubelet does not know.
+ */
+function statusPatch({ uid, status }: PodReport): Json {
   const { podIPs } = status;
-  const oldIp = reportedIp !== "" && reportedIp !== status.podIP ? [{ ip: reportedIp, $patch: "delete" }] : [];
   return {
     metadata: { uid },
     status: {
@@ -99,7 +101,7 @@ function statusPatch({ uid, status, reportedIp }: PodReport): Json {
           message: one.message ?? null,
         }),
       ),
-      ...(podIPs === undefined ? {} : { podIPs: [...oldIp, ...podIPs] }),
+      ...(podIPs === undefined ? {} : { podIPs: [...podIPs, { $patch: "replace" }] }),
     },
   } as unknown as Json;
 }

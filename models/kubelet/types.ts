@@ -207,7 +207,7 @@ export interface PodReport {
   /** The number of changes of `status`, and the last one that the API has acknowledged. */
   readonly version: number;
   readonly reported: number;
-  /** The pod's address in the last acknowledged status; empty: none. */
+  /** The pod's address in the last acknowledged status; empty: none. The API may have another by now. */
   readonly reportedIp: string;
   /** Its worker has terminated, so the pod may be deleted. */
   readonly isFinished: boolean;
