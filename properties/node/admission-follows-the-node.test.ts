@@ -22,3 +22,13 @@ test("under memory pressure, only pods of class BestEffort are refused", () => {
   expect(admitted("Burstable")).toBeNull();
   expect(admitted("BestEffort")).toMatch(/as Evicted/);
 });
+
+test("a pod is refused exactly if its required node affinity does not match", () => {
+  const admitted = (name: string) => {
+    const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }];
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+    return drill().pod({ spec: { affinity: { nodeAffinity } } }).violated;
+  };
+  expect(admitted("node-1")).toBeNull();
+  expect(admitted("node-2")).toMatch(/instead of refusing it as NodeAffinity/);
+});

@@ -2,17 +2,18 @@ import type { PodWorker } from "../../models/kubelet/types.ts";
 import { MEMORY_PRESSURE_TAINT } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { tolerates } from "../cluster/desired.ts";
-import { isActive, selects } from "../cluster/objects.ts";
+import { isActive } from "../cluster/objects.ts";
+import { wantsNode } from "../scheduler/naive/filter.ts";
 import { isCritical, podText } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
-/** Resources are the matter of `node/refusals-are-due` and `node/running-pods-fit`. Node affinity is not checked. */
+/** Resources are the matter of `node/refusals-are-due` and `node/admitted-pods-fit`. */
 export const admissionFollowsTheNode: ClusterProperty = {
   id: "node/admission-follows-the-node",
   kind: "always",
   summary:
-    "A kubelet refuses exactly the pods whose node selector or tolerations do not match, and under memory pressure those of class BestEffort.",
+    "A kubelet refuses exactly the pods whose node selector, node affinity or tolerations do not match, and under memory pressure those of class BestEffort.",
   source:
     "kubernetes pkg/kubelet/lifecycle/predicate.go, generalFilter; pkg/kubelet/eviction/eviction_manager.go, Admit",
   monitor: (context) =>
@@ -33,14 +34,13 @@ export const admissionFollowsTheNode: ClusterProperty = {
     })),
 };
 
-/** By the reason of a refusal: whether it applies; null: it may. */
-function reasonsAgainst({ node, state, config }: KubeletView, { pod }: PodWorker): Record<string, boolean | null> {
-  const { nodeSelector = {}, affinity, tolerations = [] } = pod.spec;
-  const isSelected = selects({ matchLabels: nodeSelector }, node?.metadata.labels ?? config.labels);
-  const hasAffinity = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined;
+/** By the reason of a refusal: whether it applies. */
+function reasonsAgainst({ node, state, config }: KubeletView, { pod }: PodWorker): Record<string, boolean> {
+  const { tolerations = [] } = pod.spec;
+  const metadata = { name: config.node, labels: node?.metadata.labels ?? config.labels };
   const isSpared = isCritical(pod) || tolerates(tolerations, { key: MEMORY_PRESSURE_TAINT, effect: "NoSchedule" });
   return {
-    NodeAffinity: !isSelected || (hasAffinity ? null : false),
+    NodeAffinity: !wantsNode(pod, { apiVersion: "v1", kind: "Node", metadata }),
     TaintToleration: (node?.spec?.taints ?? []).some(
       (one) => one.effect === "NoExecute" && !tolerates(tolerations, one),
     ),

@@ -1,13 +1,17 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
 import { containerStatusesAreTrue } from "./container-statuses-are-true.ts";
-import { exited, KubeletDrill, real, shown, spec } from "./kubelet/testing.ts";
+import { exited, KubeletDrill, real, S, START, shown, spec } from "./kubelet/testing.ts";
 
 const reported = (run: KubeletDrill, more: Loose = {}) => run.report({ containerStatuses: [shown("main", more)] });
 
 test("a status has the state, exit code and restart count of its container", () => {
   const drill = (container: Loose) => new KubeletDrill(containerStatusesAreTrue).runs(container);
-  const ended = { state: { terminated: { exitCode: 1 } }, ready: false, started: false };
+  const ended = {
+    state: { terminated: { exitCode: 1, startedAt: START, finishedAt: START } },
+    ready: false,
+    started: false,
+  };
   expect(reported(drill(exited("main", 1)), ended).violated).toBeNull();
   expect(reported(drill(exited("main", 2)), ended).violated).toMatch(/with exit code 1, but it has ended with 2/);
   expect(reported(drill(real("main", { attempt: 1 }))).violated).toMatch(/with 0 restarts instead of 1/);
@@ -30,4 +34,23 @@ test("readiness changes at the thresholds", () => {
   expect(after(true, true, true, false)).toBeNull();
   expect(after(true, true, false, true)).toMatch(/as ready, but it is not/);
   expect(after(false, true, true, false)).toMatch(/as not ready, but it is/);
+});
+
+test("a status has the start of its container, and the end of the one before", () => {
+  const drill = (...containers: Loose[]) => new KubeletDrill(containerStatusesAreTrue).runs(...containers);
+  expect(reported(drill(real("main", { startedAt: 2 * S }))).violated).toMatch(/wrong time/);
+  const restarted = () => drill(exited("main", 1, { id: "old" }), real("main"));
+  expect(reported(restarted(), { lastState: { terminated: { containerID: "docker://old" } } }).violated).toBeNull();
+  expect(reported(restarted()).violated).toMatch(/without the end of its last run/);
+});
+
+test("a container of a terminating pod stays started", () => {
+  const terminating = () =>
+    reported(
+      new KubeletDrill(containerStatusesAreTrue, { containers: [spec("main", { startupProbe: {} })] })
+        .runs(real("main"))
+        .probed("main", "startup", true),
+    ).worker({ phase: "terminating" });
+  expect(reported(terminating()).violated).toBeNull();
+  expect(reported(terminating(), { started: false, ready: false }).violated).toMatch(/as not started/);
 });

@@ -1,9 +1,11 @@
+import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, ContainerStatus } from "../../models/machinery/kinds/index.ts";
-import type { RuntimeContainer } from "../../models/runtime/types.ts";
+import type { PodSnapshot, RuntimeContainer } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, restartsAfter } from "../cluster/containers.ts";
-import { containerText, newest, runsToEnd, statusNamed } from "./kubelet/pods.ts";
+import { microsOf } from "../cluster/objects.ts";
+import { containerText, newest, runsToEnd, SECOND_US, statusNamed } from "./kubelet/pods.ts";
 import { checkStatuses } from "./kubelet/statuses.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
@@ -13,20 +15,21 @@ export const containerStatusesAreTrue: ClusterProperty = {
   id: "node/container-statuses-are-true",
   kind: "always",
   summary:
-    "A container's status has its state, exit code and restart count, and is started and ready exactly as the thresholds of its probes say.",
+    "A container's status has its state, times, exit codes and restart count, and is started and ready exactly as the thresholds of its probes say.",
   source:
     "kubernetes core/v1 ContainerStatus; pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses; pkg/kubelet/prober/prober_manager.go, UpdatePodStatus",
   monitor: (context) =>
     watchKubelets(context, (kubelet) =>
-      checkStatuses(kubelet, (worker, status, old = worker.pod.status) => {
+      checkStatuses(kubelet, (worker, status, old) => {
         for (const spec of containersOf(worker.pod.spec)) {
           const own = statusNamed(status, spec.name);
           if (own === undefined) return `no status of ${containerText(worker, spec.name)}`;
           const real = newest(kubelet.snapshot(worker), spec.name);
           const wrong =
             wrongState(worker, spec, real, own) ??
-            wrongCount(real, own, statusNamed(old, spec.name)) ??
-            wrongReadiness(kubelet, worker, spec, real, own);
+            wrongHistory(kubelet.snapshot(worker), real, own) ??
+            wrongCount(real, own, statusNamed(old ?? worker.pod.status, spec.name)) ??
+            wrongReadiness(kubelet, worker, spec, real, own, statusNamed(old, spec.name));
           if (wrong !== null) return `${containerText(worker, spec.name)} ${wrong}`;
         }
         return null;
@@ -53,6 +56,22 @@ function wrongState(
   return state?.terminated !== undefined || mayWait ? null : "as waiting, but it does not restart";
 }
 
+/** The times of a container, and the end of the one before it. */
+function wrongHistory(
+  { containers }: PodSnapshot,
+  real: RuntimeContainer | undefined,
+  { state, lastState }: ContainerStatus,
+): string | null {
+  if (real === undefined || real.state === "created") return null;
+  const isAt = (time: string | undefined, us: Micros) => Math.abs(microsOf(time ?? "") - us) < SECOND_US;
+  const end = real.state === "exited" ? (state?.terminated ?? lastState?.terminated) : undefined;
+  if (!isAt((state?.running ?? end)?.startedAt, real.startedAt) || (end && !isAt(end.finishedAt, real.finishedAt)))
+    return "with the wrong time of its start or end";
+  const last = containers.findLast((one) => one !== real && one.container === real.container && one.state === "exited");
+  if (last === undefined || state?.waiting !== undefined) return null;
+  return lastState?.terminated?.containerID?.endsWith(`://${last.id}`) ? null : "without the end of its last run";
+}
+
 function wrongCount(real: RuntimeContainer | undefined, own: ContainerStatus, old: ContainerStatus | undefined) {
   if (real === undefined) return null;
   const count = Math.max(real.attempt, old?.restartCount ?? 0);
@@ -64,7 +83,8 @@ function wrongReadiness(
   { pod, phase }: PodWorker,
   spec: Container,
   real: RuntimeContainer | undefined,
-  { ready, started = false, state }: ContainerStatus,
+  { ready, started = false, state, containerID }: ContainerStatus,
+  old: ContainerStatus | undefined,
 ): string | null {
   const differs = (what: string, shown: boolean, due: boolean | null) =>
     due === null || due === shown ? null : `as ${shown ? what : `not ${what}`}, but it is${due ? "" : " not"}`;
@@ -73,6 +93,8 @@ function wrongReadiness(
   // A terminating pod gets no new probes, and only its readiness probes go on.
   const isProbed = phase === "sync" || kubelet.probes.of(real.id, "readiness") !== undefined;
   const passes = spec.readinessProbe === undefined || (isProbed ? kubelet.passes(real, "readiness") : null);
-  const hasStarted = phase === "sync" || spec.startupProbe === undefined ? kubelet.hasStarted(spec, real) : null;
+  const staysStarted = (old?.containerID === containerID && old?.started) || null;
+  const hasStarted =
+    phase === "sync" || spec.startupProbe === undefined ? kubelet.hasStarted(spec, real) : staysStarted;
   return differs("started", started, hasStarted) ?? differs("ready", ready, started && passes);
 }

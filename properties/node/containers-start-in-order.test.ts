@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
 import { containersStartInOrder } from "./containers-start-in-order.ts";
-import { exited, KubeletDrill, real, spec } from "./kubelet/testing.ts";
+import { exited, KubeletDrill, real, S, spec } from "./kubelet/testing.ts";
 
 const create = (run: KubeletDrill, container: string) =>
   run.ask("createContainer", { container, sandboxId: "Pod-web-0" }).violated;
@@ -23,4 +23,18 @@ test("a main container waits for the startup probe of a sidecar", () => {
   expect(create(sidecar().probed("init", "startup", false), "main")).toMatch(
     /before init has passed its startup probe/,
   );
+});
+
+test("a postStart hook begins when its container has started", () => {
+  const answered = (hookSeconds: number | null) => {
+    const containers = [spec("main", { lifecycle: { postStart: { sleep: { seconds: 3 } } } })];
+    const run = new KubeletDrill(containersStartInOrder, { containers })
+      .runs(real("main"))
+      .ask("startContainer", { containerId: "main" });
+    const hook = { what: "postStart", about: "main", deadlineNow: (hookSeconds ?? 0) * S };
+    return run.answer({ kind: "done" }, hookSeconds === null ? undefined : hook).violated;
+  };
+  expect(answered(3)).toBeNull();
+  expect(answered(2)).toMatch(/does not run the postStart hook of container main/);
+  expect(answered(null)).toMatch(/does not run the postStart hook/);
 });

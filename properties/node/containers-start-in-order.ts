@@ -1,8 +1,9 @@
+import { mapGet } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
-import type { Container } from "../../models/machinery/kinds/index.ts";
+import type { Container, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, isSidecar, restartsAfter } from "../cluster/containers.ts";
-import { containerText, isInit, newest, runsToEnd } from "./kubelet/pods.ts";
+import { containerText, isInit, newest, runsToEnd, SECOND_US } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
@@ -25,6 +26,8 @@ export const containersStartInOrder: ClusterProperty = {
           if (wrong !== null) kubelet.violate(`creates ${containerText(worker, request.container)} ${wrong}`, worker);
         },
         ended(request, outcome) {
+          if (request.kind === "startContainer" && outcome.kind === "done")
+            checkPostStart(kubelet, request.podUid, request.containerId);
           if (request.kind !== "probe" || request.probe !== "startup") return;
           const real = kubelet.real(request.podUid, request.containerId);
           if (outcome.kind === "probed" && outcome.success) started.add(`${real?.sandboxId} ${real?.container}`);
@@ -32,6 +35,19 @@ export const containersStartInOrder: ClusterProperty = {
       };
     }),
 };
+
+/** The hook begins in the step in which the start is answered, and nothing but its own end limits it. */
+function checkPostStart(kubelet: KubeletView, uid: Uid, containerId: string): void {
+  const worker = mapGet(kubelet.state.workers, uid);
+  const found = worker?.phase === "sync" ? kubelet.containerOf(worker, containerId) : undefined;
+  const hook = found?.spec.lifecycle?.postStart;
+  if (worker === undefined || found === undefined || hook === undefined) return;
+  const call = kubelet.callAbout(worker, containerId);
+  const us = call?.what === "postStart" ? call.deadlineNow - kubelet.now : -1;
+  const seconds = hook.tcpSocket === undefined ? hook.sleep?.seconds : 0;
+  if (seconds === undefined ? us <= kubelet.config.runtimeRequestTimeoutUs : us !== seconds * SECOND_US)
+    kubelet.violate(`does not run the postStart hook of ${containerText(worker, found.spec.name)} to its end`, worker);
+}
 
 function whyNot(
   kubelet: KubeletView,

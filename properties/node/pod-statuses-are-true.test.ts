@@ -40,3 +40,10 @@ test("a transition time changes only with its condition", () => {
     /a transition time/,
   );
 });
+
+test("a pod keeps the phase and the reason with which the API shows its end", () => {
+  const ended = () => drill().pod({ phase: "Failed", status: { reason: "Evicted" } }, { phase: "terminating" });
+  expect(ended().report(status({ phase: "Failed", reason: "Evicted" })).violated).toBeNull();
+  expect(ended().report(status({ phase: "Succeeded" })).violated).toMatch(/Succeeded instead of Failed/);
+  expect(ended().report(status({ phase: "Failed" })).violated).toMatch(/another reason than that of its end/);
+});

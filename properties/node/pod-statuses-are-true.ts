@@ -2,7 +2,7 @@ import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, PodStatus } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, isSidecar } from "../cluster/containers.ts";
-import { conditionOf, isTerminal, isTrue, microsOf } from "../cluster/objects.ts";
+import { conditionOf, isTerminal, isTrue, microsOf, phaseOf } from "../cluster/objects.ts";
 import { mustRestartAll, podText, runsToEnd, SECOND_US, statusNamed } from "./kubelet/pods.ts";
 import { checkStatuses } from "./kubelet/statuses.ts";
 import type { KubeletView } from "./kubelet/view.ts";
@@ -36,6 +36,7 @@ function factsOf(status: PodStatus) {
   return {
     isReady: (container: Container) => of(container)?.ready === true,
     hasSucceeded: (container: Container) => of(container)?.state?.terminated?.exitCode === 0,
+    hasEnded: (container: Container) => of(container)?.state?.terminated !== undefined,
     hasStarted: (container: Container) => of(container)?.started === true,
     isLost: (container: Container) => of(container)?.state?.terminated?.reason === "ContainerStatusUnknown",
     hasRun(container: Container) {
@@ -47,7 +48,7 @@ function factsOf(status: PodStatus) {
 
 /** Null: the documentation allows several phases. */
 function duePhase({ pod, phase, verdict }: PodWorker, status: PodStatus, old: PodStatus | undefined): string | null {
-  if (isTerminal(pod)) return null;
+  if (isTerminal(pod)) return phaseOf(pod);
   if (old?.phase === "Succeeded" || old?.phase === "Failed") return old.phase;
   const { containers, initContainers = [] } = pod.spec;
   const { hasRun, hasSucceeded, isLost } = factsOf(status);
@@ -107,10 +108,14 @@ function wrongField(kubelet: KubeletView, worker: PodWorker, status: PodStatus, 
   const { pod, verdict, phase } = worker;
   const { address } = kubelet.config;
   const sandbox = kubelet.snapshot(worker).sandboxes.find(({ state }) => state === "ready");
-  const ip = sandbox === undefined ? status.podIP : pod.spec.hostNetwork === true ? address : sandbox.ip;
+  const ip = sandbox === undefined ? (old ?? pod.status)?.podIP : pod.spec.hostNetwork === true ? address : sandbox.ip;
   if (status.podIP !== ip || status.hostIP !== address) return `the addresses ${status.podIP} and ${status.hostIP}`;
   if (old !== undefined && old.startTime !== status.startTime) return "another start time";
   if (status.observedGeneration !== pod.metadata.generation) return `the generation ${status.observedGeneration}`;
+  if (isTerminal(pod) && status.reason !== pod.status?.reason) return "another reason than that of its end";
+  const { hasRun, hasEnded } = factsOf(status);
+  if (phase === "terminated" && pod.spec.containers.some(hasRun) && !containersOf(pod.spec).every(hasEnded))
+    return "a container that has not ended";
   const showsVerdict = phase === "terminated" && verdict !== null && !isTerminal(pod);
   return showsVerdict && status.reason !== verdict.reason ? `another reason than ${verdict.reason}` : null;
 }

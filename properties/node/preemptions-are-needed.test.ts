@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill, spec } from "./kubelet/testing.ts";
+import { KubeletDrill, requesting } from "./kubelet/testing.ts";
 import { preemptionsAreNeeded } from "./preemptions-are-needed.ts";
 
 const podWith = (cpu: string, qosClass: string, priority = 0) => ({
-  spec: { priority, containers: [spec("main", { resources: { requests: { cpu } } })] },
+  spec: { priority, ...requesting(cpu) },
   status: { qosClass },
 });
 
@@ -29,4 +29,15 @@ test("a critical pod is refused only if no preemption makes room", () => {
   const refused = { phase: "terminating", cause: "rejected", verdict: { reason: "OutOfcpu" } };
   expect(arrives("5", refused)).toBeNull();
   expect(arrives("4", refused)).toMatch(/could make room/);
+});
+
+test("of one class, the smallest pod that makes enough room is preempted alone", () => {
+  const preempts = (...waitsFor: string[]) =>
+    new KubeletDrill(preemptionsAreNeeded, null)
+      .pod(podWith("1", "Burstable"), {}, "small")
+      .pod(podWith("2", "Burstable"), {}, "large")
+      .pod(podWith("2", "Burstable", 2_000_000_000), { waitsFor }).violated;
+  expect(preempts("Pod-small")).toBeNull();
+  expect(preempts("Pod-large")).toMatch(/without need/);
+  expect(preempts("Pod-small", "Pod-large")).toMatch(/without need/);
 });

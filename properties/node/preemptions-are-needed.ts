@@ -1,8 +1,9 @@
-import { mapEach, mapHas } from "../../models/kernel/index.ts";
+import { mapGet } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { quantityOf, requestOf } from "../cluster/objects.ts";
+import { requestOf } from "../cluster/objects.ts";
 import { isCritical, podText } from "./kubelet/pods.ts";
+import { lacking, othersThan } from "./kubelet/resources.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
@@ -12,7 +13,7 @@ export const preemptionsAreNeeded: ClusterProperty = {
   id: "node/preemptions-are-needed",
   kind: "always",
   summary:
-    "A kubelet preempts only for a critical pod that does not fit, only lower priorities and as low classes as will do, and refuses that pod only if none will.",
+    "A kubelet preempts only for a critical pod that does not fit, only lower priorities and as few pods of as low classes as will do, and refuses that pod only if none will.",
   source:
     "kubernetes pkg/kubelet/preemption/preemption.go, getPodsToPreempt; pkg/kubelet/types/pod_update.go, Preemptable",
   monitor: (context) =>
@@ -28,42 +29,40 @@ export const preemptionsAreNeeded: ClusterProperty = {
 };
 
 function whyWrong(kubelet: KubeletView, critical: PodWorker, isRefused: boolean): string | null {
-  const others: PodWorker[] = [];
-  const wasHolding = new Set<string>();
-  mapEach(kubelet.before.workers, "", null, ({ uid, phase }) => {
-    if (phase !== "terminated") wasHolding.add(uid);
-  });
-  mapEach(kubelet.state.workers, "", null, (one) => {
-    const isNew = !mapHas(kubelet.before.workers, one.uid);
-    if (one !== critical && (isNew || wasHolding.has(one.uid))) others.push(one);
-  });
+  const phaseBefore = ({ uid }: PodWorker) => mapGet(kubelet.before.workers, uid)?.phase;
+  const others = othersThan(kubelet, critical).filter((one) => phaseBefore(one) !== "terminated");
   const victims = others.filter(({ uid }) => critical.waitsFor.includes(uid));
   const isLower = ({ pod }: PodWorker) =>
     !isCritical(pod) || (pod.spec.priority ?? 0) < (critical.pod.spec.priority ?? 0);
   const candidates = others.filter((one) => isLower(one) && (one.phase === "sync" || victims.includes(one)));
   const fitsWithout = (gone: readonly PodWorker[]) =>
-    fits(
+    lacking(
       kubelet,
       critical,
       others.filter((one) => !gone.includes(one)),
-    );
+    ).length === 0;
   if (isRefused) return fitsWithout(candidates) ? `refuses critical ${podText(critical)}, but could make room` : null;
   const rankOf = ({ pod }: PodWorker) => CLASSES.indexOf(pod.status?.qosClass);
+  const cheaperThan = (victim: PodWorker) => candidates.filter((one) => rankOf(one) < rankOf(victim));
+  // If one pod of a class makes enough room, the smallest such pod is the only victim of that class.
+  const isBest = (victim: PodWorker) => {
+    const gone = [...cheaperThan(victim), ...victims.filter((one) => rankOf(one) > rankOf(victim))];
+    const isPeer = (one: PodWorker) => rankOf(one) === rankOf(victim);
+    const enough = candidates.filter(
+      (one) => isPeer(one) && phaseBefore(one) === "sync" && fitsWithout([...gone, one]),
+    );
+    return (
+      enough.length === 0 || (victims.filter(isPeer).length === 1 && !enough.some((one) => isSmaller(one, victim)))
+    );
+  };
   const spared = victims.find(
-    (victim) =>
-      !isCritical(critical.pod) ||
-      !isLower(victim) ||
-      fitsWithout(candidates.filter((one) => rankOf(one) < rankOf(victim))),
+    (victim) => !isCritical(critical.pod) || !isLower(victim) || fitsWithout(cheaperThan(victim)) || !isBest(victim),
   );
   return spared === undefined ? null : `preempts ${podText(spared)} for ${podText(critical)} without need or right`;
 }
 
-function fits({ config }: KubeletView, { pod }: PodWorker, beside: readonly PodWorker[]): boolean {
-  const { pods, ...resources } = config.allocatable;
-  if (beside.length >= quantityOf(pods)) return false;
-  return [...Object.keys(resources), "ephemeral-storage"].every((resource) => {
-    const own = requestOf(pod, resource);
-    const all = beside.reduce((sum, other) => sum + requestOf(other.pod, resource), own);
-    return own === 0 || all <= quantityOf(resources[resource]) * (1 + 1e-9);
-  });
+/** Compares the requests of memory, then those of CPU. */
+function isSmaller(one: PodWorker, other: PodWorker): boolean {
+  const excess = (resource: string) => requestOf(one.pod, resource) - requestOf(other.pod, resource);
+  return (excess("memory") || excess("cpu")) < 0;
 }

@@ -26,3 +26,12 @@ test("a container becomes unready when it ends, or after enough failed probes", 
   expect(reports(ready().probed("main", "readiness", false, false), false).violated).toBeNull();
   expect(reports(ready().probed("main", "readiness", false), false).violated).not.toBeNull();
 });
+
+test("a container of an unready pod needs a probe to become ready, however old it is", () => {
+  const unready = () =>
+    new KubeletDrill(readinessOutlivesTheKubelet, { containers: [spec("main", { readinessProbe: {} })] }).runs(
+      real("main", { startedAt: -11 * S }),
+    );
+  expect(reports(unready().probed("main", "readiness", true), true).violated).toBeNull();
+  expect(reports(unready(), true).violated).toMatch(/neither a probe nor the API says so/);
+});

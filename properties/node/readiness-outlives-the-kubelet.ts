@@ -1,8 +1,10 @@
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { PodStatus, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
 import { isReady } from "../cluster/objects.ts";
 import { containerText, newest, statusNamed } from "./kubelet/pods.ts";
-import { KEPT_US } from "./kubelet/view.ts";
+import { KEPT_US, type KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
 /**
@@ -13,25 +15,46 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const readinessOutlivesTheKubelet: ClusterProperty = {
   id: "node/readiness-outlives-the-kubelet",
   kind: "always",
-  summary: "A ready pod is reported as unready only for a cause of its own, and not because its kubelet restarted.",
+  summary: "A restart of its kubelet makes no ready pod unready, and no unready pod ready.",
   source:
     "kubernetes pkg/kubelet/prober/prober_manager.go, setReadyStateOnKubeletRestart: what was ready stays so until a probe says otherwise; KEP-4781, kubernetes#78733, #100277",
   monitor: (context) =>
-    watchKubelets(context, (kubelet) => ({
-      reported(worker, status, old) {
-        if (worker.phase !== "sync" || (old === undefined && !isReady(worker.pod))) return;
-        for (const { name } of containersOf(worker.pod.spec)) {
-          const [before, now] = [statusNamed(old ?? worker.pod.status, name), statusNamed(status, name)];
-          if (before?.ready !== true || now?.ready === true || before.containerID !== now?.containerID) continue;
-          const real = newest(kubelet.snapshot(worker), name);
-          if (real?.state !== "running" || real.startedAt >= kubelet.state.bootedWall - KEPT_US) continue;
-          if (kubelet.probes.of(real.id, "readiness")?.result === false) continue;
-          const what = containerText(worker, name);
-          kubelet.violate(
-            `reports ${what} as not ready, but it was ready and nothing has happened to it since`,
-            worker,
-          );
-        }
-      },
-    })),
+    watchKubelets(context, (kubelet) => {
+      /** The pods that the API has shown as ready. */
+      const seenReady = new Set<Uid>();
+      return {
+        changed({ uid, pod }) {
+          if (isReady(pod)) seenReady.add(uid);
+        },
+        reported(worker, status, old) {
+          if (!seenReady.has(worker.uid)) checkUnready(kubelet, worker, status);
+          if (worker.phase !== "sync" || (old === undefined && !isReady(worker.pod))) return;
+          for (const { name } of containersOf(worker.pod.spec)) {
+            const [before, now] = [statusNamed(old ?? worker.pod.status, name), statusNamed(status, name)];
+            if (before?.ready !== true || now?.ready === true || before.containerID !== now?.containerID) continue;
+            const real = newest(kubelet.snapshot(worker), name);
+            if (real?.state !== "running" || real.startedAt >= kubelet.state.bootedWall - KEPT_US) continue;
+            if (kubelet.probes.of(real.id, "readiness")?.result === false) continue;
+            const what = containerText(worker, name);
+            kubelet.violate(
+              `reports ${what} as not ready, but it was ready and nothing has happened to it since`,
+              worker,
+            );
+          }
+        },
+      };
+    }),
 };
+
+/** In a pod that was not ready, only a probe makes a container ready. */
+function checkUnready(kubelet: KubeletView, worker: PodWorker, status: PodStatus): void {
+  for (const { name, readinessProbe } of containersOf(worker.pod.spec)) {
+    if (readinessProbe === undefined || statusNamed(status, name)?.ready !== true) continue;
+    const real = newest(kubelet.snapshot(worker), name);
+    if (real !== undefined && kubelet.probes.of(real.id, "readiness")?.result !== true)
+      kubelet.violate(
+        `reports ${containerText(worker, name)} as ready, but neither a probe nor the API says so`,
+        worker,
+      );
+  }
+}

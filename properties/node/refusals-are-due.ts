@@ -1,45 +1,48 @@
-import { mapDifference, mapEach, mapGet } from "../../models/kernel/index.ts";
-import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
+import { mapGet } from "../../models/kernel/index.ts";
+import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isTerminal, quantityOf, requestOf } from "../cluster/objects.ts";
-import { runningLedgerOf } from "../cluster/running.ts";
+import { isTerminal } from "../cluster/objects.ts";
+import { podText } from "./kubelet/pods.ts";
+import { lacking, othersThan } from "./kubelet/resources.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
 
 export const refusalsAreDue: ClusterProperty = {
   id: "node/refusals-are-due",
   kind: "always",
-  summary: "A kubelet refuses a pod for lack of CPU or memory only if its other pods leave too little.",
-  source: "kubernetes pkg/kubelet/kubelet_pods.go, filterOutInactivePods; kubernetes#105523",
-  monitor(context) {
-    const running = runningLedgerOf(context);
-    return running.with({
-      concerns: { changes: ["workers"], messages: [], notes: [] },
-      onStep({ id }, before, after) {
-        if (after.kind !== "kubelet" || (before as KubeletState).workers === after.workers) return;
-        mapDifference((before as KubeletState).workers, after.workers, (uid, old, now) => {
-          const resource = /^OutOf(cpu|memory)$/.exec(now?.verdict?.reason ?? "")?.[1];
-          if (old !== undefined || now?.cause !== "rejected" || resource === undefined) return;
-          let requested = requestOf(now.pod, resource);
-          mapEach(after.workers, "", null, (other) => {
-            const isEnding = mapGet((before as KubeletState).workers, other.uid)?.phase === "terminating";
-            if (other.uid !== uid && (isEnding || holds(other) || hasSandbox(after, other)))
-              requested += requestOf(other.pod, resource);
-          });
-          const available = after.config.allocatable[resource];
-          if (available === undefined || requested > quantityOf(available) * (1 + 1e-9)) return;
-          context.violate(
-            `${id} refuses pod ${now.namespace}/${now.name} for lack of ${resource}, but all its pods together request ${requested}, and it has ${available}`,
-            { uid },
+  summary:
+    "A kubelet refuses a pod for lack of a resource only if its other pods leave too little; after a restart, only if its older pods do.",
+  source:
+    "kubernetes pkg/kubelet/kubelet_pods.go, filterOutInactivePods; kubelet.go, HandlePodAdditions; kubernetes#105523",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => ({
+      changed(worker, old) {
+        if (old !== undefined || worker.cause !== "rejected") return;
+        const resource = /^OutOf(.+)$/.exec(worker.verdict?.reason ?? "")?.[1];
+        if (resource === undefined) return;
+        const holders = othersThan(kubelet, worker).filter((other) => mayHold(kubelet, other, worker));
+        if (!lacking(kubelet, worker, holders).includes(resource))
+          kubelet.violate(
+            `refuses ${podText(worker)} for lack of ${resource}, but its other pods leave enough`,
+            worker,
           );
-        });
       },
-    });
-    /** Whether a pod holds resources: it may run, or some of its containers still do. */
-    function holds({ uid, source, cause, pod }: PodWorker): boolean {
-      return source === "api" && ((cause !== "rejected" && !isTerminal(pod)) || running.of(uid).length > 0);
-    }
-  },
+    })),
 };
 
-function hasSandbox({ runtime }: KubeletState, { uid }: PodWorker): boolean {
-  return mapGet(runtime.pods, uid)?.sandboxes.some(({ state }) => state === "ready") === true;
+/** Whether a pod may have held resources when another arrived in the latest step: it could run, or still did. */
+function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWorker): boolean {
+  const { before } = kubelet;
+  const old = mapGet(before.workers, other.uid);
+  if (other.source === "runtime" || old?.phase === "terminated" || old?.isRemoved) return false;
+  const isFirstList = before.api.informers.some(({ spec, synced }) => spec.resource === "pods" && !synced);
+  if (isFirstList && createdAt(other) > createdAt(arrived)) return false;
+  const hasEnded = old === undefined ? isFirstList && isTerminal(other.pod) : old.cause === "terminal";
+  if (!hasEnded && other.cause !== "rejected") return true;
+  const { sandboxes, containers } = kubelet.snapshot(other);
+  return sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running");
+}
+
+function createdAt({ pod }: PodWorker): string {
+  return pod.metadata.creationTimestamp ?? "";
 }

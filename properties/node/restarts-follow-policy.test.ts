@@ -82,7 +82,9 @@ test("a container whose start was not on disk yet need not survive", () => {
 
 test("a container that was killed for a failed probe restarts although it exits with 0", () => {
   const killed = (restartPolicy: string) => {
-    const pod = podOf("a", { spec: { restartPolicy, containers: [{ name: "main", image: "web:1", livenessProbe: {} }] } });
+    const pod = podOf("a", {
+      spec: { restartPolicy, containers: [{ name: "main", image: "web:1", livenessProbe: {} }] },
+    });
     const byUid = (value: Loose) => mapSet(emptyOrderedMap(), "Pod-a", value);
     const request = { kind: "stopContainer", podUid: "Pod-a", containerId: containerOf("a").id, graceUs: 1 } as const;
     const run = runs(new ClusterDrill(restartsFollowPolicy).put(pod), "runtime-1", containerOf("a"))

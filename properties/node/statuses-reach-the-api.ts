@@ -44,6 +44,9 @@ function differenceOf({ workers, reports }: KubeletState, running: RunningLedger
   if (own?.phase !== phaseOf(pod) || isTrue(own.conditions, "Ready") !== isReady(pod))
     return "has another phase or readiness than its kubelet has computed";
   if (!same(own.containerStatuses, pod.status?.containerStatuses)) return "has other containers than its kubelet knows";
+  if (!same(own.initContainerStatuses, pod.status?.initContainerStatuses))
+    return "has other init containers than its kubelet knows";
+  if (own.podIPs !== undefined && !same(own.podIPs, pod.status?.podIPs)) return "has other addresses than its sandbox";
   const real = running.of(uid);
   const wrong = containersOf(pod.spec).find(({ name }) => {
     const isShown = statusNamed(pod.status, name)?.state?.running !== undefined;

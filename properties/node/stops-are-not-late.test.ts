@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { KubeletDrill, real } from "./kubelet/testing.ts";
+import type { Loose } from "../cluster/testing.ts";
+import { KubeletDrill, real, spec } from "./kubelet/testing.ts";
 import { stopsAreNotLate } from "./stops-are-not-late.ts";
 
 test("a pod is terminated at its deadline, and when it is deleted", () => {
@@ -20,4 +21,22 @@ test("containers without a pod are found by the next housekeeping", () => {
   const drill = () => new KubeletDrill(stopsAreNotLate, null).runs(real("main"));
   expect(drill().tick(1, 2).violated).toBeNull();
   expect(drill().tick(1, 4).violated).toMatch(/which has no pod/);
+});
+
+test("a container is stopped after its postStart hook has failed", () => {
+  const hooked = (kind: string) =>
+    new KubeletDrill(stopsAreNotLate).runs(real("main")).ask("postStart", { containerId: "main" }).answer({ kind });
+  expect(hooked("done").tick(1).violated).toBeNull();
+  expect(hooked("error").tick(1).violated).toMatch(/for its failed postStart hook/);
+});
+
+test("the main containers of a terminating pod stop together, before its sidecars", () => {
+  const stopsMain = (podSpec: Loose) =>
+    new KubeletDrill(stopsAreNotLate, podSpec)
+      .runs(real("main"), real("other"))
+      .worker({ phase: "terminating" })
+      .ask("stopContainer", { containerId: "main" })
+      .tick(1).violated;
+  expect(stopsMain({ initContainers: [spec("other", { restartPolicy: "Always" })] })).toBeNull();
+  expect(stopsMain({ containers: [spec("main"), spec("other")] })).toMatch(/container other .* together with/);
 });

@@ -2,18 +2,34 @@ import { mapEach, mapHas } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { containersOf } from "../cluster/containers.ts";
+import { containersOf, isSidecar } from "../cluster/containers.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { isDeleting, isTerminal, microsOf } from "../cluster/objects.ts";
-import { containerText, mustRestartAll, newest, podText, runsToEnd, SECOND_US, showsEnd } from "./kubelet/pods.ts";
+import {
+  containerText,
+  isInit,
+  mustRestartAll,
+  newest,
+  podText,
+  runsToEnd,
+  SECOND_US,
+  showsEnd,
+} from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
+
+const REASONS = {
+  image: "new image",
+  liveness: "liveness probe",
+  startup: "startup probe",
+  postStart: "failed postStart hook",
+} as const;
 
 export const stopsAreNotLate: ClusterProperty = {
   id: "node/stops-are-not-late",
   kind: "always",
   summary:
-    "A kubelet at once stops pods that are deleted, finished or past their deadline, and containers with a new image or failed probes, and soon removes what is left.",
+    "A kubelet at once stops pods that are deleted, finished or past their deadline, and containers with a new image, failed probes or a failed hook, and soon removes what is left.",
   source:
     "kubernetes pkg/kubelet/pod_workers.go, UpdatePod; pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions; pkg/kubelet/active_deadline.go; kubelet_pods.go, HandlePodCleanups",
   monitor: (context) =>
@@ -55,14 +71,21 @@ function undoneWhileActive(kubelet: KubeletView, worker: PodWorker): string | nu
   for (const container of containersOf(spec)) {
     const real = newest(snapshot, container.name);
     const why = real?.state === "running" && !runsToEnd(spec, container) ? kubelet.whyKill(container, real) : null;
-    if (why !== null && why !== "postStart")
-      return `stop ${containerText(worker, container.name)} for its ${why === "image" ? "new image" : `${why} probe`}`;
+    if (why !== null) return `stop ${containerText(worker, container.name)} for its ${REASONS[why]}`;
   }
   return null;
 }
 
 function undoneLater(kubelet: KubeletView, worker: PodWorker): string | null {
-  if (!kubelet.state.runtime.isSynced || worker.calls.length > 0) return null;
+  if (!kubelet.state.runtime.isSynced) return null;
+  // Only sidecars wait for other containers.
+  for (const spec of worker.phase === "terminating" ? containersOf(worker.pod.spec) : []) {
+    const real = newest(kubelet.snapshot(worker), spec.name);
+    const waits = isInit(worker.pod.spec, spec) && isSidecar(spec);
+    if (!waits && real?.state === "running" && kubelet.callAbout(worker, real.id) === undefined)
+      return `stop ${containerText(worker, spec.name)} together with the others`;
+  }
+  if (worker.calls.length > 0) return null;
   if (worker.phase === "terminating") return `go on with the termination of ${podText(worker)}`;
   // One round removes the sandboxes, and the next one the worker.
   const isLeft =

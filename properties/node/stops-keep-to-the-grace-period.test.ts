@@ -13,7 +13,7 @@ const stop = (run: KubeletDrill, containerId: string, seconds: number) =>
 test("a container gets what its preStop hook has left of the grace period, and at least 2 s", () => {
   const hooked = () =>
     deleted({ containers: [spec("main", { lifecycle: { preStop: { sleep: { seconds: 5 } } } })] }, "main");
-  const after = (seconds: number) => hooked().ask("preStop", { containerId: "main" }).after(seconds);
+  const after = (seconds: number) => hooked().ask("preStop", { containerId: "main" }, 5).after(seconds);
   expect(stop(after(5), "main", 25)).toBeNull();
   expect(stop(after(29), "main", 2)).toBeNull();
   expect(stop(after(5), "main", 30)).toBe(
@@ -41,4 +41,13 @@ test("a container that has survived the stop for its postStart hook gets the gra
   };
   expect(stop(survivor(), "main", 4)).toBeNull();
   expect(stop(survivor(), "main", 40)).toMatch(/with a grace period of 40 s/);
+});
+
+test("a preStop hook may take the whole grace period", () => {
+  const containers = [spec("main", { lifecycle: { preStop: { exec: {} } } })];
+  const given = (seconds: number) =>
+    deleted({ containers }, "main").ask("preStop", { containerId: "main" }, seconds).violated;
+  expect(given(30)).toBeNull();
+  expect(given(29)).toMatch(/run for only 29 s/);
+  expect(given(31)).toMatch(/outlast its grace period/);
 });

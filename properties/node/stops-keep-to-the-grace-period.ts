@@ -5,7 +5,7 @@ import type { RuntimeContainer } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isSidecar } from "../cluster/containers.ts";
 import { isDeleting } from "../cluster/objects.ts";
-import { containerText, currentSandbox, mustRestartAll, SECOND_US, secondsText } from "./kubelet/pods.ts";
+import { containerText, currentSandbox, mustRestartAll, newest, SECOND_US, secondsText } from "./kubelet/pods.ts";
 import { probeOf } from "./kubelet/probes.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
@@ -50,11 +50,9 @@ function listen(kubelet: KubeletView): KubeletListener {
         ofContainers.set(about, containerGrace(kubelet, worker, found.spec, found.real));
       if (what !== "preStop") return;
       hooks.set(about, kubelet.now);
-      if (deadlineNow > (graceOf(worker, about)?.latestNow ?? Infinity))
-        kubelet.violate(
-          `lets the preStop hook of ${containerText(worker, found.spec.name)} outlast its grace period`,
-          worker,
-        );
+      const grace = graceOf(worker, about);
+      const wrong = grace && wrongHookEnd(kubelet.now, grace, found.spec, deadlineNow);
+      if (wrong) kubelet.violate(`lets the preStop hook of ${containerText(worker, found.spec.name)} ${wrong}`, worker);
     },
     asks(worker, request) {
       if (request.kind !== "stopContainer") return;
@@ -71,6 +69,14 @@ function listen(kubelet: KubeletView): KubeletListener {
   };
 }
 
+/** Only the grace period cuts a hook short, and one that sleeps ends when it has slept. */
+function wrongHookEnd(now: Micros, grace: Grace, { lifecycle }: Container, endNow: Micros): string | null {
+  const { sleep, tcpSocket } = lifecycle?.preStop ?? {};
+  const ownNow = tcpSocket !== undefined ? now : now + (sleep?.seconds ?? Infinity) * SECOND_US;
+  if (endNow > Math.min(ownNow, grace.latestNow)) return "outlast its grace period or its sleep";
+  return endNow < Math.min(ownNow, grace.earliestNow) ? `run for only ${secondsText(endNow - now)}` : null;
+}
+
 function wrongGrace(now: Micros, { earliestNow, latestNow }: Grace, graceUs: Micros): string | null {
   const due = Math.max(GRACE_MIN_US, Math.min(Math.max(graceUs, earliestNow - now), latestNow - now));
   return due === graceUs ? null : `with a grace period of ${secondsText(graceUs)} instead of ${secondsText(due)}`;
@@ -80,6 +86,7 @@ function wrongGrace(now: Micros, { earliestNow, latestNow }: Grace, graceUs: Mic
 function whyEarly(kubelet: KubeletView, worker: PodWorker, spec: Container, grace: Grace, hookNow: Micros | undefined) {
   const hook = spec.lifecycle?.preStop;
   if (hook !== undefined && hookNow === undefined) return "without its preStop hook";
+  if (isInHook(kubelet, worker, spec)) return "during its preStop hook";
   if (kubelet.now - (hookNow ?? 0) < (hook?.sleep?.seconds ?? -Infinity) * SECOND_US) return "during its preStop hook";
   const sidecars = (worker.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
   const place = sidecars.indexOf(spec.name);
@@ -90,6 +97,10 @@ function whyEarly(kubelet: KubeletView, worker: PodWorker, spec: Container, grac
       ({ state, container }) => state === "running" && !sidecars.slice(0, place + 1).includes(container),
     );
   return first === undefined ? null : `while container ${first.container} still runs`;
+}
+
+function isInHook(kubelet: KubeletView, worker: PodWorker, { name }: Container): boolean {
+  return kubelet.callAbout(worker, newest(kubelet.snapshot(worker), name)?.id ?? "")?.what === "preStop";
 }
 
 function graceFrom(now: Micros, candidatesUs: readonly Micros[], isOrdered: boolean): Grace {

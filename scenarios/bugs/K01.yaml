@@ -2,7 +2,7 @@ id: K01
 title: The kubelet's first list of its pods comes from an old cache
 suite: control-plane
 source: kubernetes#59848
-violates: [node/terminating-never-restarted]
+violates: [node/terminating-never-restarted, node/first-lists-are-fresh]
 faults: stale API server, kubelet restart
 edits:
   - file: models/kubelet/defaults.ts

@@ -2,7 +2,7 @@ id: K29-admission
 title: The kubelet admits a pod as if terminating pods held no resources
 suite: control-plane
 source: kubernetes#106884
-violates: [node/running-pods-fit]
+violates: [node/running-pods-fit, node/admitted-pods-fit]
 faults: none
 properties: [node/running-pods-fit]
 edits:

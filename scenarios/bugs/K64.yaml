@@ -2,7 +2,7 @@ id: K64
 title: A restarted kubelet starts pods again that had ended
 suite: control-plane
 source: kubernetes#37447
-violates: [node/terminating-never-restarted, node/refusals-are-due]
+violates: [node/terminating-never-restarted, node/refusals-are-due, node/pod-statuses-are-true]
 faults: crash of the kubelet
 properties: [node/terminating-never-restarted]
 edits:

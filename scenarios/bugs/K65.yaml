@@ -2,7 +2,7 @@ id: K65
 title: The kubelet computes a new phase for a pod that has ended
 suite: control-plane
 source: kubernetes#54499, kubernetes#58711
-violates: [node/terminal-phase-absorbing]
+violates: [node/terminal-phase-absorbing, node/pod-statuses-are-true]
 faults: crash of the kubelet
 edits:
   - file: models/kubelet/status.ts

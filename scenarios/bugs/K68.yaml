@@ -2,7 +2,7 @@ id: K68
 title: The name of a container stays reserved after its creation was cancelled
 suite: control-plane
 source: containerd#4604
-violates: [workloads/replicasets-converge]
+violates: [workloads/replicasets-converge, node/names-are-released]
 faults: slow runtime
 edits:
   - file: models/runtime/plugins/containerd.ts

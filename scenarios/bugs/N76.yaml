@@ -2,7 +2,7 @@ id: N76
 title: A container that ends while its runtime is down seems to run for ever
 suite: control-plane
 source: containerd#10390, containerd#12600
-violates: [workloads/jobs-end]
+violates: [workloads/jobs-end, node/runtimes-report-every-end]
 faults: a restart of the runtime
 edits:
   - file: models/runtime/boot.ts

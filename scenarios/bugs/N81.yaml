@@ -2,7 +2,7 @@ id: N81
 title: A pod is ready while the postStart hook of its container still runs
 suite: control-plane
 source: kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go, startContainer; a bug made up for this property
-violates: [node/hooks-are-awaited]
+violates: [node/hooks-are-awaited, node/containers-start-in-order]
 faults: none
 edits:
   - file: models/kubelet/cri.ts

@@ -2,7 +2,7 @@ id: P22
 title: A kubelet does not correct a pod's status that another has changed
 suite: control-plane
 source: "kubernetes pkg/kubelet/status/status_manager.go, needsReconcile"
-violates: [node/statuses-reach-the-api, workloads/replicasets-converge]
+violates: [node/statuses-reach-the-api, workloads/replicasets-converge, node/status-writes-are-due]
 faults: a node that is cut off for a while
 edits:
   - file: models/kubelet/reports.ts

@@ -6,6 +6,9 @@ import { containerOf } from "../testing.ts";
 
 export const S = 1_000_000;
 
+/** When the kubelet has started. */
+export const START = "2026-01-01T00:00:00Z";
+
 const empty = () => emptyOrderedMap<Loose>();
 const UID = "Pod-web";
 
@@ -23,10 +26,23 @@ export function spec(name: string, more: Loose = {}): Loose {
   return { name, image: "web:1", ...more };
 }
 
+/** The spec of a pod that requests so many CPUs. */
+export function requesting(cpu: string): Loose {
+  return { containers: [spec("main", { resources: { requests: { cpu } } })] };
+}
+
 /** The status of a container that runs. */
 export function shown(name: string, more: Loose = {}): Loose {
   const ids = { image: "web:1", containerID: `docker://${name}` };
-  return { name, ...ids, state: { running: {} }, started: true, ready: true, restartCount: 0, ...more };
+  return {
+    name,
+    ...ids,
+    state: { running: { startedAt: START } },
+    started: true,
+    ready: true,
+    restartCount: 0,
+    ...more,
+  };
 }
 
 /** A kubelet whose steps the test dictates, with the pod `web`, watched by the monitor of one property. */
@@ -35,14 +51,16 @@ export class KubeletDrill {
   #calls = 0;
 
   /** @param podSpec null: there is no pod yet */
-  constructor(property: ClusterProperty, podSpec: Loose = {}) {
+  constructor(property: ClusterProperty, podSpec: Loose = {}, config: Loose = {}) {
     const state = {
-      config: { ...KUBELET_DEFAULTS, node: "node-1", address: "192.168.0.1" },
-      api: { informers: ["pods", "nodes"].map((resource) => ({ spec: { resource }, synced: true, objects: empty() })) },
+      config: { ...KUBELET_DEFAULTS, node: "node-1", address: "192.168.0.1", ...config },
+      api: {
+        calls: empty(),
+        informers: ["pods", "nodes"].map((resource) => ({ spec: { resource }, synced: true, objects: empty() })),
+      },
       bootedNow: 0,
       bootedWall: 0,
       calls: empty(),
-      reporting: "",
       node: { isRegistered: true, isBusy: false, leaseIsBusy: false, lease: null, memoryPressure: false },
       runtime: { isSynced: true, incarnation: 0, pods: empty(), images: [], podCIDR: "10.0.0.0/24" },
     };
@@ -104,21 +122,25 @@ export class KubeletDrill {
     return this.step({ reports: mapSet(this.state.reports, UID, { status }) });
   }
 
-  /** The kubelet calls its runtime about the pod. */
-  ask(kind: string, fields: Loose): this {
+  /** The kubelet calls its runtime about the pod, and waits for so many seconds. */
+  ask(kind: string, fields: Loose, seconds = 0): this {
     const id = `${++this.#calls}`;
     const about = fields.containerId ?? fields.container ?? "";
-    const calls = mapSet(this.state.calls, id, { id, what: kind, about, deadlineNow: this.#drill.now });
+    const calls = mapSet(this.state.calls, id, { id, what: kind, about, deadlineNow: this.#drill.now + seconds * S });
     this.step({ calls, workers: this.#workersWith(kind === "probe" ? {} : { calls: [id] }) });
     this.#drill.send("kubelet-1", "runtime-1", { kind: "criCall", id, request: { kind, podUid: UID, ...fields } });
     return this;
   }
 
-  /** The latest call ends with a result, or without one times out. */
-  answer(result?: Loose): this {
+  /** The latest call ends with a result, or without one times out. The call `next` begins in the same step. */
+  answer(result?: Loose, next?: Loose): this {
     const id = `${this.#calls}`;
     const input = result === undefined ? { kind: "timer", name: "kubelet" } : { kind: "receive" };
-    const changes = { calls: mapDelete(this.state.calls, id), workers: this.#workersWith({ calls: [] }) };
+    const calls = mapDelete(this.state.calls, id);
+    const changes =
+      next === undefined
+        ? { calls, workers: this.#workersWith({ calls: [] }) }
+        : { calls: mapSet(calls, "next", next), workers: this.#workersWith({ calls: ["next"] }) };
     return this.step(changes, { ...input, message: { kind: "criAnswer", id, result } });
   }
 
@@ -154,6 +176,6 @@ export class KubeletDrill {
     const informers = this.state.api.informers.map((one: Loose) =>
       one.spec.resource === resource ? { ...one, objects: mapSet(one.objects, key, object) } : one,
     );
-    return { informers };
+    return { ...this.state.api, informers };
   }
 }

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { attemptsAreCounted } from "./attempts-are-counted.ts";
+import { exited, KubeletDrill, shown } from "./kubelet/testing.ts";
+
+const drill = () => new KubeletDrill(attemptsAreCounted);
+const create = (run: KubeletDrill, attempt: number) =>
+  run.ask("createContainer", { container: "main", attempt }).violated;
+
+test("a container has the attempt after the last one that the runtime or the status knows", () => {
+  expect(create(drill(), 0)).toBeNull();
+  expect(create(drill(), 1)).toBe("kubelet-1 creates container main of pod default/web as attempt 1");
+  expect(create(drill().runs(exited("main", 1, { attempt: 2 })), 3)).toBeNull();
+  expect(create(drill().runs(exited("main", 1, { attempt: 2 })), 4)).not.toBeNull();
+  const lost = () => drill().report({ containerStatuses: [shown("main", { restartCount: 2 })] });
+  expect(create(lost(), 3)).toBeNull();
+  expect(create(lost(), 2)).not.toBeNull();
+});
+
+test("a pod has one sandbox at a time, on its own network", () => {
+  const first = () => new KubeletDrill(attemptsAreCounted, null).pod({});
+  const run = (given: KubeletDrill, attempt: number, hostNetwork = false) =>
+    given.ask("runPodSandbox", { attempt, hostNetwork }).violated;
+  expect(run(first(), 0)).toBeNull();
+  expect(run(first(), 1)).toMatch(/as attempt 1/);
+  expect(run(first(), 0, true)).toMatch(/on the wrong network/);
+  expect(run(drill(), 1)).toMatch(/while the old one runs/);
+});

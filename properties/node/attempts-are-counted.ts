@@ -1,0 +1,53 @@
+import type { PodWorker } from "../../models/kubelet/types.ts";
+import type { CriRequest } from "../../models/runtime/types.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { containerText, newest, podText, statusNamed } from "./kubelet/pods.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+export const attemptsAreCounted: ClusterProperty = {
+  id: "node/attempts-are-counted",
+  kind: "always",
+  summary:
+    "Each new container or sandbox has the next attempt number, and a pod gets a sandbox only with its network and when nothing of the old one runs.",
+  source:
+    "kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go, startContainer: restartCount; util/util.go, PodSandboxChanged; pkg/kubelet/kubelet.go, SyncPod: networkErrors",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => ({
+      asks(worker, request) {
+        if (request.kind === "runPodSandbox") {
+          const wrong = wrongSandbox(kubelet, worker, request);
+          if (wrong !== null) kubelet.violate(`makes a sandbox for ${podText(worker)} ${wrong}`, worker);
+        }
+        if (
+          request.kind !== "createContainer" ||
+          attemptsDue(kubelet, worker, request.container).includes(request.attempt)
+        )
+          return;
+        kubelet.violate(`creates ${containerText(worker, request.container)} as attempt ${request.attempt}`, worker);
+      },
+    })),
+};
+
+function wrongSandbox(
+  kubelet: KubeletView,
+  worker: PodWorker,
+  { attempt, hostNetwork }: CriRequest & { readonly kind: "runPodSandbox" },
+): string | null {
+  const { sandboxes, containers } = kubelet.snapshot(worker);
+  if (sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running"))
+    return "while the old one runs";
+  if (attempt !== (sandboxes[0]?.attempt ?? -1) + 1) return `as attempt ${attempt}`;
+  if (hostNetwork !== (worker.pod.spec.hostNetwork === true)) return "on the wrong network";
+  return hostNetwork || kubelet.state.runtime.podCIDR !== "" ? null : "before its node has a network";
+}
+
+/** If the runtime has lost the previous container, the status may already count the restart. */
+function attemptsDue(kubelet: KubeletView, worker: PodWorker, name: string): readonly number[] {
+  const status = kubelet.statusOf(worker) ?? worker.pod.status;
+  const { restartCount = 0, state, lastState } = statusNamed(status, name) ?? {};
+  const real = newest(kubelet.snapshot(worker), name);
+  if (real !== undefined) return [Math.max(real.attempt, restartCount) + 1];
+  if ((state?.running ?? state?.terminated) !== undefined) return [restartCount + 1];
+  return lastState?.terminated === undefined ? [restartCount] : [restartCount, restartCount + 1];
+}

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { deadContainersAreRemoved } from "./dead-containers-are-removed.ts";
+import { exited, KubeletDrill, real, spec } from "./kubelet/testing.ts";
+
+const remove = (run: KubeletDrill, containerId: string) => run.ask("removeContainer", { containerId }).violated;
+const [first, second] = ["first", "second"].map((id) => exited("main", 1, { id }));
+
+test("only the newest dead container of a name stays", () => {
+  const drill = () => new KubeletDrill(deadContainersAreRemoved);
+  expect(remove(drill().runs(first, second), "first")).toBeNull();
+  expect(remove(drill().runs(first, second), "second")).toMatch(/although no newer one has ended/);
+  expect(drill().runs(second, real("main")).tick(1).violated).toBeNull();
+  expect(drill().runs(first, second, real("main")).tick(1).violated).toBe(
+    "kubelet-1 keeps an old dead container main of pod default/web",
+  );
+});
+
+test("the container that restarts all others is removed last", () => {
+  const restartPolicyRules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [1] } }];
+  const containers = [spec("main", { restartPolicyRules }), spec("other")];
+  const drill = () => new KubeletDrill(deadContainersAreRemoved, { containers });
+  expect(remove(drill().runs(first, exited("other", 0)), "other")).toBeNull();
+  expect(remove(drill().runs(first), "first")).toBeNull();
+  expect(remove(drill().runs(first, exited("other", 0)), "first")).toMatch(/before the others that it restarts/);
+});

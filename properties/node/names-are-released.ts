@@ -1,0 +1,18 @@
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+
+/** A name that stays reserved keeps its container from ever being created. */
+export const namesAreReleased: ClusterProperty = {
+  id: "node/names-are-released",
+  kind: "always",
+  summary: "A runtime reserves the name of a container for exactly as long as its creation is in progress.",
+  source: "containerd internal/cri/server/container_create.go; containerd#4604",
+  monitor: (context) => ({
+    concerns: { changes: ["containers"], received: ["criCancel", "criConnect"], messages: [], notes: [] },
+    onStep({ id }, _before, after) {
+      if (after.kind !== "runtime") return;
+      const creations = after.operations.filter(({ request }) => request.kind === "createContainer").length;
+      if (after.reserved.length !== creations)
+        context.violate(`${id} has reserved the names [${after.reserved.join(", ")}] for ${creations} creations`);
+    },
+  }),
+};

@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../cluster/testing.ts";
+import { KubeletDrill } from "./kubelet/testing.ts";
+import { statusWritesAreDue } from "./status-writes-are-due.ts";
+
+const READY = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+
+function write(status: Loose = READY, metadata: Loose = { uid: "Pod-web" }): Loose {
+  return {
+    verb: "patch",
+    resource: "pods",
+    subresource: "status",
+    namespace: "default",
+    name: "web",
+    patch: { metadata, status },
+  };
+}
+
+/** The API shows the pod as unready at this version. */
+const unready = (run: KubeletDrill, version: number) => run.pod({ metadata: { resourceVersion: `${version}` } });
+const computed = () => unready(new KubeletDrill(statusWritesAreDue, null), 1).report(READY);
+
+test("a write has the UID and the latest status", () => {
+  expect(computed().call(write()).violated).toBeNull();
+  expect(computed().call(write(READY, {})).violated).toBe(
+    "kubelet-1 writes a status of pod default/web without its UID",
+  );
+  expect(computed().call(write({ phase: "Pending" })).violated).toMatch(/not the latest/);
+});
+
+test("a status is written again after 10 s if its write has failed, or another writer has changed it", () => {
+  const written = () => computed().call(write()).answered(write(), 3);
+  expect(unready(written(), 2).tick(1, 11).violated).toBeNull();
+  expect(unready(written(), 4).tick(1, 9).violated).toBeNull();
+  expect(unready(written(), 4).tick(1, 11).violated).toMatch(/although the API shows another/);
+  expect(computed().call(write()).tick(1, 11).violated).toMatch(/although the API shows another/);
+});

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { KubeletDrill } from "./kubelet/testing.ts";
+import { volumesInUseAreTrue } from "./volumes-in-use-are-true.ts";
+
+const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+const drill = () => new KubeletDrill(volumesInUseAreTrue, { volumes }, { awaitsVolumes: true });
+const reports = (run: KubeletDrill, ...volumesInUse: string[]) =>
+  run.call({ verb: "patch", resource: "nodes", patch: { status: { volumesInUse } } }).violated;
+
+test("a volume is in use until its pod has terminated", () => {
+  expect(reports(drill().worker({ phase: "terminating" }), "default/data")).toBeNull();
+  expect(reports(drill().worker({ phase: "terminating" }))).toBe(
+    "kubelet-1 reports the volume of claim default/data as unused, although a pod may still use it",
+  );
+  expect(reports(drill().worker({ phase: "terminated" }))).toBeNull();
+  expect(reports(drill().worker({ phase: "terminated" }), "default/data")).toMatch(/although no pod uses it/);
+});
+
+test("no volume is released while containers without a pod run", () => {
+  const orphaned = () =>
+    new KubeletDrill(volumesInUseAreTrue, null, { awaitsVolumes: true })
+      .node({ status: { volumesInUse: ["default/data"] } })
+      .runs();
+  expect(reports(orphaned(), "default/data")).toBeNull();
+  expect(reports(orphaned())).toMatch(/as unused/);
+});

@@ -1,0 +1,58 @@
+import { mapEach, mapGet } from "../../models/kernel/index.ts";
+import type { KubeletState } from "../../models/kubelet/types.ts";
+import type { Node } from "../../models/machinery/kinds/index.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { claimKeys } from "../scheduler/naive/storage.ts";
+import type { KubeletView } from "./kubelet/view.ts";
+import { watchKubelets } from "./kubelet/watch.ts";
+
+/** The controller detaches a disk as soon as its node does not list it. */
+export const volumesInUseAreTrue: ClusterProperty = {
+  id: "node/volumes-in-use-are-true",
+  kind: "always",
+  summary:
+    "A node lists as in use the volumes of exactly the pods that may still run, and releases none before its kubelet knows what runs.",
+  source: "kubernetes pkg/kubelet/volumemanager/volume_manager.go, GetVolumesInUse, ReconcilerStatesHasBeenSynced",
+  monitor: (context) =>
+    watchKubelets(context, (kubelet) => {
+      if (!kubelet.config.awaitsVolumes) return {};
+      return {
+        calls(request) {
+          if (request.verb !== "patch" || request.resource !== "nodes") return;
+          const listed = (request.patch as unknown as Node).status?.volumesInUse;
+          const wrong = listed && wrongIn(kubelet, listed);
+          if (wrong) kubelet.violate(`reports the volume of claim ${wrong}`);
+        },
+      };
+    }),
+};
+
+/** A pod may terminate, and an orphan be found, in the step of the report, before or after it. */
+function wrongIn(kubelet: KubeletView, listed: readonly string[]): string | null {
+  const { state, before } = kubelet;
+  const known = kubelet.node?.status?.volumesInUse ?? [];
+  const unsure = [before, state].filter((one) => !knowsWhatRuns(kubelet, one)).length;
+  const released = [...claimsUsed(state), ...(unsure === 2 ? known : [])].find((claim) => !listed.includes(claim));
+  if (released !== undefined) return `${released} as unused, although a pod may still use it`;
+  const allowed = [...claimsUsed(before), ...claimsUsed(state), ...(unsure > 0 ? known : [])];
+  const kept = listed.find((claim) => !allowed.includes(claim));
+  return kept === undefined ? null : `${kept} as in use, although no pod uses it`;
+}
+
+function claimsUsed({ workers }: KubeletState): readonly string[] {
+  const claims: string[] = [];
+  mapEach(workers, "", null, ({ phase, pod }) => {
+    if (phase !== "terminated") claims.push(...claimKeys(pod));
+  });
+  return claims;
+}
+
+/** A kubelet does not know the volumes of containers without a pod. */
+function knowsWhatRuns({ pods }: KubeletView, { runtime, workers }: KubeletState): boolean {
+  let isKnown = runtime.isSynced && pods?.synced === true;
+  mapEach(runtime.pods, "", null, (_, uid) => {
+    const worker = mapGet(workers, uid);
+    isKnown &&= worker !== undefined && (worker.source !== "runtime" || worker.phase === "terminated");
+  });
+  return isKnown;
+}

@@ -1,0 +1,10 @@
+id: P23
+title: A kubelet does not count the extended resources of its other pods
+suite: control-plane
+source: "kubernetes pkg/kubelet/lifecycle/predicate.go, generalFilter"
+violates: [node/admitted-pods-fit]
+faults: none
+edits:
+  - file: models/kubelet/admission.ts
+    find: 'wanted.others[name]!, others[name] ?? 0]'
+    replace: 'wanted.others[name]!, 0]'
