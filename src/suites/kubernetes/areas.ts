@@ -95,7 +95,7 @@ const AREAS: Readonly<Record<string, Area>> = {
   },
   kubelets: {
     weight: 5,
-    workloads: [WORKLOAD_KINDS, WORKLOAD_KINDS],
+    workloads: [WORKLOAD_KINDS],
     features: POD_FEATURES,
     episodes: ["nodeProcessDies", "ownPods", "hungryPods", "crowdedNode", "statusLost"],
   },

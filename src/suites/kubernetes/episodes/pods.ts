@@ -1,8 +1,8 @@
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
-import type { Fault } from "../../../simulator/faults.ts";
 import { weighted } from "../../shared/arbitrary.ts";
-import { onSend } from "../../shared/episode.ts";
+import { onSend, outage } from "../../shared/episode.ts";
 import {
   anyWorkload,
   type ClusterEpisode,
@@ -13,11 +13,12 @@ import {
   kubectl,
   objectRef,
 } from "../episode.ts";
-import { type PodShape, podShape } from "../pods/shapes.ts";
+import { keepsRestarting, type PodShape, podShape } from "../pods/shapes.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
+import { midWork, nodeRestart } from "./node-restarts.ts";
 
 /**
- * Pods without a workload run on one node. They are deleted, and some are created again with the same names.
+ * Pods without a workload run on one node. They are changed and deleted, and some are created again with the same names.
  *
  * @param moreImages images beside those of `IMAGES` whose behaviours the run has
  * @param prefix of the names of the pods
@@ -27,7 +28,7 @@ export function barePods(
   moreImages: readonly string[] = [],
   prefix = "own",
 ): Arbitrary<ClusterEpisode> {
-  return onOneNode(context, prefix, fc.array(podShape(moreImages), { minLength: 1, maxLength: 4, size: "max" }));
+  return onOneNode(context, prefix, fc.array(podShape(moreImages), { minLength: 3, maxLength: 5, size: "max" }));
 }
 
 /** Pods exhaust their node's memory, so that some are evicted: first those above their requests, then by priority. */
@@ -42,28 +43,52 @@ export const memoryPressure: EpisodeGenerator = (context) => {
   return onOneNode(context, "hungry", fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
 };
 
-const PRIORITY = "important";
+/** The name of a priority class that {@link boundPod} creates. */
+export const PRIORITY = "important";
 
 /**
  * Pods request more than their node has. It refuses some, which are created again while or after another one ends. For
  * a critical pod, it preempts others.
+ *
+ * @param device an extended resource of which this node has four. The pods then request that, and leave the CPUs to others.
  */
-export function overcommittedNode(context: ClusterEpisodeContext, prefix = "crowded"): Arbitrary<ClusterEpisode> {
+export function overcommittedNode(
+  context: ClusterEpisodeContext,
+  prefix = "crowded",
+  device?: { readonly node: string; readonly resource: string },
+): Arbitrary<ClusterEpisode> {
+  const requests: Arbitrary<ManifestSpec> =
+    device === undefined
+      ? fc.record({ cpu: fc.constantFrom("1", "1500m", "2"), memory: fc.constantFrom("64Mi", "64Mi", "4Gi") })
+      : fc.record({
+          cpu: fc.constantFrom("10m", "20m"),
+          memory: fc.constantFrom("32Mi", "48Mi"),
+          [device.resource]: fc.constantFrom("1", "2", "2", "3"),
+        });
   const one = fc
     .record({
-      image: fc.constantFrom(IMAGES.v1, IMAGES.stubborn, IMAGES.job),
-      requests: fc.record({ cpu: fc.constantFrom("1", "1500m", "2"), memory: fc.constantFrom("64Mi", "64Mi", "4Gi") }),
+      image: fc.constantFrom(IMAGES.v1, IMAGES.stubborn, IMAGES.stubborn, IMAGES.job, IMAGES.job),
+      requests,
       isGuaranteed: fc.boolean(),
-      restartPolicy: fc.constantFrom("Always", "Never"),
-      priorityClassName: weighted([4, PRIORITY], [1, "system-cluster-critical"], [1, "system-node-critical"]),
+      priorityClassName: weighted([3, PRIORITY], [1, "system-cluster-critical"], [1, "system-node-critical"]),
     })
     .map(({ image, requests, isGuaranteed, ...spec }) =>
-      shapeOf(image, { requests, limits: isGuaranteed ? requests : { cpu: "2" } }, spec),
+      shapeOf(
+        image,
+        { requests, limits: isGuaranteed ? requests : { ...requests, cpu: "3" } },
+        { ...spec, restartPolicy: image === IMAGES.job ? "Never" : "Always" },
+      ),
     );
-  return onOneNode(context, prefix, fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
+  return onOneNode(
+    context,
+    prefix,
+    fc.array(one, { minLength: 4, maxLength: 5, size: "max" }),
+    device && [device.node],
+  );
 }
 
-function shapeOf(image: string, resources: ManifestSpec, spec: ManifestSpec): PodShape {
+/** A pod with one container. */
+export function shapeOf(image: string, resources: ManifestSpec, spec: ManifestSpec): PodShape {
   return { spec: { terminationGracePeriodSeconds: 4, containers: [{ name: "main", image, resources }], ...spec } };
 }
 
@@ -85,63 +110,116 @@ export const statusLost: EpisodeGenerator = (context) =>
     };
   });
 
+/** Each pod is created, changed and deleted. Meanwhile the node may restart. */
 function onOneNode(
   context: ClusterEpisodeContext,
   prefix: string,
   shapes: Arbitrary<readonly PodShape[]>,
+  nodes = context.cast.nodes,
 ): Arbitrary<ClusterEpisode> {
-  const { cast, chaosMs } = context;
-  return drawEpisode({
-    atMs: episodeStart(context, 15_000, 1000),
-    index: fc.integer({ min: 0, max: cast.nodes.length - 1 }),
-    shapes,
-    everyMs: fc.constantFrom(10, 500, 2000),
-    durationMs: fc.integer({ min: 500, max: 12_000 }),
-    first: fc.boolean(),
-    later: fc.constantFrom("nothing", "recreate", "setImage"),
-    faultKind: fc.constantFrom("none", "kubelet", "kubelet", "runtime", "host"),
-    faultMs: fc.integer({ min: 500, max: 15_000 }),
-    downMs: fc.constantFrom(100, 500, 2000, 8000),
-  }).map(({ atMs, index, shapes, everyMs, durationMs, first, later, faultKind, faultMs, downMs }) => {
-    const node = cast.nodes[index]!;
-    const names = shapes.map((_, at) => `${prefix}-${at + 1}`);
-    const [one, late] = [names[0]!, `${prefix}-late`];
-    const ref = (name: string) => objectRef("pods", "default", name);
-    const create = (name: string, shape: PodShape, atMs: number) =>
-      kubectl.apply(atMs, 3, [PRIORITY_CLASS, podOf(name, node, shape)]);
-    const workload = names.map((name, at) => create(name, shapes[at]!, atMs + at * everyMs));
-    const endMs = atMs + names.length * everyMs + durationMs;
-    // The first pod makes room before the others are created.
-    if (first)
-      workload.push(
-        kubectl.delete(atMs + everyMs + 1000, 2, ref(one)),
-        create(late, shapes[0]!, atMs + everyMs + 1500),
+  return fc
+    .record({
+      atMs: episodeStart(context, 18_000, 1000),
+      node: fc.constantFrom(...nodes),
+      shapes,
+      everyMs: fc.constantFrom(10, 500, 1500, 2500),
+      restartsAfterMs: fc.option(fc.nat(15_000), { freq: 3 }),
+      readmitsAfterMs: fc.option(fc.nat(6000), { freq: 2 }),
+    })
+    .chain(({ atMs, node, shapes, everyMs, restartsAfterMs, readmitsAfterMs }) => {
+      const index = context.cast.nodes.indexOf(node);
+      const lives = shapes.map((shape, at) =>
+        podLife(context, `${prefix}-${at + 1}`, index, shape, atMs + at * everyMs),
       );
-    if (later === "recreate")
-      workload.push(kubectl.delete(endMs - 400, 2, ref(one)), create(one, shapes[0]!, endMs - 399));
-    if (later === "setImage") workload.push(kubectl.setImage(endMs - 400, 2, ref(names.at(-1)!), IMAGES.v2));
-    workload.push(...[...names, ...(first ? [late] : [])].map((name) => kubectl.delete(chaosMs, 3, ref(name))));
-    return { workload, faults: nodeFaults(faultKind, context, index, atMs + faultMs, downMs) };
-  });
+      const first = restartsAfterMs === null ? fc.constant([]) : nodeRestart(context, index, atMs + restartsAfterMs);
+      // A kubelet that restarts after the last pod has come admits all of them again.
+      const lastMs = atMs + shapes.length * everyMs + (readmitsAfterMs ?? Infinity);
+      const last =
+        lastMs > context.chaosMs ? [] : [outage("kill", { atMs: lastMs }, context.cast.kubelets[index]!, 100)];
+      return fc.record({
+        workload: fc.tuple(...lives).map((lists) => lists.flat()),
+        faults: first.map((faults) => [...faults, ...last]),
+      });
+    });
 }
 
-function nodeFaults(
-  faultKind: "none" | "kubelet" | "runtime" | "host",
-  { cast }: ClusterEpisodeContext,
-  index: number,
+/** All commands about these pods share a session, so that the deletions at the end of the run come last. */
+const SESSION = 3;
+
+/** The creation of a pod on a node, and its deletion at the end of the run. */
+export function boundPod(
+  { chaosMs }: ClusterEpisodeContext,
+  name: string,
+  node: string,
+  shape: PodShape,
   atMs: number,
-  downMs: number,
-): readonly Fault[] {
-  switch (faultKind) {
-    case "none":
-      return [];
-    case "kubelet":
-      return [{ kind: "kill", atMs, target: cast.kubelets[index]!, downMs }];
-    case "runtime":
-      return [{ kind: "kill", atMs, target: cast.runtimes[index]!, downMs }];
-    case "host":
-      return [{ kind: "crash", atMs, target: cast.nodes[index]!, downMs, torn: false }];
-  }
+) {
+  return [
+    kubectl.apply(Math.min(atMs, chaosMs), SESSION, [PRIORITY_CLASS, podOf(name, node, shape)]),
+    kubectl.delete(chaosMs, SESSION, objectRef("pods", "default", name)),
+  ];
+}
+
+/** A condition that its kubelet has to correct, whatever the pod does. */
+const OTHER_STATUS = {
+  type: "strategic",
+  subresource: "status",
+  patch: { status: { conditions: [{ type: "ContainersReady", status: "Unknown" }] } },
+} as const;
+
+/** A pod with at most one change. If its containers keep restarting, it is deleted after a few rounds of that. */
+function podLife(
+  context: ClusterEpisodeContext,
+  name: string,
+  index: number,
+  shape: PodShape,
+  createdMs: number,
+): Arbitrary<readonly ClusterOperation[]> {
+  const node = context.cast.nodes[index]!;
+  const ref = objectRef("pods", "default", name);
+  const remove = (atMs: number, gracePeriodSeconds: number) => ({
+    ...kubectl.delete(atMs, SESSION, ref),
+    gracePeriodSeconds,
+  });
+  return fc
+    .record({
+      change: fc.constantFrom(
+        "none",
+        "none",
+        "status",
+        "status",
+        "image",
+        "image",
+        "deadline",
+        "delete",
+        "deleteTwice",
+        "replace",
+        "succeed",
+      ),
+      afterMs: fc.integer({ min: 300, max: 9000 }),
+      on: fc.option(midWork(context.cast.kubelets[index]!), { freq: 2 }),
+      seconds: fc.integer({ min: 1, max: 6 }),
+      gapMs: fc.constantFrom(1, 400, 1500),
+      lifeMs: fc.integer({ min: 10_000, max: 16_000 }),
+    })
+    .map(({ change, afterMs, on, seconds, gapMs, lifeMs }) => {
+      const atMs = createdMs + afterMs;
+      const when = on === null ? {} : { on };
+      const changes = {
+        none: [],
+        status: [{ kind: "patch", atMs, session: SESSION, ...ref, ...OTHER_STATUS, ...when } as const],
+        image: [{ ...kubectl.setImage(atMs, SESSION, ref, IMAGES.v2), ...when }],
+        deadline: [kubectl.patch(atMs, SESSION, ref, { spec: { activeDeadlineSeconds: seconds } })],
+        delete: [{ ...remove(atMs, seconds - 1), ...when }],
+        deleteTwice: [remove(atMs, 4), remove(atMs + gapMs, seconds)],
+        // Another pod needs the name, or the resources, while the containers of this one still stop.
+        replace: [remove(atMs, 0), ...boundPod(context, name, node, shape, atMs + gapMs)],
+        succeed: [remove(atMs, seconds), ...boundPod(context, `${name}-next`, node, shape, atMs + gapMs)],
+      };
+      const names = !keepsRestarting(shape) ? [] : change === "succeed" ? [`${name}-next`] : [name];
+      const ends = names.map((one) => kubectl.delete(createdMs + lifeMs, SESSION, objectRef("pods", "default", one)));
+      return [...boundPod(context, name, node, shape, createdMs), ...changes[change], ...ends];
+    });
 }
 
 const PRIORITY_CLASS: ManifestSpec = {

@@ -1,6 +1,7 @@
 /** Probes, hooks and images from which pods are generated, with or without a workload. */
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { weighted } from "../../shared/arbitrary.ts";
 
 /** A record that has each of these fields in half of the cases. */
 export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<ManifestSpec> {
@@ -13,7 +14,7 @@ export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Ar
   return fc.tuple(...optional).map((parts) => Object.assign({}, ...parts));
 }
 
-const HTTP_GET = { path: "/", port: 80, scheme: "HTTP" };
+export const HTTP_GET = { path: "/", port: 80, scheme: "HTTP" };
 
 const timing = fc.record({
   initialDelaySeconds: fc.constantFrom(0, 0, 1, 3),
@@ -29,14 +30,19 @@ const handler = fc.constantFrom<ManifestSpec[]>(
   { exec: { command: ["true"] } },
 );
 
-/** Up to three probes of a container. The one that first asks a program waits `patienceSeconds` before it kills it. */
-export function probes(patienceSeconds: number): Arbitrary<ManifestSpec> {
-  const killing = fc
+/** A startup or liveness probe that waits `patienceSeconds` for a program before it kills it. */
+export function killingProbe(patienceSeconds: number): Arbitrary<ManifestSpec> {
+  return fc
     .tuple(handler, timing, someOf({ terminationGracePeriodSeconds: fc.constantFrom(1, 3, 4) }))
     .map(([how, when, grace]) => {
       const needed = 1 + Math.ceil((patienceSeconds - when.initialDelaySeconds) / when.periodSeconds);
       return { ...how, ...when, ...grace, failureThreshold: Math.max(when.failureThreshold, needed) };
     });
+}
+
+/** Up to three probes of a container. */
+export function probes(patienceSeconds: number): Arbitrary<ManifestSpec> {
+  const killing = killingProbe(patienceSeconds);
   return someOf({ startupProbe: killing, livenessProbe: killing, readinessProbe });
 }
 
@@ -61,10 +67,11 @@ export const commandHook: Arbitrary<ManifestSpec> = fc
   .nat(4)
   .map((seconds) => ({ exec: { command: ["sleep", `${seconds}`] } }));
 
-/** The hooks of a container with this grace period. A request right after the start fails if the program is slow. */
+/** The hooks of a container with this grace period. A request right after the start may fail. */
 export function hooks(graceSeconds: number, requestsAtStart: boolean): Arbitrary<ManifestSpec> {
   const sleep = fc.nat(graceSeconds).map((seconds) => ({ sleep: { seconds } }));
-  const any = fc.oneof(sleep, commandHook, fc.constant({ httpGet: HTTP_GET }));
+  const request = weighted<ManifestSpec>([3, { httpGet: HTTP_GET }], [1, { tcpSocket: { port: 80 } }]);
+  const any = fc.oneof(sleep, commandHook, request);
   const postStart = requestsAtStart ? any : fc.oneof(sleep, commandHook);
   return fc.oneof(fc.record({ postStart }), fc.record({ preStop: any }), fc.record({ postStart, preStop: any }));
 }

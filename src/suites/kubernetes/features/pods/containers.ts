@@ -37,10 +37,14 @@ const sidecar = fc
   )
   .map((parts) => Object.assign({ restartPolicy: "Always" }, ...parts));
 
-/** Features of the containers of a pod. With any of them, the pod still gets ready, or ends. */
+/**
+ * Features of the containers of a pod. With any of them, the pod still gets ready, or ends. Those that add containers
+ * have low weights: every pod of a workload repeats the same starts, and pods without a workload have them too.
+ */
 export const CONTAINER_FEATURES: FeatureTable = {
   initContainers: {
     kinds: WORKLOAD_KINDS,
+    weight: 0.6,
     forWorkload(plan) {
       // Each new pod of a Job would fail again.
       const image = fc.constantFrom(
@@ -66,6 +70,7 @@ export const CONTAINER_FEATURES: FeatureTable = {
   },
   sidecars: {
     kinds: WORKLOAD_KINDS,
+    weight: 0.5,
     forWorkload: () =>
       fc
         .tuple(oneOrTwo("sidecar", sidecar), fc.option(resources, { freq: 2 }))
@@ -74,6 +79,7 @@ export const CONTAINER_FEATURES: FeatureTable = {
   },
   secondContainer: {
     kinds: WORKLOAD_KINDS,
+    weight: 0.5,
     forWorkload(plan) {
       const image = isJob(plan) ? fc.constant(IMAGES.job) : fc.constantFrom(IMAGES.slow, IMAGES.flaky, IMAGES.stubborn);
       return fc
@@ -84,7 +90,7 @@ export const CONTAINER_FEATURES: FeatureTable = {
   /** A container fails twice, and each time all containers of its pod start again. */
   restartAllContainers: {
     kinds: SERVING_KINDS,
-    weight: 0.3,
+    weight: 0.15,
     forWorkload: () =>
       fc.tuple(resources, fc.boolean()).map(([resources, isListed]) => {
         const exitCodes = isListed ? { operator: "In", values: [1] } : { operator: "NotIn", values: [0] };
