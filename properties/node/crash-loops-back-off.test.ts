@@ -38,3 +38,15 @@ test("violated by a second restart without a wait", () => {
 test("violated by a wait that does not double", () => {
   expect(crashes([0, 10 * S, 10 * S])).toMatch(/^restart 3 /);
 });
+
+test("a new image has a backoff of its own", () => {
+  const run = new ClusterDrill(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
+  for (const [attempt, hash] of [
+    [0, "old"],
+    [2, "new"],
+  ] as const) {
+    const dead = containerOf("a", { attempt, hash, state: "exited", finishedAt: S });
+    runs(run, "runtime-1", dead, containerOf("a", { attempt: attempt + 1, hash, createdAt: S }));
+  }
+  expect(run.violated).toBeNull();
+});

@@ -19,7 +19,7 @@ export const crashLoopsBackOff: ClusterProperty = {
     const running = runningLedgerOf(context);
     const kubelets = new Map<string, KubeletConfig>();
     for (const { config, host } of context.processes) if (config.kind === "kubelet") kubelets.set(host, config);
-    /** By host, then by pod and container: the latest restart since the kubelet started. */
+    /** By host, then by pod, container and its hash, which changes with the image: the latest restart since the kubelet started. */
     const restarts = new Map<string, Map<string, Restart>>();
     const bootedAt = new Map<string, number>();
     running.listen({
@@ -32,7 +32,7 @@ export const crashLoopsBackOff: ClusterProperty = {
         if (before?.state !== "exited" || before.hash !== container.hash) return;
         const counts = restarts.get(process.host) ?? new Map<string, Restart>();
         restarts.set(process.host, counts);
-        const key = `${container.podUid}/${container.container}`;
+        const key = `${container.podUid}/${container.container}/${container.hash}`;
         const last = counts.get(key);
         const count = last === undefined || mayBeForgotten(last, before, container, config) ? 1 : last.count + 1;
         counts.set(key, {

@@ -25,3 +25,11 @@ test("violated by a delete of a pod that nobody has deleted, or whose end the AP
   for (const pod of [{ deleting: false }, { phase: "Running" }])
     expect(deletes("kubelet-1", { preconditions: { uid: "Pod-a" } }, pod)).toMatch(/before it is marked for deletion/);
 });
+
+test("holds for a pod that the write of its last status has removed", () => {
+  const pod = podOf("a", { node: "node-1", deleting: true });
+  const run = new ClusterDrill(kubeletDeletesWhatItWasTold).put(pod).remove(pod);
+  const options = { preconditions: { uid: "Pod-a" } };
+  run.call("kubelet-1", { verb: "delete", resource: "pods", namespace: "default", name: "a", options });
+  expect(run.violated).toBeNull();
+});

@@ -35,7 +35,8 @@ export const kubeletDeletesWhatItWasTold: ClusterProperty = {
             uid,
             node: nodes.get(uid) ?? null,
           });
-        else if (!ended.has(uid))
+        // The write of a status may itself remove a pod without a grace period, and is then never stored.
+        else if (!ended.has(uid) && calls.ledger.byUid(uid))
           context.violate(`${id} deletes pod ${key} before it is marked for deletion and has a terminal phase`, {
             uid,
           });
