@@ -28,7 +28,7 @@ const WRITTEN_BY_THE_CLUSTER: Readonly<Record<string, string>> = {
 };
 
 /** Fields whose names occur in the models, and that are never generated. This list may only shrink. */
-const NOT_GENERATED: readonly string[] = ["LifecycleHandler.tcpSocket.port"];
+const NOT_GENERATED: readonly string[] = [];
 
 const MODELS = join(PROJECT_ROOT, "models");
 const sources = readdirSync(MODELS, { recursive: true, encoding: "utf8" })
