@@ -24,3 +24,10 @@ test("violated out of order", () => {
     /web-0 is not ready/,
   );
 });
+
+test("a surplus pod that is not ready waits for a lower one, unless it has ended", () => {
+  const deleting = (last: ReturnType<typeof pod>) =>
+    story({ replicas: 1 }, pod(0), pod(1, { ready: false }), last).deletes(last).violated;
+  expect(deleting(pod(2, { ready: false }))).toMatch(/web-1 is not ready/);
+  expect(deleting(pod(2, { phase: "Failed" }))).toBeNull();
+});

@@ -1,6 +1,7 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isTerminal } from "../cluster/objects.ts";
 import { unlessClaimingRevisions } from "./apps/revisions.ts";
 import { firstUnavailable, isOrdered, ordinalOf, ordinalsOf, podsIn } from "./apps/statefulsets.ts";
 import { createdBy, deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
@@ -30,7 +31,10 @@ function judge(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): 
   const surplus = [...pods.keys()].filter((other) => other !== ordinal && !wanted.includes(other));
   const above = surplus.find((other) => other > ordinal);
   if (above !== undefined) return `scales ${name} down, but ${set.metadata.name}-${above} still exists`;
-  // An available pod goes whatever the other surplus ones do (stateful_set_control.go, processCondemned).
-  const why = blocker(blocker([ordinal]) === null ? wanted : [...wanted, ...surplus]);
+  // An available pod goes whatever the other surplus ones do (stateful_set_control.go, processCondemned). One
+  // that has ended may go, too, because it can never become available.
+  const pod = pods.get(ordinal);
+  const isFree = blocker([ordinal]) === null || (pod !== undefined && isTerminal(pod));
+  const why = blocker(isFree ? wanted : [...wanted, ...surplus]);
   return why && `scales ${name} down, but ${why}`;
 }
