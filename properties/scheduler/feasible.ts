@@ -8,7 +8,7 @@ import type {
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
-import type { CSINode } from "../../models/scheduler/framework/listers.ts";
+import type { CSINode, VolumeAttachment } from "../../models/scheduler/framework/listers.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
@@ -123,6 +123,7 @@ export const STORAGE_RESOURCES = [
   "persistentvolumes",
   "storageclasses",
   "csinodes.storage.k8s.io",
+  "volumeattachments.storage.k8s.io",
 ] as const;
 
 export function storageOf(objects: <O>(resource: string) => readonly O[]): Storage {
@@ -136,6 +137,7 @@ export function storageOf(objects: <O>(resource: string) => readonly O[]): Stora
     volumes: objects<PersistentVolume>("persistentvolumes"),
     classes: new Map(objects<StorageClass>("storageclasses").map((one) => [one.metadata.name, one])),
     csiNodes: objects<CSINode>("csinodes.storage.k8s.io"),
+    attachments: objects<VolumeAttachment>("volumeattachments.storage.k8s.io"),
   };
 }
 

@@ -17,7 +17,7 @@ export type Change =
   | ({ readonly kind: "placedPod" | "nominatedPod" } & Versions<Pod>)
   | { readonly kind: "waitingPod"; readonly before: Pod; readonly after: Pod }
   | ({ readonly kind: "node" } & Versions<Node>)
-  | { readonly kind: StorageResource; readonly before: KubeObject | null; readonly after: KubeObject };
+  | ({ readonly kind: StorageResource } & Versions<KubeObject>);
 
 type StorageResource = (typeof STORAGE_RESOURCES)[number];
 
@@ -50,7 +50,8 @@ export function changesBetween(old: SchedulerState, state: SchedulerState): read
   });
   for (const kind of STORAGE_RESOURCES)
     each<KubeObject>(kind, (before, after) => {
-      if (after !== null) changes.push({ kind, before, after });
+      // Only an attachment is in the way of a pod.
+      if ((after === null) === (kind === "volumeattachments.storage.k8s.io")) changes.push({ kind, before, after });
     });
   return changes;
 }

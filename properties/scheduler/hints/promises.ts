@@ -1,6 +1,7 @@
 /**
- * The changes for which a plugin must have a queueing hint. Kubernetes 1.36.3 lacks the hints for the others. These
- * are known findings, which `scheduler/waiting-pods-fit-nowhere` reports when a pod has really waited in vain.
+ * The changes for which a plugin must have a queueing hint. Kubernetes 1.36.3 lacks the hints for the others. Those
+ * that are named here are known findings, which `scheduler/waiting-pods-fit-nowhere` reports when a pod has really
+ * waited in vain.
  */
 import type { Node, Pod, PodAffinityTerm } from "../../../models/machinery/kinds/index.ts";
 import type { CSINode } from "../../../models/scheduler/framework/listers.ts";
@@ -32,6 +33,9 @@ export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
       return plugin === "VolumeBinding";
     case "csinodes.storage.k8s.io":
       return plugin === "NodeVolumeLimits" && keepsLimits(change.before as CSINode | null, change.after as CSINode);
+    case "volumeattachments.storage.k8s.io":
+      // The hint does not look at ephemeral volumes.
+      return plugin === "NodeVolumeLimits" && (pod.spec.volumes ?? []).some((one) => "persistentVolumeClaim" in one);
   }
 }
 

@@ -43,6 +43,17 @@ test("a volume counts once against the limit of its driver", () => {
   expect(refused(claiming("two"), [claiming("one", "n1")])).toEqual(["NodeVolumeLimits"]);
 });
 
+test("an attached volume counts against the limit without a pod", () => {
+  const left = objectOf("PersistentVolume", "left", { spec: { csi: { driver: "d", volumeHandle: "left" } } });
+  const attachedTo = (nodeName: string) => {
+    const spec = { attacher: "d", nodeName, source: { persistentVolumeName: "left" } };
+    const attachments = [{ spec } as Loose];
+    return diskRefusals({ ...storage, volumes: [left], attachments }, [], claiming("one"), nodeOf("n1"));
+  };
+  expect(attachedTo("n2")).toEqual([]);
+  expect(attachedTo("n1")).toEqual(["NodeVolumeLimits"]);
+});
+
 test("the node is in one of the zones of a volume", () => {
   expect(refused(claiming("far"), [], "c")).toEqual([]);
   expect(refused(claiming("far"), [])).toEqual(["VolumeZone"]);

@@ -69,10 +69,24 @@ function volumeNamed({ volumes }: Storage, name: string | undefined): Persistent
 function exceedsLimit(storage: Storage, there: readonly Pod[], pod: Pod, node: Node): boolean {
   const drivers = storage.csiNodes?.find(({ metadata }) => metadata.name === node.metadata.name)?.spec?.drivers ?? [];
   return drivers.some(({ name, allocatable }) => {
-    const countOf = (pods: readonly Pod[]) => new Set(pods.flatMap((one) => volumesOf(storage, one, name))).size;
-    const count = countOf([...there, pod]);
-    return count > countOf(there) && count > (allocatable?.count ?? Number.POSITIVE_INFINITY);
+    const used = there.flatMap((one) => volumesOf(storage, one, name));
+    // As in Kubernetes, a volume of the pod counts twice if it is attached and no pod there uses it.
+    const added = new Set(volumesOf(storage, pod, name).filter((volume) => !used.includes(volume))).size;
+    const present = new Set([...used, ...attachedTo(storage, node, name)]).size;
+    return added > 0 && present + added > (allocatable?.count ?? Number.POSITIVE_INFINITY);
   });
+}
+
+/** The volumes that a driver has attached to the node, whether or not a pod uses them. */
+function attachedTo(storage: Storage, node: Node, driver: string): readonly string[] {
+  return (storage.attachments ?? []).flatMap(({ spec }) => {
+    if (spec?.nodeName !== node.metadata.name || spec.attacher !== driver) return [];
+    return csiSourceOf(volumeNamed(storage, spec.source?.persistentVolumeName))?.volumeHandle ?? [];
+  });
+}
+
+function csiSourceOf(volume: PersistentVolume | undefined) {
+  return volume?.spec.csi as { readonly driver: string; readonly volumeHandle: string } | undefined;
 }
 
 /** The volumes of a pod that belong to a driver. A claim without a volume stands for the one that it will get. */
@@ -83,7 +97,7 @@ function volumesOf(storage: Storage, pod: Pod, driver: string): readonly string[
     const volume = volumeNamed(storage, claim.spec.volumeName);
     if (volume === undefined)
       return storage.classes.get(claim.spec.storageClassName ?? "")?.provisioner === driver ? [key] : [];
-    const csi = volume.spec.csi as { readonly driver: string; readonly volumeHandle: string } | undefined;
+    const csi = csiSourceOf(volume);
     return csi?.driver === driver ? [csi.volumeHandle] : [];
   });
 }

@@ -4,7 +4,7 @@ import type {
   Pod,
   StorageClass,
 } from "../../../models/machinery/kinds/index.ts";
-import type { CSINode } from "../../../models/scheduler/framework/listers.ts";
+import type { CSINode, VolumeAttachment } from "../../../models/scheduler/framework/listers.ts";
 import { joinKey } from "../../cluster/objects.ts";
 
 export interface Storage {
@@ -14,6 +14,7 @@ export interface Storage {
   readonly classes: ReadonlyMap<string, StorageClass>;
   /** The limits that drivers have on nodes. */
   readonly csiNodes?: readonly CSINode[];
+  readonly attachments?: readonly VolumeAttachment[];
 }
 
 export function claimKeys({ spec, metadata }: Pod): readonly string[] {

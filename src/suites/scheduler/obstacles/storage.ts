@@ -1,4 +1,5 @@
 /** Obstacles that claims and volumes make. */
+import { ATTACHMENTS } from "../../../../models/machinery/attachments.ts";
 import { REGION_LABEL } from "../../../../models/machinery/well-known.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { fc } from "../../../harness/fast-check.ts";
@@ -86,6 +87,18 @@ export const STORAGE_OBSTACLES: ObstacleTable = {
         ],
       }),
     remedies: [deleteOccupant, (name) => kubectl.apply(0, 3, [csiNode(name, 2)])],
+  },
+  /** A volume that no pod uses is still attached to the node. */
+  "left-attached": {
+    draw: (name) => {
+      const spec = { attacher: DRIVER, nodeName: name, source: { persistentVolumeName: `${name}-old` } };
+      const attachment = { apiVersion: "storage.k8s.io/v1", kind: "VolumeAttachment", metadata: { name }, spec };
+      return fc.constant({
+        wish: onOwnNode(name, claimMountFields(name)),
+        objects: [bareNode(name, name), csiNode(name, 1), ...[name, `${name}-old`].flatMap(attachable), attachment],
+      });
+    },
+    remedies: [(name) => kubectl.delete(0, 3, objectRef(ATTACHMENTS, "", name))],
   },
   "no-claim": {
     draw: (name) => fc.constant({ wish: mounting(name) }),
