@@ -1,4 +1,4 @@
-import { mapGet } from "../../models/kernel/index.ts";
+import { mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { ApiState, Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
@@ -13,6 +13,17 @@ export function apiOf(state: ClusterState | null): ApiState | null {
 export function cachedObject(state: ClusterState | null, resource: ResourceName, key: string): KubeObject | null {
   const informer = apiOf(state)?.informers?.find(({ spec }) => spec.resource === resource);
   return informer === undefined ? null : (mapGet(informer.objects, key) ?? null);
+}
+
+/** The keys that an informer of a component has. */
+export function cachedKeys(state: ClusterState, resource: ResourceName): readonly string[] {
+  const informer = apiOf(state)?.informers?.find(({ spec }) => spec.resource === resource);
+  const keys: string[] = [];
+  if (informer !== undefined)
+    mapEach(informer.objects, "", null, (_object, key) => {
+      keys.push(key);
+    });
+  return keys;
 }
 
 /** Returns the filter of an informer; null: properties cannot read its selectors. */

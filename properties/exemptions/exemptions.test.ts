@@ -3,6 +3,7 @@ import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { EMPTY_QUEUE, queueAddRateLimited } from "../../models/machinery/client/workqueue.ts";
 import { forbidden, statusResponse } from "../../models/machinery/status.ts";
 import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
+import { daemonSetsConverge } from "../workloads/daemonsets-converge.ts";
 import { replicaSetsConverge } from "../workloads/replicasets-converge.ts";
 
 const MANAGER = "controller-manager-1";
@@ -51,10 +52,10 @@ test("a pod with an unbound claim is exempt only if no volume suits the claim", 
 describe("a pod that a quota refuses", () => {
   const quota = (pods: string) =>
     objectOf("ResourceQuota", "team", { status: { hard: { pods }, used: { pods: "1" } } });
-  const slots = (failures: number) => {
+  const slots = (failures: number, name = "replicaset") => {
     let queue = EMPTY_QUEUE;
     for (let i = 0; i < failures; i++) queue = queueAddRateLimited(queue, "default/web", 0);
-    return [{ name: "replicaset", queue }];
+    return [{ name, queue }];
   };
   /** The controller has failed this many times in a row, the last time at the quota. */
   const refused = (failures: number) => {
@@ -77,6 +78,25 @@ describe("a pod that a quota refuses", () => {
   test("is awaited when the quota has room, unless the retry is far away", () => {
     expect(refused(3).put(quota("2")).pending).toMatch(/has 1 of 2 pods/);
     expect(refused(20).put(quota("2")).exemptions).toMatchObject([{ reason: expect.stringMatching(/backs off/) }]);
+  });
+
+  test("exempts the status of a DaemonSet only if its last sync has counted a node that is gone", () => {
+    const daemons = objectOf("DaemonSet", "web", {
+      spec: { template: { spec: { containers: [] } } },
+      status: { observedGeneration: 1, desiredNumberScheduled: 2 },
+    });
+    const pendingWith = (cached: string) => {
+      const cluster = new ClusterDrill(daemonSetsConverge).put(node()).put(daemons).put(quota("1"));
+      const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
+      const id = cluster.call(MANAGER, request);
+      const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
+      const informers = [{ spec: { resource: "nodes" }, objects: mapSet(emptyOrderedMap<object>(), cached, {}) }];
+      cluster.step(MANAGER, { phase: "leading", api: { calls, informers }, slots: slots(2, "daemonset") });
+      cluster.answer(id, statusResponse(forbidden("pods", "b", "")));
+      return cluster.step(MANAGER, { slots: slots(3, "daemonset") }).pending;
+    };
+    expect(pendingWith("node-2")).toBeNull();
+    expect(pendingWith("node-1")).toMatch(/0 ready of 2/);
   });
 
   test("is not exempt if its controller does not retry", () => {

@@ -3,6 +3,7 @@ import type { ApiResponse, CreateRequest, ResourceName } from "../../models/mach
 import { refuserOf, storedPolicies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
+import { cachedKeys } from "../cluster/informers.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import type { Reason } from "./reasons.ts";
 
@@ -33,6 +34,8 @@ interface Refusal {
   readonly code: number;
   /** How many syncs in a row had failed before that one. */
   readonly failuresBefore: number;
+  /** For a DaemonSet, the nodes in the manager's cache at that time. */
+  readonly nodes: readonly string[];
 }
 
 /** The workloads whose controller was refused a new object, and has not succeeded since. */
@@ -71,13 +74,17 @@ export class Refusals {
     return refuser ?? (code === 403 && failures > AWAITED_FAILURES ? "backoff" : null);
   }
 
-  /** Whether the last sync of a refused workload ended before it wrote the status, which then waits for the retry. */
+  /**
+   * Whether the status of a refused workload waits for the retry: its last sync ended before it wrote the status, or it
+   * is a DaemonSet and counts a node that is gone. That controller ignores deletions of nodes (NewDaemonSetsController).
+   */
   isStatusLate(workload: Stored): boolean {
     const waiting = this.#waiting(workload);
     if (waiting === null || this.obstacleOf(workload) === null) return false;
     return (
       waiting.failures > waiting.failuresBefore + 1 ||
       waiting.request.resource === "controllerrevisions" ||
+      (workload.resource === "daemonsets" && waiting.nodes.some((node) => !this.#ledger.get("nodes", node))) ||
       this.#unwritten.has(`${workload.resource} ${workload.key}`)
     );
   }
@@ -103,7 +110,8 @@ export class Refusals {
     const slot = manager.slots[tag?.slot ?? -1];
     if (tag === undefined || slot === undefined) return;
     const failuresBefore = mapGet(slot.queue.failures, tag.key) ?? 0;
-    this.#refusals.set(`${slot.name} ${tag.key}`, { manager: from, request, code, failuresBefore });
+    const nodes = slot.name === "daemonset" ? cachedKeys(manager, "nodes") : [];
+    this.#refusals.set(`${slot.name} ${tag.key}`, { manager: from, request, code, failuresBefore, nodes });
   }
 
   #leader(id: ProcessId) {
