@@ -5,7 +5,7 @@ import {
 } from "../../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
-import { outage } from "../../../shared/episode.ts";
+import { onSend, outage } from "../../../shared/episode.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
@@ -30,7 +30,7 @@ const CONDITIONS = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUna
 function unattendedNode(name: string, zone: string) {
   return fc
     .record({
-      ready: fc.constantFrom(null, "True", "False", "False"),
+      ready: weighted<string | null>([1, null], [1, "True"], [4, "False"]),
       conditions: fc.subarray(CONDITIONS, { maxLength: 2 }),
     })
     .map(({ ready, conditions }) => ({
@@ -130,25 +130,23 @@ export const NODE_FEATURES: FeatureTable = {
   },
 
   /**
-   * A node with a pod reports that it is not ready, because its runtime is down. Mostly it also falls silent, before
-   * that or after its kubelet has made the pod ready again. All this takes long, so it begins early.
+   * A node with a pod reports that it is not ready, because its runtime is down. Mostly it also falls silent: before
+   * that, or as soon as its kubelet has made a pod ready again.
    */
   runtimeDown: {
     weight: 2,
     forCluster: (context) => {
       const { cast, graceMs } = context;
-      const silence = fc.oneof(
-        { weight: 1, arbitrary: fc.constant(null) },
-        { weight: 1, arbitrary: fc.nat(graceMs) },
-        { weight: 4, arbitrary: fc.integer({ min: graceMs * 1.125, max: graceMs * 1.25 }) },
-      );
       // A healthy runtime may be silent for one and a half periods of the node's status, so this must be longer.
-      const system = { config: { kubelet: { runtimeDownMs: graceMs / 2 } } };
-      const forMs = graceMs * 1.5;
-      return fc.tuple(fc.integer({ min: 5000, max: 7000 }), anyIndex(context), silence).map(([atMs, at, afterMs]) => {
-        const nodeName = cast.nodes[at]!;
-        const faults = [outage("kill", { atMs }, cast.runtimes[at]!, afterMs === null ? forMs : 3 * graceMs)];
-        if (afterMs !== null) faults.push(outage("partition", { atMs: atMs + afterMs }, nodeName, forMs));
+      const runtimeDownMs = graceMs / 2;
+      const silence = weighted([1, "never"], [1, "early"], [4, "late"]);
+      return fc.tuple(fc.integer({ min: 8000, max: 12_000 }), anyIndex(context), silence).map(([atMs, at, when]) => {
+        const [nodeName, kubelet] = [cast.nodes[at]!, cast.kubelets[at]!];
+        const faults = [outage("kill", { atMs }, cast.runtimes[at]!, (when === "never" ? 1.5 : 3) * graceMs)];
+        const restored = { atMs: atMs + runtimeDownMs, on: onSend(kubelet, "apiCall patch pods/status") };
+        if (when === "late") faults.push(outage("kill", restored, kubelet, 1.5 * graceMs));
+        if (when === "early") faults.push(outage("partition", { atMs }, nodeName, 1.5 * graceMs));
+        const system = { config: { kubelet: { runtimeDownMs } } };
         return { objects: [barePod({ name: "resident" }, { nodeName })], faults, system };
       });
     },
@@ -169,7 +167,7 @@ export const NODE_FEATURES: FeatureTable = {
 
   /** Nodes without a kubelet join the first zone and a new one, and so disrupt them at little cost. They go later. */
   unattendedNodes: {
-    weight: 1.2,
+    weight: 2,
     forCluster: (context) =>
       fc.tuple(weighted([1, 0], [1, 2], [4, 3]), weighted([1, 0], [3, 1], [1, 2])).chain(([lost, apart]) => {
         const zones = [...Array<string>(lost).fill("zone-1"), ...Array<string>(apart).fill("zone-apart")];
@@ -185,7 +183,7 @@ export const NODE_FEATURES: FeatureTable = {
             workload: objects.flatMap((node) => [
               kubectl.apply(atMs, SESSION, [node]),
               kubectl.delete(
-                Math.min(context.chaosMs, atMs + 3 * context.graceMs),
+                Math.min(context.chaosMs, atMs + 2 * context.graceMs),
                 SESSION,
                 nodeRef(node.metadata.name),
               ),
