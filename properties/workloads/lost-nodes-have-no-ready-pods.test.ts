@@ -28,6 +28,11 @@ test("holds at first, after a try, when the pods are not ready, and while no nod
   expect(later(renews(story("Unknown")))).toBeNull();
 });
 
+test("holds when a pod was not ready in between", () => {
+  const marked = renews(renews(story("True")).sees("pods", pod("False")));
+  expect(later(marked.sees("pods", pod("True")))).toBeNull();
+});
+
 test("violated when a pod stays ready on an unknown node", () => {
   expect(later(renews(story("True")))).toBe(
     "controller-manager-1 leaves pod default/a ready on node-1, which it has seen as unknown for 60000 ms",

@@ -12,7 +12,7 @@ const LOOKS = 8;
 /** A node that a leader has found unknown. */
 interface Lost {
   readonly sinceUs: Micros;
-  /** Pods that were ready there at that time, as far as the leader saw. */
+  /** Pods that have been ready there since, as far as the leader saw. A kubelet may make a marked pod ready again. */
   readonly pods: Set<Uid>;
   /** The leader has tried to write the status of some pod of the node. */
   asked: boolean;
@@ -72,8 +72,12 @@ function look(context: ClusterContext, process: ClusterProcess, acting: Map<stri
   for (const name of lost.keys()) if (!ready || !unknown.has(name)) lost.delete(name);
   if (!ready || unknown.size === 0) return;
   const patienceUs = LOOKS * periodOf(process);
-  for (const name of unknown)
-    if (!lost.has(name)) lost.set(name, { sinceUs: now, pods: readyOn(process, name), asked: false });
+  for (const name of unknown) {
+    const pods = readyOn(process, name);
+    const before = lost.get(name);
+    if (before === undefined) lost.set(name, { sinceUs: now, pods, asked: false });
+    else for (const uid of before.pods) if (!pods.has(uid)) before.pods.delete(uid);
+  }
   const late = new Set(
     [...lost].filter(([, one]) => !one.asked && now - one.sinceUs > patienceUs).map(([name]) => name),
   );
