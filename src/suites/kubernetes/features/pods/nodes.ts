@@ -85,7 +85,9 @@ function restartsBesideOldPod(context: FeatureContext): Arbitrary<ClusterPart> {
     .tuple(nodeRestarts(context), anyNode(context), image, readinessProbe, someOf({ startupProbe: killingProbe(0) }))
     .map(([faults, node, image, probe, startup]) => {
       const containers = [{ name: "main", image, readinessProbe: { ...probe, periodSeconds: 3 }, ...startup }];
-      return { faults, workload: boundPod(context, "old", node, { spec: { containers } }, 1000) };
+      // Any other pod without requests would be the first to be evicted.
+      const spec = { containers, priorityClassName: "system-node-critical" };
+      return { faults, workload: boundPod(context, "old", node, { spec }, 1000) };
     });
 }
 
