@@ -17,6 +17,13 @@ describe("a ready endpoint", () => {
     expect(drill().put(slice(["10.0.0.2", "leaving"])).violated, "not said to be ready").toBeNull();
   });
 
+  test("holds if an earlier version of the service published all addresses", () => {
+    const changed = drill()
+      .put(service("web", { publishNotReadyAddresses: true }))
+      .put(service("web"));
+    expect(changed.put(pod("10.0.0.2", { ready: false })).put(slice(["10.0.0.2", "ready"])).violated).toBeNull();
+  });
+
   test("violated by an unknown pod, another UID, a pod that was never ready, or another address", () => {
     expect(drill().put(slice(["10.0.0.2", "ready"])).violated).toMatch(/there was no such pod/);
     expect(drill().put(slice(["10.0.0.1", "ready", "other"])).violated).toMatch(/there was no such pod/);

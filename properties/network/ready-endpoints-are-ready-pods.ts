@@ -2,7 +2,7 @@ import type { Endpoint, EndpointSlice, Pod, Service } from "../../models/machine
 import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, isReady, isTerminal, namespaceOf } from "../cluster/objects.ts";
+import { isDeleting, isReady, isTerminal, keyOf, namespaceOf } from "../cluster/objects.ts";
 
 /** How many versions of a pod are checked, beginning with the latest. */
 const VERSIONS_MAX = 64;
@@ -16,10 +16,15 @@ export const readyEndpointsAreReadyPods: ClusterProperty = {
     "kubernetes staging/src/k8s.io/endpointslice/utils.go, podToEndpoint, ShouldPodBeInEndpoints; kubernetes#99345, #109414, #78733",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
+    // The controller may still work from an earlier version of a service that published all addresses.
+    const published = new Set<string>();
+    ledger.on<Service>("services", ({ key, after }) => {
+      if (after?.spec.publishNotReadyAddresses === true) published.add(key);
+    });
     ledger.on<EndpointSlice>("endpointslices", ({ key, before, after, revision }) => {
       if (after === null) return;
       const service = serviceOf(ledger, key, after);
-      if (service === null || service.spec.publishNotReadyAddresses === true) return;
+      if (service === null || published.has(keyOf(service))) return;
       const known = new Set((before?.endpoints ?? []).filter(isSaidReady).map(nameOf));
       for (const endpoint of after.endpoints ?? []) {
         if (!isSaidReady(endpoint) || known.has(nameOf(endpoint))) continue;

@@ -57,7 +57,9 @@ const SERVICE_CHANGES = {
     kubectl.label(at[1], 0, service, { changed: "again" }),
   ],
   sliceEdited: (at, { name, namespace }) => [
-    kubectl.patch(at[0], 0, objectRef("endpointslices", namespace, `${name}-*`), { endpoints: [] }),
+    kubectl.patch(at[0], 0, objectRef("endpointslices", namespace, `${name}-*`), {
+      endpoints: [{ addresses: ["192.0.2.1"] }],
+    }),
   ],
 } as const satisfies Record<
   string,
@@ -75,7 +77,7 @@ function serviceChange(name: string, plan: WorkloadPlan, context: FeatureContext
     .record({
       change: fc.constantFrom(...Object.values(SERVICE_CHANGES)),
       spec: fc.constantFrom(...ENDPOINT_SPECS),
-      atMs: episodeStart(context, 2000),
+      atMs: episodeStart(context, 2000, 6000),
       afterMs: fc.constantFrom(100, 500),
       isLagging: fc.boolean(),
     })
