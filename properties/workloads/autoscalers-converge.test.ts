@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { autoscalersConverge } from "./autoscalers-converge.ts";
 
+const labels = { app: "web" };
 const containers = [{ name: "main", resources: { requests: { cpu: "500m" } } }];
 const web = (replicas: number) =>
-  objectOf("Deployment", "web", { spec: { replicas, template: { spec: { containers } } } });
+  objectOf("Deployment", "web", {
+    spec: { replicas, selector: { matchLabels: labels }, template: { spec: { containers } } },
+  });
 const resource = { name: "cpu", target: { type: "Utilization", averageUtilization: 80 } };
 const autoscaler = (load: string) =>
   objectOf("HorizontalPodAutoscaler", "web", {
@@ -33,4 +36,15 @@ test("pending while there are too many or too few", () => {
   expect(pending(2, "1600m")).toMatch(/a load for 4/);
   expect(pending(6, "9")).toMatch(/allows 5/);
   expect(pending(1, "100m")).toMatch(/at least 2/);
+});
+
+test("only the limits hold beside a pod that has succeeded, or that has no request", () => {
+  const beside = (pod: Loose) =>
+    new ClusterDrill(autoscalersConverge)
+      .put(web(4))
+      .put(autoscaler("800m"))
+      .put(podOf("old", { labels, ...pod })).pending;
+  expect(beside({ phase: "Failed", spec: { containers } })).toMatch(/a load for 2/);
+  expect(beside({ phase: "Succeeded", spec: { containers } })).toBeNull();
+  expect(beside({ phase: "Failed", spec: { containers: [{ name: "main" }] } })).toBeNull();
 });

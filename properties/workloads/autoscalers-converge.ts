@@ -1,7 +1,7 @@
 import type { Deployment, HorizontalPodAutoscaler, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Stored } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal, joinKey, namespaceOf, quantityOf, selects } from "../cluster/objects.ts";
+import { isDeleting, isTerminal, joinKey, namespaceOf, phaseOf, quantityOf, selects } from "../cluster/objects.ts";
 import { isReadyInTheFuture } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
@@ -56,7 +56,11 @@ export const autoscalersConverge: ClusterProperty = {
               pods.length > (target.spec.replicas ?? 1) || pods.some((pod) => requested(pod, "cpu") !== request);
             // A Deployment that has been paused since its creation has no pods to measure.
             const isEmpty = target.spec.paused === true && pods.length === 0;
-            const why = whyWrong(object, target, isShared || isEmpty || reasonOf(stored) !== null);
+            const why = whyWrong(
+              object,
+              target,
+              isShared || isEmpty || podsOf(target).some(distortsMetrics) || reasonOf(stored) !== null,
+            );
             if (why !== null)
               return `${kind} ${namespaceOf(key)}/${name} has ${target.spec.replicas ?? 1} replicas, ${why}`;
           }
@@ -67,6 +71,14 @@ export const autoscalersConverge: ClusterProperty = {
     );
   },
 };
+
+/**
+ * A pod that has succeeded counts as one without metrics, which dampens each change. One without a request makes the
+ * metric invalid, even if it has failed (replica_calculator.go, groupPods and calculateRequests).
+ */
+function distortsMetrics(pod: Pod): boolean {
+  return phaseOf(pod) === "Succeeded" || Number.isNaN(requested(pod, "cpu"));
+}
 
 function whyWrong({ metadata, spec }: HorizontalPodAutoscaler, target: Deployment, isBlocked: boolean): string | null {
   const { minReplicas = 1, maxReplicas, metrics = [] } = spec;
