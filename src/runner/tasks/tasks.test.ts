@@ -5,7 +5,12 @@ import { type PatchedFinding, ViolationAttributor } from "./judge.ts";
 import { performTask } from "./tasks.ts";
 
 const BUG = { patch: { name: "bug", edits: [] }, properties: null };
-const finding = (name: string) => ({ id: name, suites: ["raft"], properties: ["test"], patch: { name, edits: [] } });
+const finding = (name: string): PatchedFinding => ({
+  id: name,
+  suites: ["raft"],
+  properties: ["test"],
+  patch: { name, edits: [] },
+});
 
 /** Its one property is violated with the bug, unless the patch "fix" is applied too. */
 async function suite(_name: string, patches: readonly { readonly name: string }[] = []): Promise<AnySuite> {
