@@ -18,7 +18,7 @@ import type { NodePlan } from "../kubernetes/features/scheduling/nodes.ts";
 export const POOL = "example.com/pool";
 const POOL_TAINT = { key: POOL, effect: "NoSchedule" } as const;
 
-export interface BareNodePlan extends Partial<NodePlan> {
+interface BareNodePlan extends Partial<NodePlan> {
   readonly unschedulable?: boolean;
   /** The size in bytes of each image that it has. */
   readonly images?: Readonly<Record<string, number>>;

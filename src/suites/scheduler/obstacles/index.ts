@@ -3,6 +3,7 @@
  * Here each pod meets one obstacle, and then one of the events that remove it.
  */
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
 import { DEDICATED, GPU } from "../../kubernetes/features/scheduling/nodes.ts";
 import { weighted } from "../../shared/arbitrary.ts";
@@ -59,15 +60,19 @@ function trialOf({ kind, remedy }: (typeof CASES)[number]): Arbitrary<Trial> {
   return draw(name).chain((obstacle) =>
     fc
       .record({
-        variant: hasOccupant(name, obstacle) ? withOccupant : withoutOccupant,
+        variant: variantsOf(name, obstacle),
         remedyMs: fc.integer({ min: OBSTACLES_MS - 2000, max: OBSTACLES_MS }),
       })
       .map((drawn) => ({ ...obstacle, ...drawn, name, remedy: remedies[remedy]!(name) })),
   );
 }
 
-function hasOccupant(name: string, { objects = [] }: Obstacle): boolean {
-  return objects.some(({ metadata }) => (metadata as { readonly name: string }).name === occupantOf(name));
+function variantsOf(name: string, { objects = [] }: Obstacle): Arbitrary<Variant> {
+  const isOccupant = ({ metadata }: ManifestSpec) => (metadata as { readonly name: string }).name === occupantOf(name);
+  if (objects.some(isOccupant)) return withOccupant;
+  // Until the volume controller has bound such a claim, the pod does not reach its obstacle.
+  const namesVolume = ({ spec }: ManifestSpec) => Object.hasOwn((spec ?? {}) as object, "volumeName");
+  return objects.some(namesVolume) ? fc.constant<Variant>("plain") : withoutOccupant;
 }
 
 /**
