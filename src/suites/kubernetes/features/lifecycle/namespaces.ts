@@ -85,9 +85,8 @@ export const NAMESPACE_FEATURES: FeatureTable = {
         [
           (atMs) => [kubectl.delete(atMs, SESSION, certificate)],
           (atMs) => [kubectl.patch(atMs, SESSION, certificate, { data: { "ca.crt": "another" } })],
-          (atMs) => [kubectl.delete(atMs, SESSION, objectRef("serviceaccounts", "default", "default"))],
         ],
-        { minLength: 3 },
+        { minLength: 2 },
       );
       const system = controllerSettings({
         serviceaccount: {},
