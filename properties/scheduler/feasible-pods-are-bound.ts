@@ -2,7 +2,15 @@ import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { conditionOf } from "../cluster/objects.ts";
-import { contestedPods, fitsOn, knownToStore, priorityOf, STORAGE_RESOURCES, waitsForNode } from "./feasible.ts";
+import {
+  contestedExemption,
+  contestedPods,
+  fitsOn,
+  knownToStore,
+  priorityOf,
+  STORAGE_RESOURCES,
+  waitsForNode,
+} from "./feasible.ts";
 
 /** The resources that filters read. While none of them changes, each poll has the same answer. */
 const READ = ["pods", "nodes", "namespaces", ...STORAGE_RESOURCES];
@@ -26,19 +34,30 @@ export const feasiblePodsAreBound: ClusterProperty = {
         if (revision !== last.revision) last = { revision, reason: firstFeasible(ledger) };
         return last.reason;
       },
+      exemptions: () => waitingPods(ledger).filter(isExemptIn(ledger)).map(contestedExemption),
     });
   },
 };
 
-function firstFeasible(ledger: ClusterLedger): string | null {
-  const waiting = [...ledger.all<Pod>("pods").values()].filter(({ object }) => waitsForNode(object));
-  if (waiting.length === 0) return null;
-  const known = knownToStore(ledger);
-  // Their victims are created again and again. Both fit for a moment each time, and then wait again.
+function waitingPods(ledger: ClusterLedger): readonly Pod[] {
+  return [...ledger.all<Pod>("pods").values()].map(({ object }) => object).filter(waitsForNode);
+}
+
+/** The victims of contested pods are created again and again. Both fit for a moment each time, and then wait again. */
+function isExemptIn(ledger: ClusterLedger): (pod: Pod) => boolean {
   const contested = contestedPods(ledger);
   const contestedPriority = Math.max(Number.NEGATIVE_INFINITY, ...contested.map(priorityOf));
-  for (const { key, object: pod } of waiting) {
-    if (priorityOf(pod) < contestedPriority || contested.includes(pod)) continue;
+  return (pod) => priorityOf(pod) < contestedPriority || contested.includes(pod);
+}
+
+function firstFeasible(ledger: ClusterLedger): string | null {
+  const waiting = waitingPods(ledger);
+  if (waiting.length === 0) return null;
+  const known = knownToStore(ledger);
+  const isExempt = isExemptIn(ledger);
+  for (const pod of waiting) {
+    if (isExempt(pod)) continue;
+    const key = `${pod.metadata.namespace}/${pod.metadata.name}`;
     const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one));
     if (node === undefined) continue;
     const said = conditionOf(pod.status?.conditions, "PodScheduled")?.message ?? "its condition gives no reason";

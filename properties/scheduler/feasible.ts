@@ -9,6 +9,7 @@ import type {
 } from "../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { CSINode, VolumeAttachment } from "../../models/scheduler/framework/listers.ts";
+import type { Exemption } from "../../src/checkers/property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
@@ -158,6 +159,14 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
       wideTerms(other).some(({ labelSelector }) => selects(labelSelector, pod.metadata.labels)),
     );
   });
+}
+
+/** The exemption of a pod that waits because of a preemption that may repeat forever. */
+export function contestedExemption({ metadata }: Pod): Exemption {
+  return {
+    object: `Pod ${metadata.namespace}/${metadata.name}`,
+    reason: "the victims of a preemption may keep returning",
+  };
 }
 
 /** The required anti-affinity terms that reach beyond a single node. */

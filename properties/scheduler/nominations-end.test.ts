@@ -23,4 +23,7 @@ test("not pending if anti-affinity keeps the pod out of its zone", () => {
   expect(pending(pendingPod("a", { status, spec: apart(ZONE) }))).toBeNull();
   expect(pending(pendingPod("a", { status }), pendingPod("b", { node: "n2", spec: apart(ZONE) }))).toBeNull();
   expect(pending(pendingPod("a", { status, spec: apart("kubernetes.io/hostname") }))).toContain("is nominated to n1");
+  expect(new ClusterDrill(nominationsEnd).put(pendingPod("a", { status, spec: apart(ZONE) })).exemptions).toEqual([
+    { object: "Pod default/a", reason: "the victims of a preemption may keep returning" },
+  ]);
 });

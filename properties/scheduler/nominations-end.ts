@@ -1,7 +1,7 @@
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { contestedPods, waitsForNode } from "./feasible.ts";
+import { contestedExemption, contestedPods, waitsForNode } from "./feasible.ts";
 
 /**
  * Ignores pods that anti-affinity keeps out of a whole zone: the pods in their way may be created again on another node
@@ -25,6 +25,7 @@ export const nominationsEnd: ClusterProperty = {
         }
         return null;
       },
+      exemptions: () => contestedPods(ledger).map(contestedExemption),
     });
   },
 };
