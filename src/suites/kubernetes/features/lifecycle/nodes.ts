@@ -1,6 +1,7 @@
 import {
   EXCLUDE_DISRUPTION_LABEL,
   OUT_OF_SERVICE_TAINT,
+  REGION_LABEL,
   ZONE_LABEL,
 } from "../../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
@@ -36,7 +37,7 @@ function unattendedNode(name: string, zone: string) {
     .map(({ ready, conditions }) => ({
       apiVersion: "v1",
       kind: "Node",
-      metadata: { name, labels: { [ZONE_LABEL]: zone } },
+      metadata: { name, labels: { [REGION_LABEL]: "region-1", [ZONE_LABEL]: zone } },
       status: {
         conditions: [
           ...(ready === null ? [] : [{ type: "Ready", status: ready }]),
