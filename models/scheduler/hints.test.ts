@@ -75,6 +75,15 @@ describe("an event of a node helps if", () => {
     expect(helps("TaintToleration", event, tolerant, withTaint("a", "b"), withTaint("b"))).toBe(true);
   });
 
+  test("its taints have changed, and the plugin has registered for new nodes but not for taints", () => {
+    const asked = (plugin: string) => helps(plugin, "node/updateTaint", named("p"), nodeOf("n"), withTaint("a"));
+    const ofNodes = ["NodeName", "NodeAffinity", "NodePorts", "NodeResourcesFit", "InterPodAffinity"];
+    const ofVolumes = ["VolumeRestrictions", "VolumeBinding", "VolumeZone"];
+    expect([...ofNodes, ...ofVolumes].filter((plugin) => !asked(plugin))).toEqual([]);
+    const others = ["TaintToleration", "NodeUnschedulable", "NodeVolumeLimits", "SchedulingGates"];
+    expect(others.filter(asked)).toEqual([]);
+  });
+
   test("it takes pods again, or is new", () => {
     const cordoned = nodeOf("n", "1", { unschedulable: true });
     expect(helps("NodeUnschedulable", "node/updateTaint", named("p"), cordoned, nodeOf("n"))).toBe(true);

@@ -48,6 +48,15 @@ test("leaves the hints that Kubernetes lacks to waiting-pods-fit-nowhere", () =>
   expect(after(before, stateOf(open, [], "InterPodAffinity"))).toBeNull();
 });
 
+test("a node that loses a taint counts as new for a plugin that ignores taints", () => {
+  const tainted = nodeOf("n1", { taints: [{ key: "t", effect: "NoSchedule" }] });
+  const ended = (others: readonly Loose[], place: string) =>
+    after(stateOf(tainted, others, "InterPodAffinity"), stateOf(open, others, "InterPodAffinity", place));
+  expect(ended([], "backoff")).toBeNull();
+  expect(ended([], "unschedulable")).toContain("the removal of a taint from Node n1 can make InterPodAffinity accept");
+  expect(ended([avoiding("a")], "unschedulable")).toBeNull();
+});
+
 test("a change during an attempt counts when the pod comes back", () => {
   const plugin = "NodeUnschedulable";
   const begun = stateOf(cordoned, [], plugin, "attempt");

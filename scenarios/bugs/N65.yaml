@@ -6,5 +6,5 @@ violates: [scheduler/helpful-events-requeue, scheduler/waiting-pods-fit-nowhere]
 faults: none
 edits:
   - file: models/scheduler/hints/nodes.ts
-    find: '{ plugin: "TaintToleration", resource: "node", actions: ["add", "updateTaint"], hint: taintGone }'
-    replace: '{ plugin: "TaintToleration", resource: "node", actions: ["add"], hint: taintGone }'
+    find: "const wasUntolerated = old === null || hasUntoleratedTaint((old as Node).spec?.taints, tolerations);"
+    replace: "const wasUntolerated = old === null;"

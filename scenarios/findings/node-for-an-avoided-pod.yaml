@@ -1,5 +1,7 @@
+# The hint also ignores a new node. That matters only if the scheduler first sees the node without its not-ready taint,
+# as after a relist: every change of taints has the pod tried again.
 id: node-for-an-avoided-pod
-title: A pod that only the anti-affinity of others keeps away is not tried again when a node is added
+title: A pod that only the anti-affinity of others keeps away is not tried again when a node moves to another topology domain
 reference: unreported; next to kubernetes#134393, which was about the end of such others
 affects: Kubernetes 1.36.3
 evidence: source

@@ -1,5 +1,5 @@
-# The pod has no affinity of its own, and the hint for new nodes looks at nothing else.
-title: A pod that others avoid waits for a node without them, and such a node comes
+# The pod has no affinity of its own, and the hint for nodes looks at nothing else.
+title: A pod that others avoid waits for a zone without them, and a node moves to such a zone
 suite: scheduler
 
 system:
@@ -15,24 +15,26 @@ system:
         affinity:
           podAntiAffinity:
             requiredDuringSchedulingIgnoredDuringExecution:
-              - { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: noisy } } }
+              - { topologyKey: topology.kubernetes.io/zone, labelSelector: { matchLabels: { app: noisy } } }
         containers: [{ name: main, image: "app:v1" }]
 
 workload:
-  - { kind: delete, atMs: 12000, resource: nodes, namespace: "", name: node-2, wait: false }
   - kind: apply
-    atMs: 15000
+    atMs: 8000
     objects:
       - apiVersion: v1
         kind: Pod
         metadata: { name: noisy, labels: { app: noisy } }
         spec:
           containers: [{ name: main, image: "app:v1" }]
+  - kind: label
+    atMs: 10000
+    resource: nodes
+    namespace: ""
+    name: node-2
+    values: { topology.kubernetes.io/zone: elsewhere }
 
-faults:
-  - { kind: kill, atMs: 30000, target: kubelet-2, downMs: 1000 }
-
-phases: { chaosMs: 60000 }
+phases: { chaosMs: 20000 }
 
 expect:
   verdict: violated

@@ -22,13 +22,25 @@ export interface Interest {
 }
 
 /** By `resource/action`. */
-const BY_EVENT: Readonly<Record<string, readonly Interest[]>> = byEvent([
-  ...NODE_HINTS,
-  ...POD_HINTS,
-  ...STORAGE_HINTS,
-]);
+const BY_EVENT: Readonly<Record<string, readonly Interest[]>> = byEvent(
+  withTaintUpdates([...NODE_HINTS, ...POD_HINTS, ...STORAGE_HINTS]),
+);
 
 const NONE: readonly Interest[] = Object.freeze([]);
+
+/**
+ * A plugin that registers for new nodes but not for changes of taints is registered for those too, without a hint
+ * (scheduler.go, buildQueueingHintMap; kubernetes#109437).
+ */
+function withTaintUpdates(interests: readonly Interest[]): readonly Interest[] {
+  const pluginsFor = (action: EventAction) =>
+    interests.filter((one) => one.resource === "node" && one.actions.includes(action)).map(({ plugin }) => plugin);
+  const registered = pluginsFor("updateTaint");
+  const added = pluginsFor("add")
+    .filter((plugin) => !registered.includes(plugin))
+    .map((plugin): Interest => ({ plugin, resource: "node", actions: ["updateTaint"], hint: null }));
+  return [...interests, ...added];
+}
 
 function byEvent(interests: readonly Interest[]): Readonly<Record<string, readonly Interest[]>> {
   const index: Record<string, Interest[]> = {};

@@ -17,6 +17,8 @@ export type Change =
   | ({ readonly kind: "placedPod" | "nominatedPod" } & Versions<Pod>)
   | { readonly kind: "waitingPod"; readonly before: Pod; readonly after: Pod }
   | ({ readonly kind: "node" } & Versions<Node>)
+  /** A node that has lost a taint, as each new one does when it becomes ready. It counts as new once more. */
+  | { readonly kind: "untaintedNode"; readonly before: Node; readonly after: Node }
   | ({ readonly kind: StorageResource } & Versions<KubeObject>);
 
 type StorageResource = (typeof STORAGE_RESOURCES)[number];
@@ -47,6 +49,8 @@ export function changesBetween(old: SchedulerState, state: SchedulerState): read
   });
   each<Node>("nodes", (before, after) => {
     if (before === null || after === null || !isAlike(before, after)) changes.push({ kind: "node", before, after });
+    if (before !== null && after !== null && hasLostTaint(before, after))
+      changes.push({ kind: "untaintedNode", before, after });
   });
   for (const kind of STORAGE_RESOURCES)
     each<KubeObject>(kind, (before, after) => {
@@ -68,6 +72,10 @@ function changesOfWaitingPod(old: SchedulerState, before: Pod, after: Pod | null
     ...(nominated === after.status?.nominatedNodeName ? [] : released(nominated)),
     ...(isSame ? [] : [{ kind: "waitingPod", before, after } as const]),
   ];
+}
+
+function hasLostTaint(before: Node, after: Node): boolean {
+  return uidOf(before) === uidOf(after) && (after.spec?.taints ?? []).length < (before.spec?.taints ?? []).length;
 }
 
 function isAlike(one: Node, two: Node): boolean {

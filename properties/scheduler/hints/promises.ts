@@ -12,6 +12,18 @@ import type { Change } from "./changes.ts";
 
 const AMONG_PODS = ["PodTopologySpread", "InterPodAffinity"];
 
+/** The plugins that register for new nodes, and ignore taints (kubernetes#109437). */
+const IGNORING_TAINTS = [
+  "NodeName",
+  "NodeAffinity",
+  "NodePorts",
+  "NodeResourcesFit",
+  "InterPodAffinity",
+  "VolumeRestrictions",
+  "VolumeBinding",
+  "VolumeZone",
+];
+
 /** Whether the plugin must have the pod tried again if the change makes it accept a node. */
 export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
   switch (change.kind) {
@@ -25,6 +37,8 @@ export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
       return uidOf(change.after) === uidOf(pod) && hasSameSpreadKeys(change.before, change.after);
     case "node":
       return isPromisedForNode(plugin, pod, change.before, change.after);
+    case "untaintedNode":
+      return IGNORING_TAINTS.includes(plugin);
     case "persistentvolumeclaims":
       return plugin === "VolumeBinding" || (plugin === "VolumeRestrictions" && change.before === null);
     case "persistentvolumes":

@@ -44,6 +44,8 @@ export function trialsOf(state: SchedulerState, change: Change): readonly Trial[
       const holding = (node: Node | null) => view({ pods: plain, nodes: replaced(nodes, change, node) });
       return [[holding(change.before), holding(change.after)]];
     }
+    case "untaintedNode":
+      return [[view({ nodes: replaced(nodes, change, null) }), view({ nodes: replaced(nodes, change, change.after) })]];
     default: {
       const holding = (object: KubeObject | null): View => ({
         ...view({}),
