@@ -1,9 +1,13 @@
 import { CONTROLLERS } from "../models/controllers/index.ts";
 import { Drill, type Ending } from "../models/controllers/testing/drill.ts";
 import type { Micros } from "../models/kernel/index.ts";
-import type { ApiRequest } from "../models/machinery/api.ts";
+import type { ApiRequest, ApiResponse } from "../models/machinery/api.ts";
+import { exponentialBackoff } from "../models/machinery/client/backoff.ts";
+import { CONTROLLER_RATE_LIMITS } from "../models/machinery/client/workqueue.ts";
 import type { Json, KubeObject } from "../models/machinery/kinds/index.ts";
+import { revisionOf } from "../models/machinery/meta.ts";
 import { mergePatchBetween } from "../models/machinery/patch.ts";
+import { resourceOfKind } from "../models/machinery/resources.ts";
 import { titleOf } from "./recorder.ts";
 import { nameOf, type Transcript } from "./transcript.ts";
 
@@ -18,31 +22,58 @@ export interface Asked {
 /** A controller that reads the calendar clock of the transcript. */
 class Follower extends Drill<unknown, unknown, unknown> {
   override readonly skewUs = 0;
+
+  /** Leaves the sync that waits to a worker of its own, and gives the way to answer it. */
+  park(): Resume {
+    const { waiting } = this;
+    this.waiting = null;
+    return (response) => {
+      this.waiting = waiting;
+      return this.answer(response);
+    };
+  }
 }
 
-/** client-go's rate limiter of controllers: 5 ms, doubling. */
-const BACKOFF_US = 5000;
+type Resume = (response: ApiResponse | null) => ApiRequest | Ending;
+
+/** A sync that waits for an answer. `call` is its request in the transcript, once that has come. */
+interface Worker {
+  readonly key: string;
+  readonly request: string;
+  readonly resume: Resume;
+  call: string | null;
+}
 
 /** Shows the model's controller a transcript, and gives what it asks for. */
 export function followModel(transcript: Transcript): readonly Asked[] {
   const controller = CONTROLLERS.find(({ name }) => name === transcript.controller)!;
-  const drill = new Follower(controller, {}, transcript.startsAt);
+  const drill = new Follower(controller, transcript.settings ?? {}, transcript.startsAt);
+  const { baseUs, maxUs } = controller.rateLimits ?? CONTROLLER_RATE_LIMITS;
   const versions = new Map<string, KubeObject>();
   const asked: Asked[] = [];
-  let waits = false;
-  let failures = 0;
+  const workers = new Map<string, Worker>();
+  const failures = new Map<string, number>();
 
   const take = (key: string, next: ApiRequest | Ending): void => {
-    waits = "verb" in next;
-    if ("verb" in next) asked.push({ at: drill.now, request: titleOf(next), body: bodyOf(next, versions) });
-    else if (next.kind !== "retry") failures = 0;
-    else drill.delayed.set(key, drill.now + BACKOFF_US * 2 ** failures++);
+    workers.delete(key);
+    if ("verb" in next) {
+      const request = titleOf(next);
+      asked.push({ at: drill.now, request, body: bodyOf(next, versions) });
+      workers.set(key, { key, request, resume: drill.park(), call: null });
+    } else if (next.kind !== "retry") failures.delete(key);
+    else {
+      const failed = failures.get(key) ?? 0;
+      const due = drill.now + exponentialBackoff(baseUs, maxUs, failed);
+      failures.set(key, failed + 1);
+      drill.delayed.set(key, Math.min(due, drill.delayed.get(key) ?? due));
+    }
   };
-  let working = "";
   const work = (): void => {
-    while (!waits && drill.queue.length > 0) {
-      [working = "", ...drill.queue] = drill.queue;
-      take(working, drill.sync(working));
+    while (workers.size < controller.workers) {
+      const key = drill.queue.find((queued) => !workers.has(queued));
+      if (key === undefined) return;
+      drill.queue = drill.queue.filter((queued) => queued !== key);
+      take(key, drill.sync(key));
     }
   };
   /** Delayed keys come at their own times. */
@@ -69,14 +100,33 @@ export function followModel(transcript: Transcript): readonly Asked[] {
       versions.set(`${nameOf(object)}@${object.metadata.resourceVersion}`, object);
     }
     if (step.kind === "shows") drill.show(step.object);
-    else if (step.kind === "hides") drill.hide(step.object);
-    else if (step.kind === "answers") take(working, drill.answer(step.response));
-    else work();
+    else if (step.kind === "hides") {
+      drill.reach(resourceOfKind(step.object.apiVersion, step.object.kind).name, revisionOf(step.object));
+      drill.hide(step.object);
+    } else if (step.kind === "lists") drill.reach(step.resource, Number(step.version));
+    else if (step.kind === "answers") {
+      const worker = [...workers.values()].find(({ call }) => call === step.call)!;
+      take(worker.key, worker.resume(step.response));
+    } else if (step.kind === "asks") {
+      work();
+      const worker = [...workers.values()].find(({ call, request }) => call === null && request === step.request);
+      // As for the real controller, nothing more is shown or answered.
+      if (worker === undefined) break;
+      worker.call = step.call;
+    }
   }
+  if (!started) drill.start();
   work();
-  passTo(transcript.endsAt);
+  passTo(transcript.endsAt + (transcript.quietUs ?? 0));
   work();
-  return asked;
+  return inOrder(asked);
+}
+
+/** Workers that ask at the same time do so in any order. `results/` has them by title. */
+function inOrder(asked: readonly Asked[]): readonly Asked[] {
+  return asked.toSorted(
+    (one, two) => one.at - two.at || Number(one.request > two.request) - Number(one.request < two.request),
+  );
 }
 
 function bodyOf(request: ApiRequest, versions: ReadonlyMap<string, KubeObject>): Json {
@@ -90,6 +140,8 @@ function bodyOf(request: ApiRequest, versions: ReadonlyMap<string, KubeObject>):
     }
     case "patch":
       return request.patch;
+    case "delete":
+      return { apiVersion: "v1", kind: "DeleteOptions", ...request.options } as Json;
     default:
       return null;
   }

@@ -1,3 +1,5 @@
+import { posix } from "node:path";
+import type { ResourceName } from "../models/machinery/api.ts";
 import type { Scenario } from "../src/harness/scenario.ts";
 import type { AnySuite } from "../src/harness/suite.ts";
 import { recordPart } from "./recorder.ts";
@@ -7,11 +9,30 @@ import type { Transcript } from "./transcript.ts";
 interface Part {
   readonly controller: string;
   readonly scenario: string;
+  /** The transcript begins at this time of the controller's calendar clock. It must be idle then. */
+  readonly fromMs?: number;
+  /** It ends at this time, if the run goes on. */
+  readonly toMs?: number;
   /** The property whose violation ends the run. */
   readonly until?: string;
-  /** Longer than in the scenario, to see what comes after. */
+  /** Other than in the scenario: longer to see what comes after, or shorter to keep the file small. */
   readonly chaosMs?: number;
   readonly settleMs?: number;
+  /** How long the real component is watched after the run, while nothing more is shown or answered. */
+  readonly quietMs?: number;
+  /** What is written down, if not all that the controller watches. */
+  readonly resources?: readonly ResourceName[];
+}
+
+const HOUR_MS = 3_600_000;
+
+/** The real scheduler tries every waiting pod again after five minutes, and looks for such pods every 30 s. */
+const FLUSH_MS = 330_000;
+
+/** The run ends while a pod waits that fits. The real scheduler then shows how long it leaves the pod waiting. */
+function notTriedAgain(scenario: string): Part {
+  const until = "scheduler/waiting-pods-fit-nowhere";
+  return { controller: "scheduler", scenario: `scheduler/${scenario}`, until, quietMs: FLUSH_MS };
 }
 
 export const PARTS: Readonly<Record<string, Part>> = {
@@ -37,16 +58,197 @@ export const PARTS: Readonly<Record<string, Part>> = {
     scenario: "scheduler/node-of-the-last-pod-goes",
     chaosMs: 336_000,
   },
+  "job-pod-first-seen-terminating": {
+    controller: "job",
+    scenario: "control-plane/job-pod-first-seen-terminating",
+    until: "workloads/jobs-end",
+    settleMs: 60_000,
+    quietMs: HOUR_MS,
+  },
+  "job-suspended": {
+    controller: "job",
+    scenario: "control-plane/suspended-job-cannot-finish",
+    chaosMs: 25_000,
+    settleMs: 0,
+  },
+  "job-behind-a-clock": {
+    controller: "job",
+    scenario: "control-plane/job-behind-a-clock",
+    settleMs: 0,
+  },
+  "cronjob-interval-with-a-deadline": {
+    controller: "cronjob",
+    scenario: "control-plane/cron-interval-with-a-deadline",
+    until: "workloads/batch/crons-act-in-time",
+    quietMs: HOUR_MS,
+  },
+  "endpointslice-cache-lags": {
+    controller: "endpointslice",
+    scenario: "control-plane/slice-cache-lags-while-pods-change",
+    until: "workloads/endpoints-follow-pods",
+    quietMs: HOUR_MS,
+  },
+  "endpointslice-deleted-under-a-new-leader": {
+    controller: "endpointslice",
+    scenario: "control-plane/slice-deleted-under-a-new-leader",
+    until: "workloads/endpoints-follow-pods",
+    quietMs: HOUR_MS,
+  },
+  "deployment-scaled-to-what-is-left": {
+    controller: "deployment",
+    scenario: "control-plane/scaled-to-what-is-left",
+    until: "workloads/deployments-converge",
+    quietMs: HOUR_MS,
+  },
+  "deployment-recreate-in-a-rollout": {
+    controller: "deployment",
+    scenario: "control-plane/recreate-in-a-rollout",
+    fromMs: 10_000,
+    until: "workloads/deployments-converge",
+    quietMs: HOUR_MS,
+  },
+  "replicaset-pod-never-seen": {
+    controller: "replicaset",
+    scenario: "control-plane/pod-gone-before-it-was-seen",
+    until: "workloads/replicasets-converge",
+    settleMs: 60_000,
+    quietMs: HOUR_MS,
+  },
+  "replicaset-status-of-a-predecessor": {
+    controller: "replicaset",
+    scenario: "control-plane/status-of-a-predecessor",
+    fromMs: 6000,
+  },
+  "daemonset-pod-never-seen": {
+    controller: "daemonset",
+    scenario: "control-plane/pod-gone-before-it-was-seen",
+    until: "workloads/daemonsets-converge",
+    settleMs: 60_000,
+    quietMs: HOUR_MS,
+  },
+  "daemonset-surge-behind-a-clock": {
+    controller: "daemonset",
+    scenario: "control-plane/surge-behind-a-clock",
+    until: "workloads/daemonsets-converge",
+    quietMs: HOUR_MS,
+  },
+  "daemonset-surge-under-pressure": {
+    controller: "daemonset",
+    scenario: "control-plane/surging-daemons-under-pressure",
+    fromMs: 5500,
+    // After this, the real controller deletes any one of several failed pods.
+    toMs: 9105,
+  },
+  "statefulset-update-ends-too-soon": {
+    controller: "statefulset",
+    scenario: "control-plane/update-that-ends-too-soon",
+    fromMs: 35_000,
+    until: "workloads/updates-end-available",
+  },
+  "statefulset-max-unavailable": {
+    controller: "statefulset",
+    scenario: "control-plane/broken-pod-uses-up-max-unavailable",
+    fromMs: 10_000,
+    until: "workloads/statefulsets-converge",
+    quietMs: HOUR_MS,
+  },
+  "statefulset-two-failed-surplus-pods": {
+    controller: "statefulset",
+    scenario: "control-plane/two-surplus-pods-have-failed",
+    until: "workloads/statefulsets-converge",
+    quietMs: HOUR_MS,
+  },
+  "statefulset-cache-lags": {
+    controller: "statefulset",
+    scenario: "control-plane/set-cache-lags-while-pods-change",
+    until: "workloads/statefulsets-converge",
+    fromMs: 11_000,
+    quietMs: HOUR_MS,
+  },
+  "statefulset-surplus-pod-owns-its-claim": {
+    controller: "statefulset",
+    scenario: "control-plane/surplus-pod-deleted-in-the-foreground",
+    until: "workloads/statefulsets-converge",
+    fromMs: 19_000,
+    quietMs: HOUR_MS,
+  },
+  "garbage-collector-pod-waits-for-its-claim": {
+    controller: "garbage-collector",
+    scenario: "control-plane/surplus-pod-deleted-in-the-foreground",
+    until: "workloads/statefulsets-converge",
+    resources: ["pods", "persistentvolumeclaims", "statefulsets"],
+    quietMs: HOUR_MS,
+  },
+  "garbage-collector-cycle": {
+    controller: "garbage-collector",
+    scenario: "control-plane/owners-in-a-cycle",
+    until: "workloads/deleted-objects-go",
+    resources: ["configmaps", "secrets"],
+    quietMs: HOUR_MS,
+  },
+  "garbage-collector-owner-replaced": {
+    controller: "garbage-collector",
+    scenario: "control-plane/owner-replaced-during-a-relist",
+    until: "workloads/dangling-dependents-go",
+    resources: ["configmaps", "secrets"],
+    quietMs: HOUR_MS,
+  },
+  "taint-eviction-shorter-toleration": {
+    controller: "taint-eviction",
+    scenario: "control-plane/second-taint-with-a-shorter-toleration",
+    until: "workloads/lifecycle/tolerations-last-their-time",
+    quietMs: 60_000,
+  },
+  "scheduler-disk-of-another-namespace": notTriedAgain("disk-of-another-namespace"),
+  "scheduler-two-kinds-to-avoid": notTriedAgain("one-of-two-kinds-to-avoid-goes"),
+  "scheduler-selected-namespace": notTriedAgain("friend-in-a-selected-namespace"),
+  "scheduler-node-for-an-avoided-pod": notTriedAgain("node-for-an-avoided-pod"),
+  "scheduler-pods-of-a-deleted-node-in-the-way": notTriedAgain("pods-of-a-deleted-node-in-the-way"),
+  "scheduler-room-of-a-pod-bound-elsewhere": notTriedAgain("room-of-a-pod-bound-elsewhere"),
+  "scheduler-spread-after-a-node-is-excluded": notTriedAgain("spread-after-a-node-is-excluded"),
+  "scheduler-spread-waits-for-a-terminating-pod": notTriedAgain("spread-waits-for-a-terminating-pod"),
+  "scheduler-volume-limit-and-a-new-node": {
+    ...notTriedAgain("volume-limit-and-a-new-node"),
+    scenario: "../upstream/scenarios/csi-node-before-its-node",
+  },
+  "scheduler-volume-of-a-failed-binding": notTriedAgain("volume-of-a-failed-binding"),
+  "scheduler-victims-go-early": {
+    controller: "scheduler",
+    scenario: "scheduler/victims-go-before-their-preemption-ends",
+    until: "scheduler/feasible-pods-are-bound",
+    quietMs: FLUSH_MS,
+  },
+  "scheduler-preemption-counts-terminating-pods": {
+    controller: "scheduler",
+    scenario: "scheduler/preemption-counts-terminating-pods",
+    settleMs: 0,
+  },
 };
 
 /** Runs the scenario of a part. `load` reads a scenario file. */
 export function transcriptOf(
-  { controller, scenario: name, until = "", chaosMs, settleMs }: Part,
+  {
+    controller,
+    scenario: name,
+    fromMs = 0,
+    toMs = Number.POSITIVE_INFINITY,
+    until = "",
+    chaosMs,
+    settleMs,
+    quietMs,
+    resources,
+  }: Part,
   load: (file: string) => { readonly suite: AnySuite; readonly scenario: Scenario },
 ): Transcript {
-  const file = `scenarios/${name}.yaml`;
+  const file = posix.normalize(`scenarios/${name}.yaml`);
   const { suite, scenario } = load(file);
   const { phases: own } = scenario;
   const phases = { ...own, chaosMs: chaosMs ?? own.chaosMs, settleMs: settleMs ?? own.settleMs };
-  return recordPart(suite, { ...scenario, phases }, { scenario: file, controller }, until);
+  const transcript = recordPart(
+    suite,
+    { ...scenario, phases },
+    { scenario: file, controller },
+    { fromUs: fromMs * 1000, toUs: toMs * 1000, until, resources },
+  );
+  return quietMs === undefined ? transcript : { ...transcript, quietUs: quietMs * 1000 };
 }

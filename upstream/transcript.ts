@@ -1,6 +1,6 @@
 import type { Micros } from "../models/kernel/index.ts";
 import type { ApiResponse, ResourceName } from "../models/machinery/api.ts";
-import type { Json, KubeObject } from "../models/machinery/kinds/index.ts";
+import type { Json, KubeObject, ResourceVersion } from "../models/machinery/kinds/index.ts";
 import { keyOf } from "../models/machinery/meta.ts";
 import { mergePatch, mergePatchBetween } from "../models/machinery/patch.ts";
 import { resourceOfKind } from "../models/machinery/resources.ts";
@@ -15,12 +15,16 @@ export interface Transcript {
   /** The file that the run came from, below the top of the project. */
   readonly scenario: string;
   readonly controller: string;
+  /** The settings of a controller that the scenario has changed. */
+  readonly settings?: object;
   /** What its informers watch. */
   readonly resources: readonly ResourceName[];
   /** When its informers had completed their first lists. */
   readonly startsAt: Micros;
   /** When the run ended: until then, it asked for nothing more. */
   readonly endsAt: Micros;
+  /** How long it is watched after that, while nothing more is shown or answered. */
+  readonly quietUs?: Micros;
   readonly steps: readonly TranscriptStep[];
 }
 
@@ -29,6 +33,10 @@ export type TranscriptStep =
   | { readonly kind: "shows"; readonly at: Micros; readonly object: KubeObject }
   /** An informer has lost it. */
   | { readonly kind: "hides"; readonly at: Micros; readonly object: KubeObject }
+  /** A watch has had its last event. What is shown or hidden of the resource from here on comes with the next list. */
+  | { readonly kind: "breaks"; readonly at: Micros; readonly resource: ResourceName }
+  /** The informer of a broken watch has its new list. */
+  | { readonly kind: "lists"; readonly at: Micros; readonly resource: ResourceName; readonly version: ResourceVersion }
   /** The controller of the run has made a request; what is in it is left to whoever follows the transcript. */
   | { readonly kind: "asks"; readonly at: Micros; readonly call: string; readonly request: string }
   /** It is answered; null: no answer came. */
@@ -43,6 +51,8 @@ interface Change {
 type Line = { readonly at: Micros } & (
   | { readonly shows: Change }
   | { readonly hides: Change }
+  | { readonly breaks: ResourceName }
+  | { readonly lists: ResourceName; readonly version: ResourceVersion }
   | { readonly asks: string; readonly call: string }
   | { readonly answers: string; readonly object: Change }
   | { readonly answers: string; readonly response: ApiResponse | null }
@@ -69,6 +79,10 @@ export function writeTranscript({ steps, ...about }: Transcript): string {
         return { at, shows: changeOf(step.object) };
       case "hides":
         return { at, hides: changeOf(step.object) };
+      case "breaks":
+        return { at, breaks: step.resource };
+      case "lists":
+        return { at, lists: step.resource, version: step.version };
       case "asks":
         return { at, asks: step.request, call: step.call };
       case "answers":
@@ -92,6 +106,8 @@ export function readTranscript(text: string): Transcript {
     const { at } = line;
     if ("shows" in line) return { kind: "shows", at, object: objectOf(line.shows) };
     if ("hides" in line) return { kind: "hides", at, object: objectOf(line.hides) };
+    if ("breaks" in line) return { kind: "breaks", at, resource: line.breaks };
+    if ("lists" in line) return { kind: "lists", at, resource: line.lists, version: line.version };
     if ("asks" in line) return { kind: "asks", at, call: line.call, request: line.asks };
     if (!("object" in line)) return { kind: "answers", at, call: line.answers, response: line.response };
     const response: ApiResponse = { kind: "object", object: objectOf(line.object), warnings: [] };

@@ -2,7 +2,7 @@ id: cron-interval-with-a-deadline
 title: A CronJob with an `@every` interval longer than its startingDeadlineSeconds never runs
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/batch/crons-act-in-time]
 scenario: scenarios/control-plane/cron-interval-with-a-deadline.yaml

@@ -2,7 +2,7 @@ id: daemonset-surge-behind-a-clock
 title: A rolling update of a DaemonSet with maxSurge stops when the controller's clock is behind
 reference: unreported; next to kubernetes#39785
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/daemonsets-converge]
 scenario: scenarios/control-plane/surge-behind-a-clock.yaml

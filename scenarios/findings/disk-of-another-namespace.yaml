@@ -2,7 +2,7 @@ id: disk-of-another-namespace
 title: A pod is not tried again when the pod that used its disk is deleted in another namespace
 reference: unreported; the hint of VolumeRestrictions skips other namespaces, which is right only for claims
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/disk-of-another-namespace.yaml

@@ -2,7 +2,7 @@ id: ended-pods-block-scaling-down
 title: An ordered StatefulSet never scales down if two of its surplus pods have ended
 reference: unreported; next to kubernetes#67250, where an ordered set waits for a broken pod
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/statefulsets-converge, workloads/end-state-is-desired, workloads/autoscalers-converge]
 scenario: scenarios/control-plane/two-surplus-pods-have-failed.yaml

@@ -2,7 +2,7 @@ id: endpointslices-back-off-behind-their-cache
 title: A Service keeps stale endpoints for many minutes after its EndpointSlice cache has lagged for seconds
 reference: unreported; the wait for the cache came with kubernetes#99345
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, network]
 properties: [workloads/endpoints-follow-pods, network/services-answer, workloads/end-state-is-desired]
 scenario: scenarios/control-plane/slice-cache-lags-while-pods-change.yaml

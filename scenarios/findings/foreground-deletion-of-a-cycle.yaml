@@ -2,7 +2,7 @@ id: foreground-deletion-of-a-cycle
 title: Objects that own each other stay for ever if all of them are being deleted in the foreground
 reference: unreported; a comment in attemptToDeleteItem says that its detection of cycles can fail in a race
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/deleted-objects-go]
 scenario: scenarios/control-plane/owners-in-a-cycle.yaml

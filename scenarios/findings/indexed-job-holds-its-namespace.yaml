@@ -2,7 +2,7 @@ id: indexed-job-holds-its-namespace
 title: A namespace is never deleted if a pod of a Job with backoffLimitPerIndex fails during the deletion
 reference: unreported; the pod keeps its finalizer by KEP-3850, and the Job outlasts its pods by KEP-5080
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/jobs-end, workloads/deleted-objects-go]
 scenario: scenarios/control-plane/indexed-job-holds-its-namespace.yaml

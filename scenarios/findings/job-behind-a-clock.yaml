@@ -2,7 +2,7 @@ id: job-behind-a-clock
 title: A Job cannot complete while the controller's clock is behind the time at which the Job started
 reference: unreported; the check came with kubernetes#123273
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/statuses-are-valid, workloads/jobs-end]
 scenario: scenarios/control-plane/job-behind-a-clock.yaml

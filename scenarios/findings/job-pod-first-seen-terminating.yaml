@@ -2,7 +2,7 @@ id: job-pod-first-seen-terminating
 title: A Job waits for ever for a new pod that its controller first sees while it is being deleted
 reference: unreported; next to kubernetes#131917, another expectation of a Job that is never met
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane]
 properties: [workloads/jobs-end]
 scenario: scenarios/control-plane/job-pod-first-seen-terminating.yaml

@@ -2,7 +2,7 @@ id: kubernetes-102551
 title: A rollout stops for ever if its Deployment is scaled to the present size of the old ReplicaSet
 reference: kubernetes#102551 (open fix kubernetes#138036)
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/deployments-converge, workloads/end-state-is-desired, workloads/replicasets-converge, workloads/writes-cease]
 scenario: scenarios/control-plane/scaled-to-what-is-left.yaml

@@ -2,7 +2,7 @@ id: kubernetes-124388
 title: A DaemonSet with maxSurge replaces failing pods without a backoff
 reference: kubernetes#124388, closed unfixed
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/failed-daemons-wait, workloads/daemonsets-converge]
 scenario: scenarios/control-plane/surging-daemons-under-pressure.yaml

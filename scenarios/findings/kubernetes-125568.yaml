@@ -2,7 +2,7 @@ id: kubernetes-125568
 title: A Deployment stops for ever if it gets the strategy Recreate and another size during a rolling update
 reference: kubernetes#125568, closed unfixed
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/apps/idle-deployments-are-done

@@ -2,7 +2,7 @@ id: kubernetes-136831
 title: The status of a StatefulSet reports a finished update before its pods have been ready for minReadySeconds
 reference: kubernetes#136831 (open fix kubernetes#139307)
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/updates-end-available]
 scenario: scenarios/control-plane/update-that-ends-too-soon.yaml

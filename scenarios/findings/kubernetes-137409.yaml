@@ -2,7 +2,7 @@ id: kubernetes-137409
 title: With the gate MaxUnavailableStatefulSet, a parallel StatefulSet never replaces a pod of a broken revision
 reference: kubernetes#137409 (fix kubernetes#137666; kubernetes#137904 turned the gate off)
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/statefulsets-converge, workloads/end-state-is-desired, workloads/autoscalers-converge]
 scenario: scenarios/control-plane/broken-pod-uses-up-max-unavailable.yaml

@@ -2,7 +2,7 @@ id: kubernetes-139161
 title: A pod with several anti-affinity terms is not tried again when the only pod in its way is deleted
 reference: kubernetes PR 139161, merged after 1.36
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/one-of-two-kinds-to-avoid-goes.yaml

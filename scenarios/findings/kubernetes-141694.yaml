@@ -2,7 +2,7 @@ id: kubernetes-141694
 title: A preemptor is not tried again if its victims are gone before its preemption has ended
 reference: kubernetes#141694, open; fix in PR 142294
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/nominations-end, scheduler/feasible-pods-are-bound, scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/victims-go-before-their-preemption-ends.yaml

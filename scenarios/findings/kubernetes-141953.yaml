@@ -2,7 +2,7 @@ id: kubernetes-141953
 title: A pod whose affinity selects namespaces by label is not tried again when a matching pod is created
 reference: kubernetes#141953, open; fix in PR 141954
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/friend-in-a-selected-namespace.yaml

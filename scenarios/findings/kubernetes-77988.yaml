@@ -2,7 +2,7 @@ id: kubernetes-77988
 title: A finalizer that is added during a deletion does not keep the object
 reference: kubernetes#77988, open; its fix, PR 129768, was reverted
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [apiserver/finalizers-hold, workloads/orphans-are-kept, workloads/gc-spares-live-owners]
 scenario: scenarios/control-plane/finalizer-added-during-a-deletion.yaml

@@ -4,7 +4,7 @@ id: node-for-an-avoided-pod
 title: A pod that only the anti-affinity of others keeps away is not tried again when a node moves to another topology domain
 reference: unreported; next to kubernetes#134393, which was about the end of such others
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/node-for-an-avoided-pod.yaml

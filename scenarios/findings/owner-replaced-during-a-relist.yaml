@@ -2,7 +2,7 @@ id: owner-replaced-during-a-relist
 title: Dependents are never collected if their owner is deleted and created again while the collector's watch is broken
 reference: unreported; the documentation of SharedInformer warns that it reports this as one update
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/lifecycle/garbage-goes-at-once, workloads/dangling-dependents-go, workloads/deleted-objects-go]
 scenario: scenarios/control-plane/owner-replaced-during-a-relist.yaml

@@ -2,7 +2,7 @@ id: pod-gone-before-it-was-seen
 title: A ReplicaSet or DaemonSet does not replace a new pod that was deleted before its controller saw it
 reference: unreported; a comment in kubernetes#129795 describes the lost events, and expects a delay of five minutes
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/replicasets-converge

@@ -2,7 +2,7 @@ id: pods-of-a-deleted-node-in-the-way
 title: A pod is not tried again when the node of the pod in its way is deleted, until that pod is deleted too
 reference: unreported; next to kubernetes#141354, which is about affinity
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/pods-of-a-deleted-node-in-the-way.yaml

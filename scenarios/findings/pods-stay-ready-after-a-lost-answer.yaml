@@ -2,7 +2,7 @@ id: pods-stay-ready-after-a-lost-answer
 title: The pods of a lost node stay ready if the controller gets no answer to the write that makes the node Unknown
 reference: unreported; kubernetes#50067 has the same effect after a restart
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/lost-nodes-have-no-ready-pods]
 scenario: scenarios/control-plane/node-unknown-without-an-answer.yaml

@@ -2,7 +2,7 @@ id: preemption-counts-terminating-pods
 title: Preemption subtracts pods that a spread constraint never counted, and so chooses the wrong victims
 reference: unreported; updateWithPod lacks the exceptions of countPodsMatchSelector (kubernetes#87621)
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/victims-are-needed, scheduler/preempts-when-allowed, scheduler/statuses-say-why, scheduler/decisions-are-the-naive-ones, scheduler/filters-are-exact, scheduler/waiting-pods-fit-nowhere, scheduler/feasible-pods-are-bound, scheduler/nominations-end]
 scenario: scenarios/scheduler/preemption-counts-terminating-pods.yaml

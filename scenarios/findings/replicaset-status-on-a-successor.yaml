@@ -2,7 +2,7 @@ id: replicaset-status-on-a-successor
 title: The status of a deleted ReplicaSet is written to a new one with the same name
 reference: unreported; the real DaemonSet controller does the same in scenarios/control-plane/daemonset-made-again.yaml
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [apiserver/observed-generation-not-ahead]
 scenario: scenarios/control-plane/status-of-a-predecessor.yaml

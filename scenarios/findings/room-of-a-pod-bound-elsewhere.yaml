@@ -2,7 +2,7 @@ id: room-of-a-pod-bound-elsewhere
 title: A pod is not tried again when a nominated pod in its way gets another node
 reference: unreported; next to kubernetes#126700, whose fix covers nominations that change in the status
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/room-of-a-pod-bound-elsewhere.yaml

@@ -2,7 +2,7 @@ id: shorter-toleration-is-ignored
 title: A pod outstays its toleration of a NoExecute taint if its eviction was already planned for a later time
 reference: kubernetes#108982, closed unfixed, about an edited toleration; kubernetes#102993 is about a longer one
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/lifecycle/tolerations-last-their-time]
 scenario: scenarios/control-plane/second-taint-with-a-shorter-toleration.yaml

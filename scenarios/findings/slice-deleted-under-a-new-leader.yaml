@@ -2,7 +2,7 @@ id: slice-deleted-under-a-new-leader
 title: A deleted EndpointSlice is not created again if the leading controller manager has never written it
 reference: unreported; the watch of slices came with kubernetes#85353
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, network]
 properties: [network/idle-slices-are-done, workloads/endpoints-follow-pods, workloads/end-state-is-desired]
 scenario: scenarios/control-plane/slice-deleted-under-a-new-leader.yaml

@@ -2,7 +2,7 @@ id: spread-after-a-node-is-excluded
 title: A pod is not tried again when its spread constraint no longer counts a node, because of its node affinity
 reference: unreported; next to kubernetes#110175, about hints and inclusion policies
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/spread-after-a-node-is-excluded.yaml

@@ -2,7 +2,7 @@ id: spread-waits-for-a-terminating-pod
 title: A pod is not tried again when a pod that its spread constraint counts begins to terminate
 reference: unreported; next to kubernetes#87621, since which such pods do not count
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/spread-waits-for-a-terminating-pod.yaml

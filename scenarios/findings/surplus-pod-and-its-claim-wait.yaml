@@ -2,7 +2,7 @@ id: surplus-pod-and-its-claim-wait
 title: A surplus pod of a StatefulSet that is deleted in the foreground and its claim wait for each other for ever
 reference: unreported; the claims of generic ephemeral volumes are spared this by podIsShutDown
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/statefulsets-converge, workloads/deleted-objects-go, workloads/end-state-is-desired]
 scenario: scenarios/control-plane/surplus-pod-deleted-in-the-foreground.yaml

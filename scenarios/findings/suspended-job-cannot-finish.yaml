@@ -2,7 +2,7 @@ id: suspended-job-cannot-finish
 title: A suspended Job that has succeeded or failed cannot finish, because its start time was cleared
 reference: unreported; kubernetes#132144 is the same for a Job with no completions
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/statuses-are-valid]
 scenario: scenarios/control-plane/suspended-job-cannot-finish.yaml

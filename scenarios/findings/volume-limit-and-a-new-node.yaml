@@ -2,7 +2,7 @@ id: volume-limit-and-a-new-node
 title: A pod that exceeds volume limits is not tried again when a node is added after its CSINode
 reference: unreported; NodeVolumeLimits registers for new CSINodes, but not for new nodes
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/volume-limit-and-a-new-node.yaml

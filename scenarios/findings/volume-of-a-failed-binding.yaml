@@ -2,7 +2,7 @@ id: volume-of-a-failed-binding
 title: A pod is not tried again when the volume that it needs is free again after a failed binding
 reference: unreported; the failure counts as the deletion of a pod, for which VolumeBinding does not register
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/volume-of-a-failed-binding.yaml

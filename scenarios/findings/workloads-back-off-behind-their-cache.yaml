@@ -2,7 +2,7 @@ id: workloads-back-off-behind-their-cache
 title: A StatefulSet, ReplicaSet or DaemonSet waits up to 1000 s after one failed request, if its cache has just lagged
 reference: unreported; the wait for the cache came with the gates StaleControllerConsistencyStatefulSet, ReplicaSet and DaemonSet
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/statefulsets-converge

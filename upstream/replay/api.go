@@ -2,30 +2,29 @@ package replay
 
 import (
 	"bytes"
-	"encoding/json"
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/kubernetes/scheme"
 )
 
 // api stands where the API server is for client-go. Watches get what the transcript shows; every other request waits
 // until the transcript answers it.
 type api struct {
 	mutex sync.Mutex
-	// first has the first lists, and version their resourceVersion.
-	first   map[string][]json.RawMessage
+	feeds map[string]*feed
+	// version is the resourceVersion of the first lists.
 	version int
-	watches map[string]*io.PipeWriter
 	asks    []*ask
+	// over is closed at the end. Some controllers make requests that their context does not end.
+	over <-chan struct{}
 }
 
 // ask is a request of the controller.
@@ -34,6 +33,7 @@ type ask struct {
 	title    string
 	body     []byte
 	taken    bool
+	answer   []byte
 	answered chan answer
 }
 
@@ -45,12 +45,16 @@ type answer struct {
 
 var verbs = map[string]string{"POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "delete", "GET": "get"}
 
+// expectedNode is the patch with which the scheduler names a pod's node before it binds volumes. The model's does not, so
+// it is answered at once. The scheduler does not read the answer.
+var expectedNode = regexp.MustCompile(`^\{"status":\{"nominatedNodeName":"[^"]+"\}\}$`)
+
 // RoundTrip takes a request of client-go.
 func (a *api) RoundTrip(request *http.Request) (*http.Response, error) {
 	title, resource := titleOf(request)
 	if request.URL.Query().Get("watch") != "" {
 		time.Sleep(syncPoll / 2)
-		return a.watch(request, resource), nil
+		return a.watch(request, resource)
 	}
 	var body []byte
 	if request.Body != nil {
@@ -64,6 +68,10 @@ func (a *api) RoundTrip(request *http.Request) (*http.Response, error) {
 	}
 	asked := &ask{at: time.Now(), title: title, body: body, answered: make(chan answer, 1)}
 	a.mutex.Lock()
+	if expectedNode.Match(body) {
+		asked.taken = true
+		asked.answered <- answer{http.StatusOK, []byte(`{"apiVersion":"v1","kind":"Pod"}`)}
+	}
 	a.asks = append(a.asks, asked)
 	a.mutex.Unlock()
 	select {
@@ -72,6 +80,8 @@ func (a *api) RoundTrip(request *http.Request) (*http.Response, error) {
 			return nil, fmt.Errorf("%s: the connection is lost", title)
 		}
 		return responseTo(request, answer), nil
+	case <-a.over:
+		return nil, fmt.Errorf("%s: the transcript is over", title)
 	case <-request.Context().Done():
 		return nil, request.Context().Err()
 	}
@@ -100,72 +110,18 @@ func (a *api) asked(transcript Transcript) ([]Asked, error) {
 	defer a.mutex.Unlock()
 	all := []Asked{}
 	for _, one := range a.asks {
-		body, err := read.changes(one.title, one.body)
+		before := read.before(one.title, one.body)
+		body, err := changes(before, one.body)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, Asked{one.at.Sub(epoch).Microseconds(), one.title, body})
+		all = append(all, Asked{one.at.Sub(epoch).Microseconds(), one.title, body, one.body, before, one.answer})
 	}
+	// Workers that ask at the same time do so in any order.
+	slices.SortStableFunc(all, func(one, two Asked) int {
+		return cmp.Or(cmp.Compare(one.At, two.At), cmp.Compare(one.Request, two.Request))
+	})
 	return all, nil
-}
-
-// list adds an object to a first list.
-func (a *api) list(change *Change) {
-	a.first[change.resource()] = append(a.first[change.resource()], change.Now)
-	version, _ := strconv.Atoi(versionOf(change.Now))
-	a.version = max(a.version, version)
-}
-
-// watch opens a watch that begins with the first list (sendInitialEvents), as reflectors ask since 1.35.
-func (a *api) watch(request *http.Request, resource schema.GroupVersionResource) *http.Response {
-	reader, writer := io.Pipe()
-	a.mutex.Lock()
-	defer a.mutex.Unlock()
-	a.watches[resource.Resource] = writer
-	var first bytes.Buffer
-	for _, object := range a.first[resource.Resource] {
-		first.Write(eventOf("ADDED", object))
-	}
-	first.Write(eventOf("BOOKMARK", bookmarkOf(resource, a.version)))
-	return &http.Response{
-		StatusCode: http.StatusOK,
-		Header:     http.Header{"Content-Type": {"application/json"}},
-		Body: struct {
-			io.Reader
-			io.Closer
-		}{io.MultiReader(&first, reader), reader},
-		Request: request,
-	}
-}
-
-func (a *api) send(kind string, change *Change) {
-	a.mutex.Lock()
-	writer := a.watches[change.resource()]
-	a.mutex.Unlock()
-	if writer != nil {
-		writer.Write(eventOf(kind, change.Now))
-	}
-}
-
-func eventOf(kind string, object json.RawMessage) []byte {
-	return fmt.Appendf(nil, `{"type":%q,"object":%s}`+"\n", kind, object)
-}
-
-// kinds has the kind of each resource of client-go's scheme: `pods` are of v1, Pod.
-var kinds = sync.OnceValue(func() map[schema.GroupVersionResource]schema.GroupVersionKind {
-	kinds := map[schema.GroupVersionResource]schema.GroupVersionKind{}
-	for kind := range scheme.Scheme.AllKnownTypes() {
-		plural, _ := meta.UnsafeGuessKindToResource(kind)
-		kinds[plural] = kind
-	}
-	return kinds
-})
-
-// bookmarkOf ends the first list of a watch.
-func bookmarkOf(resource schema.GroupVersionResource, version int) json.RawMessage {
-	apiVersion, kind := kinds()[resource].ToAPIVersionAndKind()
-	return fmt.Appendf(nil, `{"apiVersion":%q,"kind":%q,"metadata":{"resourceVersion":"%d","annotations":{"k8s.io/initial-events-end":"true"}}}`,
-		apiVersion, kind, version)
 }
 
 // titleOf names a request as the simulator does (`update replicasets default/web-1 status`), and gives its resource.

@@ -1,7 +1,9 @@
 package replay
 
 import (
+	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
@@ -32,15 +34,45 @@ func versionsIn(transcript Transcript) (versions, error) {
 	return versions, nil
 }
 
+// before gives the version that an update changes; for other requests, nil.
+func (v versions) before(title string, body []byte) json.RawMessage {
+	words := append(strings.Split(title, " "), "", "")
+	if words[0] != "update" {
+		return nil
+	}
+	return v[words[1]+" "+words[2]+"@"+versionOf(body)]
+}
+
 // changes makes an update readable: it gives what differs from the version that the controller had read. Other bodies
 // stay whole.
-func (v versions) changes(title string, body []byte) (json.RawMessage, error) {
-	words := append(strings.Split(title, " "), "", "")
-	before := v[words[1]+" "+words[2]+"@"+versionOf(body)]
-	if words[0] != "update" || before == nil {
+func changes(before, body []byte) (json.RawMessage, error) {
+	if len(body) == 0 {
+		return nil, nil
+	}
+	if before == nil {
 		return body, nil
 	}
-	return jsonpatch.CreateMergePatch(before, body)
+	patch, err := jsonpatch.CreateMergePatch(before, body)
+	if err != nil {
+		return nil, err
+	}
+	return withSortedEndpoints(patch)
+}
+
+// withSortedEndpoints makes a result the same each time: the controller adds endpoints to a slice in a random order.
+func withSortedEndpoints(patch []byte) (json.RawMessage, error) {
+	var slice struct {
+		Endpoints []json.RawMessage `json:"endpoints"`
+	}
+	if err := json.Unmarshal(patch, &slice); err != nil || slice.Endpoints == nil {
+		return patch, err
+	}
+	slices.SortFunc(slice.Endpoints, func(one, two json.RawMessage) int { return bytes.Compare(one, two) })
+	sorted, err := json.Marshal(slice)
+	if err != nil {
+		return nil, err
+	}
+	return jsonpatch.MergePatch(patch, sorted)
 }
 
 func versionOf(object []byte) string {

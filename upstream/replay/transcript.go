@@ -16,20 +16,25 @@ import (
 
 // Transcript is a file written by upstream/record.ts: first a line about the whole, then one line a step.
 type Transcript struct {
-	Scenario   string   `json:"scenario"`
-	Controller string   `json:"controller"`
-	Resources  []string `json:"resources"`
-	StartsAt   int64    `json:"startsAt"`
-	EndsAt     int64    `json:"endsAt"`
-	Steps      []Step   `json:"-"`
+	Scenario   string         `json:"scenario"`
+	Controller string         `json:"controller"`
+	Settings   map[string]any `json:"settings"`
+	Resources  []string       `json:"resources"`
+	StartsAt   int64          `json:"startsAt"`
+	EndsAt     int64          `json:"endsAt"`
+	QuietUs    int64          `json:"quietUs"`
+	Steps      []Step         `json:"-"`
 }
 
-// Step is one of: an informer gets a version of an object (Shows) or loses it (Hides), the model has made a request
-// (Asks), a request is answered (Answers).
+// Step is one of: an informer gets a version of an object (Shows) or loses it (Hides), the watch of a resource breaks
+// (Breaks) or is replaced by a new list (Lists), the model has made a request (Asks), a request is answered (Answers).
 type Step struct {
 	At       int64     `json:"at"`
 	Shows    *Change   `json:"shows"`
 	Hides    *Change   `json:"hides"`
+	Breaks   string    `json:"breaks"`
+	Lists    string    `json:"lists"`
+	Version  string    `json:"version"`
 	Asks     string    `json:"asks"`
 	Call     string    `json:"call"`
 	Answers  string    `json:"answers"`
@@ -98,6 +103,16 @@ func Read(path string) (Transcript, error) {
 	return transcript, lines.Err()
 }
 
+// Last gives the last version of an object that is shown: `pods default/web`.
+func (t Transcript) Last(of string) (object json.RawMessage) {
+	for _, step := range t.Steps {
+		if step.Shows != nil && step.Shows.Of == of {
+			object = step.Shows.Now
+		}
+	}
+	return object
+}
+
 func (c *Change) apply(known map[string]json.RawMessage) error {
 	if c == nil {
 		return nil
@@ -120,5 +135,11 @@ func (c *Change) apply(known map[string]json.RawMessage) error {
 // resource is the plural of what has changed.
 func (c *Change) resource() string {
 	resource, _, _ := strings.Cut(c.Of, " ")
-	return resource
+	return pluralOf(resource)
+}
+
+// pluralOf leaves out the group that the simulator has in the names of some resources.
+func pluralOf(resource string) string {
+	plural, _, _ := strings.Cut(resource, ".")
+	return plural
 }

@@ -7,8 +7,6 @@ import (
 	"syscall"
 	"testing"
 
-	"k8s.io/client-go/informers"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/kubernetes/pkg/scheduler"
 	"k8s.io/kubernetes/pkg/scheduler/profile"
@@ -16,7 +14,8 @@ import (
 	"seatrial/upstream/replay"
 )
 
-func run(ctx context.Context, factory informers.SharedInformerFactory, client kubernetes.Interface) error {
+func run(ctx context.Context, setup replay.Setup) error {
+	factory, client := setup.Factory, setup.Client
 	broadcaster := events.NewBroadcaster(&events.EventSinkImpl{Interface: client.EventsV1()})
 	scheduler, err := scheduler.New(ctx, client, factory, nil, profile.NewRecorderFactory(broadcaster))
 	if err != nil {

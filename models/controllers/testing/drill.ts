@@ -49,7 +49,7 @@ export class Drill<S, Task, C> {
   readonly endings: { readonly key: string; readonly ending: Ending }[] = [];
   private readonly caches = new Map<ResourceName, Map<string, KubeObject>>();
   private readonly versions = new Map<ResourceName, number>();
-  private waiting: { readonly key: string; readonly task: Task } | null = null;
+  protected waiting: { readonly key: string; readonly task: Task } | null = null;
 
   /**
    * @param config settings other than the defaults
@@ -77,6 +77,11 @@ export class Drill<S, Task, C> {
   /** Takes an object out of a cache. */
   hide(object: KubeObject): void {
     this.change(resourceOf(object), keyOf(object), null);
+  }
+
+  /** An informer has come to a version that none of its objects has: that of a list, or of a deletion. */
+  reach(resource: ResourceName, version: number): void {
+    this.versions.set(resource, Math.max(this.versions.get(resource) ?? 0, version));
   }
 
   /** Has the controller's `started` called. */
@@ -168,7 +173,7 @@ export class Drill<S, Task, C> {
     const old = cache.get(key) ?? null;
     if (object === null) cache.delete(key);
     else cache.set(key, object);
-    if (object !== null) this.versions.set(resource, Math.max(this.versions.get(resource) ?? 0, revisionOf(object)));
+    if (object !== null) this.reach(resource, revisionOf(object));
     if (object === null && old === null) return;
     const type = object === null ? "deleted" : old === null ? "added" : "updated";
     const event: InformerEvent = deepFreeze({ resource, type, key, old, object: object ?? old! });
