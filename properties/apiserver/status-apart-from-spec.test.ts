@@ -29,3 +29,24 @@ test("violated when a write changes the other part", () => {
   expect(after("", 2, 2)).toBe("update of deployments default/web by kubectl has changed its status");
   expect(after("status", 2, 2)).toBe("update of the status of deployments default/web by kubectl has changed its spec");
 });
+
+const target = { resource: "deployments", namespace: "default", name: "web" };
+const patch = { ...target, verb: "patch", subresource: "", type: "merge", patch: { status: { replicas: 2 } } };
+
+test("violated when a patch of the object sets its status", () => {
+  const run = new ClusterDrill(statusApartFromSpec).put(web(1, 1));
+  const id = run.call("kubectl", patch);
+  expect(run.put(web(1, 2)).done(id, web(1, 2)).violated).toBe(
+    "patch of deployments default/web by kubectl has changed its status",
+  );
+});
+
+test("holds when a patch without effect is answered with the version that a controller has written", () => {
+  const earlier = new ClusterDrill(statusApartFromSpec).put(web(1, 1)).put(web(1, 2));
+  expect(earlier.done(earlier.call("kubectl", patch), web(1, 2)).violated).toBeNull();
+
+  const meanwhile = new ClusterDrill(statusApartFromSpec).put(web(1, 1));
+  const id = meanwhile.call("kubectl", patch);
+  meanwhile.call("controller-manager-1", { ...target, verb: "update", subresource: "status", object: web(1, 2) });
+  expect(meanwhile.put(web(1, 2)).done(id, web(1, 2)).violated).toBeNull();
+});

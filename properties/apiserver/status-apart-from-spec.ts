@@ -1,9 +1,12 @@
-import type { PatchRequest, UpdateRequest } from "../../models/machinery/api.ts";
+import type { RequestId } from "../../models/kernel/index.ts";
+import type { ApiRequest, PatchRequest, UpdateRequest } from "../../models/machinery/api.ts";
 import type { UnstructuredObject } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
+import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { same } from "../cluster/objects.ts";
+import { type Fields, same } from "../cluster/objects.ts";
+import { remember } from "./history.ts";
 
 export const statusApartFromSpec: ClusterProperty = {
   id: "apiserver/status-apart-from-spec",
@@ -13,19 +16,39 @@ export const statusApartFromSpec: ClusterProperty = {
     'kubernetes api-conventions, Spec and Status: "The PUT and POST verbs on objects MUST ignore the status values", and the status subresource ignores all else',
   monitor(context) {
     const calls = callLedgerOf(context);
+    /** Open patches that name the field that they must not change, with the versions that no other part's writer explains. */
+    const patches = new Map<RequestId, { readonly request: PatchRequest; readonly versions: Set<Revision> }>();
+    /** Requests that have failed with an unknown outcome. */
+    const doubtful = new Map<RequestId, ApiRequest>();
+    calls.ledger.on("*", ({ resource, key, revision }) => {
+      for (const { request, versions } of patches.values()) {
+        if (request.resource !== resource || keyOfRequest(request) !== key) continue;
+        const others = [...[...calls.open()].map((call) => call.request), ...doubtful.values()];
+        if (!others.some((other) => writesOtherPart(other, request))) versions.add(revision);
+      }
+    });
     calls.listen({
-      answered({ from, request }, response) {
+      called({ id, request }) {
+        if (request.verb === "patch" && (request.patch as Fields | null)?.[fixedPartOf(request)] !== undefined)
+          remember(patches, id, { request, versions: new Set() });
+      },
+      answered({ id, from, request }, response) {
+        const versions = patches.get(id)?.versions;
+        patches.delete(id);
+        if (response.kind === "status" && response.status.code >= 500) remember(doubtful, id, request);
         if ((request.verb !== "update" && request.verb !== "patch") || request.dryRun) return;
         if (request.subresource !== "" && request.subresource !== "status") return;
         if (!resourceNamed(request.resource).hasStatus) return;
         const written = objectAnswered(response)?.metadata.resourceVersion;
-        if (written === undefined || !isWrite(request, written)) return;
+        if (written === undefined) return;
+        // A request that changes nothing is answered with the present version, which another request has written.
+        if (request.verb === "patch" ? !versions?.has(Number(written)) : !hasWritten(request, written)) return;
         const key = keyOfRequest(request);
         const change = calls.ledger.changeOf(request.resource, key, Number(written));
         const before = change?.before as UnstructuredObject | null | undefined;
         const after = change?.after as UnstructuredObject | null | undefined;
         if (!before || !after) return;
-        const field = request.subresource === "status" ? "spec" : "status";
+        const field = fixedPartOf(request);
         if (!same(before[field], after[field]))
           context.violate(
             `${request.verb} of ${request.subresource === "status" ? "the status of " : ""}${request.resource} ${key} by ${from} has changed its ${field}`,
@@ -37,16 +60,20 @@ export const statusApartFromSpec: ClusterProperty = {
   },
 };
 
-/**
- * Whether the request may have written the version in its answer. A request that changes nothing is answered with the
- * present version, which another request has written. An update shows that by the version that it names. A patch can
- * only be wrong if it names the field that it must not change.
- */
-function isWrite(request: UpdateRequest | PatchRequest, written: string): boolean {
-  if (request.verb === "update") {
-    const named = request.object.metadata.resourceVersion ?? "";
-    return named !== "" && named !== written;
-  }
-  const field = request.subresource === "status" ? "spec" : "status";
-  return (request.patch as Readonly<Record<string, unknown>> | null)?.[field] !== undefined;
+function fixedPartOf({ subresource }: UpdateRequest | PatchRequest): "spec" | "status" {
+  return subresource === "status" ? "spec" : "status";
+}
+
+/** An update that names a version has written the next one. */
+function hasWritten({ object }: UpdateRequest, written: string): boolean {
+  const named = object.metadata.resourceVersion ?? "";
+  return named !== "" && named !== written;
+}
+
+/** Whether a request may change the part of an object that a patch must leave alone. */
+function writesOtherPart(other: ApiRequest, patch: PatchRequest): boolean {
+  if (other.resource !== patch.resource) return false;
+  if (other.verb === "deletecollection") return true;
+  const isAlike = (other.verb === "update" || other.verb === "patch") && other.subresource === patch.subresource;
+  return !isAlike && keyOfRequest(other) === keyOfRequest(patch);
 }
