@@ -22,6 +22,8 @@ const MERGE_KEYS: Readonly<Record<string, string>> = {
   initContainers: "name",
 };
 
+const QUANTITY = /^[\d.]+([eE][+-]?\d+|[mkMGTPE]|[KMGTPE]i)?$/;
+
 /** JSON patches and server-side applies explain any change. */
 export function isEffectOf(request: ApiRequest, update: Update): boolean {
   switch (request.verb) {
@@ -29,7 +31,9 @@ export function isEffectOf(request: ApiRequest, update: Update): boolean {
       return !request.dryRun && isNamedBy(request.object, update) && isReplaced(request, update);
     case "patch":
       if (request.type === "json" || request.type === "apply") return !request.dryRun;
-      return !request.dryRun && isNamedBy(request.patch as Partial<KubeObject>, update) && isPatched(request, update);
+      return (
+        !request.dryRun && isNamedBy((request.patch ?? {}) as Partial<KubeObject>, update) && isPatched(request, update)
+      );
     case "create":
       if (request.subresource === "binding") return isBound(request.object as Binding, update);
       return request.subresource === "eviction" && keeps(update, ["spec"], ["finalizers"]);
@@ -120,7 +124,7 @@ function isMetadataPatched(name: (typeof METADATA)[number], patch: Fields, mode:
     return asked === undefined ? sameOrEmpty(old, now) : fitsByKey(old, asked, now, "uid");
   const removed = listOf(patch["$deleteFromPrimitiveList/finalizers"]);
   const due = new Set([...listOf(old), ...listOf(asked)].filter((one) => !removed.includes(one)));
-  return same([...due].sort(), listOf(now).toSorted());
+  return same([...due].sort(), [...new Set(listOf(now))].sort());
 }
 
 /**
@@ -154,7 +158,8 @@ function fits(before: unknown, patch: unknown, after: unknown, mode: Mode, name 
 /** A zero value may get a default, and a quantity another notation. */
 function isRewritten(stated: unknown, stored: unknown, name: string): boolean {
   if (stated === "" || (stated === 0 && name !== "replicas")) return true;
-  return typeof stored === "string" && /^\d/.test(stored) && quantityOf(stored) === quantityOf(String(stated));
+  const [one, two] = [String(stated), String(stored)];
+  return QUANTITY.test(one) && QUANTITY.test(two) && quantityOf(one) === quantityOf(two);
 }
 
 function fitsByKey(before: unknown, patch: unknown, after: unknown, key: string): boolean {
@@ -172,7 +177,7 @@ function fitsByKey(before: unknown, patch: unknown, after: unknown, key: string)
   });
 }
 
-function sameOrEmpty(one: unknown, two: unknown): boolean {
+export function sameOrEmpty(one: unknown, two: unknown): boolean {
   return same(one, two) || Object.keys(one ?? {}).length + Object.keys(two ?? {}).length === 0;
 }
 

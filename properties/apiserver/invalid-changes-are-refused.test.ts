@@ -28,3 +28,12 @@ test("a pod changes only its images, and gets stricter", () => {
   expect(changing(pod, { tolerations: [] })).toMatch(/loses a toleration/);
   expect(changing(pod, { activeDeadlineSeconds: 10 })).toMatch(/later deadline/);
 });
+
+test("an immutable ConfigMap keeps its data, but may leave out an empty map", () => {
+  const map = (fields: Loose) => objectOf("ConfigMap", "settings", { immutable: true, ...fields });
+  const becoming = (fields: Loose) =>
+    new ClusterDrill(invalidChangesAreRefused).put(map({ data: {} })).put(map(fields)).violated;
+  expect(becoming({})).toBeNull();
+  expect(becoming({ data: { a: "1" } })).toMatch(/immutable/);
+  expect(becoming({ immutable: false })).toMatch(/immutable/);
+});

@@ -2,6 +2,7 @@ import type { Job, KubeObject, Pod, ReplicaSet } from "../../models/machinery/ki
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Fields, same, selects } from "../cluster/objects.ts";
+import { sameOrEmpty } from "./effects.ts";
 
 /** By resource: the fields of its spec that never change. */
 const IMMUTABLE: Readonly<Record<string, readonly string[]>> = {
@@ -36,7 +37,8 @@ export const invalidChangesAreRefused: ClusterProperty = {
 function whyInvalid(resource: string, before: KubeObject, after: KubeObject): string | null {
   const [old, now] = [before, after] as unknown as [Fields, Fields];
   if (before.metadata.creationTimestamp !== after.metadata.creationTimestamp) return "changes its time of creation";
-  if (old["immutable"] === true && !["immutable", "data", "binaryData"].every((name) => same(old[name], now[name])))
+  const isKept = (name: string) => sameOrEmpty(old[name], now[name]);
+  if (old["immutable"] === true && !(now["immutable"] === true && isKept("data") && isKept("binaryData")))
     return "changes, although it is immutable";
   if (same(old["spec"], now["spec"])) return null;
   const changed = IMMUTABLE[resource]?.find(

@@ -49,3 +49,24 @@ test("a deletion and a binding change nothing else", () => {
   expect(isExplained(bindRequest(pod, "node-1"), on("node-1"))).toBe(true);
   expect(isExplained(bindRequest(pod, "node-1"), on("node-2"))).toBe(false);
 });
+
+test("only a quantity may be stored in another notation", () => {
+  const stores = (stated: string, message: string) =>
+    isExplained(patch({ status: { message: stated } }, { subresource: "status" }), {
+      ...pod,
+      status: { ...pod.status, message },
+    });
+  expect(stores("0.5", "500m")).toBe(true);
+  expect(stores("2026-01-01T00:00:30Z", "2026-01-01T00:00:10Z")).toBe(false);
+});
+
+test("a patch may leave a repeated finalizer as it is", () => {
+  const twice = (object: Loose) => withMeta(object, { finalizers: ["x", "x"] });
+  const run = new ClusterDrill(writesDoWhatWasAsked).put(twice(pod));
+  run.call("kubectl", patch({ metadata: { labels: { tier: "a" } } }, { type: "strategic" }));
+  expect(run.put(twice(labelled)).violated).toBeNull();
+});
+
+test("a patch that is null explains nothing", () => {
+  expect(isExplained(patch(null), labelled)).toBe(false);
+});

@@ -41,3 +41,13 @@ test("of one class, the smallest pod that makes enough room is preempted alone",
   expect(preempts("Pod-large")).toMatch(/without need/);
   expect(preempts("Pod-small", "Pod-large")).toMatch(/without need/);
 });
+
+test("of two pods with the same sum of requests, either may be preempted", () => {
+  const [first, second] = ["100m", "200m"].map((cpu) => ({ ...requesting(cpu).containers[0], name: cpu }));
+  const split = { spec: { containers: [first, second] }, status: { qosClass: "Burstable" } };
+  const run = new KubeletDrill(preemptionsAreNeeded, null)
+    .pod(podWith("300m", "Burstable"), {}, "whole")
+    .pod(split, {}, "split")
+    .pod(podWith("3500m", "Burstable", 2_000_000_000), { waitsFor: ["Pod-split"] });
+  expect(run.violated).toBeNull();
+});

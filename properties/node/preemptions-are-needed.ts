@@ -2,6 +2,7 @@ import { mapGet } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { requestOf } from "../cluster/objects.ts";
+import { milliOf } from "../cluster/quota-usage.ts";
 import { isCritical, podText } from "./kubelet/pods.ts";
 import { lacking, othersThan } from "./kubelet/resources.ts";
 import type { KubeletView } from "./kubelet/view.ts";
@@ -63,6 +64,6 @@ function whyWrong(kubelet: KubeletView, critical: PodWorker, isRefused: boolean)
 
 /** Compares the requests of memory, then those of CPU. */
 function isSmaller(one: PodWorker, other: PodWorker): boolean {
-  const excess = (resource: string) => requestOf(one.pod, resource) - requestOf(other.pod, resource);
+  const excess = (resource: string) => milliOf(requestOf(one.pod, resource)) - milliOf(requestOf(other.pod, resource));
   return (excess("memory") || excess("cpu")) < 0;
 }
