@@ -2,7 +2,7 @@ id: container-with-policy-never-runs-again
 title: A container with its own restartPolicy Never runs a second time when its pod gets a new sandbox
 reference: pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions leaves out of a new sandbox only containers with OnFailure that have succeeded
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [node/restarts-follow-policy]
 scenario: scenarios/control-plane/node-restarts-after-a-container-has-run.yaml

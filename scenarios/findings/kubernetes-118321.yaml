@@ -2,7 +2,7 @@ id: kubernetes-118321
 title: A pod with restartPolicy Never stays Pending when its sandbox is lost before its container starts
 reference: kubernetes#118321, closed unfixed; fix in PR 141948, open
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/jobs-end, node/starts-are-not-late]
 scenario: scenarios/control-plane/runtime-dies-before-a-start.yaml

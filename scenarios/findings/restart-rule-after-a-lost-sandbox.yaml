@@ -2,7 +2,7 @@ id: restart-rule-after-a-lost-sandbox
 title: In a pod with restartPolicy Never, a container's own policy or rule does not restart it after its sandbox is lost, and the pod stays Running
 reference: pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions asks only the pod's policy for a new sandbox, while getPhase asks the container's
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/jobs-end, node/starts-are-not-late]
 scenario: scenarios/control-plane/node-restarts-under-a-restart-rule.yaml
