@@ -1,11 +1,10 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
+import { growsBeyond } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import type { Change } from "../cluster/ledger.ts";
 import { namespaceOf } from "../cluster/objects.ts";
-import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
 import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
 
 /** The resources whose usage an update can increase. */
@@ -32,25 +31,17 @@ export const quotasLimitUpdates: ClusterProperty = {
         if (response.kind !== "status" || response.status.code < 500) open.delete(id);
       },
     });
-    ledger.on(GROWING, (change) => {
-      const { resource, key, revision } = change;
+    ledger.on(GROWING, ({ resource, key, before, after, revision }) => {
+      if (before === null || after === null) return;
       const updates = [...open.values()].filter(({ object }) => object === `${resource} ${key}`);
       const from = Math.min(revision, ...updates.map(({ knownFrom }) => knownFrom));
       for (const name of ledger.all("resourcequotas").keys()) {
         if (namespaceOf(name) !== namespaceOf(key)) continue;
         const versions = versionsSince<ResourceQuota>(ledger, "resourcequotas", name, from);
-        if (versions?.every(({ object }) => object !== null && exceeds(object, change)))
+        if (versions?.every(({ object }) => object !== null && growsBeyond(object, resource, before, after)))
           context.violate(`${resource} ${key} grows, although quota ${name} has no room for that`, { revision });
       }
     });
     return calls.with();
   },
 };
-
-function exceeds(quota: ResourceQuota, { resource, before, after }: Change): boolean {
-  if (before === null || after === null || !isInScope(quota, after)) return false;
-  return Object.entries(quota.status?.hard ?? {}).some(([name, hard]) => {
-    const added = (usageOf(name, resource, after) ?? 0) - (usageOf(name, resource, before) ?? 0);
-    return added > 0 && milliOf(quota.status?.used?.[name]) + added > milliOf(hard);
-  });
-}

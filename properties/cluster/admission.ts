@@ -61,6 +61,26 @@ export function refuserOf(policies: Policies, resource: ResourceName, sent: Kube
   return policies.quotas.some((quota) => quotaViolationOf(quota, resource, object) !== null) ? "quota" : null;
 }
 
+/** What refuses the update of a claim; null: nothing does. Quotas count only its growth. */
+export function refuserOfUpdate({ ranges, quotas }: Policies, before: KubeObject, after: KubeObject): Refuser | null {
+  if (ranges.some((range) => rangeViolationOf(range, after) !== null)) return "limit range";
+  return quotas.some((quota) => growsBeyond(quota, "persistentvolumeclaims", before, after)) ? "quota" : null;
+}
+
+/** Whether an update adds more usage than the status of a quota has room for. */
+export function growsBeyond(
+  quota: ResourceQuota,
+  resource: ResourceName,
+  before: KubeObject,
+  after: KubeObject,
+): boolean {
+  if (!isInScope(quota, after)) return false;
+  return Object.entries(quota.status?.hard ?? {}).some(([name, hard]) => {
+    const added = (usageOf(name, resource, after) ?? 0) - (usageOf(name, resource, before) ?? 0);
+    return added > 0 && milliOf(quota.status?.used?.[name]) + added > milliOf(hard);
+  });
+}
+
 /** The object with the resources and classes that it gets when it is created. */
 export function withDefaults(policies: Policies, object: KubeObject): KubeObject {
   if (object.kind === "Pod") return podWithDefaults(policies, object as Pod);

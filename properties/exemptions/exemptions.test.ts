@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
+import { updateRequest } from "../../models/machinery/client/requests.ts";
 import { EMPTY_QUEUE, queueAddRateLimited } from "../../models/machinery/client/workqueue.ts";
 import { forbidden, statusResponse } from "../../models/machinery/status.ts";
 import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
@@ -68,6 +69,27 @@ describe("a pod that a quota refuses", () => {
     cluster.step(MANAGER, { phase: "leading", api: { calls }, slots: slots(failures - 1) });
     return cluster.answer(id, statusResponse(forbidden("pods", "b", ""))).step(MANAGER, { slots: slots(failures) });
   };
+
+  test("a claim that may not grow counts like one, until there is room for the difference", () => {
+    const claim = (storage: string) =>
+      objectOf("PersistentVolumeClaim", "data", { spec: { resources: { requests: { storage } } } });
+    const room = (hard: string) =>
+      objectOf("ResourceQuota", "team", {
+        status: { hard: { "requests.storage": hard }, used: { "requests.storage": "1Gi" } },
+      });
+    const cluster = drill()
+      .put(set("web", 2, { replicas: 1, readyReplicas: 1 }))
+      .put(claim("1Gi"))
+      .put(room("2Gi"));
+    const id = cluster.call(MANAGER, updateRequest(claim("3Gi")));
+    const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
+    cluster.step(MANAGER, { phase: "leading", api: { calls }, slots: slots(1) });
+    cluster.answer(id, statusResponse(forbidden("persistentvolumeclaims", "data", "")));
+    expect(cluster.pending).toBeNull();
+    expect(cluster.put(room("3Gi")).pending).toMatch(/has 1 of 2 pods/);
+    const limits = [{ type: "PersistentVolumeClaim", max: { storage: "2Gi" } }];
+    expect(cluster.put(objectOf("LimitRange", "sizes", { spec: { limits } })).pending).toBeNull();
+  });
 
   test("is exempt while the quota is full, but the status of its ReplicaSet is not", () => {
     expect(refused(3).pending).toBeNull();

@@ -1,6 +1,6 @@
 import { mapGet, mapHas, type ProcessId } from "../../models/kernel/index.ts";
-import type { ApiResponse, CreateRequest, ResourceName } from "../../models/machinery/api.ts";
-import { refuserOf, storedPolicies } from "../cluster/admission.ts";
+import type { ApiResponse, CreateRequest, ResourceName, UpdateRequest } from "../../models/machinery/api.ts";
+import { type Refuser, refuserOf, refuserOfUpdate, storedPolicies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
 import { cachedKeys } from "../cluster/informers.ts";
@@ -26,10 +26,10 @@ const CONTROLLERS: Readonly<Record<string, string>> = {
  */
 const AWAITED_FAILURES = 16;
 
-/** The last create of a sync that admission refused. */
+/** The last create of a sync, or update of a claim, that admission refused. */
 interface Refusal {
   readonly manager: ProcessId;
-  readonly request: CreateRequest;
+  readonly request: CreateRequest | UpdateRequest;
   /** 403, or 422 if a default made the object invalid. */
   readonly code: number;
   /** How many syncs in a row had failed before that one. */
@@ -38,7 +38,7 @@ interface Refusal {
   readonly nodes: readonly string[];
 }
 
-/** The workloads whose controller was refused a new object, and has not succeeded since. */
+/** The workloads whose controller was refused a new object or a changed claim, and has not succeeded since. */
 export class Refusals {
   readonly #processes: readonly ClusterProcess[];
   readonly #ledger: ClusterLedger;
@@ -70,8 +70,7 @@ export class Refusals {
     const waiting = this.#waiting(workload);
     if (waiting === null) return null;
     const { request, code, failures } = waiting;
-    const refuser = refuserOf(storedPolicies(this.#ledger, request.namespace), request.resource, request.object);
-    return refuser ?? (code === 403 && failures > AWAITED_FAILURES ? "backoff" : null);
+    return this.#refuserOf(request) ?? (code === 403 && failures > AWAITED_FAILURES ? "backoff" : null);
   }
 
   /**
@@ -89,6 +88,14 @@ export class Refusals {
     );
   }
 
+  /** What would refuse the request now. */
+  #refuserOf(request: Refusal["request"]): Refuser | null {
+    const policies = storedPolicies(this.#ledger, request.namespace);
+    if (request.verb === "create") return refuserOf(policies, request.resource, request.object);
+    const stored = this.#ledger.byUid(request.object.metadata.uid ?? "");
+    return stored ? refuserOfUpdate(policies, stored.object, request.object) : null;
+  }
+
   /** The refusal after which the controller still retries. A controller that has dropped the key is not exempt. */
   #waiting({ key, object }: Stored): (Refusal & { readonly failures: number }) | null {
     const controller = CONTROLLERS[object.kind];
@@ -102,8 +109,9 @@ export class Refusals {
   }
 
   #answered({ id, from, request }: ApiCall, response: ApiResponse): void {
-    if (request.verb !== "create" || request.subresource !== "" || response.kind !== "status") return;
-    const { code } = response.status;
+    if ((request.verb !== "create" && request.verb !== "update") || request.subresource !== "") return;
+    const code = response.kind === "status" ? response.status.code : 200;
+    if (request.verb === "update" && (request.resource !== "persistentvolumeclaims" || code !== 403)) return;
     const manager = code === 403 || code === 422 ? this.#leader(from) : null;
     if (manager === null) return;
     const tag = mapGet(manager.api.calls, id)?.tag as { readonly slot?: number; readonly key: string } | undefined;
