@@ -30,3 +30,12 @@ test("a retry is an excuse only if the API has refused something", () => {
   expect(retrying(504, "Timeout")).toBeNull();
   expect(retrying(404, "NotFound")).toMatch(/active Job work-1, which has ended/);
 });
+
+test("after a jump of the clock, a run is due only when the timer of a run with a free name has fired", () => {
+  const jumped = story()
+    .sees(cronOf({ schedule: "@every 12s" }, activeRun(0)), runOf(0))
+    .idles(20)
+    .jumps(900);
+  expect(jumped.idles(20).violated).toBeNull();
+  expect(jumped.idles(30).violated).toMatch(/without its run of 2026-01-01T00:16:00Z/);
+});

@@ -1,3 +1,4 @@
+import type { Micros } from "../../../models/kernel/index.ts";
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
@@ -46,12 +47,19 @@ function overdueCleanup(cron: CronJob, jobs: readonly Job[], poll: Poll): string
   return lastSuccessOf(cron, jobs) === lastSuccessOf(cron, []) ? null : "without the time of its last success";
 }
 
+/** After a jump of the clock, a run is overdue only if one would also be due without the jump: timers do not notice it. */
 function overdueRun(cron: CronJob, jobs: readonly Job[], { view, timerWall, lastSync }: Poll): string | null {
-  const at = latestRun(cron, view.wall);
-  if (at === null || latestRun(cron, timerWall) === null || isTooLate(cron, at, view.wall)) return null;
+  const at = dueRun(cron, jobs, view.wall);
+  if (at === null || dueRun(cron, jobs, timerWall) === null) return null;
   const active = cron.status?.active ?? [];
   if (cron.spec.concurrencyPolicy === "Forbid" && active.length > 0) return null;
   const isUnseen = active.some(({ uid }) => !jobs.some(({ metadata }) => metadata.uid === uid));
-  const isTaken = jobs.some((job) => Math.floor(scheduledTimeOf(job) / MINUTE_US) === Math.floor(at / MINUTE_US));
-  return isUnseen || isTaken || wasRefused(lastSync(keyOf(cron))) ? null : `without its run of ${timeOf(at)}`;
+  return isUnseen || wasRefused(lastSync(keyOf(cron))) ? null : `without its run of ${timeOf(at)}`;
+}
+
+/** The latest run, unless it has missed its deadline or its name is taken. */
+function dueRun(cron: CronJob, jobs: readonly Job[], wall: Micros): Micros | null {
+  const at = latestRun(cron, wall);
+  if (at === null || isTooLate(cron, at, wall)) return null;
+  return jobs.some((job) => Math.floor(scheduledTimeOf(job) / MINUTE_US) === Math.floor(at / MINUTE_US)) ? null : at;
 }
