@@ -1,4 +1,6 @@
 /** How properties say what a workload still lacks. */
+import type { ClusterTypes } from "../../models/cluster/types.ts";
+import type { ResourceName } from "../../models/machinery/api.ts";
 import type {
   DaemonSet,
   Deployment,
@@ -7,8 +9,36 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../models/machinery/kinds/index.ts";
+import type { Monitor } from "../../src/checkers/property.ts";
+import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { conditionOf, isDeleting, isReady, isTerminal, phaseOf } from "../cluster/objects.ts";
+import { programsOf } from "../cluster/programs.ts";
+import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+
+type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
+
+/**
+ * The monitor of a property that demands convergence of each workload of a resource.
+ *
+ * A pending workload whose template never gets ready is named as exempt even if it has no such pod yet. It stays
+ * pending. But the fix of a known finding lets it create that pod, and the exemption must not look new then.
+ */
+export function watchConvergence<O extends Workload>(
+  context: ClusterContext,
+  resource: ResourceName,
+  whyPending: (exemptions: Exemptions, stored: Stored<O>) => string | null,
+): Monitor<ClusterTypes> {
+  const [exemptions, programs] = [exemptionsOf(context), programsOf(context)];
+  const why = (stored: Stored<O>) => whyPending(exemptions, stored);
+  const willBeExempt = (stored: Stored<O>) =>
+    programs.neverReady(stored.object.spec.template.spec) && why(stored) !== null;
+  return exemptions.with(
+    [resource],
+    { pending: () => firstPending(exemptions.ledger.all<O>(resource), why) },
+    (stored) => exemptions.ofWorkload(stored) ?? (willBeExempt(stored as Stored<O>) ? "program" : null),
+  );
+}
 
 /** Why a pod is not what it should be: `pod default/web-x is Pending: 0/3 nodes are available`. */
 export function whyNotReady({ key, object: pod }: Stored<Pod>): string {
@@ -47,7 +77,7 @@ export function isObserved(object: {
 }
 
 /** Why the first object that is not being deleted has not converged; null: all have. */
-export function firstPending<O extends KubeObject>(
+function firstPending<O extends KubeObject>(
   objects: ReadonlyMap<string, Stored<O>>,
   whyPending: (stored: Stored<O>) => string | null,
 ): string | null {
@@ -59,10 +89,7 @@ export function firstPending<O extends KubeObject>(
 }
 
 /** Why the status of a workload is not about its latest generation; null: it is. */
-export function whyNotObserved({
-  key,
-  object,
-}: Stored<ReplicaSet | Deployment | StatefulSet | DaemonSet>): string | null {
+export function whyNotObserved({ key, object }: Stored<Workload>): string | null {
   if (isObserved(object)) return null;
   return `the status of ${object.kind} ${key} is about generation ${object.status?.observedGeneration ?? 0}, but ${object.metadata.generation} is the latest`;
 }

@@ -3,9 +3,9 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { daemonNodes } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isReady, scaled } from "../cluster/objects.ts";
-import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import type { Exemptions } from "../exemptions/index.ts";
 import { eligibilityOf } from "./apps/daemonsets.ts";
-import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
+import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 export const daemonSetsConverge: ClusterProperty = {
@@ -14,13 +14,7 @@ export const daemonSetsConverge: ClusterProperty = {
   summary: "Each DaemonSet has one ready pod on each node where it may run and none elsewhere, and its status says so.",
   source:
     'kubernetes concepts, DaemonSet: "As nodes are added to the cluster, Pods are added to them. As nodes are removed from the cluster, those Pods are garbage collected"; kubernetes#78974',
-  monitor(context) {
-    const exemptions = exemptionsOf(context);
-    return exemptions.with(["daemonsets"], {
-      pending: () =>
-        firstPending(exemptions.ledger.all<DaemonSet>("daemonsets"), (stored) => whyPending(exemptions, stored)),
-    });
-  },
+  monitor: (context) => watchConvergence(context, "daemonsets", whyPending),
 };
 
 function whyPending(exemptions: Exemptions, stored: Stored<DaemonSet>): string | null {

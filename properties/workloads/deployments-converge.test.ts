@@ -56,3 +56,15 @@ test("pending while the rollout is not complete", () => {
     "Deployment default/web has 1 of 2 available: pod default/a is not bound: 0/3 nodes are available",
   );
 });
+
+test("a rollout to a program that never gets ready is named as exempt before its first pod, and stays pending", () => {
+  const stuck = (more: Loose) =>
+    drill()
+      .put(web(1, 1, more))
+      .put(set("old", "web:1", 1));
+  const gated = { ...template("web:2"), spec: { containers: [], readinessGates: [{ conditionType: "never" }] } };
+  expect(stuck({ template: gated }).pending).toMatch(/has no ReplicaSet of its template/);
+  expect(stuck({ template: gated }).exemptions).toMatchObject([{ reason: "a program never gets ready" }]);
+  expect(stuck({ template: gated, paused: true }).exemptions).toEqual([]);
+  expect(stuck({}).exemptions).toEqual([]);
+});

@@ -3,8 +3,8 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { templateOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, same } from "../cluster/objects.ts";
-import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
-import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
+import type { Exemptions } from "../exemptions/index.ts";
+import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 
 /** Paused Deployments are exempt. A rollout whose new pods are blocked must still go as far as it can. */
 export const deploymentsConverge: ClusterProperty = {
@@ -14,13 +14,7 @@ export const deploymentsConverge: ClusterProperty = {
     "Each Deployment has all replicas in the ReplicaSet of its template and none in others, and its status says so.",
   source:
     "kubernetes pkg/controller/deployment/util, DeploymentComplete: all replicas updated, no old ones, all available; kubernetes#29735",
-  monitor(context) {
-    const exemptions = exemptionsOf(context);
-    return exemptions.with(["deployments"], {
-      pending: () =>
-        firstPending(exemptions.ledger.all<Deployment>("deployments"), (stored) => whyPending(exemptions, stored)),
-    });
-  },
+  monitor: (context) => watchConvergence(context, "deployments", whyPending),
 };
 
 function whyPending(exemptions: Exemptions, stored: Stored<Deployment>): string | null {

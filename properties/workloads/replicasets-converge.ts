@@ -2,8 +2,8 @@ import type { ReplicaSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal } from "../cluster/objects.ts";
-import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
-import { firstPending, isObserved, podsOf, whyNotAllReady, whyNotObserved } from "./converging.ts";
+import type { Exemptions } from "../exemptions/index.ts";
+import { isObserved, podsOf, watchConvergence, whyNotAllReady, whyNotObserved } from "./converging.ts";
 
 export const replicaSetsConverge: ClusterProperty = {
   id: "workloads/replicasets-converge",
@@ -11,13 +11,7 @@ export const replicaSetsConverge: ClusterProperty = {
   summary: "Each ReplicaSet has its pods, all of them ready, and its status says so.",
   source:
     'kubernetes concepts, ReplicaSet: "A ReplicaSet\'s purpose is to maintain a stable set of replica Pods running at any given time"; Anvil, eventually stable reconciliation',
-  monitor(context) {
-    const exemptions = exemptionsOf(context);
-    return exemptions.with(["replicasets"], {
-      pending: () =>
-        firstPending(exemptions.ledger.all<ReplicaSet>("replicasets"), (stored) => whyPending(exemptions, stored)),
-    });
-  },
+  monitor: (context) => watchConvergence(context, "replicasets", whyPending),
 };
 
 function whyPending(exemptions: Exemptions, stored: Stored<ReplicaSet>): string | null {

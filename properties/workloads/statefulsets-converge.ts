@@ -3,9 +3,9 @@ import { REVISION_HASH_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, joinKey } from "../cluster/objects.ts";
-import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import type { Exemptions } from "../exemptions/index.ts";
 import { isRolledOut } from "./apps/statefulsets.ts";
-import { firstPending, isObserved, podsOf, whyNotObserved, whyNotReady } from "./converging.ts";
+import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 
 /** Pods below the partition of a rolling update may have an older revision. */
 export const statefulSetsConverge: ClusterProperty = {
@@ -14,13 +14,7 @@ export const statefulSetsConverge: ClusterProperty = {
   summary: "Each StatefulSet has its ordinals and no others, all ready, with their claims and the right revision.",
   source:
     "kubernetes pkg/controller/statefulset/stateful_set_control.go, updateStatefulSet; Anvil; kubernetes#67250, #70442",
-  monitor(context) {
-    const exemptions = exemptionsOf(context);
-    return exemptions.with(["statefulsets"], {
-      pending: () =>
-        firstPending(exemptions.ledger.all<StatefulSet>("statefulsets"), (stored) => whyPending(exemptions, stored)),
-    });
-  },
+  monitor: (context) => watchConvergence(context, "statefulsets", whyPending),
 };
 
 function whyPending(exemptions: Exemptions, stored: Stored<StatefulSet>): string | null {
