@@ -40,6 +40,12 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
     /** The taints that the controller saw when it last certainly knew of a ready node. It removes no later ones. */
     let seen: readonly string[] = [];
     const idOf = (node: Node) => JSON.stringify([node.metadata.uid, taintsOf(node).filter(evicts)]);
+    /** By zone: how many nodes have left it that may still be in its queue. */
+    const departed = new Map<string, number>();
+    term.onSeen<Node>("nodes", (name, before, after) => {
+      if (before === undefined || (after !== undefined && zoneOf(after) === zoneOf(before))) return;
+      if (health.mayBe(name, "False", "Unknown")) departed.set(zoneOf(before), (departed.get(zoneOf(before)) ?? 0) + 1);
+    });
     expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
       const nodes = term.views.all<Node>("nodes");
       const withTaint = nodes.filter((node) => taintsOf(node).some(evicts));
@@ -59,7 +65,7 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
           if (!health.mayBe(name, readiness === "False" ? "Unknown" : "False"))
             yield { ...duty, what: `replaced the taint ${wrong}:NoExecute of node ${name}` };
       }
-      if (isAnyReady) yield* taintsDue(term, health, nodes);
+      if (isAnyReady) yield* taintsDue(term, health, nodes, departed);
     });
   }),
 };
@@ -97,7 +103,12 @@ function partialDisruptionLimit(term: Term, health: NodeHealth): (node: Node) =>
 }
 
 /** In each zone with nodes that wait for their taint, one of them has to get it. */
-function* taintsDue(term: Term, health: NodeHealth, nodes: readonly Node[]): Iterable<Duty> {
+function* taintsDue(
+  term: Term,
+  health: NodeHealth,
+  nodes: readonly Node[],
+  departed: ReadonlyMap<string, number>,
+): Iterable<Duty> {
   const isLost = (node: Node) => readinessOf(node) === "False" || readinessOf(node) === "Unknown";
   const waiting = nodes.filter((node) => isLost(node) && !taintsOf(node).some(evicts));
   for (const zone of new Set(waiting.map(zoneOf))) {
@@ -107,8 +118,8 @@ function* taintsDue(term: Term, health: NodeHealth, nodes: readonly Node[]): Ite
     const normalUs = term.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
     const intervalUs = isPartial(term, lost, peers.length) ? reducedIntervalOf(term, peers.length) : normalUs;
     const names = waiting.filter((node) => members.includes(node)).map(({ metadata }) => metadata.name);
-    // A deleted node uses up a turn, and so does one that a stale cache shows without its taint.
-    const turns = 2 + members.filter((node) => taintsOf(node).some(evicts)).length;
+    // Each deleted node uses up a turn (RateLimitedTimedQueue.Try), and so does one that a stale cache shows untainted.
+    const turns = 2 + (departed.get(zone) ?? 0) + members.filter((node) => taintsOf(node).some(evicts)).length;
     const withinUs = turns * intervalUs + health.periodUs;
     yield { what: `tainted any of the lost nodes ${names.join(", ")}`, version: health.changes, withinUs };
   }

@@ -117,6 +117,13 @@ describe("eviction-taints-follow-readiness", () => {
     expect(story("Unknown", "Unknown").after(10).violated).toBeNull();
     expect(story("Unknown", "True").after(10).violated).toMatch(/^has not tainted any of the lost nodes n0/);
   });
+
+  test("each lost node that was deleted delays the next taint by one turn", () => {
+    const run = story("Unknown", "True", "Unknown", "Unknown", "Unknown");
+    for (const name of ["n2", "n3", "n4"]) run.remove(nodeOf(name, "Unknown"));
+    expect(run.after(10).violated).toBeNull();
+    expect(run.after(6).violated).toMatch(/^has not tainted any of the lost nodes n0/);
+  });
 });
 
 describe("tolerations-last-their-time", () => {
