@@ -5,7 +5,7 @@ import { EMPTY_AGENDA } from "./agenda.ts";
 import { relist } from "./cri.ts";
 import { EVICTION_DUE } from "./eviction.ts";
 import { LEASE_DUE } from "./lease.ts";
-import { NODE_DUE } from "./node.ts";
+import { NODE_DUE, watchRuntime } from "./node.ts";
 import { KubeletTurn } from "./turn.ts";
 import type { KubeletConfig, KubeletTypes } from "./types.ts";
 
@@ -57,5 +57,6 @@ export function boot(config: KubeletConfig, reading: BootReading): Step<KubeletT
   turn.due(NODE_DUE, turn.now + 1);
   turn.due(LEASE_DUE, turn.now + 1 + Math.floor((phase * config.leaseRenewUs) / 10));
   turn.due(EVICTION_DUE, turn.now + config.evictionUs);
+  watchRuntime(turn);
   return turn.end();
 }

@@ -113,6 +113,13 @@ describe("a node", () => {
     expect(ready()).toBe("True");
   });
 
+  test("stays ready with a healthy runtime, however rarely it computes its status", () => {
+    const node = new TestNode({}, { nodeStatusUpdateUs: 40_000_000 }).run(400);
+    expect(node.noted("kubelet/runtime/down")).toBe(0);
+    node.crash("runtime");
+    expect(node.run(80).noted("kubelet/runtime/down")).toBeGreaterThan(0);
+  });
+
   test("keeps the spec and the lease of an existing Node object", () => {
     const node = new TestNode({}, { labels: { zone: "a" } }).run(30);
     const own = node.api.get<Node>("nodes", "node-1")!;

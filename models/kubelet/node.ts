@@ -1,4 +1,4 @@
-import { copyWith, mapEach } from "../kernel/index.ts";
+import { copyWith, type Micros, mapEach } from "../kernel/index.ts";
 import type { ApiResponse } from "../machinery/api.ts";
 import { createRequest, patchRequest } from "../machinery/client/requests.ts";
 import { findCondition } from "../machinery/conditions.ts";
@@ -15,15 +15,19 @@ import { volumesInUse } from "./volumes.ts";
 /** When to compute the node's status, or to try a failed registration again. */
 export const NODE_DUE = "node";
 
+/** When to check the runtime, if the rounds of the node's status are too rare for that. */
+export const RUNTIME_DUE = "runtime";
+
 export type NodeTag = { readonly what: "node"; readonly verb: "create" | "labels" | "status" };
 
 const RETRY_US = 100_000;
 const RETRY_MAX_US = 7_000_000;
+const RUNTIME_CHECK_MIN_US = 100_000;
 
 /** Registers the node; once that is done, reports its status (kubernetes pkg/kubelet/kubelet_node_status.go). */
 export function syncNode(turn: KubeletTurn): void {
   turn.due(NODE_DUE, turn.now + turn.config.nodeStatusUpdateUs);
-  checkRuntime(turn);
+  checkRuntime(turn, turn.config.nodeStatusUpdateUs);
   updatePodCIDR(turn);
   if (turn.state.node.isBusy) return;
   if (turn.state.node.isRegistered) reportStatus(turn);
@@ -31,9 +35,21 @@ export function syncNode(turn: KubeletTurn): void {
 }
 
 /** Asks the runtime for its status if it has been silent for a while (kubelet.go, updateRuntimeUp). */
-function checkRuntime(turn: KubeletTurn): void {
-  if (turn.now - turn.state.runtime.heardNow < turn.config.nodeStatusUpdateUs / 2) return;
+function checkRuntime(turn: KubeletTurn, periodUs: Micros): void {
+  if (turn.now - turn.state.runtime.heardNow < periodUs / 2) return;
   turn.ask("", "", { kind: "status" });
+}
+
+/**
+ * The real kubelet checks its runtime in a loop of its own, so a healthy one never counts as down (kubelet.go, Run). The
+ * rounds of the node's status leave it silent for up to one and a half periods, so the loop runs only if that is too long.
+ */
+export function watchRuntime(turn: KubeletTurn): void {
+  const { nodeStatusUpdateUs, runtimeDownUs } = turn.config;
+  if (1.5 * nodeStatusUpdateUs <= runtimeDownUs) return;
+  const periodUs = Math.max(RUNTIME_CHECK_MIN_US, Math.floor(runtimeDownUs / 2));
+  turn.due(RUNTIME_DUE, turn.now + periodUs);
+  checkRuntime(turn, periodUs);
 }
 
 /**

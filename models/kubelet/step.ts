@@ -6,7 +6,7 @@ import { callsDue, callTimedOut, criReceived, HOUSEKEEPING_DUE, RELIST_DUE, reli
 import { EVICTION_DUE, relievePressure } from "./eviction.ts";
 import { cleanUpPods } from "./housekeeping.ts";
 import { LEASE_DUE, type LeaseTag, leaseAnswered, renewLease } from "./lease.ts";
-import { NODE_DUE, type NodeTag, nodeAnswered, syncNode, updatePodCIDR } from "./node.ts";
+import { NODE_DUE, type NodeTag, nodeAnswered, RUNTIME_DUE, syncNode, updatePodCIDR, watchRuntime } from "./node.ts";
 import { runDueProbes } from "./probes.ts";
 import { flush, type ReportTag, reportAnswered, STATUSES_DUE, syncStatuses } from "./reports.ts";
 import { syncPod } from "./sync.ts";
@@ -87,6 +87,9 @@ function due(turn: KubeletTurn, name: string): void {
   switch (name) {
     case NODE_DUE:
       syncNode(turn);
+      return;
+    case RUNTIME_DUE:
+      watchRuntime(turn);
       return;
     case LEASE_DUE:
       renewLease(turn);
