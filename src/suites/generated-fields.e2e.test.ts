@@ -27,9 +27,6 @@ const WRITTEN_BY_THE_CLUSTER: Readonly<Record<string, string>> = {
   "Taint.timeAdded": "the node lifecycle controller",
 };
 
-/** Fields whose names occur in the models, and that are never generated. This list may only shrink. */
-const NOT_GENERATED: readonly string[] = [];
-
 const MODELS = join(PROJECT_ROOT, "models");
 const sources = readdirSync(MODELS, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".ts") && !/\.test\.ts$|testing|generated/.test(file))
@@ -125,7 +122,7 @@ test("every field of a spec that a model reads is generated", { timeout: 120_000
   expect(read).toEqual(expect.arrayContaining(["PodSpec.initContainers", "JobSpec.activeDeadlineSeconds"]));
   const generated = fieldsOf(generatedObjects());
   const missing = read.filter((field) => !generated.has(field) && !(field in WRITTEN_BY_THE_CLUSTER));
-  expect(missing.sort()).toEqual(NOT_GENERATED);
+  expect(missing).toEqual([]);
 });
 
 test("every feature is drawn, and so are nearly all pairs of features", () => {
