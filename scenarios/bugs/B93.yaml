@@ -4,6 +4,7 @@ suite: network
 source: kubernetes staging/src/k8s.io/endpointslice/utils.go, podToEndpoint
 violates: [network/ready-endpoints-are-ready-pods]
 faults: none
+properties: [network/ready-endpoints-are-ready-pods]
 edits:
   - file: models/controllers/endpointslice/endpoints.ts
     find: |2

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#123072
 violates: [apiserver/informers-go-forward]
 faults: compaction
+properties: [apiserver/informers-go-forward]
 edits:
   # The store no longer knows the last state, so the cacher makes no event.
   - file: models/apiserver/cacher/listing.ts

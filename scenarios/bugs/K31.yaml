@@ -4,7 +4,7 @@ suite: control-plane
 source: kubernetes#41675
 violates: [workloads/replicaset-no-overshoot, workloads/apps/syncs-see-own-writes]
 faults: delayed watch
-properties: [workloads/replicaset-no-overshoot]
+properties: [workloads/apps/syncs-see-own-writes]
 edits:
   # Since 1.36 a controller waits until it sees its own writes, which hides the bug.
   - file: models/controllers/replicaset/sync.ts

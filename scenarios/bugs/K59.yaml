@@ -5,7 +5,7 @@ source: kubernetes#29735
 violates: [workloads/deployments-converge, workloads/apps/collisions-are-counted]
 # Hashes of 32 bits collide too rarely, so all templates get the same one.
 faults: weak hash
-properties: [workloads/deployments-converge]
+properties: [workloads/apps/collisions-are-counted]
 edits:
   - file: models/machinery/hash.ts
     find: |2

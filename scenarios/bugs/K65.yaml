@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#54499, kubernetes#58711
 violates: [node/terminal-phase-absorbing, node/pod-statuses-are-true]
 faults: crash of the kubelet
+properties: [node/terminal-phase-absorbing]
 edits:
   - file: models/kubelet/status.ts
     find: |2

@@ -4,6 +4,7 @@ suite: control-plane
 source: cassandra-operator#398
 violates: [workloads/operator-databases-converge, workloads/lifecycle/operator-steps-are-justified]
 faults: crash of the operator, delayed watch
+properties: [workloads/operator-databases-converge]
 edits:
   - file: models/controllers/database-operator/plan.ts
     find: |2

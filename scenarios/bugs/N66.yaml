@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#17980
 violates: [workloads/replicasets-converge, node/statuses-reach-the-api, workloads/deleted-objects-go, node/status-writes-are-due]
 faults: lost answers
+properties: [node/statuses-reach-the-api]
 edits:
   - file: models/kubelet/reports.ts
     find: |2

@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go, startContainer; a bug made up for this property
 violates: [node/hooks-are-awaited, node/containers-start-in-order]
 faults: none
+properties: [node/hooks-are-awaited]
 edits:
   - file: models/kubelet/cri.ts
     find: 'return runPostStart(turn, worker, about) ?? withoutWait(worker, about);'

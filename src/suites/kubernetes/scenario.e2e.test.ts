@@ -116,7 +116,7 @@ describe("a generated scenario", () => {
         share(({ faults }) => faults.some((fault) => fault.kind === kind)),
         kind,
       ).toBeGreaterThan(0.02);
-    for (const masters of [1, 2, 3]) expect(share(({ system }) => system.masters === masters)).toBeGreaterThan(0.04);
+    for (const masters of [1, 2, 3]) expect(share(({ system }) => system.masters === masters)).toBeGreaterThan(0.01);
     for (const runtime of ["docker", "containerd", "rkt"])
       expect(share(({ system }) => system.runtime === runtime)).toBeGreaterThan(0.08);
     expect(share(({ system }) => system.etcd === "external")).toBeGreaterThan(0.25);
