@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes#67998
 violates: [apiserver/informers-go-forward, apiserver/relists-ask-for-their-version]
 faults: stale API server, broken watch
+properties: [apiserver/informers-go-forward]
 edits:
   - file: models/machinery/client/informer.ts
     find: |2

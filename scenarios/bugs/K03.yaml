@@ -4,7 +4,6 @@ suite: control-plane
 source: kubernetes#91073
 violates: [apiserver/informers-catch-up, apiserver/relists-ask-for-their-version]
 faults: stale API server, idle resource
-properties: [apiserver/informers-catch-up]
 edits:
   # "Too large resource version" is an error like any other.
   - file: models/machinery/client/informer.ts

@@ -2,9 +2,9 @@ id: K04
 title: A watch cache drops the deletion of an object whose last state is compacted
 suite: control-plane
 source: kubernetes#123072
-violates: [apiserver/informers-go-forward]
+violates: [apiserver/informers-go-forward, apiserver/informers-catch-up]
 faults: compaction
-properties: [apiserver/informers-go-forward]
+properties: [apiserver/informers-catch-up]
 edits:
   # The store no longer knows the last state, so the cacher makes no event.
   - file: models/apiserver/cacher/listing.ts

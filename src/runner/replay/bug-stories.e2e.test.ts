@@ -24,7 +24,7 @@ const CITED = [
   ["E09", /revision (\d+) is on its disk/, "commits revision $1: "],
   ["K02", /goes back from version \d+ to (\d+)/, "(version $1)"],
   ["C40", /^(\S+) on \S+ makes a skew/, "for Pod $1"],
-  ["K05", /is written with ([\d.]+),/, 'clusterIP "$1"'],
+  ["K06", / and (\S+) both have the node port/, "create Service $1"],
 ] as const;
 
 beforeAll(async () => {
