@@ -41,6 +41,12 @@ test("a transition time changes only with its condition", () => {
   );
 });
 
+test("a condition may change and change back within one step", () => {
+  const twice = (time: string) => drill().report(status()).after(5).report(status({}, time), 3).violated;
+  expect(twice("2026-01-01T00:00:05Z")).toBeNull();
+  expect(twice("2026-01-01T00:00:02Z")).toMatch(/a transition time/);
+});
+
 test("a pod keeps the phase and the reason with which the API shows its end", () => {
   const ended = () => drill().pod({ phase: "Failed", status: { reason: "Evicted" } }, { phase: "terminating" });
   expect(ended().report(status({ phase: "Failed", reason: "Evicted" })).violated).toBeNull();

@@ -1,4 +1,5 @@
-import type { PodWorker } from "../../models/kubelet/types.ts";
+import { mapGet } from "../../models/kernel/index.ts";
+import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, PodStatus } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, isSidecar } from "../cluster/containers.ts";
@@ -23,7 +24,7 @@ export const podStatusesAreTrue: ClusterProperty = {
           phase !== null && phase !== status.phase
             ? `the phase ${status.phase} instead of ${phase}`
             : (wrongCondition(kubelet, worker, status, old) ??
-              wrongTime(kubelet, status, old) ??
+              wrongTime(kubelet, worker, status, old) ??
               wrongField(kubelet, worker, status, old));
         return wrong === null ? null : `${podText(worker)} with ${wrong}`;
       }),
@@ -91,14 +92,16 @@ function wrongCondition(kubelet: KubeletView, worker: PodWorker, status: PodStat
   return null;
 }
 
-function wrongTime({ wall }: KubeletView, status: PodStatus, old: PodStatus | undefined): string | null {
+function wrongTime(kubelet: KubeletView, { uid }: PodWorker, status: PodStatus, old: PodStatus | undefined) {
+  const versionIn = ({ reports }: KubeletState) => mapGet(reports, uid)?.version ?? 0;
+  // With two statuses in one step, a condition may have changed and changed back.
+  const isRepeated = versionIn(kubelet.state) - versionIn(kubelet.before) > 1;
   for (const { type, status: value, lastTransitionTime = "" } of status.conditions ?? []) {
     const before = conditionOf(old?.conditions, type);
     if (before === undefined) continue;
+    const isNow = Math.abs(microsOf(lastTransitionTime) - kubelet.wall) <= SECOND_US;
     const isRight =
-      before.status === value
-        ? before.lastTransitionTime === lastTransitionTime
-        : Math.abs(microsOf(lastTransitionTime) - wall) <= SECOND_US;
+      before.status === value ? before.lastTransitionTime === lastTransitionTime || (isRepeated && isNow) : isNow;
     if (!isRight) return `a transition time of ${type} that is not that of its last change`;
   }
   return null;

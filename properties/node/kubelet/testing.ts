@@ -118,8 +118,8 @@ export class KubeletDrill {
     return this.step({ runtime: { ...runtime, pods: mapSet(runtime.pods, UID, { sandboxes, containers }) } });
   }
 
-  report(status: Loose): this {
-    return this.step({ reports: mapSet(this.state.reports, UID, { status }) });
+  report(status: Loose, version = 1): this {
+    return this.step({ reports: mapSet(this.state.reports, UID, { status, version }) });
   }
 
   /** The kubelet calls its runtime about the pod, and waits for so many seconds. */
