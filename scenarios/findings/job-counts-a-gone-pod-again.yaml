@@ -1,0 +1,14 @@
+id: job-counts-a-gone-pod-again
+title: A Job counts a pod again in each sync while the pod is gone and its controller's cache still shows it
+reference: unreported
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [control-plane, scheduler, network]
+properties: [workloads/job-counts-once]
+scenario: scenarios/control-plane/job-counts-a-gone-pod-again.yaml
+# job_controller.go, removeTrackingFinalizerFromPods: after NotFound, the pod is counted, but the removal of its finalizer
+# is no longer expected. The next sync takes the cached pod for a new one. The fix keeps the expectation.
+edits:
+  - file: models/controllers/job/track.ts
+    find: "removalSeen(turn, task.sight.job, uid);"
+    replace: "if (!isNotFound(response)) removalSeen(turn, task.sight.job, uid);"
