@@ -74,9 +74,12 @@ export class ViolationAttributor {
     }
   }
 
-  /** Whether known findings explain a violation that needs the seeded bug. A campaign would then not report it. */
+  /**
+   * Whether known findings explain a violation that needs the seeded bug. A campaign would then not report it. A bug
+   * that names its properties only asks whether these notice it.
+   */
   async hidesBug(scenario: Scenario, violation: Violation): Promise<boolean> {
-    return this.#bug !== null && (await this.isKnownWith(this.#bug.patch, scenario, violation));
+    return this.#bug?.properties === null && (await this.isKnownWith(this.#bug.patch, scenario, violation));
   }
 
   async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { AnySuite } from "../../harness/suite.ts";
 import { raftSuite } from "../../suites/raft/suite.ts";
-import { type PatchedFinding, ViolationAttributor } from "./judge.ts";
+import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./judge.ts";
 import { performTask } from "./tasks.ts";
 
 const BUG = { patch: { name: "bug", edits: [] }, properties: null };
@@ -21,15 +21,16 @@ async function suite(_name: string, patches: readonly { readonly name: string }[
   return { ...raftSuite, properties: [{ id: "test", kind: "always", summary: "", source: "", monitor }] };
 }
 
-async function violationsWith(...findings: readonly PatchedFinding[]): Promise<number> {
+async function violationsWith(bug: PatchedBug, ...findings: readonly PatchedFinding[]): Promise<number> {
   const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
   const options = { stopAtViolation: true, selfCheck: false, progress: new SharedArrayBuffer(4) };
-  const task = { suite: "raft", bug: BUG, plan, runs: [0], ...options };
-  return (await performTask("batch", new ViolationAttributor({ suite }, "raft", findings, BUG), task)).violations
+  const task = { suite: "raft", bug, plan, runs: [0], ...options };
+  return (await performTask("batch", new ViolationAttributor({ suite }, "raft", findings, bug), task)).violations
     .length;
 }
 
 test("a violation shows a seeded bug only if no known finding explains it", async () => {
-  expect(await violationsWith(finding("unrelated"))).toBe(1);
-  expect(await violationsWith(finding("unrelated"), finding("fix"))).toBe(0);
+  expect(await violationsWith(BUG, finding("unrelated"))).toBe(1);
+  expect(await violationsWith(BUG, finding("unrelated"), finding("fix"))).toBe(0);
+  expect(await violationsWith({ ...BUG, properties: ["test"] }, finding("fix"))).toBe(1);
 });
