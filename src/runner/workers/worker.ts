@@ -5,12 +5,10 @@ import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { ViolationAttributor } from "../tasks/judge.ts";
 import { performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
-import { delayOptimization } from "./jit.ts";
+import { setOptimizationDelayed } from "./jit.ts";
 import type { PoolOptions } from "./pool.ts";
 
 export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & { readonly coverage?: CoverageSettings };
-
-delayOptimization();
 
 const { suites, findings } = workerData as WorkerData;
 const patchedSuites = new PatchedSuites(suites);
@@ -21,6 +19,8 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
     return (await import("../../tools/outages/experiment-tasks.ts")).performExperimentsTask(input as ExperimentsTask);
   if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
+  // Only suites with a cluster take manifests.
+  if (kind === "batch") setOptimizationDelayed((await patchedSuites.suite(task.suite)).manifests !== undefined);
   return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
 
