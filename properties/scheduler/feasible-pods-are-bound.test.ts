@@ -67,8 +67,10 @@ test("not pending for a nominated pod whose anti-affinity selects the replacemen
     const terms = [{ topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app } } }];
     const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
     const preemptor = pendingPod("a", { priority: 5, spec, status: { nominatedNodeName: "n1" } });
-    return drill().put(preemptor).put(pendingPod("low")).pending;
+    return drill().put(preemptor).put(pendingPod("low"));
   };
-  expect(avoiding("web")).toBeNull();
-  expect(avoiding("other")).toContain("pod default/a is not bound");
+  expect(avoiding("web").pending).toBeNull();
+  expect(avoiding("web").exemptions.map(({ object }) => object)).toEqual(["Pod default/a", "Pod default/low"]);
+  expect(avoiding("other").pending).toContain("pod default/a is not bound");
+  expect(avoiding("other").exemptions).toEqual([]);
 });
