@@ -5,12 +5,15 @@ import type { Fault } from "../simulator/faults.ts";
 import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../suites/shared/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
 import type { FaultFreeRun } from "./fault-points.ts";
+import { type ClientOperation, requestsTo } from "./workload.ts";
 
 /** The processes and the kinds of fault that a generated run may use. */
 export interface FaultScope {
   readonly ids: readonly ProcessId[];
   /** The processes that clients ask; none, if nobody asks anything. */
   readonly asked: readonly ProcessId[];
+  /** Roles such as `leader`. Half of the faults that have one target are aimed at them. */
+  readonly roles?: readonly string[];
   readonly kinds: readonly Fault["kind"][];
   readonly habits: FaultFreeRun;
 }
@@ -19,16 +22,17 @@ export interface FaultScope {
  * Requests and faults. Each run has some of the kinds of fault, and faults often come together: a system that
  * survives each of them alone may not survive two at once.
  */
-export function requestsAndFaults(profile: Profile, scope: FaultScope): Arbitrary<object> {
-  const { chaosMsMax: chaosMs, operationsMax, faultsMax } = profile;
-  const { asked, kinds } = scope;
-  const atMs = fc.integer({ min: 0, max: chaosMs });
-  const request =
-    asked.length === 0 ? null : fc.record({ kind: fc.constant("request"), atMs, to: fc.constantFrom(...asked) });
+export function requestsAndFaults(
+  profile: Profile,
+  scope: FaultScope,
+  workload: Arbitrary<readonly ClientOperation[]> = requestsTo(scope.asked, profile),
+): Arbitrary<object> {
+  const { chaosMsMax: chaosMs, faultsMax } = profile;
+  const { kinds } = scope;
   const { network, disk } = environmentProfiles;
   return fc
     .record({
-      workload: request === null ? fc.constant([]) : fc.array(request, { maxLength: operationsMax, size: "max" }),
+      workload,
       faults: kinds.length === 0 ? fc.constant([]) : faultsOf(scope, chaosMs, faultsMax),
       // Storms are what loses messages. Without them, only delays differ.
       network: network.map(({ latencyMinUs, latencyJitterUs, tailDoublingsMax }) => ({
@@ -42,7 +46,7 @@ export function requestsAndFaults(profile: Profile, scope: FaultScope): Arbitrar
     })
     .map(({ workload, faults, ...rest }) => ({
       ...rest,
-      workload: inTimeOrder(workload, chaosMs).map((one, n) => ({ ...one, n })),
+      workload,
       faults: inTimeOrder(faults, chaosMs),
     }));
 }
@@ -61,12 +65,13 @@ function faultsOf(scope: FaultScope, chaosMs: number, faultsMax: number): Arbitr
 
 /** A fault at any time, which lasts about as long as one of the system's timers. */
 function oneOf(
-  { ids, habits }: FaultScope,
+  { ids, roles = [], habits }: FaultScope,
   kinds: readonly Fault["kind"][],
   chaosMs: number,
   timersMs = habits.timersMs,
 ): Arbitrary<Fault> {
-  const target = fc.constantFrom(...ids);
+  const process = fc.constantFrom(...ids);
+  const target = roles.length === 0 ? process : fc.oneof(process, fc.constantFrom(...roles));
   const { points } = habits;
   const setting: Omit<FaultContext, "electionTimeoutMs"> = {
     chaosMs,

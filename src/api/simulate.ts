@@ -1,7 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
-import { requestId } from "../harness/run.ts";
 import { type Scenario, scenarioFields } from "../harness/scenario.ts";
 import { decode, withDefault } from "../harness/schema.ts";
 import type { AnySuite, Profile, Suite } from "../harness/suite.ts";
@@ -17,7 +16,8 @@ import { toKebabCase } from "./names.ts";
 import { checkOptions } from "./options.ts";
 import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
 import { registerSimulation } from "./registry.ts";
-import { type ClientRequest, requestSchema } from "./requests.ts";
+import type { ClientRequest } from "./requests.ts";
+import { numberedRequests, type Workload } from "./workload.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
@@ -124,6 +124,10 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly ids: readonly ProcessId[];
   /** The processes into which faults are injected. Left out: all. */
   readonly struck?: readonly ProcessId[];
+  /** What clients do. Left out: single requests, as `request` and `requestTo` say. */
+  readonly workload?: Workload<T>;
+  /** Roles such as `leader`, at which faults are aimed. `system.resolve` says which process has one. */
+  readonly roles?: readonly string[];
   /** @param seed that of the scenario */
   configOf(id: ProcessId, seed: number): T["config"];
   /** Overrides the simulator's defaults. */
@@ -135,24 +139,23 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const id = toKebabCase(name);
   const { machine, ids, request, chaosMs = 5000, settleMs = 10_000 } = simulation;
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
+  const workload: Workload<T> = simulation.workload ?? numberedRequests(ids, asked, request);
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
     system: withDefault(Schema.Struct({}), {}),
-    workload: withDefault(Schema.Array(requestSchema(ids)), []),
+    workload: withDefault(Schema.Array(workload.schema), []),
   });
   const scenarioWith = (parts: object): SimulationScenario => {
     const defaults = { suite: id, phases: { chaosMs, settleMs } };
     return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
-  const requests = (atMs: readonly number[]) =>
-    asked.length === 0 ? [] : atMs.map((at, n) => ({ kind: "request", atMs: at, to: asked[n % asked.length], n }));
   let observed: FaultFreeRun | null = null;
   const suite: SimulationSuite<T> = {
     name: id,
     summary: name,
     schema: schema as unknown as SimulationSuite<T>["schema"],
-    profiles: profilesOf(chaosMs, asked.length > 0),
+    profiles: profilesOf(chaosMs, workload.sizes),
     properties: simulation.properties.map((property) => ({
       ...(property.kind === "sometimes" && { required: true }),
       ...property,
@@ -160,13 +163,11 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     })),
     rules: [],
     arbitrary(profile) {
-      observed ??= observeFaultFreeRun(
-        suite,
-        scenarioWith({ workload: requests([0.1, 0.2, 0.3, 0.4].map((x) => x * chaosMs)) }),
-      );
-      const { faults: kinds = DEFAULT_FAULTS, struck } = simulation;
+      observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }));
+      const { faults: kinds = DEFAULT_FAULTS, struck, roles = [] } = simulation;
       const habits = struck === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, struck) };
-      return requestsAndFaults(profile, { ids: struck ?? ids, asked, kinds, habits }).map(scenarioWith);
+      const scope = { ids: struck ?? ids, asked, roles, kinds, habits };
+      return requestsAndFaults(profile, scope, workload.arbitrary(profile)).map(scenarioWith);
     },
     contradiction: () => null,
     system: ({ seed }): System<T> => ({
@@ -184,24 +185,25 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       survives: () => false,
       ...simulation.system,
     }),
-    perform: (world, { to, n }, index) => world.request(to, requestId(index, 0), request?.(n)),
+    perform: (world, operation, index) => workload.perform(world, operation, index),
     probe() {},
     excuse: () => null,
-    *simplify() {},
+    simplify: (scenario) => workload.simplify?.(scenario) ?? [],
+    simplifyOperation: (operation) => (workload.simplifyOperation?.(operation) ?? []) as Iterable<ClientRequest>,
     ...simulation.more,
   };
   return suite;
 }
 
-function profilesOf(chaosMs: number, hasRequests: boolean): Readonly<Record<string, Profile>> {
-  const profile = (name: string, runs: number, operations: number, faultsMax: number) => [
+function profilesOf(chaosMs: number, sizes: Workload<MachineTypes>["sizes"]): Readonly<Record<string, Profile>> {
+  const profile = (name: keyof typeof sizes, runs: number, faultsMax: number) => [
     name,
-    { name, runs, chaosMsMax: chaosMs, operationsMax: hasRequests ? operations : 0, faultsMax, episodesMax: 0 },
+    { name, runs, chaosMsMax: chaosMs, operationsMax: sizes[name], faultsMax, episodesMax: 0 },
   ];
   return Object.fromEntries([
-    profile("smoke", 100, 6, 4),
-    profile("quick", 1000, 8, 5),
-    profile("ci", 10_000, 12, 8),
-    profile("long", 100_000, 30, 20),
+    profile("smoke", 100, 4),
+    profile("quick", 1000, 5),
+    profile("ci", 10_000, 8),
+    profile("long", 100_000, 20),
   ]);
 }
