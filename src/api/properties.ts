@@ -1,6 +1,7 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
 import type { ProcessView } from "../simulator/system.ts";
+import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 
 /** A process that is running. A crashed process has no state that anybody could see. */
@@ -13,12 +14,12 @@ export type ConditionResult = boolean | string | null | undefined;
 export type Services<T extends MachineTypes> = Readonly<Record<ProcessId, RunningProcess<T> | undefined>>;
 
 /**
- * The arguments of a condition: all running processes, in the order in which they were named, and the services. For
- * a cluster: its objects.
+ * The arguments of a condition: all running processes, in the order in which they were named, the services, and the
+ * history of the clients. For a cluster: its objects.
  */
 export type ConditionArguments<T extends MachineTypes> = T extends { readonly view: infer View }
   ? readonly [view: View]
-  : readonly [processes: readonly RunningProcess<T>[], services: Services<T>];
+  : readonly [processes: readonly RunningProcess<T>[], services: Services<T>, history: ClientHistory<T>];
 
 /** A synchronous function that says whether something holds. */
 export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult;
@@ -28,7 +29,7 @@ export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>)
 export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult | void;
 
 /**
- * A safety property: an invariant that is checked after every step of every process.
+ * A safety property: an invariant that is checked after every step of every process, and after every answer.
  *
  *     always("one leader", (nodes) => nodes.filter(({ state }) => state.role === "leader").length <= 1)
  *
@@ -45,6 +46,7 @@ export function always<T extends MachineTypes>(name: string, holds: ConditionOrA
         const why = reasonOf(evaluateCondition(name, holds, seenIn(context)), name);
         if (why !== null) context.violate(why);
       };
+      watchHistory(context, check);
       return { ...concernsOf(context), onStep: check, onBoot: check };
     },
   };
@@ -94,13 +96,14 @@ export function sometimes<T extends MachineTypes>(
           context.reach();
         }
       };
+      watchHistory(context, check);
       return { ...concernsOf(context), onStep: check, onBoot: check };
     },
   };
 }
 
 /** The context of a monitor, with the further arguments of conditions. */
-export interface ConditionContext<T extends MachineTypes> extends MonitorContext<T> {
+export interface ConditionContext<T extends MachineTypes> extends MonitorContext<T>, HistoryContext<T> {
   readonly neighbours?: readonly ProcessView<T>[];
   /** The argument in place of processes, and the state fields on which it depends. */
   readonly view?: { readonly content: unknown; readonly changes: readonly string[] };
@@ -117,6 +120,7 @@ function seenIn<T extends MachineTypes>(context: ConditionContext<T>): Condition
   return [
     runningProcesses(processes),
     Object.fromEntries(beside.map((one) => [one.id, one])),
+    historyOf(context),
   ] as unknown as ConditionArguments<T>;
 }
 

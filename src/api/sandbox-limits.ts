@@ -1,6 +1,7 @@
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
 import { firstUnsupportedCallOrStall, isProgramConfig, type UnsupportedCallOrStall } from "../sandbox/node/machine.ts";
+import type { ConditionContext } from "./properties.ts";
 
 /** Frames in an explanation. The evidence has all of them. */
 const FRAMES_SHOWN = 4;
@@ -18,10 +19,12 @@ function guardProperty<T extends MachineTypes>(property: Property<T>): Property<
     ...property,
     monitor(context) {
       const find = blockerFinder(context);
-      const monitor = property.monitor({
+      const guardedContext: ConditionContext<T> = {
         ...context,
         violate: (...report) => void (find() === null && context.violate(...report)),
-      });
+        isBlocked: () => find() !== null,
+      };
+      const monitor = property.monitor(guardedContext);
       // Conditions may throw on the exports of a program that did not get through its start.
       const unlessBlocked =
         <Args extends unknown[], Result>(call: (...args: Args) => Result) =>

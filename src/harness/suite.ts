@@ -2,8 +2,9 @@ import type * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import type { Narrator } from "../narration/narrator.ts";
-import type { ProcessView, System } from "../simulator/system.ts";
+import type { Observer, ProcessView, System } from "../simulator/system.ts";
 import type { World } from "../simulator/world.ts";
+import type { ClientTally } from "./client-tally.ts";
 import type { Arbitrary } from "./fast-check.ts";
 import type { Operation, Scenario } from "./scenario.ts";
 
@@ -62,6 +63,14 @@ export interface ManifestReader {
   ): unknown;
 }
 
+/** The clients of one run, if they are not processes of the system. They observe each event before the properties. */
+export interface RunClients<T extends MachineTypes> extends Observer<T> {
+  /** Whether a client has more to do. Until none has, the system does not count as converged. */
+  isBusy(): boolean;
+  /** Called once, at the end of the run. Undefined: there is nothing to count. */
+  tally(): ClientTally | undefined;
+}
+
 /** A system, its faults and operations, and its properties. The harness knows nothing else about the system. */
 export interface Suite<
   T extends MachineTypes = MachineTypes,
@@ -97,6 +106,8 @@ export interface Suite<
    * @param self the process that reached the point in `on`, or null
    */
   perform(world: World<T>, operation: Op, index: number, self: ProcessId | null): void;
+  /** Called at the start of each run, before the monitors of the properties are made. */
+  clients?(world: World<T>, scenario: S): RunClients<T>;
   /** Left out: {@link DEFAULT_SETTLE}. */
   readonly settle?: Settle;
   /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */

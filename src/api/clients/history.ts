@@ -1,0 +1,138 @@
+/** The history of a run: what its clients asked, what they were told, and when. */
+import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { MonitorContext } from "../../checkers/property.ts";
+import { ConditionError } from "../../harness/condition-error.ts";
+import type { HttpRequest, HttpResponse } from "../../sandbox/node/http.ts";
+import type { ProgramTypes } from "../../sandbox/node/machine.ts";
+
+/**
+ * What a client knows about the effect of a call, as in Jepsen.
+ *
+ * - `ok`: a machine has answered, or a program with a status below 400.
+ * - `failed`: it had no effect. The host was down, nothing listened, or the status is from 400 to 499.
+ * - `unknown`: it may take effect at any time, or never. It is still open, its answer never came, or the status is 500
+ *   or above.
+ */
+export type Outcome = "ok" | "failed" | "unknown";
+
+/** The request of a client: for a program, an HTTP request. */
+export type RequestOf<T extends MachineTypes> = T extends ProgramTypes ? HttpRequest : T["request"];
+
+/** The answer that a client gets: for a program, an HTTP response. */
+export type AnswerOf<T extends MachineTypes> = T extends ProgramTypes ? HttpResponse : T["response"];
+
+/** The client and the times of a call or an operation. */
+export interface HistoryEntry {
+  /** `client0`, `client1`, … for the option `client`. Each request of the option `request` is a client of its own. */
+  readonly client: string;
+  readonly outcome: Outcome;
+  /** Virtual time, in milliseconds from the start of the run. */
+  readonly startMs: number;
+  /** When the client was answered or gave up; null while it waits. */
+  readonly endMs: number | null;
+  /** The position of the start among all starts and ends of the run. No two are equal, unlike times. */
+  readonly invokedAt: number;
+  /** The position of the end; Infinity if the outcome is unknown. */
+  readonly returnedAt: number;
+}
+
+/** One request of a client, and its answer. */
+export interface ClientCall<T extends MachineTypes> extends HistoryEntry {
+  /** Its name in a replay, such as `op3`. */
+  readonly id: RequestId;
+  /** The process that was asked. */
+  readonly host: ProcessId;
+  readonly request: RequestOf<T>;
+  /** Undefined: there is none, or none yet. */
+  readonly answer: AnswerOf<T> | undefined;
+  /** Why the call has ended without an answer; otherwise null. */
+  readonly error: string | null;
+}
+
+/** An operation that a client has recorded with `client.operation`. It may consist of several calls. */
+export interface ClientOperation<Input = unknown, Output = unknown> extends HistoryEntry {
+  readonly name: string;
+  readonly input: Input;
+  /** Undefined unless the outcome is `ok`. */
+  readonly output: Output | undefined;
+}
+
+/** Everything that clients have done so far, in the order of the starts. Probes are not in it. */
+export interface ClientHistory<T extends MachineTypes> {
+  readonly calls: readonly ClientCall<T>[];
+  readonly operations: readonly ClientOperation[];
+}
+
+type Listener<T extends MachineTypes> = (ended: ClientCall<T> | ClientOperation) => void;
+type Started<Entry> = Omit<Entry, Exclude<keyof HistoryEntry, "client">>;
+
+/** Writes the history of one run. An entry stays the same object, and changes once: at its end. */
+export class Ledger<T extends MachineTypes> {
+  readonly history = { calls: [] as ClientCall<T>[], operations: [] as ClientOperation[] };
+  readonly listeners: Listener<T>[] = [];
+  readonly #now: () => Micros;
+  #position = 0;
+
+  /** @param processes all of the run; {@link historyOf} finds the ledger by any of them */
+  constructor(processes: readonly object[], now: () => Micros) {
+    this.#now = now;
+    for (const process of processes) ledgers.set(process, this);
+  }
+
+  startCall(call: Omit<Started<ClientCall<T>>, "answer" | "error">): ClientCall<T> {
+    const started = { ...call, answer: undefined, error: null, ...this.#start() };
+    this.history.calls.push(started);
+    return started;
+  }
+
+  startOperation(operation: Omit<Started<ClientOperation>, "output">): ClientOperation {
+    const started = { ...operation, output: undefined, ...this.#start() };
+    this.history.operations.push(started);
+    return started;
+  }
+
+  end<Entry extends ClientCall<T> | ClientOperation>(entry: Entry, outcome: Outcome, result: Partial<Entry>): void {
+    const returnedAt = outcome === "unknown" ? Number.POSITIVE_INFINITY : this.#position++;
+    Object.assign(entry, result, { outcome, endMs: this.#now() / 1000, returnedAt });
+    for (const listener of this.listeners) listener(entry);
+  }
+
+  #start(): Omit<HistoryEntry, "client"> {
+    const times = { startMs: this.#now() / 1000, endMs: null };
+    return { outcome: "unknown", ...times, invokedAt: this.#position++, returnedAt: Number.POSITIVE_INFINITY };
+  }
+}
+
+const ledgers = new WeakMap<object, unknown>();
+
+/** The part of a monitor's context that leads to the history. */
+export interface HistoryContext<T extends MachineTypes> extends Pick<MonitorContext<T>, "processes"> {
+  /** Whether the run has met a limit of the sandbox, after which properties see no more. */
+  readonly isBlocked?: () => boolean;
+}
+
+function ledgerOf<T extends MachineTypes>({ processes: [first] }: HistoryContext<T>): Ledger<T> | undefined {
+  return first && (ledgers.get(first) as Ledger<T> | undefined);
+}
+
+/** An empty history would let every condition on it hold. */
+const NOT_KEPT: ClientHistory<never> = {
+  get calls(): never {
+    throw new ConditionError("only simulations of a machine or a program keep a history of their clients");
+  },
+  get operations(): never {
+    return this.calls as never;
+  },
+};
+
+/** The history of a monitor's run. It grows as the run goes on, and all monitors share it. */
+export function historyOf<T extends MachineTypes>(context: HistoryContext<T>): ClientHistory<T> {
+  return ledgerOf(context)?.history ?? NOT_KEPT;
+}
+
+/** Calls a function whenever a call or an operation of a monitor's run has ended, with any outcome. */
+export function watchHistory<T extends MachineTypes>(context: HistoryContext<T>, onEnd: Listener<T>): void {
+  ledgerOf(context)?.listeners.push((ended) => {
+    if (context.isBlocked?.() !== true) onEnd(ended);
+  });
+}
