@@ -50,7 +50,7 @@ export interface ClientCall<T extends MachineTypes> extends HistoryEntry {
 }
 
 /** An operation that a client has recorded with `client.operation`. It may consist of several calls. */
-export interface ClientOperation<Input = unknown, Output = unknown> extends HistoryEntry {
+export interface RecordedOperation<Input = unknown, Output = unknown> extends HistoryEntry {
   readonly name: string;
   readonly input: Input;
   /** Undefined unless the outcome is `ok`. */
@@ -60,15 +60,15 @@ export interface ClientOperation<Input = unknown, Output = unknown> extends Hist
 /** Everything that clients have done so far, in the order of the starts. Probes are not in it. */
 export interface ClientHistory<T extends MachineTypes> {
   readonly calls: readonly ClientCall<T>[];
-  readonly operations: readonly ClientOperation[];
+  readonly operations: readonly RecordedOperation[];
 }
 
-type Listener<T extends MachineTypes> = (ended: ClientCall<T> | ClientOperation) => void;
+type Listener<T extends MachineTypes> = (ended: ClientCall<T> | RecordedOperation) => void;
 type Started<Entry> = Omit<Entry, Exclude<keyof HistoryEntry, "client">>;
 
 /** Writes the history of one run. An entry stays the same object, and changes once: at its end. */
 export class Ledger<T extends MachineTypes> {
-  readonly history = { calls: [] as ClientCall<T>[], operations: [] as ClientOperation[] };
+  readonly history = { calls: [] as ClientCall<T>[], operations: [] as RecordedOperation[] };
   readonly listeners: Listener<T>[] = [];
   readonly #now: () => Micros;
   #position = 0;
@@ -85,13 +85,13 @@ export class Ledger<T extends MachineTypes> {
     return started;
   }
 
-  startOperation(operation: Omit<Started<ClientOperation>, "output">): ClientOperation {
+  startOperation(operation: Omit<Started<RecordedOperation>, "output">): RecordedOperation {
     const started = { ...operation, output: undefined, ...this.#start() };
     this.history.operations.push(started);
     return started;
   }
 
-  end<Entry extends ClientCall<T> | ClientOperation>(entry: Entry, outcome: Outcome, result: Partial<Entry>): void {
+  end<Entry extends ClientCall<T> | RecordedOperation>(entry: Entry, outcome: Outcome, result: Partial<Entry>): void {
     const returnedAt = outcome === "unknown" ? Number.POSITIVE_INFINITY : this.#position++;
     Object.assign(entry, result, { outcome, endMs: this.#now() / 1000, returnedAt });
     for (const listener of this.listeners) listener(entry);
