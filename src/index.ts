@@ -25,6 +25,18 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
+// What clients have asked, and what they were told.
+export {
+  type AnswerOf,
+  type ClientCall,
+  type ClientHistory,
+  type HistoryEntry,
+  historyOf,
+  type Outcome,
+  type RecordedOperation,
+  type RequestOf,
+  watchHistory,
+} from "./api/clients/history.ts";
 // A simulation: a machine, a program or a cluster, and its properties.
 export {
   always,
@@ -67,6 +79,7 @@ export {
   withDefault,
 } from "./harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./harness/suite.ts";
+export type { HttpHeaders, HttpResponse } from "./sandbox/node/http.ts";
 export type { HttpAnswer, HttpRequest, ProgramTypes } from "./sandbox/node/machine.ts";
 // Databases for programs.
 export { type PostgresOptions, postgres } from "./sandbox/postgres/index.ts";
