@@ -1,4 +1,4 @@
-import type { ResidentProgram } from "./node/resident.ts";
+import type { Resident } from "./node/resident.ts";
 
 /** Describes a message that a service receives or sends. */
 export type MessageFormatter = (bytes: string, isAnswer: boolean) => string;
@@ -11,6 +11,10 @@ export interface Service {
   readonly mayFail?: boolean;
   /** Formats a message to or from it, for `replay`. Left out: it talks http. */
   readonly wording?: MessageFormatter;
-  /** A part that takes long to start and stays in a worker. The program finds its exports as `$resident`. */
-  readonly resident?: () => ResidentProgram;
+  /**
+   * A part that takes long to start and stays in a worker. The program finds its exports as `$resident`.
+   *
+   * @param engine the one that the scenario names, if any
+   */
+  readonly resident?: (engine?: string) => Resident;
 }

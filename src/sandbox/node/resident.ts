@@ -9,6 +9,9 @@ export interface ResidentProgram {
   readonly env: Readonly<Record<string, string>>;
 }
 
+/** Such a program, or a function that gives a process something from outside the sandbox at each of its starts. */
+export type Resident = ResidentProgram | ((user: ProcessId) => unknown);
+
 /** The exports of such a program that matter here. */
 interface Exports {
   /** Whether it has to start again before the next process can use it. */
@@ -23,7 +26,9 @@ const residents = new Map<string, Exports>();
  *
  * @param user the process that uses it. Each one has its own
  */
-export function loadResident(user: ProcessId, { program, env }: ResidentProgram): unknown {
+export function loadResident(user: ProcessId, resident: Resident): unknown {
+  if (typeof resident === "function") return resident(user);
+  const { program, env } = resident;
   const key = JSON.stringify([user, program, env]);
   const known = residents.get(key);
   if (known !== undefined && !known.isSpent?.()) return known;
