@@ -1,4 +1,5 @@
 /** An operator as a user of Kubernetes might write it. Its custom resource describes a database of pods with claims. */
+import type { Micros } from "../../kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../machinery/api.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import {
@@ -25,9 +26,13 @@ import {
   type DatabaseOutcome,
   type DatabaseTask,
   type DatabaseTurn,
+  type InstanceResource,
 } from "./types.ts";
 
 export { NOTE_NAMES as DATABASE_OPERATOR_NOTES } from "./notes.ts";
+
+/** How long the operator waits for its cache to show an object that it has created. */
+const RECHECK_US: Micros = 2_000_000;
 
 export const databaseOperator: Controller<null, DatabaseTask, Readonly<Record<string, never>>> = {
   name: "database-operator",
@@ -83,6 +88,10 @@ function write(request: ApiRequest): DatabaseOutcome {
   return { kind: "call", request, task: { step: "write" } };
 }
 
+function create(resource: InstanceResource, object: Pod | Claim): DatabaseOutcome {
+  return { kind: "call", request: createRequest(object), task: { step: "create", resource, key: keyOf(object) } };
+}
+
 function take(turn: DatabaseTurn, database: Database, step: Action): DatabaseOutcome {
   const { namespace = "", finalizers = [] } = database.metadata;
   switch (step.kind) {
@@ -90,10 +99,10 @@ function take(turn: DatabaseTurn, database: Database, step: Action): DatabaseOut
       return write(updateRequest(withMeta(database, { finalizers: [...finalizers, FINALIZER] })));
     case "createClaim":
       turn.note(note.claimMade);
-      return write(createRequest(newClaim(database, step.ordinal)));
+      return create("persistentvolumeclaims", newClaim(database, step.ordinal));
     case "createPod":
       turn.note(note.podMade);
-      return write(createRequest(newPod(database, step.ordinal, step.claim)));
+      return create("pods", newPod(database, step.ordinal, step.claim));
     case "growClaim":
       turn.note(note.claimGrown);
       return {
@@ -123,7 +132,7 @@ function grown(claim: Claim, storage: string): Claim {
 }
 
 /** Names the UID, so that no later object of the same name is deleted. */
-function deletion(resource: "pods" | "persistentvolumeclaims", { metadata }: KubeObject): ApiRequest {
+function deletion(resource: InstanceResource, { metadata }: KubeObject): ApiRequest {
   const preconditions = { uid: metadata.uid ?? "" };
   return deleteRequest(resource, metadata.namespace ?? "", metadata.name, { preconditions });
 }
@@ -137,8 +146,14 @@ function confirm({ metadata }: Database, { claim, ordinal }: { claim: Claim; ord
 function answered(turn: DatabaseTurn, key: string, task: DatabaseTask, response: ApiResponse | null): DatabaseOutcome {
   switch (task.step) {
     case "write":
-      // An object that exists already, or is gone already, will show up in the cache.
-      return isSuccess(response) || isAlreadyExists(response) || isNotFound(response) ? DONE : retry(errorOf(response));
+      // The cache will show that an object is gone.
+      return isSuccess(response) || isNotFound(response) ? DONE : retry(errorOf(response));
+    case "create":
+      // Only a namespace can be missing, and the database is then gone too.
+      if (isNotFound(response)) return DONE;
+      if (!isSuccess(response) && !isAlreadyExists(response)) return retry(errorOf(response));
+      // An object that comes and goes while the watch is broken causes no event.
+      return turn.view(task.resource).byKey(task.key) === null ? { kind: "after", us: RECHECK_US } : DONE;
     case "grown":
       if (!isSuccess(response)) return retry(errorOf(response));
       return restart(turn, key, task.ordinal);

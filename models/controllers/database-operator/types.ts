@@ -24,9 +24,12 @@ export interface DatabaseStatus {
 
 export type Claim = PersistentVolumeClaim;
 
+export type InstanceResource = "pods" | "persistentvolumeclaims";
+
 /** What a sync waits for. */
 export type DatabaseTask =
   | { readonly step: "write" }
+  | { readonly step: "create"; readonly resource: InstanceResource; readonly key: string }
   /** A claim has grown, and its instance restarts next. */
   | { readonly step: "grown"; readonly ordinal: number }
   /** A claim will be deleted, unless the live database needs it. */

@@ -22,7 +22,8 @@ interface Instance {
   readonly claim: Claim | undefined;
 }
 
-function workLeft({ owner: database, view }: Idle<Database>): string | null {
+function workLeft({ owner: database, view, wakeAt }: Idle<Database>): string | null {
+  if (wakeAt !== null) return null;
   const { metadata, spec, status } = database;
   const wanted = Array.from({ length: spec.replicas }, (_, ordinal): Instance => {
     const name = `${metadata.name}-${ordinal}`;
