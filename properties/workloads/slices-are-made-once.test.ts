@@ -29,3 +29,16 @@ test("violated by a second slice with the same address", () => {
     "controller-manager-1 creates an EndpointSlice with 10.0.0.1, which is in default/a already, and that one is its own",
   );
 });
+
+test("holds for another pod that has got the same address", () => {
+  const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { kind: "Pod", name: "new" } }];
+  const reused = { ...slice("b", "10.0.0.1"), endpoints };
+  expect(story().told().asks(reused, "endpointslices").violated).toBeNull();
+});
+
+test("holds if a write of which the manager was not told has added the endpoint", () => {
+  const run = story().told();
+  const changed = slice("a", "10.0.0.2");
+  run.drill.put({ ...changed, metadata: { ...changed.metadata, generation: 2 } });
+  expect(run.asks(slice("b", "10.0.0.2"), "endpointslices").violated).toBeNull();
+});
