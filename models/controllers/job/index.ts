@@ -89,7 +89,8 @@ function orphanConfirmed(turn: JobTurn, key: string, response: ApiResponse | nul
   const job = objectOf<Job>(response);
   if (job === null && !isNotFound(response)) return retry(errorOf(response));
   const isLive = job !== null && job.metadata.uid === controllerOf(pod)?.uid && !isFinished(job);
-  return isLive ? DONE : untrack(turn, pod);
+  // The cache may never show this Job, if it goes while the watch is broken.
+  return isLive ? retry("the cache lacks the Job of the pod") : untrack(turn, pod);
 }
 
 function untrack(turn: JobTurn, pod: Pod): JobOutcome {

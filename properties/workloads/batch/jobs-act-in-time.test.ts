@@ -28,3 +28,9 @@ test("violated by a finalizer on a pod without a controller", () => {
   expect(idle(jobPodOf("a", { owner: undefined }))).toMatch(/leaves its finalizer on pod default\/a/);
   expect(idle(jobPodOf("a"))).toBeNull();
 });
+
+test("violated by a finalizer on a deleted pod whose Job is gone", () => {
+  const pod = jobPodOf("a");
+  const deleted = { ...pod, metadata: { ...pod.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
+  expect(story().sees(deleted).idles(6).violated).toMatch(/leaves its finalizer on pod default\/a/);
+});

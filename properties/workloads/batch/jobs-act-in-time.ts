@@ -45,14 +45,16 @@ export const jobsActInTime: ClusterProperty = {
   },
 };
 
-/** Whether a pod has no controller, or its Job has finished. */
+/**
+ * Whether a pod has no controller, or its Job has finished or is gone (kubernetes#108752). In the last case, the
+ * controller may wait until the garbage collector has deleted the pod.
+ */
 function isAbandoned(pod: Pod, { view }: Poll): boolean {
   const owner = controllerOf(pod);
   if (owner === undefined) return true;
   const job = view.get<Job>("jobs", joinKey(pod.metadata.namespace, owner.name));
-  return (
-    job !== null && job.metadata.uid === owner.uid && finalConditionOf(job) !== undefined && !isManagedElsewhere(job)
-  );
+  if (job === null || job.metadata.uid !== owner.uid) return owner.kind === "Job" && isDeleting(pod);
+  return finalConditionOf(job) !== undefined && !isManagedElsewhere(job);
 }
 
 function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
