@@ -44,12 +44,14 @@ export interface Simulation<T extends MachineTypes> {
   readonly settleMs?: number;
 }
 
-type SimulationScenario = Scenario<Readonly<Record<string, never>>, ClientRequest>;
+const SystemSchema = Schema.Struct({ engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)) });
+
+type SimulationScenario = Scenario<typeof SystemSchema.Type, ClientRequest>;
 
 /** A suite that was made by {@link simulate}. */
 export type SimulationSuite<T extends MachineTypes> = Suite<
   T,
-  Readonly<Record<string, never>>,
+  typeof SystemSchema.Type,
   ClientRequest,
   SimulationScenario
 >;
@@ -128,8 +130,10 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly workload?: Workload<T>;
   /** Roles such as `leader`, at which faults are aimed. `system.resolve` says which process has one. */
   readonly roles?: readonly string[];
-  /** @param seed that of the scenario */
-  configOf(id: ProcessId, seed: number): T["config"];
+  /** The implementation of each service that has several. Generated scenarios record it. */
+  readonly engines?: Readonly<Record<ProcessId, string>>;
+  /** The seed and the engine are those of the scenario. */
+  configOf(id: ProcessId, seed: number, engine?: string): T["config"];
   /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;
   readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator">>;
@@ -143,11 +147,13 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
-    system: withDefault(Schema.Struct({}), {}),
+    system: withDefault(SystemSchema, {}),
     workload: withDefault(Schema.Array(workload.schema), []),
   });
+  const { engines = {} } = simulation;
+  const recorded = Object.keys(engines).length > 0 && { engines };
   const scenarioWith = (parts: object): SimulationScenario => {
-    const defaults = { suite: id, phases: { chaosMs, settleMs } };
+    const defaults = { suite: id, phases: { chaosMs, settleMs }, ...(recorded && { system: recorded }) };
     return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
   let observed: FaultFreeRun | null = null;
@@ -162,6 +168,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       id: `${id}/${toKebabCase(property.id)}`,
     })),
     rules: [],
+    ...recorded,
     arbitrary(profile) {
       observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }));
       const { faults: kinds = DEFAULT_FAULTS, struck, roles = [] } = simulation;
@@ -170,12 +177,12 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       return requestsAndFaults(profile, scope, workload.arbitrary(profile)).map(scenarioWith);
     },
     contradiction: () => null,
-    system: ({ seed }): System<T> => ({
+    system: ({ seed, system }): System<T> => ({
       processes: ids.map((process) => ({
         id: process,
         host: process,
         machine,
-        config: simulation.configOf(process, seed),
+        config: simulation.configOf(process, seed, system?.engines?.[process]),
       })),
       connected: () => simulation.connected === true,
       messageKind: (message) => String((message as { readonly kind?: unknown } | null)?.kind ?? "message"),

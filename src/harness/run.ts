@@ -6,8 +6,9 @@ import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.t
 import type { WorldEvent } from "../simulator/process.ts";
 import type { TraceSink } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
+import type { ClientTally } from "./client-tally.ts";
 import type { Scenario } from "./scenario.ts";
-import { type AnySuite, DEFAULT_SETTLE } from "./suite.ts";
+import { type AnySuite, DEFAULT_SETTLE, type RunClients } from "./suite.ts";
 
 /** A property that did not hold in a run. */
 export interface Violation {
@@ -46,6 +47,10 @@ export interface RunResult {
   readonly excuse: string | null;
   /** The objects that were exempt from a liveness property at the last poll. Left out: there were none. */
   readonly exemptObjects?: readonly ExemptObject[];
+  /** What the clients of a program were told. */
+  readonly clients?: ClientTally;
+  /** Sentences to be shown beside the verdict, each once. Left out: there are none. */
+  readonly remarks?: readonly string[];
   /** The lanes chosen, unless events happened in the order of time. */
   readonly choices: readonly number[];
 }
@@ -102,6 +107,7 @@ class Run<T extends MachineTypes> {
   readonly #scenario: Scenario;
   readonly #world: World<T>;
   readonly #faults: FaultInjector<T>;
+  readonly #clients: RunClients<T> | undefined;
   readonly #monitors: readonly Watched<T>[];
   /** The monitors that may have something pending. */
   readonly #awaited: readonly Watched<T>[];
@@ -135,9 +141,11 @@ class Run<T extends MachineTypes> {
       agenda: this.#agenda,
       ...(options.trace === undefined ? {} : { trace: options.trace }),
     });
+    this.#clients = suite.clients?.(this.#world, scenario);
     this.#monitors = watched.map((property) => ({ property, monitor: this.#watch(property) }));
     this.#awaited = this.#monitors.filter(({ monitor }) => monitor.pending !== undefined);
-    this.#world.observe(this.#monitors.map(({ monitor }) => monitor));
+    const observers = [this.#clients, ...this.#monitors.map(({ monitor }) => monitor)];
+    this.#world.observe(observers.filter((observer) => observer !== undefined));
     this.#faults = new FaultInjector(this.#world);
   }
 
@@ -176,17 +184,19 @@ class Run<T extends MachineTypes> {
     if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
     const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
     const polls = Math.max(stayPolls, Math.ceil(this.#scenario.phases.settleMs / pollMs));
-    let quiet = 0;
+    /** The polls in a row in which nothing was pending, and those of them in which no client was busy either. */
+    let [held, quiet] = [0, 0];
     let last: Pending | null = null;
     for (let poll = 0; poll < polls && quiet < stayPolls; poll++) {
       yield* this.#runUntil(world.now + pollMs * 1000);
       if (!this.#isRunning()) return null;
       this.#suite.probe(world, poll);
       const pending = this.#firstPending();
-      quiet = pending === null ? quiet + 1 : 0;
+      held = pending === null ? held + 1 : 0;
+      quiet = pending === null && this.#clients?.isBusy() !== true ? quiet + 1 : 0;
       last = pending ?? last;
     }
-    const hasConverged = quiet >= stayPolls;
+    const hasConverged = held >= stayPolls;
     const exemption = hasConverged ? null : this.#suite.excuse(world);
     if (exemption !== null) return exemption;
     this.#exemptObjects = this.#monitors.flatMap(({ property, monitor }) =>
@@ -194,7 +204,7 @@ class Run<T extends MachineTypes> {
     );
     if (hasConverged || last === null) return null;
     const seconds = this.#scenario.phases.settleMs / 1000;
-    const still = quiet === 0 ? "still pending" : "does not keep holding";
+    const still = held === 0 ? "still pending" : "does not keep holding";
     this.#violate(last.property, `${still} ${seconds} s after the heal: ${last.reason}`, this.#evidenceOf(last));
     return null;
   }
@@ -264,6 +274,8 @@ class Run<T extends MachineTypes> {
 
   #result(exemption: string | null): RunResult {
     const world = this.#world;
+    const clients = this.#clients?.tally();
+    const remarks = [...new Set(this.#monitors.flatMap(({ monitor }) => monitor.remarks?.() ?? []))];
     return {
       verdict: this.#verdict(),
       hash: world.hash.digest(),
@@ -274,6 +286,8 @@ class Run<T extends MachineTypes> {
       coverage: world.coverage.table(),
       excuse: exemption,
       ...(this.#exemptObjects.length > 0 && { exemptObjects: this.#exemptObjects }),
+      ...(clients !== undefined && { clients }),
+      ...(remarks.length > 0 && { remarks }),
       choices: this.#agenda instanceof ChosenAgenda ? this.#agenda.choices : [],
     };
   }

@@ -218,7 +218,7 @@ describe("a program", () => {
     `);
     world.request("n1", "q", { method: "POST", path: "/a", body: { b: 1 } });
     world.run(100_000);
-    expect(answers).toEqual([{ status: 201, body: "ok" }]);
+    expect(answers).toMatchObject([{ status: 201, body: "ok" }]);
     expect(world.process("n1").state.exports).toEqual({ seen: ["POST /a"] });
   });
 

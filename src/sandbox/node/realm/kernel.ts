@@ -1,5 +1,5 @@
 import type { Effect, MachineTypes } from "../../../../models/kernel/index.ts";
-import type { HttpAnswer, HttpRequest } from "../http.ts";
+import type { HttpAnswer, HttpHeaders, HttpRequest } from "../http.ts";
 import { createBindings } from "./bindings.ts";
 import { installClock } from "./clock.ts";
 import { createDisk, type DiskRecord } from "./disk.ts";
@@ -210,7 +210,9 @@ export function createKernel(host: Host) {
         response.on("data", (chunk: string) => {
           text += chunk;
         });
-        response.on("end", () => resolve({ status: response.statusCode!, body: text }));
+        response.on("end", () =>
+          resolve({ status: response.statusCode!, body: text, headers: response.headers as HttpHeaders }),
+        );
         response.on("error", reject);
       });
       request.on("error", reject);
@@ -223,7 +225,7 @@ export function createKernel(host: Host) {
 
   function request(requestId: string, { look, ...asked }: ClientRequest) {
     const respond = (response: HttpAnswer) => {
-      if (look !== undefined) seen = response;
+      if (look !== undefined) seen = "error" in response ? response : { status: response.status, body: response.body };
       effects.push({ kind: "reply", id: requestId, response });
     };
     ask(look ?? asked).then(respond, (error: Error) => respond({ error: error.message }));
