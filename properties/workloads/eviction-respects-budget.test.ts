@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { evictionRespectsBudget } from "./eviction-respects-budget.ts";
+import { ManagerStory } from "./testing.ts";
 
 const budget = (disruptionsAllowed: number, disruptedPods: Loose = {}, more: Loose = {}) =>
   objectOf("PodDisruptionBudget", "web", {
@@ -83,4 +84,23 @@ test("violated if the last disruption is taken and the condition still allows on
   const taken = budget(0, evicted);
   const status = { ...taken.status, conditions: [{ type: "DisruptionAllowed", status: "True" }] };
   expect(drill().put({ ...taken, status }).violated).toMatch(/keeps the condition DisruptionAllowed/);
+});
+
+test("a controller may forget the eviction of a pod only if its cache lacks the pod", () => {
+  const forgets = (cached: Loose) => {
+    const run = new ManagerStory(drill().put(budget(0, evicted)));
+    const resource = "poddisruptionbudgets";
+    run.sees(resource, withMeta(budget(0, evicted), { resourceVersion: `${run.drill.revision}` })).sees("pods", cached);
+    run.sends({
+      verb: "update",
+      resource,
+      namespace: "default",
+      name: "web",
+      subresource: "status",
+      object: budget(1),
+    });
+    return run.drill.put(budget(1)).violated;
+  };
+  expect(forgets(podOf("b"))).toBeNull();
+  expect(forgets(podOf("a"))).toMatch(/forgets that a was evicted/);
 });

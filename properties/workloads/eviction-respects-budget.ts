@@ -3,6 +3,7 @@ import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/inde
 import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import { cachedObject } from "../cluster/informers.ts";
 import type { Change, ClusterLedger } from "../cluster/ledger.ts";
 import {
   isDeleting,
@@ -33,9 +34,13 @@ export const evictionRespectsBudget: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     let clocksJump = false;
+    const wasUnseen = followUnseenPods(context);
     calls.ledger.on<PodDisruptionBudget>("poddisruptionbudgets", (change) => {
       if (change.after === null) return;
-      check(context, calls.ledger, change, clocksJump ? Number.NEGATIVE_INFINITY : trustedFor(context));
+      const trustedUs = clocksJump ? Number.NEGATIVE_INFINITY : trustedFor(context);
+      check(context, calls.ledger, change, (name) =>
+        wasUnseen(change.beforeRevision, name) ? Number.NEGATIVE_INFINITY : trustedUs,
+      );
     });
     /** When the pod of each name was created. */
     const created = new Map<string, Revision>();
@@ -65,6 +70,27 @@ export const evictionRespectsBudget: ClusterProperty = {
   },
 };
 
+/**
+ * Returns whether a controller has replaced the budget of this revision while its cache lacked an evicted pod. It then
+ * takes the pod for gone, and does not count it as healthy either (buildDisruptedPodMap).
+ */
+function followUnseenPods(context: ClusterContext): (revision: Revision, name: string) => boolean {
+  const unseen = new Set<string>();
+  callLedgerOf(context).listen({
+    resources: ["poddisruptionbudgets"],
+    called({ request }, { state }) {
+      if (request.verb !== "update") return;
+      const budget = cachedObject(state, request.resource, keyOfRequest(request)) as PodDisruptionBudget | null;
+      for (const name of Object.keys(budget?.status?.disruptedPods ?? {})) {
+        const pod = cachedObject(state, "pods", joinKey(request.namespace, name));
+        if (pod === null || isDeleting(pod) || !selects(budget!.spec.selector, pod.metadata.labels))
+          unseen.add(`${budget!.metadata.resourceVersion} ${name}`);
+      }
+    },
+  });
+  return (revision, name) => unseen.has(`${revision} ${name}`);
+}
+
 /** How long a budget must remember an eviction at least (disruption.go, DeletionTimeout). Clocks may run fast. */
 function trustedFor({ processes }: ClusterContext): Micros {
   let timeoutUs = DELETION_TIMEOUT_US;
@@ -78,7 +104,7 @@ function check(
   context: ClusterContext,
   ledger: ClusterLedger,
   { key, before, after, atUs }: Change<PodDisruptionBudget>,
-  trustedUs: Micros,
+  trustedUsOf: (pod: string) => Micros,
 ): void {
   const status = after!.status;
   if (status === undefined) return;
@@ -108,7 +134,7 @@ function check(
     const pod = ledger.get<Pod>("pods", joinKey(namespaceOf(key), name))?.object;
     const counts =
       pod !== undefined && !isDeleting(pod) && isReady(pod) && selects(after!.spec.selector, pod.metadata.labels);
-    if (counts && atUs - microsOf(was[name]!) < trustedUs)
+    if (counts && atUs - microsOf(was[name]!) < trustedUsOf(name))
       say(`forgets that ${name} was evicted, but the pod still exists`);
   }
 }
