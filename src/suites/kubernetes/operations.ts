@@ -28,6 +28,7 @@ export const OPERATION_KINDS = [
   "label",
   "annotate",
   "rewrite",
+  "patch",
 ] as const satisfies readonly ClusterOperation["kind"][];
 
 export type OperationKind = (typeof OPERATION_KINDS)[number];
@@ -60,7 +61,7 @@ export function changeArbitrary(
     )
     .map(([untimed, session, undoMs, undoes]) => {
       const operation = { ...untimed, atMs: 0, session } as ClusterOperation;
-      const undo = undoes ? undoOf(operation, plans) : null;
+      const undo = undoes || operation.kind === "patch" ? undoOf(operation, plans) : null;
       return undo === null ? [operation] : [operation, { ...undo, atMs: undoMs }];
     });
 }
@@ -71,6 +72,7 @@ const WEIGHTS: Partial<Record<OperationKind, number>> = {
   setImage: 4,
   apply: 4,
   delete: 4,
+  patch: 4,
   cordon: 1,
   uncordon: 1,
   label: 1,
@@ -83,9 +85,12 @@ function undoOf(operation: ClusterOperation, plans: readonly WorkloadPlan[]): Cl
   if (operation.kind === "cordon" || operation.kind === "drain")
     return { kind: "uncordon", atMs: 0, session, node: operation.node };
   if (operation.kind === "taint") return operation.remove ? null : { ...operation, remove: true };
-  if (operation.kind !== "delete") return null;
+  if (operation.kind !== "delete" && operation.kind !== "patch") return null;
   const plan = plans.find(({ kind, name }) => name === operation.name && resourceOf(kind) === operation.resource);
-  return plan === undefined ? null : kubectl.apply(0, session, manifestsOf(plan));
+  if (plan === undefined) return null;
+  return operation.kind === "patch"
+    ? { ...operation, patch: { spec: { minReadySeconds: plan.minReadySeconds } } }
+    : kubectl.apply(0, session, manifestsOf(plan));
 }
 
 /** A person deletes a pod of a workload, with its own grace period or another one. */
@@ -145,6 +150,12 @@ export function untimedOperation(kind: OperationKind, { cast, plans }: Operation
       return on(plans, fc.record({ values: fc.constantFrom({ note: "a" }, { note: "b" }, { note: null }) }));
     case "rewrite":
       return on(plans, fc.record({ count: fc.integer({ min: 1, max: 10 }), everyMs: fc.constantFrom(20, 100, 500) }));
+    // Available pods stop being so without an event of their own. For StatefulSets, see `FIRST_POD_HELD_BACK`.
+    case "patch":
+      return on(
+        some("Deployment", "ReplicaSet", "DaemonSet").filter(({ given }) => given === undefined),
+        fc.constantFrom(10, 40).map((minReadySeconds) => ({ type: "merge", patch: { spec: { minReadySeconds } } })),
+      );
   }
 }
 

@@ -167,7 +167,7 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
     }
     case "DaemonSet": {
       // With two to four nodes, this share is no whole number.
-      const most = unavailable === 2 ? "60%" : 1;
+      const most = unavailable === 2 || unavailable === "25%" ? "60%" : 1;
       const rollingUpdate = parallel ? { maxSurge: most, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: most };
       const updateStrategy = { type: "RollingUpdate", rollingUpdate };
       return { apiVersion: "apps/v1", kind, spec: { ...minReady, selector, updateStrategy, template } };

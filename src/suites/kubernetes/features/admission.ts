@@ -6,6 +6,8 @@ import { weighted } from "../../shared/arbitrary.ts";
 import { onSend } from "../../shared/episode.ts";
 import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
+import { boundaryValues } from "./admission/bounds.ts";
+import { listsDuringWrites } from "./admission/lists.ts";
 import {
   changingPolicy,
   changingQuota,
@@ -179,6 +181,9 @@ export const ADMISSION_FEATURES: FeatureTable = {
   tenant: { weight: 1.5, forCluster: tenant },
   ...WATCH_FEATURES,
   rivalWriters: { weight: 1.5, forCluster: rivalWriters },
+  // These two cost few events and disturb no workload, so many runs have them.
+  boundaryValues: { weight: 6, forCluster: boundaryValues },
+  listsDuringWrites: { weight: 4, forCluster: listsDuringWrites },
   lateBindings: { weight: 0.7, forCluster: lateBindings },
   lateRenewals: { forCluster: lateRenewals },
   immutableFields: { forCluster: immutableFields },

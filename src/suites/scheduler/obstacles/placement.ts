@@ -34,6 +34,9 @@ function spreadOver(name: string, more: object = {}) {
   return spreadPods([{ ...constraint, whenUnsatisfiable: "DoNotSchedule", ...more }]);
 }
 
+const policy = fc.constantFrom("Honor", "Ignore");
+const inclusionPolicies = fc.record({ nodeAffinityPolicy: policy, nodeTaintsPolicy: policy });
+
 function tolerate(key: string): Remedy {
   const tolerations = [...POOL_TOLERATIONS, { key, operator: "Exists" }];
   return (name) => kubectl.patch(0, 3, objectRef("pods", "default", name), { spec: { tolerations } });
@@ -101,6 +104,19 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
   "keyless-spread": {
     draw: (name) => fc.constant({ wish: spreadOver(name) }),
     remedies: [relabelContested("a")],
+  },
+  /** The occupant is on another node of the only domain. The policies decide whether that node counts. */
+  "skewed-by-neighbour": {
+    draw: (name) =>
+      fc.tuple(inclusionPolicies, fc.subarray([TAINT])).map(([policies, taints]) => ({
+        wish: spreadOver(name, { minDomains: 2, ...policies }),
+        objects: [
+          bareNode(name, name, { labels: inDomain(name), taints }),
+          occupant(name, name, onOwnNode(name), name),
+        ],
+        labels: inDomain(name),
+      })),
+    remedies: [deleteOccupant, (name) => relabel("nodes", name, ownKey(name), "b")],
   },
   /** The second domain is an empty node that the pod does not want. */
   skewed: {

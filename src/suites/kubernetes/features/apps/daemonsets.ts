@@ -1,5 +1,6 @@
 import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../harness/fast-check.ts";
+import { weighted } from "../../../shared/arbitrary.ts";
 import { anyNode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
@@ -9,7 +10,10 @@ const kinds = ["DaemonSet"] as const;
 
 /** Exactly one of the two must be 0. With two to four nodes, 60 % gives another number if it is rounded down. */
 const bounds = fc
-  .tuple(fc.boolean(), fc.constantFrom<(number | string)[]>(1, 1, 2, "10%", "60%", "60%", "100%"))
+  .tuple(
+    weighted([2, true], [3, false]),
+    weighted<number | string>([2, 1], [1, 2], [1, "10%"], [4, "60%"], [1, "100%"]),
+  )
   .map(([surges, most]) => ({ maxSurge: surges ? most : 0, maxUnavailable: surges ? 0 : most }))
   .map((rollingUpdate) => ({ updateStrategy: { type: "RollingUpdate", rollingUpdate } }));
 
@@ -46,7 +50,7 @@ function endingDaemonSet(node: string, image: string) {
 export const DAEMONSET_FEATURES: FeatureTable = {
   daemonBounds: {
     kinds,
-    weight: 2,
+    weight: 4,
     groups: ["strategy"],
     forWorkload: (plan, context) => {
       const change = fc.oneof(rollout(plan), slowRollout(plan), patchSpec(plan, bounds));

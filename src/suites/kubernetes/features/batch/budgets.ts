@@ -22,9 +22,12 @@ const limit: Arbitrary<ManifestSpec> = fc.oneof(
 
 const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
 
+/** Allows an eviction however few pods are healthy. */
+const NO_LIMIT = { minAvailable: 0, maxUnavailable: null };
+
 /** Limits that allow evictions from all workloads, or from most. */
 const lenientLimit = fc.constantFrom<ManifestSpec[]>(
-  { minAvailable: 0, maxUnavailable: null },
+  NO_LIMIT,
   { minAvailable: null, maxUnavailable: 2 },
   { minAvailable: null, maxUnavailable: "34%" },
 );
@@ -53,7 +56,7 @@ export const BUDGET_FEATURES: FeatureTable = {
   },
   // Half of all workloads have a plain budget, and a change of it costs few events. So many runs have this feature.
   budgetEdits: {
-    weight: 12,
+    weight: 16,
     forCluster(context) {
       const plan = anyOf(context.plans.filter(({ budget, kind }) => budget !== null && SCALED_KINDS.includes(kind)));
       return plan?.chain((one) => contestedDrains(one, context)) ?? null;
@@ -152,10 +155,10 @@ function drain(atMs: number, session: number, node: string): readonly ClusterOpe
 }
 
 /** Drains, some of them at the same time, so that their evictions compete for a budget. */
-function drains(context: FeatureContext, fromMs?: number): Arbitrary<readonly ClusterOperation[]> {
+function drains(context: FeatureContext, fromMs?: number, countMin = 1): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.tuple(fc.constantFrom(0, 0, 1500), session, anyNode(context));
   return fc
-    .tuple(episodeStart(context, 5000, fromMs), upTo(2, one, 1))
+    .tuple(episodeStart(context, 5000, fromMs), upTo(2, one, countMin))
     .map(([atMs, drawn]) => drawn.flatMap(([afterMs, session, node]) => drain(atMs + afterMs, session, node)));
 }
 
@@ -164,15 +167,15 @@ function budgetRef({ name, namespace }: WorkloadPlan) {
 }
 
 /**
- * The limit of a budget changes several times. Then its controller falls behind, and the limit changes again, with
+ * The limit of a budget changes several times. Then its controller falls behind, and the limit changes twice more, with
  * drains right after that. The last limit is lenient, so that later drains can end.
  */
 function contestedDrains(plan: WorkloadPlan, context: FeatureContext): Arbitrary<ClusterEpisode> {
   return fc
     .record({
-      drains: drains(context, 7000),
-      before: fc.tuple(limit, limit, limit, lenientLimit),
-      during: upTo(2, limit),
+      drains: drains(context, 7000, 2),
+      before: fc.tuple(limit, limit, limit, fc.oneof(fc.constant(NO_LIMIT), lenientLimit)),
+      during: fc.tuple(limit, limit),
       after: lenientLimit,
       lag: fc.constantFrom("writes", "writes", "writes", "pods", "poddisruptionbudgets"),
       durationMs: fc.constantFrom(300, 2000),
