@@ -8,8 +8,13 @@ const seconds = (min: number, max: number) => fc.integer({ min, max });
 const micros = (min: number, max: number) => seconds(min, max).map((drawn) => drawn * 1_000_000);
 
 /** A pod requests 100m and 64Mi. Some loads are just within or beyond a tolerance. */
+const usualLoad = fc.tuple(fc.constantFrom(30, 95, 108, 115, 170, 215, 330, 900), fc.constantFrom(30, 130, 260));
+
+/** Loads beyond all limits at once, so that it matters which limit wins. */
+const extremeLoad = weighted<readonly [number, number]>([3, [3000, 2000]], [1, [1, 1]]);
+
 const load = fc
-  .tuple(fc.constantFrom(30, 95, 108, 115, 170, 215, 330, 900), fc.constantFrom(30, 130, 260))
+  .oneof({ weight: 2, arbitrary: usualLoad }, { weight: 1, arbitrary: extremeLoad })
   .map(([cpu, memory]) => ({ annotations: { "load.seatrial/cpu": `${cpu}m`, "load.seatrial/memory": `${memory}Mi` } }));
 
 const utilization = fc.record({ type: fc.constant("Utilization"), averageUtilization: fc.constantFrom(60, 100, 150) });
@@ -71,6 +76,8 @@ const settings = fc.record({
 export const AUTOSCALER_FEATURES: FeatureTable = {
   autoscaler: {
     kinds: ["Deployment", "ReplicaSet", "StatefulSet"],
+    // One feature stands for a whole controller.
+    weight: 1.5,
     groups: ["replicas"],
     forWorkload: ({ kind, name, namespace }, context) => {
       const ref = objectRef("horizontalpodautoscalers", namespace, name);

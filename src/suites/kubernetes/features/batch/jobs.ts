@@ -4,7 +4,7 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { mostly, weighted } from "../../../shared/arbitrary.ts";
-import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
@@ -210,6 +210,7 @@ export const JOB_FEATURES: FeatureTable = {
     forWorkload: (plan, context) =>
       podDeletions(plan, context, whileJobsRun(context)).map((workload) => ({ workload })),
   },
+  jobDeletedBeforeItsSync: { kinds: ["Job"], weight: 0.7, forWorkload: deletedBeforeItsSync },
   jobPodsRefused: { kinds: JOBS, weight: 0.8, forWorkload: podsRefused },
   ...JOB_FAULT_FEATURES,
   jobSettings: {
@@ -249,6 +250,22 @@ function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureCon
         return kubectl.delete(atMs, session, objectRef("pods", namespace, `${name}-${index}*`));
       }),
     );
+}
+
+/** A further Job is deleted while its controller still collects the changes of a pod that was deleted before. */
+function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
+  const plan = { ...original, name: `brief-${original.name}` };
+  const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
+  const propagation = fc.constantFrom("Background", "Background", "Background", "Foreground", "Orphan");
+  return fc
+    .tuple(episodeStart(context), int(200, 2500), int(100, 900), propagation, session)
+    .map(([atMs, podMs, jobMs, propagation, session]) => ({
+      workload: [
+        kubectl.apply(atMs, session, manifestsOf(plan)),
+        kubectl.delete(atMs + podMs, session, pod),
+        { ...kubectl.delete(atMs + podMs + jobMs, session, workloadRef(plan)), propagation },
+      ],
+    }));
 }
 
 /** For some seconds, a quota refuses some creations of a sync. Only pods with a deadline are in its scope. */
