@@ -23,6 +23,11 @@ test("a container gets what its preStop hook has left of the grace period, and a
   expect(stop(hooked(), "main", 30)).toMatch(/without its preStop hook/);
 });
 
+test("a preStop hook that takes no time need not be seen", () => {
+  for (const preStop of [{ sleep: { seconds: 0 } }, { tcpSocket: { port: 80 } }])
+    expect(stop(deleted({ containers: [spec("main", { lifecycle: { preStop } })] }, "main"), "main", 30)).toBeNull();
+});
+
 test("sidecars stop in reverse order, until the grace period is over", () => {
   const initContainers = ["one", "two"].map((name) => spec(name, { restartPolicy: "Always" }));
   const drill = () => deleted({ initContainers }, "one", "two");

@@ -1,6 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
-import type { Container, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import type { Container, LifecycleHandler, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { RuntimeContainer } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isSidecar } from "../cluster/containers.ts";
@@ -69,10 +69,15 @@ function listen(kubelet: KubeletView): KubeletListener {
   };
 }
 
+/** How long a hook takes by its spec; Infinity: the container decides. One with `tcpSocket` fails at once. */
+function ownDurationUs({ sleep, tcpSocket }: LifecycleHandler): Micros {
+  if (tcpSocket !== undefined) return 0;
+  return sleep === undefined ? Infinity : (sleep.seconds ?? 0) * SECOND_US;
+}
+
 /** Only the grace period cuts a hook short, and one that sleeps ends when it has slept. */
 function wrongHookEnd(now: Micros, grace: Grace, { lifecycle }: Container, endNow: Micros): string | null {
-  const { sleep, tcpSocket } = lifecycle?.preStop ?? {};
-  const ownNow = tcpSocket !== undefined ? now : now + (sleep?.seconds ?? Infinity) * SECOND_US;
+  const ownNow = now + ownDurationUs(lifecycle?.preStop ?? {});
   if (endNow > Math.min(ownNow, grace.latestNow)) return "outlast its grace period or its sleep";
   return endNow < Math.min(ownNow, grace.earliestNow) ? `run for only ${secondsText(endNow - now)}` : null;
 }
@@ -85,7 +90,8 @@ function wrongGrace(now: Micros, { earliestNow, latestNow }: Grace, graceUs: Mic
 /** Why a container must not get SIGTERM yet, although its grace period is not over. */
 function whyEarly(kubelet: KubeletView, worker: PodWorker, spec: Container, grace: Grace, hookNow: Micros | undefined) {
   const hook = spec.lifecycle?.preStop;
-  if (hook !== undefined && hookNow === undefined) return "without its preStop hook";
+  // A hook that takes no time may begin and end within one step, where it cannot be observed.
+  if (hook !== undefined && hookNow === undefined && ownDurationUs(hook) > 0) return "without its preStop hook";
   if (isInHook(kubelet, worker, spec)) return "during its preStop hook";
   if (kubelet.now - (hookNow ?? 0) < (hook?.sleep?.seconds ?? -Infinity) * SECOND_US) return "during its preStop hook";
   const sidecars = (worker.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
