@@ -1,7 +1,8 @@
 import type { Eviction, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
-import { callLedgerOf, keyOfRequest } from "./calls.ts";
-import type { ClusterContext } from "./cluster-property.ts";
+import { type CallLedger, callLedgerOf, keyOfRequest } from "./calls.ts";
+import type { ClusterContext, ClusterProcess } from "./cluster-property.ts";
+import { isTerminal, uidOf } from "./objects.ts";
 import { sharedByRun } from "./shared.ts";
 
 /**
@@ -9,6 +10,9 @@ import { sharedByRun } from "./shared.ts";
  * Node was deleted or declared out of service. "Force deletions do not wait for confirmation from the kubelet"
  * (kubernetes tasks, Force Delete StatefulSet Pods). Whoever does that must know that the pod has stopped. Nothing is
  * promised about these pods.
+ *
+ * The same holds if a terminal phase is stored only after the kubelet that sent it has restarted. A kubelet keeps no
+ * decision on its disk, so it may have admitted the pod again (pkg/kubelet/kubelet.go, HandlePodAdditions).
  */
 export class Abandoned {
   readonly #uids = new Set<Uid>();
@@ -31,6 +35,7 @@ export class Abandoned {
         }
       },
     });
+    this.#watchLateEnds(calls);
     ledger.on<Node>("nodes", ({ key, after }) => {
       if (after === null || after.spec?.taints?.some((taint) => taint.key === OUT_OF_SERVICE_TAINT))
         this.#nodes.add(key);
@@ -48,6 +53,26 @@ export class Abandoned {
   /** Whether a Node of this name was ever deleted, or out of service. */
   hasNode(node: string): boolean {
     return this.#nodes.has(node);
+  }
+
+  #watchLateEnds(calls: CallLedger): void {
+    /** By pod: the kubelet that has last asked for a terminal phase. */
+    const senders = new Map<Uid, { readonly process: ClusterProcess; readonly incarnation: number }>();
+    calls.listen({
+      resources: ["pods"],
+      called({ request }, process) {
+        if (request.verb !== "patch" || request.subresource !== "status" || process.config.kind !== "kubelet") return;
+        const patch = request.patch as unknown as Pod;
+        if (isTerminal(patch)) senders.set(uidOf(patch), { process, incarnation: process.incarnation });
+      },
+    });
+    calls.ledger.on<Pod>("pods", ({ before, after }) => {
+      if (before === null || (after !== null && !isTerminal(after))) return;
+      const { process, incarnation } = senders.get(uidOf(before)) ?? {};
+      senders.delete(uidOf(before));
+      if (after !== null && !isTerminal(before) && process?.status === "up" && process.incarnation !== incarnation)
+        this.#uids.add(uidOf(after));
+    });
   }
 
   #give(stored: { readonly object: { readonly metadata: { readonly uid?: Uid } } } | undefined): void {

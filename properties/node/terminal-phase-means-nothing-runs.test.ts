@@ -23,3 +23,15 @@ test("violated when a container runs or starts", () => {
     /but the phase of the pod is Succeeded/,
   );
 });
+
+test("holds when the phase comes from a kubelet that has restarted since", () => {
+  const asked = (run = drill()) => {
+    const patch = { metadata: { uid: "Pod-a" }, status: { phase: "Failed" } };
+    run.call("kubelet-1", { verb: "patch", resource: "pods", subresource: "status", patch });
+    return run;
+  };
+  expect(asked().restart("kubelet-1").put(pod("Failed")).violated).toBeNull();
+  expect(asked().put(pod("Failed")).violated).not.toBeNull();
+  expect(asked().crash("kubelet-1").put(pod("Failed")).violated).not.toBeNull();
+  expect(asked(asked().restart("kubelet-1")).put(pod("Failed")).violated).not.toBeNull();
+});
