@@ -41,6 +41,9 @@ export function createTcp(host: Host, network: Network<Segment>, random: () => n
     return behind === undefined ? name : behind[Math.floor(random() * behind.length)];
   }
 
+  /** A port of localhost leads to the service that has it, as `docker run -p` does, unless this process listens there. */
+  const processAtLocal = (port: number) => (listening.has(port) ? undefined : services[`localhost:${port}`]?.[0]) ?? id;
+
   const other = (side: Side) => (side === "client" ? "server" : "client");
 
   /** A listening socket, or one end of a connection. */
@@ -94,7 +97,7 @@ export function createTcp(host: Host, network: Network<Segment>, random: () => n
       return this.peer ? 0 : UV.UV_ENOTCONN;
     }
     connect(request: Request, address: string, port: number) {
-      const peer = isLoopback(address) ? id : processAt(address);
+      const peer = isLoopback(address) ? processAtLocal(port) : processAt(address);
       if (peer === undefined) {
         later(() => request.oncomplete(UV.UV_EHOSTUNREACH, this, request, false, false));
         return 0;
@@ -262,6 +265,11 @@ export function createTcp(host: Host, network: Network<Segment>, random: () => n
     receive,
     /** The port of the first server that listens, or undefined. */
     firstPort: () => listening.keys().next().value,
+    /** Whether a socket keeps the event loop alive. */
+    isAlive: () =>
+      [...listening.values(), ...ends.values()].some(
+        (one) => one.hasRef() && (one.isServer || one.reading || Boolean(one.connecting)),
+      ),
     /** The process ends: its connections are reset. */
     closeAll() {
       for (const end of [...ends.values()]) end.abort();
