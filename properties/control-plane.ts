@@ -1,5 +1,7 @@
+import { reading } from "../src/checkers/state-format.ts";
 import { apiServerProperties } from "./apiserver/index.ts";
 import type { ClusterProperty } from "./cluster/cluster-property.ts";
+import { CLUSTER_STATE } from "./cluster/state-format.ts";
 import { sliceProperties } from "./network/index.ts";
 import { nodeProperties } from "./node/index.ts";
 import { appsProperties } from "./workloads/apps/index.ts";
@@ -11,7 +13,7 @@ import { lifecycleProperties } from "./workloads/lifecycle/index.ts";
  * The safety and liveness properties of a control plane and its nodes. If one event violates several, the first in this
  * list is reported: those of API servers, then those of nodes, then those of controllers.
  */
-export const controlPlaneProperties: readonly ClusterProperty[] = [
+export const controlPlaneProperties: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
   ...apiServerProperties,
   ...nodeProperties,
   ...workloadProperties,
@@ -19,4 +21,4 @@ export const controlPlaneProperties: readonly ClusterProperty[] = [
   ...batchProperties,
   ...lifecycleProperties,
   ...sliceProperties,
-];
+]);

@@ -1,5 +1,7 @@
+import { reading } from "../src/checkers/state-format.ts";
 import { apiServerProperties } from "./apiserver/index.ts";
 import type { ClusterProperty } from "./cluster/cluster-property.ts";
+import { CLUSTER_STATE } from "./cluster/state-format.ts";
 import { nodeProperties } from "./node/index.ts";
 import { schedulerProperties } from "./scheduler/index.ts";
 import { oneActingLeader } from "./workloads/one-acting-leader.ts";
@@ -7,9 +9,9 @@ import { oneActingLeader } from "./workloads/one-acting-leader.ts";
 const isNoSituation = ({ kind }: ClusterProperty) => kind !== "sometimes";
 
 /** The properties of the scheduler suite: those of schedulers, API servers and nodes. */
-export const schedulingProperties: readonly ClusterProperty[] = [
+export const schedulingProperties: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
   ...apiServerProperties.filter(isNoSituation),
   ...nodeProperties.filter(isNoSituation),
   oneActingLeader,
   ...schedulerProperties,
-];
+]);

@@ -55,7 +55,26 @@ export {
   simulate,
   sometimes,
 } from "./api/index.ts";
+// Ready properties, and what the option `raft` reads.
+export {
+  atMostOnce,
+  type ElectionStatus,
+  type InvariantOptions,
+  type LinearizableOptions,
+  linearizable,
+  type Model,
+  noLostWrites,
+  type OperationOf,
+  type RaftLogEntry,
+  type RaftOption,
+  type RaftStatus,
+  replicasConverge,
+  type StatusReader,
+} from "./api/invariants/index.ts";
 export type { ProgramSettings } from "./api/program-settings.ts";
+// Models for `linearizable`.
+export { type KvOp, kvModel } from "./checkers/models/kv.ts";
+export { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./checkers/models/register.ts";
 // A property with a monitor of its own.
 export type { Evidence, Monitor, MonitorContext, Property } from "./checkers/property.ts";
 // A suite: scenarios, how they are generated, and how they are run.

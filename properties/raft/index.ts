@@ -1,3 +1,4 @@
+import { reading } from "../../src/checkers/state-format.ts";
 import { acknowledgedEntriesStay } from "./acknowledged-entries-stay.ts";
 import { appendsAreAnswered } from "./appends-are-answered.ts";
 import { campaignsFollowVotes } from "./campaigns-follow-votes.ts";
@@ -41,7 +42,8 @@ import { singleVote } from "./single-vote.ts";
 import { snapshotsAreDue } from "./snapshots-are-due.ts";
 import { snapshotsAreInstalled } from "./snapshots-are-installed.ts";
 import { raftSituations } from "./sometimes/index.ts";
-import { stateMachineSafety } from "./state-machine-safety.ts";
+import { RAFT_STATE, ROLE_AND_TERM } from "./state-format.ts";
+import { stateMachineSafety, stateMachineSafetyOfEntries } from "./state-machine-safety.ts";
 import { termsAreRespected } from "./terms-are-respected.ts";
 import { transferHandsOver } from "./transfer-hands-over.ts";
 import { transferStartsElection } from "./transfer-starts-election.ts";
@@ -52,12 +54,15 @@ import { votesAreAnswered } from "./votes-are-answered.ts";
 
 export type { RaftProperty } from "./raft-property.ts";
 
+reading(ROLE_AND_TERM, [electionSafety]);
+reading(RAFT_STATE, [stateMachineSafetyOfEntries]);
+
 /**
  * The properties of a Raft cluster. A run ends at the first violation. If one event violates several, the first in this
  * order is reported: the paper's five properties, then promises to clients, then the paper's rules, then liveness, then
  * the situations that a campaign must reach.
  */
-export const raftProperties: readonly RaftProperty[] = [
+export const raftProperties: readonly RaftProperty[] = reading(RAFT_STATE, [
   electionSafety,
   leaderAppendOnly,
   logMatching,
@@ -108,4 +113,4 @@ export const raftProperties: readonly RaftProperty[] = [
   proposalsSettle,
   readsEnd,
   ...raftSituations,
-];
+]);

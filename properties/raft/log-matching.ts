@@ -6,7 +6,7 @@ import type { Member, RaftProperty } from "./raft-property.ts";
 /** An entry that some log has or had at an index. There are several at an index on which leaders disagreed. */
 interface Seen {
   readonly entry: Entry;
-  /** The term of the entry before it. */
+  /** The term of the entry before it; -1: unknown. */
   readonly prevTerm: Term;
   readonly member: string;
   readonly next: Seen | undefined;
@@ -43,7 +43,8 @@ export const logMatching: RaftProperty = {
           `index ${index} of term ${entry.term} is ${describeEntry(entry)} at ${process.id}, but ${describeEntry(known.entry)} at ${known.member}`,
           { index, term: entry.term, members: [known.member, process.id], entries: [known.entry, entry] },
         );
-      else if (known.prevTerm !== prevTerm)
+      // A user's Raft does not tell the term of its last compacted entry.
+      else if (known.prevTerm !== prevTerm && Math.min(known.prevTerm, prevTerm) >= 0)
         context.violate(
           `${known.member} and ${process.id} both have index ${index} of term ${entry.term}, but after an entry of term ${known.prevTerm} and of term ${prevTerm}`,
           { index, term: entry.term, members: [known.member, process.id], prevTerms: [known.prevTerm, prevTerm] },

@@ -1,3 +1,4 @@
+import { reading } from "../../src/checkers/state-format.ts";
 import { accountsBalance } from "./accounts-balance.ts";
 import { acknowledgedWritesSurvive } from "./acknowledged-writes-survive.ts";
 import { answersReachTheirCallers } from "./answers-reach-their-callers.ts";
@@ -28,6 +29,7 @@ import { sameContent } from "./same-content.ts";
 import { serializableReads } from "./serializable-reads.ts";
 import { setComplete } from "./set-complete.ts";
 import { storeSituations } from "./sometimes/index.ts";
+import { STORE_STATE } from "./state-format.ts";
 import type { StoreProperty } from "./store-property.ts";
 import { watchFlowControl } from "./watch-flow-control.ts";
 import { watchProgressOnRequest } from "./watch-progress-on-request.ts";
@@ -41,7 +43,7 @@ export type { StoreProperty } from "./store-property.ts";
  * is reported: agreement among members, then promises to clients, then liveness, then the promises of single
  * options, then the situations that a campaign must reach.
  */
-export const storeProperties: readonly StoreProperty[] = [
+export const storeProperties: readonly StoreProperty[] = reading(STORE_STATE, [
   ...liftedProperties,
   appliedOnce,
   revisionMonotonic,
@@ -76,4 +78,4 @@ export const storeProperties: readonly StoreProperty[] = [
   clientKeepsLeases,
   clientLeaseIsCertain,
   ...storeSituations,
-];
+]);

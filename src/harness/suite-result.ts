@@ -24,7 +24,7 @@ export function suiteResultOf(
   addTotals(sums, corpus);
   addTotals(sums, tally.sums);
   const { events, virtualUs, reached, struck, coverage, excused, excuses, firstReached, firstRuns } = sums;
-  const sometimes = suite.properties.filter(({ kind }) => kind === "sometimes");
+  const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
     properties: suite.properties.map(({ id, kind, source, required }) => ({
@@ -44,7 +44,7 @@ export function suiteResultOf(
     virtualSeconds: virtualUs / 1e6,
     eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
     unknown: [...unknown, ...tally.unknown],
-    reached: Object.fromEntries(sometimes.map(({ id }) => [id, reached[id] ?? 0])),
+    reached: Object.fromEntries(reachable.map(({ id }) => [id, reached[id] ?? 0])),
     firstReached: sortedByKey(firstReached),
     excused,
     excuses,

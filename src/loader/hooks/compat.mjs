@@ -25,12 +25,25 @@ export function renderReleasedModule(path, specifierOf, language) {
     const isOnlyTypes = names.length === 0 && clauses.length > 0;
     return isOnlyTypes ? "export {};\n" : `export { ${names.join(", ")} } from ${JSON.stringify(specifierOf(file))};\n`;
   });
-  return lines.join("");
+  const lists = language === "js" ? propertyListsOf(path) : [];
+  return [...lists.map((file) => `import ${JSON.stringify(specifierOf(file))};\n`), ...lines].join("");
+}
+
+/**
+ * The lists that declare which state the properties of a file read (src/checkers/state-format.ts).
+ *
+ * @param {string} path
+ */
+function propertyListsOf(path) {
+  const [top, folder] = path.split("/");
+  if (top !== "properties") return [];
+  if (folder === "raft" || folder === "store") return [`properties/${folder}/index.ts`];
+  return ["properties/control-plane.ts", "properties/scheduling.ts", "properties/network/index.ts"];
 }
 
 /**
  * In a checkout: the URL from which a user's module gets a file of seatrial. If the released names of that path have
- * moved, it is a generated module that has them too.
+ * moved, or it has properties, it is a generated module.
  *
  * @param {string} url
  */
@@ -39,7 +52,7 @@ export function withReleasedNames(url) {
   const isUnchanged = Object.entries(RELEASED.get(path) ?? {}).every(
     ([file, clauses]) => file === path && !clauses.some((clause) => clause.includes(" as ")),
   );
-  if (isUnchanged) return url;
+  if (isUnchanged && propertyListsOf(path).length === 0) return url;
   const today = existsSync(new URL(url)) ? `export * from ${JSON.stringify(url)};\n` : "";
   const generated = new URL(`node_modules/.cache/seatrial/compat/${path}.mjs`, TOP);
   const draft = new URL(randomUUID(), generated);

@@ -1,0 +1,8 @@
+import { isObject } from "../../src/checkers/plain-data.ts";
+import type { StateFormat } from "../../src/checkers/state-format.ts";
+
+export const CLUSTER_STATE: StateFormat = {
+  owner: "a simulated Kubernetes cluster",
+  advice: "Give simulate the option cluster, or write the property with always or eventually; see docs/operators.md",
+  matches: ({ config }) => isObject(config) && config["kind"] === "apiServer",
+};

@@ -1,0 +1,41 @@
+import { isObject } from "../../src/checkers/plain-data.ts";
+import type { StateFormat } from "../../src/checkers/state-format.ts";
+import type { MemberState } from "./raft-property.ts";
+
+const ROLES: readonly unknown[] = ["follower", "preCandidate", "candidate", "leader"] satisfies MemberState["role"][];
+
+/** A record, so that the compiler refuses it when a field is missing. */
+const FIELDS: Record<keyof MemberState, true> = {
+  config: true,
+  role: true,
+  currentTerm: true,
+  votedFor: true,
+  leaderId: true,
+  log: true,
+  snapshot: true,
+  commitIndex: true,
+  lastApplied: true,
+  application: true,
+  configurations: true,
+  votes: true,
+  leader: true,
+  pendingProposals: true,
+  forwardedReads: true,
+  leaderContactAt: true,
+};
+const FIELD_NAMES = Object.keys(FIELDS);
+
+/** The fields `role` and `currentTerm` of the model's state. */
+export const ROLE_AND_TERM: StateFormat = {
+  owner: "a member of the Raft model",
+  advice:
+    "For a Raft of your own, give simulate the option raft: (node) => ({ term, role, log, commitIndex }); see docs/invariants.md",
+  matches: ({ state }) => isObject(state) && ROLES.includes(state["role"]) && Number.isInteger(state["currentTerm"]),
+};
+
+/** The whole state of the model. */
+export const RAFT_STATE: StateFormat = {
+  ...ROLE_AND_TERM,
+  matches: (process) =>
+    ROLE_AND_TERM.matches(process) && FIELD_NAMES.every((field) => field in (process.state as object)),
+};

@@ -1,0 +1,9 @@
+import { isObject } from "../../src/checkers/plain-data.ts";
+import type { StateFormat } from "../../src/checkers/state-format.ts";
+
+export const STORE_STATE: StateFormat = {
+  owner: "a member of the store model",
+  advice:
+    "For a store of your own, use linearizable, noLostWrites, atMostOnce, replicasConverge or the option raft; see docs/invariants.md",
+  matches: ({ config }) => isObject(config) && config["kind"] === "member" && isObject(config["raft"]),
+};

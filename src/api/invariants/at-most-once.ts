@@ -1,0 +1,42 @@
+import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Property } from "../../checkers/property.ts";
+import { truncate } from "../../narration/text.ts";
+import { always, type ConditionArguments } from "../properties.ts";
+import { guardFunction, type InvariantOptions, identityOf, itemsOf, mistake, nameIn } from "./functions.ts";
+
+/**
+ * A safety property: nothing is in a list twice, such as a payment, a mail, or a number that clients were given.
+ *
+ *     atMostOnce((nodes, { bank }) => bank?.state.exports?.charges.map(({ order }) => order))
+ *
+ * WARNING: a list in the memory of a process is lost when that crashes, and with it the first of two effects. Keep the
+ * list on disk, in a service with `mayFail: false`, or take it from the history.
+ *
+ * @param effects lists what has happened so far; nothing if that cannot be read now
+ */
+export function atMostOnce<T extends MachineTypes>(
+  effects: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,
+  options: InvariantOptions = {},
+): Property<T> {
+  const name = nameIn(options, "at most once");
+  const read = guardFunction(name, "a function that lists what has happened", effects);
+  return {
+    id: name,
+    kind: "always",
+    source: "at most once: retries and restarts do not repeat an effect",
+    required: true,
+    monitor: (context) =>
+      always<T>(name, (...seen) => {
+        const items = itemsOf(name, read(...seen) ?? []);
+        if (items.length > 0) context.reach();
+        const found = new Set<string>();
+        for (const item of items) {
+          if (item === undefined) throw mistake(name, "an item of its list is undefined: filter out what is no effect");
+          const identity = identityOf(item);
+          if (found.has(identity)) return `${truncate(identity, 120)} has happened twice`;
+          found.add(identity);
+        }
+        return true;
+      }).monitor(context),
+  };
+}

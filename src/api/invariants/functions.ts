@@ -1,0 +1,71 @@
+/** What the ready properties share: their options, and the calls of users' functions. */
+import { canonicalJson } from "../../../models/machinery/hash.ts";
+import { isObject } from "../../checkers/plain-data.ts";
+import { ConditionError } from "../../harness/condition-error.ts";
+import { printable, quoteValue } from "../../narration/text.ts";
+import { checkCondition, evaluateCondition, FailedAssertion } from "../conditions.ts";
+
+/** The options of a ready property. */
+export interface InvariantOptions {
+  /** A few words, of which `simulate` makes the property's id. Needed to use the same property twice. */
+  readonly name?: string;
+}
+
+/**
+ * The name of a property.
+ *
+ * @param others the names of its options beside `name`
+ * @throws ConditionError if the options are wrong
+ */
+export function nameIn(options: InvariantOptions, otherwise: string, others: readonly string[] = []): string {
+  const known = ["name", ...others];
+  if (!isObject(options) || Object.keys(options).some((key) => !known.includes(key)))
+    throw mistake(otherwise, `expected the options { ${known.join(", ")} }, not ${quoteValue(options)}`);
+  const { name = otherwise } = options;
+  if (typeof name !== "string") throw mistake(otherwise, `name: expected a string, not ${quoteValue(name)}`);
+  return name;
+}
+
+/** A mistake in what a user has given to the property of this name. */
+export function mistake(name: string, message: string): ConditionError {
+  return new ConditionError(printable(`${JSON.stringify(name)}: ${message}`));
+}
+
+/**
+ * A user's function, whose errors name the property. It only reads, so a failed assertion in it is a mistake, too.
+ *
+ * @param expected what the function is, for the message if it is none
+ */
+export function guardFunction<Args extends readonly unknown[], Result>(
+  name: string,
+  expected: string,
+  read: (...args: Args) => Result,
+): (...args: Args) => Result {
+  if (typeof read !== "function") throw mistake(name, `expected ${expected}, not ${quoteValue(read)}`);
+  checkCondition(name, read);
+  return (...args) => {
+    const result = evaluateCondition(name, read, args);
+    if (result instanceof FailedAssertion) throw mistake(name, `an assertion fails in its function: ${result.message}`);
+    return result as Result;
+  };
+}
+
+/** The items of a list, a set or another iterable. Throws ConditionError for any other value, strings included. */
+export function itemsOf(name: string, value: unknown): readonly unknown[] {
+  if (typeof value === "object" && value !== null && Symbol.iterator in value) return [...(value as Iterable<unknown>)];
+  throw mistake(name, `expected its function to return a list, not ${quoteValue(value)}`);
+}
+
+/** JSON that is the same for equal values. The order of fields, and that in a Map or a Set, does not matter. */
+export function identityOf(value: unknown): string {
+  return canonicalJson(JSON.parse(JSON.stringify(value, unordered) ?? "null"));
+}
+
+function unordered(_key: string, value: unknown): unknown {
+  if (typeof value === "bigint") return String(value);
+  if (!(value instanceof Map || value instanceof Set)) return value;
+  return [...value]
+    .map(identityOf)
+    .sort()
+    .map((item) => JSON.parse(item));
+}

@@ -1,0 +1,146 @@
+import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Call, LinearizabilityEvidence, SequentialModel } from "../../checkers/history.ts";
+import { checkLinearizability } from "../../checkers/linearizability.ts";
+import { isObject } from "../../checkers/plain-data.ts";
+import type { Evidence, MonitorContext, Property } from "../../checkers/property.ts";
+import { quoteValue } from "../../narration/text.ts";
+import { isProgramConfig } from "../../sandbox/node/machine.ts";
+import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
+import { guardFunction, type InvariantOptions, mistake, nameIn } from "./functions.ts";
+import { type Attempt, type Model, modelOfAttempts, normalizeOperation } from "./models.ts";
+
+/** The options of {@link linearizable}. */
+export interface LinearizableOptions<T extends MachineTypes> extends InvariantOptions {
+  /** Whether the answer to a call leaves its outcome open, such as 202 or a machine's "timeout". Left out: none does. */
+  readonly isUnknown?: (call: ClientCall<T>) => boolean;
+  /** The steps of the model after which the search gives up, and the run is undecided [1,000,000]. */
+  readonly stepsMax?: number;
+}
+
+/** Gives the model's operation for an entry of the history; nothing or `false` leaves the entry out. */
+export type OperationOf<Entry, Op> = (entry: Entry) => Op | null | undefined | false;
+
+const STEPS_MAX = 1_000_000;
+const MEMORY_BYTES_MAX = 128 * 2 ** 20;
+/** Refusals that depend on the data: not found, conflict, precondition failed. Others, such as 429, say nothing. */
+const STATUSES_ABOUT_STATE: readonly unknown[] = [404, 409, 412];
+/** Calls at the end of the longest order that the evidence shows. */
+const CALLS_SHOWN = 8;
+
+/**
+ * A safety property: the calls of all clients can be put into one order that respects time, and in which the model
+ * gives every answer (Herlihy and Wing 1990). It is checked at the end of a run.
+ *
+ *     linearizable(registerModel, ({ request, answer }) =>
+ *       request.method === "PUT" ? { kind: "write", value: String(request.body) } : { kind: "read", value: answer?.body })
+ *
+ * A call without an answer, or with a status from 500, may take effect at any later time or never. Its `answer` is
+ * undefined here, and the model must then allow every result. A call with the status 404, 409 or 412 must fit the state,
+ * and changes nothing. Other failed calls are left out.
+ *
+ * @param operationOf a function of a call, or `{ operation: FUNCTION }` for the operations that clients have recorded
+ */
+export function linearizable<T extends MachineTypes, State, Op>(
+  model: Model<State, Op>,
+  operationOf:
+    | OperationOf<ClientCall<T>, NoInfer<Op>>
+    // biome-ignore lint/suspicious/noExplicitAny: only the user knows what a client records under each name
+    | { readonly operation: OperationOf<RecordedOperation<any, any>, NoInfer<Op>> },
+  options: LinearizableOptions<T> = {},
+): Property<T> {
+  const name = nameIn(options, "linearizable", ["isUnknown", "stepsMax"]);
+  const { stepsMax = STEPS_MAX } = options;
+  if (!Number.isInteger(stepsMax) || stepsMax < 1)
+    throw mistake(name, `stepsMax: expected an integer above 0, not ${quoteValue(stepsMax)}`);
+  const ofAttempts = modelOfAttempts(name, model);
+  const expected = "a function that gives the operation of a call, or { operation: FUNCTION }";
+  const entriesOf =
+    typeof operationOf === "function"
+      ? callsOf<T, Op>(
+          guardFunction(name, expected, operationOf),
+          guardFunction(name, "a function as isUnknown", options.isUnknown ?? (() => false)),
+        )
+      : operationsOf<T, Op>(guardFunction(name, expected, operationOf?.operation));
+  if (typeof operationOf !== "function" && options.isUnknown !== undefined)
+    throw mistake(name, "isUnknown is about calls: a recorded operation is unknown if its function throws");
+
+  function toCall({ entry, label, op }: Mapped<Op>): Call<Attempt<Op>>[] {
+    if (op === null || op === undefined || op === false) return [];
+    const normal = normalizeOperation<Op>(model, op, entry.outcome !== "unknown");
+    if ("error" in normal) throw mistake(name, `the operation for ${label} ${normal.error}`);
+    const { invokedAt, returnedAt } = entry;
+    // A client may have several calls open, so each call is a process of its own.
+    return [{ process: label, op: { op: normal.op, isRefused: entry.outcome === "failed" }, invokedAt, returnedAt }];
+  }
+
+  return {
+    id: name,
+    kind: "always",
+    source:
+      "Herlihy and Wing 1990: each operation appears to take effect at one moment between its call and its answer",
+    required: true,
+    monitor: (context) => ({
+      atEnd() {
+        const calls = entriesOf(context).flatMap(toCall);
+        // Answers that the initial state explains would be the same if nothing had ever been written.
+        const needsWrite = ({ op, returnedAt }: Call<Attempt<Op>>) =>
+          Number.isFinite(returnedAt) && ofAttempts.step(ofAttempts.initial, op) === undefined;
+        if (calls.some(needsWrite)) context.reach();
+        const verdict = checkLinearizability(ofAttempts, calls, { stepsMax, memoryBytesMax: MEMORY_BYTES_MAX });
+        if (verdict.kind === "unknown") context.undecided(`the search gave up, ${verdict.reason}; see stepsMax`);
+        if (verdict.kind === "notLinearizable") context.violate(...explain(ofAttempts, verdict.evidence));
+      },
+    }),
+  };
+}
+
+/** An entry of the history, with what the user's function has made of it. */
+interface Mapped<Op> {
+  readonly entry: HistoryEntry;
+  /** Unique in the run. */
+  readonly label: string;
+  readonly op: Op | null | undefined | false;
+}
+
+function callsOf<T extends MachineTypes, Op>(
+  operationOf: OperationOf<ClientCall<T>, Op>,
+  isUnknown: (call: ClientCall<T>) => boolean,
+) {
+  return (context: MonitorContext<T>): readonly Mapped<Op>[] => {
+    const isHttp = context.processes.some(({ config }) => isProgramConfig(config));
+    return historyOf(context).calls.flatMap((call) => {
+      const { answer, outcome } = call;
+      const isOpen = outcome === "unknown" || (answer !== undefined && isUnknown(call));
+      const isAboutState = isHttp && isObject(answer) && STATUSES_ABOUT_STATE.includes(answer["status"]);
+      if (outcome === "failed" && !isOpen && !isAboutState) return [];
+      const entry: ClientCall<T> = isOpen
+        ? { ...call, outcome: "unknown", answer: undefined, returnedAt: Number.POSITIVE_INFINITY }
+        : call;
+      return [{ entry, label: `${call.id} at ${call.host}`, op: operationOf(entry) }];
+    });
+  };
+}
+
+function operationsOf<T extends MachineTypes, Op>(operationOf: OperationOf<RecordedOperation, Op>) {
+  return (context: MonitorContext<T>): readonly Mapped<Op>[] =>
+    historyOf(context).operations.flatMap((entry, i) =>
+      entry.outcome === "failed" ? [] : [{ entry, label: `operation ${i} of ${entry.client}`, op: operationOf(entry) }],
+    );
+}
+
+function explain<State, Op>(
+  model: SequentialModel<State, Op>,
+  { partition, longest, stuck }: LinearizabilityEvidence<Op>,
+): [string, Evidence] {
+  const describe = ({ op, process }: Call<Op>) => `${model.describe(op)} (${process})`;
+  const { call, reason } = stuck[0]!;
+  const last = longest.at(-1);
+  return [
+    `no order of the calls explains ${describe(call)}${last ? ` after ${describe(last.call)}` : ""}: ${reason}`,
+    {
+      ...(partition !== null && { partition }),
+      longestOrder: longest.slice(-CALLS_SHOWN).map(({ call, state }) => `${describe(call)} -> ${state}`),
+      stuck: stuck.slice(0, CALLS_SHOWN).map(({ call, reason }) => `${describe(call)}: ${reason}`),
+    },
+  ];
+}

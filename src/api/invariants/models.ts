@@ -1,0 +1,100 @@
+/** The models with which `linearizable` compares a history: ours, or a user's. */
+import type { SequentialModel } from "../../checkers/history.ts";
+import { kvModel } from "../../checkers/models/kv.ts";
+import { casRegisterModel, registerModel } from "../../checkers/models/register.ts";
+import { isObject } from "../../checkers/plain-data.ts";
+import { quoteValue, truncate } from "../../narration/text.ts";
+import { guardFunction, identityOf, mistake } from "./functions.ts";
+
+/**
+ * What the tested system is meant to be, as a sequential object. Only `initial` and `step` are needed.
+ *
+ *     const counter = { initial: 0, step: (n, { result }) => (result === undefined || result === n + 1 ? n + 1 : undefined) };
+ */
+export type Model<State, Op> = Pick<SequentialModel<State, Op>, "initial" | "step"> &
+  Partial<SequentialModel<State, Op>>;
+
+/** An operation, and whether it was refused: then its answer must fit, but it has changed nothing. */
+export interface Attempt<Op> {
+  readonly op: Op;
+  readonly isRefused: boolean;
+}
+
+const TEXT_LENGTH_MAX = 120;
+const describeData = (value: unknown) => truncate(identityOf(value), TEXT_LENGTH_MAX);
+
+/** The model of attempts, with defaults for what the user has left out. Throws ConditionError if it is no model. */
+export function modelOfAttempts<State, Op>(name: string, model: Model<State, Op>): SequentialModel<State, Attempt<Op>> {
+  if (!isObject(model) || model.initial === undefined || typeof model.step !== "function")
+    throw mistake(name, "expected a model first, such as registerModel, kvModel or { initial, step }");
+  const guard = <Args extends unknown[], Result>(method: ((...args: Args) => Result) | undefined) =>
+    method && guardFunction(name, "a function in its model", method.bind(model));
+  const [partition, effect, needs] = [guard(model.partition), guard(model.effect), guard(model.needs)];
+  const [mayMake, opIdentity] = [guard(model.mayMake), guard(model.opIdentity)];
+  const describe = guard(model.describe) ?? describeData;
+  const step = model.identity === undefined ? pureStep(name, guard(model.step)!) : guard(model.step)!;
+  return {
+    name: model.name ?? name,
+    initial: model.initial,
+    step(state, { op, isRefused }) {
+      const next = step(state, op);
+      return isRefused && next !== undefined ? state : next;
+    },
+    identity: guard(model.identity) ?? identityOf,
+    ...(model.equals && { equals: guard(model.equals)! }),
+    ...(partition && { partition: ({ op }) => partition(op) }),
+    effect: ({ op, isRefused }) => (isRefused ? "reads" : (effect?.(op) ?? "other")),
+    ...(needs && { needs: ({ op }) => needs(op) }),
+    ...(mayMake && { mayMake: ({ op, isRefused }, state) => !isRefused && mayMake(op, state) }),
+    ...(opIdentity && { opIdentity: ({ op, isRefused }) => `${isRefused} ${typeof opIdentity(op)} ${opIdentity(op)}` }),
+    describe: ({ op }) => describe(op),
+    describeState: guard(model.describeState) ?? describeData,
+  };
+}
+
+/** The search returns to earlier states, so a step that changes one would make any verdict possible. */
+function pureStep<State, Op>(name: string, step: (state: State, op: Op) => State | undefined): typeof step {
+  return (state, op) => {
+    if (typeof state !== "object") return step(state, op);
+    const before = identityOf(state);
+    const next = step(state, op);
+    if (identityOf(state) !== before) throw mistake(name, "the step of its model changes the state: return a new one");
+    return next;
+  };
+}
+
+/** For each kind of operation: its fields. One with `?` is part of the answer. */
+type OperationFields = Readonly<Record<string, readonly string[]>>;
+
+const REGISTER: OperationFields = { read: ["value?"], write: ["value"] };
+const FIELDS = new Map<unknown, OperationFields>([
+  [registerModel, REGISTER],
+  [casRegisterModel, { ...REGISTER, cas: ["from", "to", "ok?"] }],
+  [kvModel, { get: ["key", "value?"], put: ["key", "value"], append: ["key", "value"] }],
+]);
+
+/**
+ * An operation as one of our models needs it, or what is wrong with it. These models take an undefined answer for an
+ * unknown one, which fits every state. They compare strings, so other values become JSON.
+ */
+export function normalizeOperation<Op>(model: object, op: Op, isAnswered: boolean): { op: Op } | { error: string } {
+  const kinds = FIELDS.get(model);
+  if (kinds === undefined) return { op };
+  const kind = isObject(op) ? String(op["kind"]) : "";
+  if (!Object.hasOwn(kinds, kind))
+    return { error: `is ${quoteValue(op)}: expected an object whose kind is one of ${Object.keys(kinds).join(", ")}` };
+  const none = model === kvModel ? "" : null;
+  const normal: Record<string, unknown> = { kind };
+  for (const declared of kinds[kind]!) {
+    const field = declared.replace("?", "");
+    const value = (op as Record<string, unknown>)[field];
+    if (field !== declared && !isAnswered) normal[field] = undefined;
+    else if (field === "ok") {
+      if (typeof value !== "boolean") return { error: `has ok: ${quoteValue(value)}: expected true or false` };
+      normal[field] = value;
+    } else if (value === undefined)
+      return { error: `has no ${field}${field === "key" ? "" : ". Use null for a value that does not exist"}` };
+    else normal[field] = value === null ? none : typeof value === "string" ? value : identityOf(value);
+  }
+  return { op: normal as Op };
+}

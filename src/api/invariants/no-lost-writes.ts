@@ -1,0 +1,49 @@
+import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Property } from "../../checkers/property.ts";
+import { truncate } from "../../narration/text.ts";
+import { type AnswerOf, type ClientCall, historyOf } from "../clients/history.ts";
+import { type ConditionArguments, eventually } from "../properties.ts";
+import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } from "./functions.ts";
+
+/**
+ * A liveness property: after the faults, the system has everything that it has acknowledged. It is for writes that
+ * nothing overwrites or deletes, such as orders; use `linearizable` for others.
+ *
+ *     noLostWrites(({ answer }) => answer.json.id, (nodes) => nodes[0]?.state.exports?.orders.map(({ id }) => id))
+ *
+ * @param writeOf what a call with the outcome `ok` has written, such as an id; nothing or `false` if it is no write
+ * @param stored the same for all writes that the system has now; nothing if they cannot be read yet
+ */
+export function noLostWrites<T extends MachineTypes>(
+  writeOf: (call: ClientCall<T> & { readonly answer: AnswerOf<T> }) => unknown,
+  stored: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,
+  options: InvariantOptions = {},
+): Property<T> {
+  const name = nameIn(options, "no lost writes");
+  const readWrite = guardFunction(name, "a function that gives what a call has written", writeOf);
+  const readStored = guardFunction(name, "a second function, which lists the stored writes", stored);
+  return {
+    id: name,
+    kind: "eventually",
+    source: "durability: a write that was acknowledged survives every fault",
+    required: true,
+    monitor: (context) =>
+      eventually<T>(name, (...seen) => {
+        const acknowledged = historyOf(context).calls.flatMap((call) => {
+          const write = call.outcome === "ok" ? readWrite(call as Parameters<typeof writeOf>[0]) : undefined;
+          return write === undefined || write === null || write === false ? [] : [{ call, write: identityOf(write) }];
+        });
+        if (acknowledged.length === 0) return true;
+        const items = readStored(...seen);
+        if (items === undefined || items === null)
+          return "the stored writes cannot be read: the function returns nothing";
+        context.reach();
+        const found = new Set(itemsOf(name, items).map(identityOf));
+        const lost = acknowledged.filter(({ write }) => !found.has(write));
+        if (lost.length === 0) return true;
+        const { call, write } = lost[0]!;
+        const count = `${lost.length} of ${acknowledged.length} acknowledged writes`;
+        return `${truncate(write)} is lost, though ${call.host} acknowledged it (${call.id}); lost: ${count}; stored: ${truncate(`[${[...found]}]`, 120)}`;
+      }).monitor(context),
+  };
+}

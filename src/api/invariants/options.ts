@@ -1,0 +1,55 @@
+/** What `simulate` does for ready and built-in properties, before it makes a suite. */
+import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { Property } from "../../checkers/property.ts";
+import { type ProcessSample, unreadableReason } from "../../checkers/state-format.ts";
+import { printable } from "../../narration/text.ts";
+import { raftInvariants } from "./raft/index.ts";
+import type { RaftOption } from "./raft/status.ts";
+import { needsProbe } from "./replicas-converge.ts";
+
+/** The options that matter here, of a machine, a program or a cluster. */
+interface Options {
+  readonly properties: readonly Property<MachineTypes>[];
+  readonly raft?: RaftOption<MachineTypes>;
+  readonly faults?: readonly string[];
+  readonly machine?: Machine<MachineTypes>;
+  readonly processes?: Readonly<Record<ProcessId, unknown>>;
+  readonly nodes?: number;
+  readonly probe?: unknown;
+  readonly look?: unknown;
+  readonly cluster?: unknown;
+}
+
+/** Every cluster has a store and an API server. */
+const CLUSTER_PROCESSES: readonly ProcessSample[] = [
+  { config: { kind: "member", raft: {} }, state: null },
+  { config: { kind: "apiServer" }, state: null },
+];
+
+/**
+ * The simulation with the properties of its option `raft`.
+ *
+ * @param simulation its options are valid
+ * @throws Error if a property cannot read what it needs, and so could never fail
+ */
+export function withInvariants<S extends object>(simulation: S): S {
+  const options = simulation as Options;
+  const { properties, raft, faults, processes = {}, nodes = Object.keys(processes).length } = options;
+  const unreadable = unreadableReason(properties, () => samplesOf(options));
+  if (unreadable !== null) throw new Error(printable(`properties: ${unreadable}`));
+  if (properties.some(needsProbe) && (options.probe ?? options.look) === undefined)
+    throw new Error("properties: replicasConverge needs a function of one node, or a program with the option probe");
+  if (raft === undefined) return simulation;
+  return { ...simulation, properties: [...raftInvariants(raft, nodes > 1 && faults?.length !== 0), ...properties] };
+}
+
+/** The state of a program is never that of a model. */
+function samplesOf({ cluster, machine, processes = {} }: Options): readonly ProcessSample[] {
+  if (cluster !== undefined) return CLUSTER_PROCESSES;
+  if (machine === undefined) return [];
+  const reading = { now: 0, wall: 0, hostBoots: 1 };
+  return Object.values(processes).map((config) => ({
+    config,
+    state: machine.boot(machine.disk.empty, config, reading).state,
+  }));
+}

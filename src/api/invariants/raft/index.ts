@@ -1,0 +1,125 @@
+/** The option `raft`: the properties of Raft for a user's own implementation, and faults that are aimed at its leader. */
+import type { MachineTypes } from "../../../../models/kernel/index.ts";
+import { electionSafety } from "../../../../properties/raft/election-safety.ts";
+import { leaderAppendOnly } from "../../../../properties/raft/leader-append-only.ts";
+import { leaderCompleteness } from "../../../../properties/raft/leader-completeness.ts";
+import { logMatching } from "../../../../properties/raft/log-matching.ts";
+import { monotonicTerms } from "../../../../properties/raft/monotonic-terms.ts";
+import { leaderDeposedWithEntriesInFlight } from "../../../../properties/raft/sometimes/leader-deposed-with-entries-in-flight.ts";
+import { twoLeadersAtOnce } from "../../../../properties/raft/sometimes/two-leaders-at-once.ts";
+import { stateMachineSafetyOfEntries } from "../../../../properties/raft/state-machine-safety.ts";
+import type { Property } from "../../../checkers/property.ts";
+import { type RaftMember, resolveRole } from "../../../cluster/etcd/raft-members.ts";
+import { ConditionError } from "../../../harness/condition-error.ts";
+import type { System } from "../../../simulator/system.ts";
+import { runningProcesses } from "../../properties.ts";
+import { fromModel, type MemberProperty, observeRaft } from "./cluster.ts";
+import { leaderIsFollowed, logsConverge } from "./liveness.ts";
+import { type RaftOption, raftReader } from "./status.ts";
+
+/**
+ * A correct member may lose a term that it has not stored yet, and may show term 0 while it reads its disk. But it has
+ * stored a term before it leads it.
+ */
+const termsNeverGoBack: MemberProperty = {
+  id: "raft/monotonic-terms",
+  kind: "always",
+  source: monotonicTerms.source,
+  monitor(members, context) {
+    const inOneStart = fromModel(monotonicTerms).monitor(members, context);
+    return {
+      onChange(member, before) {
+        inOneStart.onChange?.(member, before);
+        const { id, ledBeforeRestart: led } = member;
+        const { role, currentTerm: term } = member.state;
+        if (role !== "follower" && term < led)
+          context.violate(`${id} is a ${role} in term ${term} after a restart, but it has led term ${led}`, {
+            member: id,
+            led,
+            restarted: term,
+          });
+      },
+    };
+  },
+};
+
+const leaderChanges: MemberProperty = {
+  id: "raft/sometimes/leader-changes",
+  kind: "sometimes",
+  source: "Raft 5.2: leaders fail, and others are elected",
+  monitor(_members, context) {
+    let first: string | undefined;
+    return {
+      onChange({ id, state }) {
+        if (state.role !== "leader") return;
+        first ??= id;
+        if (id !== first) context.reach();
+      },
+    };
+  },
+};
+
+/** @param isElection whether a later election must follow, as Leader Completeness needs */
+function commitSituation(id: string, source: string, isElection: boolean): MemberProperty {
+  return {
+    id: `raft/sometimes/${id}`,
+    kind: "sometimes",
+    source,
+    monitor(_members, context) {
+      let hasCommitted = false;
+      return {
+        onChange({ state, reported }, before) {
+          if (hasCommitted && state.role === "leader" && before.role !== "leader") context.reach();
+          // Some logs begin with a placeholder of term 0, which counts as committed.
+          hasCommitted ||= (reported!.log[state.commitIndex - reported!.firstIndex]?.term ?? 0) > 0;
+          if (hasCommitted && !isElection) context.reach();
+        },
+      };
+    },
+  };
+}
+
+/**
+ * The properties of a user's Raft. If one step violates several, the first is reported.
+ *
+ * @param canFailOver whether there are faults and several processes, so that a campaign must see a leader replaced
+ */
+export function raftInvariants<T extends MachineTypes>(
+  option: RaftOption<T>,
+  canFailOver: boolean,
+): readonly Property<T>[] {
+  const reader = raftReader(option);
+  const ofLog = (...properties: readonly MemberProperty[]) => (reader.hasLog ? properties : []);
+  return observeRaft(reader, [
+    fromModel(electionSafety),
+    ...ofLog(...[leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafetyOfEntries].map(fromModel)),
+    termsNeverGoBack,
+    leaderIsFollowed,
+    ...ofLog(logsConverge),
+    { ...leaderChanges, required: canFailOver },
+    { ...fromModel(twoLeadersAtOnce), required: false },
+    ...ofLog(
+      { ...commitSituation("entry-committed", "Raft 5.3: log replication", false), required: true },
+      { ...commitSituation("election-after-commit", "Raft 5.4.1: election restriction", true), required: canFailOver },
+      { ...fromModel(leaderDeposedWithEntriesInFlight), required: false },
+    ),
+  ]);
+}
+
+/** Finds the process that has a role, such as `leader`, when a fault is injected. */
+export function raftResolver<T extends MachineTypes>(option: RaftOption<T>): System<T>["resolve"] {
+  const { read } = raftReader(option);
+  return (role, processes) => {
+    const members = runningProcesses(processes).flatMap((process) => {
+      try {
+        const status = read(process);
+        return status ? [{ id: process.id, status: "up", state: { role: status.role, currentTerm: status.term } }] : [];
+      } catch (error) {
+        // The process is a service, or has met a limit of the sandbox. Otherwise the properties report the mistake.
+        if (error instanceof ConditionError) return [];
+        throw error;
+      }
+    });
+    return resolveRole(role, members as RaftMember[]);
+  };
+}

@@ -1,0 +1,105 @@
+/** The one function that users of their own Raft supply, and the check of what it returns. */
+import type { MachineTypes } from "../../../../models/kernel/index.ts";
+import { isObject } from "../../../checkers/plain-data.ts";
+import { quoteValue } from "../../../narration/text.ts";
+import type { RunningProcess } from "../../properties.ts";
+import { guardFunction, mistake } from "../functions.ts";
+
+/** What a member of a Raft cluster knows about elections. */
+export interface ElectionStatus {
+  /** Its current term. */
+  readonly term: number;
+  /** A learner or a pre-candidate is a `follower`. */
+  readonly role: "leader" | "candidate" | "follower";
+}
+
+/** An entry in the log of a member. */
+export interface RaftLogEntry {
+  readonly term: number;
+  /** Left out: it follows from `firstIndex`. */
+  readonly index?: number;
+  /** Its content, as plain data that is the same on all members. Left out: it has none, like a no-op. */
+  readonly command?: unknown;
+}
+
+/** What a member of a Raft cluster knows. */
+export interface RaftStatus extends ElectionStatus {
+  /** The entries that are not compacted, in order. */
+  readonly log: readonly RaftLogEntry[];
+  /** The index of `log[0]`, or of the next entry if the log is empty. Left out: the `index` of `log[0]`, or else 1. */
+  readonly firstIndex?: number;
+  /** The index of the last entry that it knows to be committed. */
+  readonly commitIndex: number;
+}
+
+/** Reads the status of a running process. Undefined: it has not started yet. Null: it is no member. */
+export type StatusReader<T extends MachineTypes, Status> = (node: RunningProcess<T>) => Status | null | undefined;
+
+/** The option `raft` of a simulation. With `withoutLog`, only elections are checked. */
+export type RaftOption<T extends MachineTypes> =
+  | StatusReader<T, RaftStatus>
+  | { readonly withoutLog: StatusReader<T, ElectionStatus> };
+
+/** A status that was checked. Without a log, it has an empty one. */
+export type CheckedStatus = Required<RaftStatus>;
+
+/** The option `raft`, ready for use. */
+export interface RaftReader<T extends MachineTypes> {
+  readonly hasLog: boolean;
+  /** Throws ConditionError if the user's function throws, or returns anything but a status. */
+  readonly read: StatusReader<T, CheckedStatus>;
+}
+
+const ROLES: readonly unknown[] = ["leader", "candidate", "follower"] satisfies ElectionStatus["role"][];
+const ENTRY_FIELDS: readonly string[] = ["term", "index", "command"] satisfies (keyof RaftLogEntry)[];
+const NO_LOG = { log: [], firstIndex: 1, commitIndex: 0 };
+
+export function raftReader<T extends MachineTypes>(option: RaftOption<T>): RaftReader<T> {
+  const hasLog = typeof option === "function";
+  const expected = "a function such as (node) => ({ term, role, log, commitIndex }), or { withoutLog: FUNCTION }";
+  const read = guardFunction("raft", expected, hasLog ? option : option.withoutLog);
+  return {
+    hasLog,
+    read(node) {
+      const status = read(node);
+      if (status === null || status === undefined) return status;
+      const checked = checkStatus(status, hasLog);
+      if (typeof checked === "string") throw mistake("raft", `in the status of ${node.id}, ${checked}`);
+      return checked;
+    },
+  };
+}
+
+const isCount = (value: unknown, least = 0): value is number => Number.isInteger(value) && (value as number) >= least;
+const wrong = (field: string, expected: string, value: unknown) =>
+  `${field} is ${value === undefined ? "missing" : quoteValue(value)}: expected ${expected}`;
+
+/** The status, or what is wrong with it. */
+function checkStatus(status: unknown, hasLog: boolean): CheckedStatus | string {
+  if (!isObject(status)) return wrong("the whole value", "an object with term and role", status);
+  const { term, role, log, commitIndex } = status;
+  if (!isCount(term)) return wrong("term", "an integer from 0", term);
+  if (!ROLES.includes(role)) return wrong("role", '"leader", "candidate" or "follower"', role);
+  if (!hasLog) return { term, role, ...NO_LOG } as CheckedStatus;
+  if (!Array.isArray(log))
+    return wrong("log", "a list of entries. If your Raft exposes none, write raft: { withoutLog: FUNCTION }", log);
+  if (!isCount(commitIndex, -1)) return wrong("commitIndex", "an integer", commitIndex);
+  const { firstIndex = log[0]?.index ?? 1 } = status;
+  if (!isCount(firstIndex)) return wrong("the first index", "an integer from 0", firstIndex);
+  for (let i = 0; i < log.length; i++) {
+    const error = entryError(log[i], i, firstIndex + i);
+    if (error !== null) return error;
+  }
+  return { term, role, log, firstIndex, commitIndex } as CheckedStatus;
+}
+
+function entryError(entry: unknown, position: number, index: number): string | null {
+  if (!isObject(entry)) return wrong(`log[${position}]`, "{ term, command }", entry);
+  if (!isCount(entry["term"])) return wrong(`log[${position}].term`, "an integer from 0", entry["term"]);
+  if ((entry["index"] ?? index) !== index) return wrong(`log[${position}].index`, String(index), entry["index"]);
+  // Ignoring a field could hide a difference, and comparing it could report one that is local to a member.
+  for (const field in entry)
+    if (!ENTRY_FIELDS.includes(field))
+      return `log[${position}] has the field ${quoteValue(field)}: map each entry to { term, command }, with all that must be the same on every member in command`;
+  return null;
+}
