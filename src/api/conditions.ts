@@ -1,6 +1,7 @@
 /** Calls the conditions of users, and tells their answers, their failed assertions and their mistakes apart. */
 import { ConditionError } from "../harness/condition-error.ts";
 import { truncate } from "../narration/text.ts";
+import { withoutColors } from "./program-output.ts";
 
 const SYNCHRONOUS = "a condition must answer at once, because the simulation stands still while it runs";
 const MESSAGE_LENGTH_MAX = 500;
@@ -10,8 +11,7 @@ export class FailedAssertion {
   readonly message: string;
 
   constructor(error: Error) {
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: assertion libraries colour their messages on a terminal
-    const plain = error.message.replace(/\u001b\[[\d;]*m/g, "");
+    const plain = withoutColors(error.message);
     this.message = truncate(plain.replace(/\s+/g, " ").trim() || "an assertion failed", MESSAGE_LENGTH_MAX);
   }
 }
@@ -42,7 +42,7 @@ export function evaluateCondition<Seen extends readonly unknown[]>(
     answer = condition(...seen);
   } catch (error) {
     if (isAssertionError(error)) return new FailedAssertion(error);
-    throw conditionError(name, error);
+    throw conditionError(`the condition ${JSON.stringify(name)} throws ${String(error)}`, error);
   }
   if (!isPromise(answer)) return answer;
   // An unhandled rejection would end the process before it can name the mistake.
@@ -51,7 +51,7 @@ export function evaluateCondition<Seen extends readonly unknown[]>(
 }
 
 /** Node, Chai and Vitest name their errors so; Jest's `expect` attaches the result of its matcher. */
-function isAssertionError(error: unknown): error is Error {
+export function isAssertionError(error: unknown): error is Error {
   if (typeof error !== "object" || error === null) return false;
   return /Assertion/.test(String((error as Error).name)) || "matcherResult" in error;
 }
@@ -61,8 +61,8 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
 }
 
 /** Keeps the stack of the original error, which leads to the line in the condition. */
-function conditionError(name: string, cause: unknown): ConditionError {
-  const error = new ConditionError(`the condition ${JSON.stringify(name)} throws ${String(cause)}`, { cause });
+export function conditionError(message: string, cause: unknown): ConditionError {
+  const error = new ConditionError(message, { cause });
   if (cause instanceof Error && cause.stack !== undefined) error.stack = cause.stack;
   return error;
 }

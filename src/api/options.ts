@@ -5,6 +5,7 @@ import { Milliseconds, renderPath, validate } from "../harness/schema.ts";
 import { printable } from "../narration/text.ts";
 import type { Service } from "../sandbox/service.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
+import { isArbitrary } from "./clients/generated.ts";
 import type { ClusterSimulation } from "./cluster/suite.ts";
 import type { ProgramSimulation } from "./program.ts";
 import type { Simulation } from "./simulate.ts";
@@ -32,6 +33,10 @@ const recordOf = (expected: string, item: Decoder) => objectOf(expected, Schema.
 
 const isPlainObject = (value: unknown): value is Options => Object.prototype.toString.call(value) === "[object Object]";
 const isFunction = (value: unknown) => typeof value === "function";
+const isClient = (value: unknown) =>
+  isPlainObject(value)
+    ? isArbitrary(value["input"]) && isFunction(value["run"])
+    : isFunction(value) && !/Generator/.test(value.constructor.name);
 const isPath = (value: unknown) => typeof value === "string" || value instanceof URL;
 
 const ABOVE_ZERO = Schema.isGreaterThan(0);
@@ -77,6 +82,8 @@ const ServicesSchema = recordOf(
       program: MainFile,
       env: optional(Variables),
       mayFail: optional(Flag),
+      port: optional(matching("a port", Schema.is(Schema.Int.check(ABOVE_ZERO)))),
+      engine: optional(expecting("the name of an implementation", Schema.String)),
       wording: optional(Callback),
       resident: optional(Callback),
     } satisfies FieldsOf<Service>),
@@ -85,7 +92,12 @@ const ServicesSchema = recordOf(
 
 const COMMON_FIELDS = {
   properties: listOf("a list of properties, made with always, eventually and sometimes", PropertySchema),
-  request: optional(matching("a function that returns the n-th request", isFunction)),
+  request: optional(
+    matching(
+      "a function that returns the n-th request, or a fast-check arbitrary",
+      (value) => isFunction(value) || isArbitrary(value),
+    ),
+  ),
   requestTo: optional(listOf("a list of names", expecting("a name", Schema.String))),
   faults: optional(listOf("a list of fault kinds", Schema.Literals(FAULT_KINDS))),
   chaosMs: optional(
@@ -112,6 +124,7 @@ const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
   ...COMMON_FIELDS,
   program: MainFile,
   nodes: HostCount,
+  client: optional(matching("an async function, or the result of withInput or commands", isClient)),
   services: optional(ServicesSchema),
   neighbours: optional(ServicesSchema),
   mayExit: optional(Flag),
@@ -137,6 +150,7 @@ const CLUSTER_FIELDS: FieldsOf<ClusterSimulation> = {
   ),
   ...HOST_FIELDS,
   ...COMMON_FIELDS,
+  request: optional(matching("a function that returns the n-th request", isFunction)),
 };
 
 /**

@@ -13,6 +13,9 @@ import { checkPlatform } from "../sandbox/node/self-test.ts";
 import type { Service } from "../sandbox/service.ts";
 import type { Fault } from "../simulator/faults.ts";
 import type { World } from "../simulator/world.ts";
+import type { ClientBehaviour } from "./clients/client.ts";
+import { clientAssertions } from "./clients/runner.ts";
+import { programWorkload, type Requests } from "./clients/workload.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
 import type { ConditionContext } from "./properties.ts";
@@ -30,8 +33,16 @@ export interface ProgramSimulation extends ProgramSettings {
   readonly nodes: number;
   /** Safety and liveness properties. `state.exports` has the program's exports, `state.seen` its answer to `probe`. */
   readonly properties: readonly Property<ProgramTypes>[];
-  /** The n-th request of a client, from 0, to the first port on which the program listens. Left out: no requests. */
-  readonly request?: (n: number) => HttpRequest;
+  /**
+   * The n-th request of a run, from 0; or a fast-check arbitrary of requests. They go to the first port on which the
+   * program listens. Left out: no requests.
+   */
+  readonly request?: Requests<HttpRequest>;
+  /**
+   * An async function that sends requests and uses their answers. Several of them run side by side. `withInput` and
+   * `commands` give it a generated input.
+   */
+  readonly client?: ClientBehaviour;
   /** The hosts that clients ask. Left out: all. */
   readonly requestTo?: readonly ProcessId[];
   /**
@@ -53,7 +64,7 @@ export interface ProgramSimulation extends ProgramSettings {
 
 /** The definition of a suite that runs a program. */
 export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
-  const { program, nodes, mayExit = false, settleMs = 30_000, ...rest } = simulation;
+  const { program, nodes, request, client, mayExit = false, settleMs = 30_000, ...rest } = simulation;
   const probe = simulation.probe ?? simulation.look;
   const services = simulation.services ?? simulation.neighbours ?? {};
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
@@ -61,7 +72,18 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
   const formatters = Object.fromEntries(beside.map((name) => [name, services[name]!.wording]));
   const spared = beside.filter((name) => services[name]!.mayFail === false);
   for (const name of beside) checkName(simulation.services === undefined ? "neighbours" : "services", name, ids);
-  const properties = simulation.properties.map((property) => onNodes(property, ids));
+  const properties = [
+    ...simulation.properties.map((property) => onNodes(property, ids)),
+    ...(client === undefined ? [] : [clientAssertions]),
+  ];
+  const requestTo = simulation.requestTo ?? ids;
+  const hasClients = request !== undefined || client !== undefined;
+  const engines = beside.flatMap((name) =>
+    services[name]!.engine === undefined ? [] : [[name, services[name]!.engine]],
+  );
+  const local = beside.flatMap((name) =>
+    services[name]!.port === undefined ? [] : [[`localhost:${services[name]!.port}`, [name]]],
+  );
   // Whoever defines a simulation learns at once what cannot run.
   checkPlatform();
   const own = bundleProgram(program);
@@ -74,17 +96,28 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
     ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
-    requestTo: simulation.requestTo ?? ids,
-    configOf(id, seed) {
+    requestTo: hasClients ? requestTo : [],
+    workload: programWorkload({ ids: [...beside, ...ids], asked: requestTo }, request, client),
+    engines: Object.fromEntries(engines),
+    configOf(id, seed, engine) {
       const service = services[id];
       const { file, root } = bundles.get(id) ?? own;
       const settings =
         service === undefined
           ? applySettings(simulation, id, ids)
           : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(service.env) };
-      const config = { id, program: file, root, seed, peers: [...ids, ...beside], ...settings };
+      const config = {
+        id,
+        program: file,
+        root,
+        seed,
+        peers: [...ids, ...beside],
+        ...settings,
+        // The first service with a port gets it.
+        services: Object.fromEntries(local.toReversed().filter(([, [name]]) => name !== id)),
+      };
       const { resident } = service ?? {};
-      return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident()) };
+      return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident(engine)) };
     },
     system: {
       connected: () => true,

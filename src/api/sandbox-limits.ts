@@ -1,6 +1,7 @@
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
 import { firstUnsupportedCallOrStall, isProgramConfig, type UnsupportedCallOrStall } from "../sandbox/node/machine.ts";
+import { explainPostgresGap, explainProbeFailure } from "../sandbox/postgres/gaps.ts";
 import type { ConditionContext } from "./properties.ts";
 
 /** Frames in an explanation. The evidence has all of them. */
@@ -71,6 +72,10 @@ function stepsReturn<T extends MachineTypes>(): Property<T> {
       const atEnd = () => {
         const found = find();
         if (found !== null) context.undecided(explain(found));
+        for (const { id, state } of context.processes) {
+          const why = explainProbeFailure(id, state);
+          if (why !== null) context.undecided(why);
+        }
       };
       return { onBoot: check, onStep: check, atEnd };
     },
@@ -96,6 +101,9 @@ function explain(blocker: UnsupportedCallOrStall): string {
     case "busyWait":
       return `${host} reads the clock in a loop that does not end${place}. Virtual time stands still during a step, so waiting for it cannot be simulated`;
     case "gap":
-      return `${host} uses ${blocker.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`;
+      return (
+        explainPostgresGap(host, blocker.name) ??
+        `${host} uses ${blocker.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`
+      );
   }
 }

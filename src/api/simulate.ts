@@ -8,6 +8,7 @@ import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { hashData } from "../simulator/hash.ts";
 import type { System } from "../simulator/system.ts";
+import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./cluster/suite.ts";
 import type { OperatorTypes } from "./cluster/system.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
@@ -17,7 +18,7 @@ import { checkOptions } from "./options.ts";
 import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
 import { registerSimulation } from "./registry.ts";
 import type { ClientRequest } from "./requests.ts";
-import { numberedRequests, type Workload } from "./workload.ts";
+import type { Workload } from "./workload.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
@@ -30,8 +31,8 @@ export interface Simulation<T extends MachineTypes> {
   readonly processes: Readonly<Record<ProcessId, T["config"]>>;
   /** Safety and liveness properties: `always`, `eventually` and `sometimes`, or ones with their own monitors. */
   readonly properties: readonly Property<T>[];
-  /** The n-th request of a client, from 0. Left out: no requests. */
-  readonly request?: (n: number) => T["request"];
+  /** The n-th request of a run, from 0; or a fast-check arbitrary of requests. Left out: no requests. */
+  readonly request?: Requests<T["request"]>;
   /** The processes that clients ask. Left out: all. */
   readonly requestTo?: readonly ProcessId[];
   /** Kinds of fault to inject (`seatrial list` shows them). */
@@ -142,8 +143,8 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
 export function createSuite<T extends MachineTypes>(name: string, simulation: SuiteDefinition<T>): SimulationSuite<T> {
   const id = toKebabCase(name);
   const { machine, ids, request, chaosMs = 5000, settleMs = 10_000 } = simulation;
-  const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
-  const workload: Workload<T> = simulation.workload ?? numberedRequests(ids, asked, request);
+  const asked = request === undefined && simulation.workload === undefined ? [] : (simulation.requestTo ?? ids);
+  const workload: Workload<T> = simulation.workload ?? machineWorkload<T>({ ids, asked }, request);
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
@@ -192,6 +193,8 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       survives: () => false,
       ...simulation.system,
     }),
+    ...(workload.clients && { clients: workload.clients }),
+    ...(workload.isAsync === true && { hasAsyncClients: true }),
     perform: (world, operation, index) => workload.perform(world, operation, index),
     probe() {},
     excuse: () => null,

@@ -1,12 +1,11 @@
 import type * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../harness/fast-check.ts";
-import { requestId } from "../harness/run.ts";
 import type { Operation, Scenario } from "../harness/scenario.ts";
-import type { Profile } from "../harness/suite.ts";
+import type { Profile, RunClients } from "../harness/suite.ts";
 import type { World } from "../simulator/world.ts";
 import { inTimeOrder } from "../suites/shared/arbitrary.ts";
-import { type ClientRequest, requestSchema } from "./requests.ts";
+import type { ClientRequest } from "./requests.ts";
 
 /** An operation of a simulation's clients. Faults are aimed at the process in `to`, if it has one. */
 export type ClientOperation = Operation & { readonly to?: ProcessId };
@@ -24,36 +23,16 @@ export interface Workload<T extends MachineTypes, Op extends ClientOperation = C
   arbitrary(profile: Profile): Arbitrary<readonly Op[]>;
   /** The operations of the run without faults, from which the system's timers are learnt. */
   faultFree(chaosMs: number): readonly Op[];
+  /** Called at the start of each run, before any operation. */
+  clients?(world: World<T>, scenario: Scenario): RunClients<T>;
+  /** See `Suite.hasAsyncClients`. */
+  readonly isAsync?: boolean;
   /** @param index its place in the workload */
   perform(world: World<T>, operation: Op, index: number): void;
   /** Scenarios with a simpler workload. The shrinker itself removes operations and rounds their times. */
   simplify?<S extends Scenario<unknown, Op>>(scenario: S): Iterable<S>;
   /** Simpler versions of an operation, the largest changes first. */
   simplifyOperation?(operation: Op): Iterable<Op>;
-}
-
-/**
- * Single requests at random times.
- *
- * @param ids the processes that a scenario may ask
- * @param asked those that generated runs ask; none, if nobody asks anything
- */
-export function numberedRequests<T extends MachineTypes>(
-  ids: readonly ProcessId[],
-  asked: readonly ProcessId[],
-  request?: (n: number) => T["request"],
-): Workload<T, ClientRequest> {
-  const isIdle = asked.length === 0;
-  return {
-    schema: requestSchema(ids),
-    sizes: isIdle ? { smoke: 0, quick: 0, ci: 0, long: 0 } : { smoke: 6, quick: 8, ci: 12, long: 30 },
-    arbitrary: (profile) => requestsTo(asked, profile),
-    faultFree: (chaosMs) =>
-      isIdle
-        ? []
-        : [0.1, 0.2, 0.3, 0.4].map((x, n) => ({ kind: "request", atMs: x * chaosMs, to: asked[n % asked.length]!, n })),
-    perform: (world, { to, n }, index) => world.request(to, requestId(index, 0), request?.(n)),
-  };
 }
 
 /** Requests to these processes, numbered in the order of time. */

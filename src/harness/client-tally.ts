@@ -18,3 +18,8 @@ export const ClientTallySchema = Schema.Struct({
 });
 
 export type ClientTally = typeof ClientTallySchema.Type;
+
+/** Whether a label of `answers`, `probes` or `clients` counts as a success. */
+export function isSuccess(label: string): boolean {
+  return label === "finished" || Number(label) < 400;
+}

@@ -108,6 +108,11 @@ export interface Suite<
   perform(world: World<T>, operation: Op, index: number, self: ProcessId | null): void;
   /** Called at the start of each run, before the monitors of the properties are made. */
   clients?(world: World<T>, scenario: S): RunClients<T>;
+  /**
+   * Whether its clients are async functions. Then `arbitrary` and each run must be called outside a promise job, such as
+   * in a callback of `setImmediate`: only there can a synchronous run settle promises.
+   */
+  readonly hasAsyncClients?: boolean;
   /** Left out: {@link DEFAULT_SETTLE}. */
   readonly settle?: Settle;
   /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */

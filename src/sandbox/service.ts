@@ -9,6 +9,10 @@ export interface Service {
   readonly env?: Readonly<Record<string, string>>;
   /** Whether faults affect its process and host [true]. The network between it and others fails in any case. */
   readonly mayFail?: boolean;
+  /** The port on which it listens. A program that connects to this port of `localhost` then reaches the service. */
+  readonly port?: number;
+  /** The implementation that runs it, if there are several. Scenarios and results record it. */
+  readonly engine?: string;
   /** Formats a message to or from it, for `replay`. Left out: it talks http. */
   readonly wording?: MessageFormatter;
   /**

@@ -1,4 +1,5 @@
 /** Searches for seeded bugs: one campaign for each, up to the first violation that needs the bug. */
+
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -19,6 +20,7 @@ import { Guide } from "../campaign/guide.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";
 import { foundRunOf } from "../failure-files.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 import { profileOf } from "../plan.ts";
 import { progressOf, secondsSince } from "../progress.ts";
 import { WorkerPool } from "../workers/pool.ts";
@@ -66,7 +68,8 @@ export async function planSearches(ids: readonly string[], options: BugSearchOpt
   const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
   if (picked.length === 0) throw new UsageError("there are no seeded bugs in scenarios/bugs");
   const suites = await loadSuites(options.suites ?? [], [...new Set(picked.map(({ bug }) => bug.suite))]);
-  return picked.map((entry) => planSearch(options.hints === false ? withoutHints(entry) : entry, suites, options));
+  const entries = options.hints === false ? picked.map(withoutHints) : picked;
+  return outsidePromiseJobs(suites, () => entries.map((entry) => planSearch(entry, suites, options)));
 }
 
 function withoutHints(entry: CataloguedBug): CataloguedBug {

@@ -1,4 +1,5 @@
 /** Line, branch and function coverage of `run --coverage`. */
+
 import { readFileSync } from "node:fs";
 import { type FileCoverage, mergeCodeCoverage } from "../../harness/code-coverage.ts";
 import type { CampaignResult } from "../../harness/result.ts";
@@ -9,6 +10,7 @@ import { layoutOf } from "../coverage/instrument.ts";
 import { FileSelection, listModels } from "../coverage/selection.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
 import { hashSource, locateSource, type SourceFile } from "../coverage/sources.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 import type { WorkerPool } from "../workers/pool.ts";
 
 export type CoverageMeter = ReturnType<typeof createCoverageMeter>;
@@ -76,7 +78,7 @@ async function listForeignFiles(
   modules: readonly string[],
 ): Promise<ReadonlySet<string>> {
   if (modules.length === 1) return new Set();
-  const own = new Set([...imports, ...listProgramFilesIfAny(suite)]);
+  const own = new Set([...imports, ...(await listProgramFilesIfAny([suite]))]);
   return new Set((await listImports(modules).catch(() => [])).filter((file) => !own.has(file)));
 }
 
@@ -106,12 +108,16 @@ export async function unusedCode(
   const files = own.length < suites.length ? [...listModels()] : [];
   if (own.length > 0) {
     const selection = new FileSelection(readCoverageSettings());
-    files.push(...selectProjectFiles([...own.flatMap(listProgramFilesIfAny), ...selection.listAll()], selection));
+    files.push(...selectProjectFiles([...(await listProgramFilesIfAny(own)), ...selection.listAll()], selection));
   }
   return mergeCodeCoverage([uncovered(files, measured)]);
 }
 
-function listProgramFilesIfAny(suite: AnySuite): readonly string[] {
+function listProgramFilesIfAny(suites: readonly AnySuite[]): Promise<readonly string[]> {
+  return outsidePromiseJobs(suites, () => suites.flatMap(programFilesOrNone));
+}
+
+function programFilesOrNone(suite: AnySuite): readonly string[] {
   try {
     return listProgramFiles(suite);
   } catch {

@@ -1,4 +1,5 @@
 /** Decides which files are mutated, and which of their mutants are tried. */
+
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
 import { displayPath } from "../../cluster/manifests/files.ts";
@@ -11,6 +12,7 @@ import { findModule, listImports, listModelsOf, listProgramFiles } from "../cove
 import { FileSelection } from "../coverage/selection.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
 import type { SourceFile } from "../coverage/sources.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
 import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";
 import { PROPERTY_MAKERS } from "./mutators.ts";
@@ -101,7 +103,7 @@ const DEFINES_PROPERTIES = new RegExp(
 
 async function projectFilesOf(suite: AnySuite, module: string): Promise<readonly Omit<Candidate, "suites">[]> {
   const selection = new FileSelection(readCoverageSettings());
-  const programs = listProgramFiles(suite);
+  const programs = await outsidePromiseJobs(suite, () => listProgramFiles(suite));
   if (programs.length > 0) {
     const own = programs.filter((file) => selection.select(file)?.origin === "project");
     const names = joinNames((own.length > 0 ? own : programs).map(displayPath), 3);

@@ -17,6 +17,7 @@ import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCa
 import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 import { secondsSince } from "../progress.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
@@ -255,7 +256,9 @@ export async function openCoordinator(
   try {
     channel = await Channel.open(connection.redis);
     // Some suites bundle their programs only for their first run.
-    if (modules.length > 0) for (const { suite, plan } of plans) programProcessesOf(suite, scenarioOf(suite, plan, 0));
+    if (modules.length > 0)
+      for (const { suite, plan } of plans)
+        programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
     const { own, parcel } = await packUserCode({ modules, findings, results });
     if (parcel !== null) say(`Workers get ${parcel.summary}`);
     const suites = plans.map(({ suite }) => suite);

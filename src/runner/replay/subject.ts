@@ -1,4 +1,5 @@
 /** Finds the scenario that the arguments of `replay` name, and verifies it. */
+
 import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { readDocument, SourceDocument } from "../../loader/document.ts";
@@ -7,6 +8,7 @@ import { loadSuites, suiteNamed } from "../../loader/suites.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { warn } from "../../loader/writing.ts";
 import { isRecording, SERVED_SUITE_MODULE } from "../../tools/serve/server/recording.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { ReplayCheck } from "./command.ts";
 import { scenarioDigest } from "./compact.ts";
@@ -38,7 +40,12 @@ export async function loadReplaySource(what: string | undefined, options: Replay
   // Findings that the user names may be about any suite.
   const name = options.findings !== undefined ? undefined : isServed ? "served" : suiteNameOf(what, options);
   const suites = await loadSuites(modules, name === undefined ? [] : [name]);
-  return { source: resolveSource(what, suites, options), suites, modules, isServed };
+  return {
+    source: await outsidePromiseJobs(suites, () => resolveSource(what, suites, options)),
+    suites,
+    modules,
+    isServed,
+  };
 }
 
 /** The name of the suite that the arguments need; undefined if they do not say, which is reported later. */

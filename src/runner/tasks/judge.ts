@@ -6,6 +6,7 @@ import type { IsSameCause } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import type { PatchedSuites } from "../../loader/patched-suites.ts";
 import { withOnlyProperties } from "../../loader/suites.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 
 /** A known finding in the form that workers need. */
 export interface PatchedFinding extends Pick<Finding, "id" | "suites" | "properties"> {
@@ -28,6 +29,10 @@ export type Attribution =
   | { readonly kind: "new" }
   | { readonly kind: "known"; readonly findings: readonly string[] }
   | { readonly kind: "withoutBug" };
+
+function runAnywhere(suite: AnySuite, scenario: Scenario): Promise<RunResult> {
+  return outsidePromiseJobs(suite, () => runScenario(suite, scenario));
+}
 
 /** Finds the origin of a violation: runs its scenario again without the seeded bug, or with fixes of known findings. */
 export class ViolationAttributor {
@@ -85,7 +90,7 @@ export class ViolationAttributor {
   async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {
-      const isOfBug = isFixed(runScenario(await this.#with([]), scenario), isLiveness, violation);
+      const isOfBug = isFixed(await runAnywhere(await this.#with([]), scenario), isLiveness, violation);
       return isOfBug ? { kind: "new" } : { kind: "withoutBug" };
     }
     // If the scenario exists to show one finding, that one is tried first.
@@ -115,7 +120,7 @@ export class ViolationAttributor {
 
   async #runFixed(scenario: Scenario, ids: readonly string[]): Promise<RunResult | null> {
     const suite = await this.#fixed(ids);
-    return suite === null ? null : runScenario(suite, scenario);
+    return suite === null ? null : runAnywhere(suite, scenario);
   }
 
   /** The suite with the fixes of findings, or null if two fixes change the same text. */

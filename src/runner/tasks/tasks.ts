@@ -17,6 +17,7 @@ import type { AnySuite } from "../../harness/suite.ts";
 import type { FileHits } from "../../sandbox/node/counters.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../simulator/trace.ts";
 import type { ExperimentsTask, NumberedResult } from "../../tools/outages/experiment-tasks.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PatchedBug, ViolationAttributor } from "./judge.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
 import { recordForPage } from "./recorded.ts";
@@ -135,7 +136,9 @@ export async function performTask<K extends keyof SuiteTasks>(
 ): Promise<SuiteTasks[K]["output"]> {
   const suite = await attributor.suite();
   try {
-    return (await PERFORMERS[kind](suite, input as never, attributor)) as SuiteTasks[K]["output"];
+    return (await outsidePromiseJobs(suite, () =>
+      PERFORMERS[kind](suite, input as never, attributor),
+    )) as SuiteTasks[K]["output"];
   } catch (error) {
     throw "scenario" in input ? redactError(error, redactorFor(suite, input.scenario)) : error;
   }
@@ -147,14 +150,25 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
   const onRun = (run: number) => void Atomics.store(current, 0, run);
   const parts: BatchResult[] = [];
   for (let made = 0; made < runs.length; ) {
-    const part = runBatch(suite, plan, runs.slice(made), { onRun, stopAtViolation });
+    const part = await outsidePromiseJobs(suite, () =>
+      runBatch(suite, plan, runs.slice(made), { onRun, stopAtViolation }),
+    );
     made += part.hashes.length + part.faults.length;
     parts.push(await attribute(part, attributor, onRun));
     // A known finding does not stop a campaign.
     if (stopAtViolation && parts.at(-1)!.violations.length > 0) break;
   }
   const result = joinBatches(parts);
-  if (!selfCheck) return result;
+  return selfCheck ? outsidePromiseJobs(suite, () => withSelfCheck(suite, plan, result, onRun)) : result;
+}
+
+/** Repeats the runs of a batch, and adds an error for each that differs. */
+function withSelfCheck(
+  suite: AnySuite,
+  plan: CampaignPlan,
+  result: BatchResult,
+  onRun: (run: number) => void,
+): BatchResult {
   const made = result.hashes.map(({ run }) => run);
   const again = runBatch(suite, plan, made, { onRun });
   const hashOf = new Map(again.hashes.map(({ run, hash }) => [run, hash]));
@@ -217,8 +231,10 @@ async function finish(suite: AnySuite, task: FinishTask, attributor: ViolationAt
   const { verdict, hash, events } = runScenario(suite, scenario);
   if (verdict.kind !== "violated") throw new Error("the scenario violated a property, but not when it ran again");
   const { violation } = verdict;
-  if (task.shrink) return shrinkViolation(suite, scenario, task.budget, await attributor.isSameCause(violation));
-  return { scenario, violation, hash, events, eventHashes: eventHashes(suite, scenario), shrinking: null };
+  if (!task.shrink)
+    return { scenario, violation, hash, events, eventHashes: eventHashes(suite, scenario), shrinking: null };
+  const isSameCause = await attributor.isSameCause(violation);
+  return outsidePromiseJobs(suite, () => shrinkViolation(suite, scenario, task.budget, isSameCause));
 }
 
 /** Shrinks a scenario that violates a property. */

@@ -1,0 +1,64 @@
+import type { MachineTypes, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { Observer, ProcessView } from "../../simulator/system.ts";
+import type { World } from "../../simulator/world.ts";
+import { type AnswerOf, type ClientCall, Ledger, type Outcome, type RequestOf } from "./history.ts";
+
+/** How a call ends. */
+export type CallResult<T extends MachineTypes> = { readonly outcome: Outcome } & (
+  | { readonly answer: AnswerOf<T> }
+  | { readonly error: string }
+);
+
+/** The error of a call that finds no process. */
+export const HOST_DOWN = "the process is down";
+
+interface OpenCall<T extends MachineTypes> {
+  readonly call: ClientCall<T>;
+  readonly onEnd: ((call: ClientCall<T>) => void) | undefined;
+}
+
+/** Sends the requests of a run's clients, and keeps their history. */
+export class CallTracker<T extends MachineTypes> implements Observer<T> {
+  readonly ledger: Ledger<T>;
+  readonly #world: World<T>;
+  readonly #open = new Map<RequestId, OpenCall<T>>();
+
+  constructor(world: World<T>) {
+    this.#world = world;
+    this.ledger = new Ledger(world.processes, () => world.now);
+  }
+
+  /** @param onEnd is called once, perhaps in the middle of a step */
+  send(client: string, id: RequestId, host: ProcessId, request: RequestOf<T>, onEnd?: OpenCall<T>["onEnd"]): void {
+    this.#open.set(id, { call: this.ledger.startCall({ id, client, host, request }), onEnd });
+    const isDown = this.isDown(this.#world.process(host));
+    this.#world.request(host, id, request);
+    if (isDown) this.end(id, { outcome: "failed", error: HOST_DOWN });
+  }
+
+  /** Does nothing if the call has ended before. */
+  end(id: RequestId, { outcome, ...result }: CallResult<T>): void {
+    const open = this.#open.get(id);
+    if (open === undefined) return;
+    this.#open.delete(id);
+    this.ledger.end(open.call, outcome, result);
+    open.onEnd?.(open.call);
+  }
+
+  onReply(_process: ProcessView<T>, id: RequestId, response: T["response"]): void {
+    if (this.#open.has(id)) this.end(id, this.resultOf(response));
+  }
+
+  onCrash(process: ProcessView<T>): void {
+    for (const [id, { call }] of this.#open)
+      if (call.host === process.id) this.end(id, { outcome: "unknown", error: "the process ended before it answered" });
+  }
+
+  protected isDown({ status }: ProcessView<T>): boolean {
+    return status !== "up";
+  }
+
+  protected resultOf(response: T["response"]): CallResult<T> {
+    return { outcome: "ok", answer: response as AnswerOf<T> };
+  }
+}

@@ -1,0 +1,95 @@
+/** Values of a user's arbitrary, as a scenario stores them. */
+import * as Schema from "effect/Schema";
+import { samePlainData } from "../../checkers/plain-data.ts";
+import { ConditionError } from "../../harness/condition-error.ts";
+import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import { truncate } from "../../narration/text.ts";
+import { described, optional } from "../../simulator/schema.ts";
+
+/** A run needs only `value`. The seed and the path lead fast-check back to it, because `map` cannot be undone. */
+export const GeneratedSchema = Schema.Struct({
+  value: described(Schema.Unknown, "The request, or the input of the client."),
+  seed: optional(Schema.Int, "The seed with which fast-check generated it. Only shrinking uses it."),
+  path: optional(Schema.String, "fast-check's path from the generated value to this one."),
+});
+
+export type Generated = typeof GeneratedSchema.Type;
+
+/** Also true for those of another copy of fast-check. */
+export function isArbitrary(value: unknown): value is Arbitrary<unknown> {
+  const { generate, shrink } = Object(value) as Partial<Arbitrary<unknown>>;
+  return typeof generate === "function" && typeof shrink === "function";
+}
+
+/** The simpler values that are tried for one value. Each costs a run. */
+const SHRINKS_MAX = 24;
+
+/** Generates and shrinks the values of one option. */
+export class ValueSource {
+  readonly #option: string;
+  readonly #arbitrary: Arbitrary<unknown>;
+  readonly #isSentAsJson: boolean;
+
+  /** @param isSentAsJson whether a value may change on its way through JSON, as a date does */
+  constructor(option: string, arbitrary: Arbitrary<unknown>, isSentAsJson: boolean) {
+    this.#option = option;
+    this.#arbitrary = arbitrary;
+    this.#isSentAsJson = isSentAsJson;
+  }
+
+  /** @throws ConditionError if the arbitrary throws, or a file could not hold its value */
+  generate(seed: number): Generated {
+    let value: unknown;
+    try {
+      [value] = fc.sample(this.#arbitrary, { seed, numRuns: 1 });
+    } catch (error) {
+      throw new ConditionError(`${this.#option}: the arbitrary throws ${String(error)}`, { cause: error });
+    }
+    const stored = this.#store(value);
+    if (stored !== undefined) return { value: stored, seed, path: "0" };
+    throw new ConditionError(
+      `${this.#option}: the arbitrary gives ${truncate(fc.stringify(value), 200)}, which a failure file cannot hold. Generate only what JSON keeps; in place of fc.commands, use seatrial's commands`,
+    );
+  }
+
+  /** Simpler values, in fast-check's order. */
+  *shrink(generated: Generated): Iterable<Generated> {
+    for (const { value, ...origin } of this.#shrinksOf(generated)) {
+      const stored = this.#store(value);
+      if (stored !== undefined) yield { value: stored, ...origin };
+    }
+  }
+
+  #shrinksOf({ value, seed, path }: Generated): readonly Generated[] {
+    const arbitrary = this.#arbitrary;
+    try {
+      const sample = (at: string, numRuns: number) => fc.sample(arbitrary, { seed: seed!, path: at, numRuns });
+      if (seed !== undefined && path !== undefined && samePlainData(this.#store(sample(path, 1)[0]), value))
+        return sample(`${path}:0`, SHRINKS_MAX).map((less, i) => ({ value: less, seed, path: `${path}:${i}` }));
+    } catch {
+      // The arbitrary has changed since the scenario was stored.
+    }
+    if (!arbitrary.canShrinkWithoutContext(value)) return [];
+    return [...arbitrary.shrink(value, undefined).take(SHRINKS_MAX)].map((less) => ({ value: less.value }));
+  }
+
+  /** The value as a file gives it back; undefined if that would be another. */
+  #store(value: unknown): unknown {
+    if (!this.#isSentAsJson && !survivesJson(value)) return undefined;
+    try {
+      return JSON.parse(JSON.stringify(value));
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+/** A field that is undefined counts as left out. */
+function survivesJson(value: unknown): boolean {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value !== "object" || value === null) return value === null || /string|boolean/.test(typeof value);
+  if (Array.isArray(value)) return value.every(survivesJson);
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return false;
+  return Object.values(value).every((field) => field === undefined || survivesJson(field));
+}

@@ -1,0 +1,156 @@
+/** The workload of the options `request` and `client`. */
+import * as Schema from "effect/Schema";
+import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import { ConditionError } from "../../harness/condition-error.ts";
+import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import { requestId } from "../../harness/run.ts";
+import type { Operation } from "../../harness/scenario.ts";
+import type { HttpRequest, ProgramTypes } from "../../sandbox/node/machine.ts";
+import { optional } from "../../simulator/schema.ts";
+import type { World } from "../../simulator/world.ts";
+import { requestSchema } from "../requests.ts";
+import type { Workload } from "../workload.ts";
+import { type Arrival, arrivals } from "./arrivals.ts";
+import { CallTracker } from "./calls.ts";
+import type { ClientBehaviour } from "./client.ts";
+import { type Generated, GeneratedSchema, isArbitrary, ValueSource } from "./generated.ts";
+import type { RequestOf } from "./history.ts";
+import { HttpCallTracker } from "./http-calls.ts";
+import { requestFlawOf } from "./request-check.ts";
+import { ClientRunner } from "./runner.ts";
+
+/** The n-th request of a run, from 0; or a fast-check arbitrary, whose requests are shrunk with the faults. */
+export type Requests<Request> = ((n: number) => Request) | Arbitrary<Request>;
+
+/** One request, or the start of a client function. */
+interface ClientStart extends Operation {
+  readonly kind: "request" | "client";
+  readonly to: ProcessId;
+  /** Its number among those of its kind. */
+  readonly n: number;
+  readonly generated?: Generated;
+}
+
+type Kind = ClientStart["kind"];
+type Sources = Readonly<Partial<Record<Kind, ValueSource>>>;
+
+/** The processes that a scenario may ask, and those that generated runs ask. */
+interface Targets {
+  readonly ids: readonly ProcessId[];
+  readonly asked: readonly ProcessId[];
+}
+
+/** The requests of a machine's clients. */
+export function machineWorkload<T extends MachineTypes>(
+  targets: Targets,
+  request: Requests<T["request"]> | undefined,
+): Workload<T, ClientStart> {
+  const sources = isArbitrary(request) ? { request: new ValueSource("request", request, false) } : {};
+  const trackers = new WeakMap<World<T>, CallTracker<T>>();
+  const trackerOf = (world: World<T>) => trackers.get(world) ?? trackers.set(world, new CallTracker(world)).get(world)!;
+  const sizes = { smoke: 6, quick: 8, ci: 12, long: 30 };
+  return {
+    ...generatedStarts(targets, request === undefined ? [] : ["request"], sources, sizes),
+    clients: (world) => Object.assign(trackerOf(world), { isBusy: () => false, tally: () => undefined }),
+    perform(world, start, index) {
+      const id = requestId(index, 0);
+      trackerOf(world).send(id, id, start.to, requestOf(start, request, sources) as RequestOf<T>);
+    },
+  };
+}
+
+/** The requests and the client functions of a program. */
+export function programWorkload(
+  targets: Targets,
+  request: Requests<HttpRequest> | undefined,
+  client: ClientBehaviour | undefined,
+): Workload<ProgramTypes, ClientStart> {
+  const sources: Sources = {
+    ...(isArbitrary(request) && { request: new ValueSource("request", request, true) }),
+    ...(typeof client === "object" && { client: new ValueSource("client", client.input, false) }),
+  };
+  const kinds = (["request", "client"] as const).filter((kind) => ({ request, client })[kind] !== undefined);
+  const runs = new WeakMap<object, { readonly calls: HttpCallTracker; readonly runner: ClientRunner }>();
+  return {
+    ...generatedStarts(targets, kinds, sources, { smoke: 60, quick: 150, ci: 150, long: 250 }),
+    isAsync: client !== undefined,
+    clients(world, scenario) {
+      const calls = new HttpCallTracker(world);
+      const runner = new ClientRunner(world, scenario, calls, targets.asked.length > 0 ? targets.asked : targets.ids);
+      runs.set(world, { calls, runner });
+      const isPlanned = kinds.length > 0 && targets.asked.length > 0;
+      return {
+        onBoot: calls.onBoot.bind(calls),
+        onStep: calls.onStep.bind(calls),
+        onReply: calls.onReply.bind(calls),
+        onCrash: calls.onCrash.bind(calls),
+        isBusy: () => runner.isBusy(),
+        tally: () => calls.tally(isPlanned, client && runner.counts(), scenario.faults.length),
+      };
+    },
+    perform(world, start, index) {
+      const { calls, runner } = runs.get(world)!;
+      if (start.kind === "client") {
+        const input = structuredClone(generatedValueOf(start, sources));
+        runner.start(start.n, start.to, index, (own) =>
+          typeof client === "object" ? client.run(own, input) : client!(own),
+        );
+        return;
+      }
+      const asked = requestOf(start, request, sources);
+      const flaw = sources.request === undefined ? null : requestFlawOf(asked);
+      if (flaw !== null) throw new ConditionError(`request: ${flaw}`);
+      const id = requestId(index, 0);
+      calls.send(id, id, start.to, asked as HttpRequest);
+    },
+  };
+}
+
+function requestOf(start: ClientStart, request: Requests<unknown> | undefined, sources: Sources): unknown {
+  if (start.generated === undefined && typeof request === "function") return request(start.n);
+  return generatedValueOf(start, sources);
+}
+
+/** A scenario that was written by hand, or before the option became an arbitrary, may have no value. */
+function generatedValueOf({ kind, n, generated }: ClientStart, sources: Sources): unknown {
+  return (generated ?? sources[kind]?.generate(n))?.value;
+}
+
+/** The starts in the run without faults: enough for a `request` that takes turns with several routes. */
+const FAULT_FREE = { request: 8, client: 3 };
+
+function generatedStarts(
+  { ids, asked }: Targets,
+  kinds: readonly Kind[],
+  sources: Sources,
+  sizes: Workload<MachineTypes>["sizes"],
+): Omit<Workload<MachineTypes, ClientStart>, "perform" | "clients"> {
+  const isIdle = kinds.length === 0 || asked.length === 0;
+  const numbered = (all: readonly Arrival<Kind>[]): readonly ClientStart[] => {
+    const counts = { request: 0, client: 0 };
+    return all.map(({ seed, ...start }) => {
+      const generated = sources[start.kind]?.generate(seed);
+      return { ...start, n: counts[start.kind]++, ...(generated && { generated }) };
+    });
+  };
+  const evenly = (kind: Kind, chaosMs: number): readonly Arrival<Kind>[] =>
+    Array.from({ length: FAULT_FREE[kind] }, (_, seed) => {
+      const atMs = Math.round((chaosMs * (seed + 1)) / (FAULT_FREE[kind] + 2));
+      return { kind, atMs, to: asked[seed % asked.length]!, seed };
+    });
+  return {
+    schema: Schema.Struct({
+      ...requestSchema(ids).fields,
+      kind: kinds.includes("client") ? Schema.Literals(["request", "client"]) : Schema.Literal("request"),
+      generated: optional(GeneratedSchema, "The value from the simulation's arbitrary."),
+    }),
+    sizes: isIdle ? { smoke: 0, quick: 0, ci: 0, long: 0 } : sizes,
+    arbitrary: (profile) => (isIdle ? fc.constant([]) : arrivals(kinds, asked, profile).map(numbered)),
+    faultFree: (chaosMs) =>
+      isIdle ? [] : numbered(kinds.flatMap((kind) => evenly(kind, chaosMs)).sort((a, b) => a.atMs - b.atMs)),
+    *simplifyOperation(start) {
+      if (start.generated === undefined) return;
+      for (const generated of sources[start.kind]?.shrink(start.generated) ?? []) yield { ...start, generated };
+    },
+  };
+}
