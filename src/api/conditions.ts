@@ -41,6 +41,7 @@ export function evaluateCondition<Seen extends readonly unknown[]>(
   try {
     answer = condition(...seen);
   } catch (error) {
+    if (error instanceof ConditionError) throw error;
     if (isAssertionError(error)) return new FailedAssertion(error);
     throw conditionError(`the condition ${JSON.stringify(name)} throws ${String(error)}`, error);
   }

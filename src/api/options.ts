@@ -90,6 +90,12 @@ const ServicesSchema = recordOf(
   ),
 );
 
+const RaftReader = matching(
+  "a function such as (node) => ({ term, role, log, commitIndex }), or { withoutLog: FUNCTION }",
+  (value) =>
+    isFunction(value) || (isPlainObject(value) && Object.keys(value).length === 1 && isFunction(value["withoutLog"])),
+);
+
 const COMMON_FIELDS = {
   properties: listOf("a list of properties, made with always, eventually and sometimes", PropertySchema),
   request: optional(
@@ -128,6 +134,7 @@ const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
   services: optional(ServicesSchema),
   neighbours: optional(ServicesSchema),
   mayExit: optional(Flag),
+  raft: optional(RaftReader),
 };
 
 const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
@@ -135,6 +142,7 @@ const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
   processes: recordOf("the config of each process, by name", Schema.Unknown),
   ...COMMON_FIELDS,
   connected: optional(Flag),
+  raft: optional(RaftReader),
 };
 
 const MachineSchema = Schema.Struct({ boot: Callback, step: Callback, disk: matching("a disk format", isPlainObject) });

@@ -16,6 +16,7 @@ import type { World } from "../simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
 import { programWorkload, type Requests } from "./clients/workload.ts";
+import type { RaftOption } from "./invariants/raft/status.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
 import type { ConditionContext } from "./properties.ts";
@@ -33,6 +34,11 @@ export interface ProgramSimulation extends ProgramSettings {
   readonly nodes: number;
   /** Safety and liveness properties. `state.exports` has the program's exports, `state.seen` its answer to `probe`. */
   readonly properties: readonly Property<ProgramTypes>[];
+  /**
+   * For a Raft of your own: reads a process's term, role, log and commit index. Adds the properties of Raft, and aims
+   * faults at the leader.
+   */
+  readonly raft?: RaftOption<ProgramTypes>;
   /**
    * The n-th request of a run, from 0; or a fast-check arbitrary of requests. They go to the first port on which the
    * program listens. Left out: no requests.

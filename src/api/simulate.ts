@@ -13,6 +13,9 @@ import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./clus
 import type { OperatorTypes } from "./cluster/system.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { requestsAndFaults } from "./faults.ts";
+import { withInvariants } from "./invariants/options.ts";
+import { raftResolver } from "./invariants/raft/index.ts";
+import type { RaftOption } from "./invariants/raft/status.ts";
 import { toKebabCase } from "./names.ts";
 import { checkOptions } from "./options.ts";
 import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
@@ -31,6 +34,11 @@ export interface Simulation<T extends MachineTypes> {
   readonly processes: Readonly<Record<ProcessId, T["config"]>>;
   /** Safety and liveness properties: `always`, `eventually` and `sometimes`, or ones with their own monitors. */
   readonly properties: readonly Property<T>[];
+  /**
+   * For a Raft of your own: reads a process's term, role, log and commit index. Adds the properties of Raft, and aims
+   * faults at the leader.
+   */
+  readonly raft?: RaftOption<T>;
   /** The n-th request of a run, from 0; or a fast-check arbitrary of requests. Left out: no requests. */
   readonly request?: Requests<T["request"]>;
   /** The processes that clients ask. Left out: all. */
@@ -106,7 +114,7 @@ export function simulate(
   simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
 ): AnySuite {
   checkOptions({ ...simulation });
-  const suite = suiteFor(name, simulation);
+  const suite = suiteFor(name, withInvariants(simulation));
   registerSimulation(suite);
   return suite;
 }
@@ -172,7 +180,11 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     ...recorded,
     arbitrary(profile) {
       observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }));
-      const { faults: kinds = DEFAULT_FAULTS, struck, roles = [] } = simulation;
+      const {
+        faults: kinds = DEFAULT_FAULTS,
+        struck,
+        roles = simulation.raft === undefined ? [] : ["leader"],
+      } = simulation;
       const habits = struck === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, struck) };
       const scope = { ids: struck ?? ids, asked, roles, kinds, habits };
       return requestsAndFaults(profile, scope, workload.arbitrary(profile)).map(scenarioWith);
@@ -189,7 +201,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       messageKind: (message) => String((message as { readonly kind?: unknown } | null)?.kind ?? "message"),
       digestMessage: hashData,
       digestState: hashData,
-      resolve: () => null,
+      resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
       survives: () => false,
       ...simulation.system,
     }),

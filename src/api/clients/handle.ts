@@ -1,9 +1,9 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { quoteValue } from "../../narration/text.ts";
+import { CookieJar } from "../../sandbox/node/cookies.ts";
 import type { HttpRequest, HttpResponse } from "../../sandbox/node/http.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
 import { type Client, NoAnswerError, type SendOptions } from "./client.ts";
-import { CookieJar } from "./cookies.ts";
 import type { ClientCall, Ledger, Outcome } from "./history.ts";
 import { describeCall } from "./http-calls.ts";
 import { requestFlawOf } from "./request-check.ts";
@@ -57,7 +57,7 @@ export function createClient(port: ClientPort): Client {
     const call = await port.call(to, sent, timeoutMs);
     const { answer, outcome } = call;
     if (answer === undefined) throw new NoAnswerError(describeCall(call), outcome === "failed" ? outcome : "unknown");
-    cookies.take(answer.headers["set-cookie"] ?? [], path, Date.parse(answer.headers["date"] ?? "") || Date.now());
+    cookies.take(answer.headers, path);
     // The history must not change with the client's copy.
     return structuredClone(answer);
   }

@@ -1,3 +1,5 @@
+import type { HttpHeaders } from "./http.ts";
+
 interface Cookie {
   readonly name: string;
   readonly value: string;
@@ -11,9 +13,10 @@ interface Cookie {
 export class CookieJar {
   readonly #cookies = new Map<string, Cookie>();
 
-  /** @param nowMs the time since 1970 */
-  take(lines: readonly string[], requestPath: string, nowMs: number): void {
-    for (const line of lines) {
+  /** Keeps the cookies of a response. */
+  take(headers: HttpHeaders, requestPath: string): void {
+    const nowMs = Date.parse(headers["date"] ?? "") || Date.now();
+    for (const line of headers["set-cookie"] ?? []) {
       const [[name, value] = ["", ""], ...rest] = line.split(";").map(splitPair);
       if (name === "") continue;
       const attributes = new Map(rest.map(([key, text]) => [key.toLowerCase(), text]));
