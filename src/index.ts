@@ -25,6 +25,16 @@ export {
   type Step,
 } from "../models/kernel/machine.ts";
 export { type Draft, Turn, withDraft } from "../models/kernel/turn.ts";
+// Clients, as async functions or as lists of commands.
+export {
+  type Client,
+  type ClientBehaviour,
+  type GeneratedClient,
+  NoAnswerError,
+  type SendOptions,
+  withInput,
+} from "./api/clients/client.ts";
+export { type Command, type CommandStep, commands } from "./api/clients/commands.ts";
 // What clients have asked, and what they were told.
 export {
   type AnswerOf,
@@ -37,6 +47,7 @@ export {
   type RequestOf,
   watchHistory,
 } from "./api/clients/history.ts";
+export type { Requests } from "./api/clients/workload.ts";
 // A simulation: a machine, a program or a cluster, and its properties.
 export {
   always,
