@@ -146,7 +146,9 @@ export const jobCountsOnce: ClusterProperty = {
 /** A sync counts the pods that it sees when it begins, and its own. It cannot count those that appear later. */
 function isCounted(jobSync: JobSync | undefined, pod: Pod): boolean {
   if (jobSync === undefined) return true;
-  const own = jobSync.sync.exchanges.flatMap((exchange) => answerOf(exchange) ?? []);
+  const answers = jobSync.sync.exchanges.flatMap((exchange) => answerOf(exchange) ?? []);
+  // The answer to a release has no owner.
+  const own = answers.filter((one) => controllerOf(one)?.uid === uidOf(jobSync.facts.job));
   return [...jobSync.facts.pods, ...own].some((one) => uidOf(one) === uidOf(pod));
 }
 

@@ -3,7 +3,7 @@ import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { objectOf } from "../../../models/machinery/status.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
-import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, keyOf, selects, uidOf } from "../../cluster/objects.ts";
 import { type Creation, creationsOf, watchingCreations } from "../creations.ts";
 import { type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import type { Owner } from "./view.ts";
@@ -39,5 +39,6 @@ function isCounted(set: Owner, sync: Sync | undefined, pod: Pod): boolean {
   if (sync === undefined) return true;
   const members = sync.moments[0]!.view.membersOf("pods", set);
   const own = sync.exchanges.flatMap(({ response }) => objectOf(response) ?? []);
-  return [...members, ...own].some((one) => uidOf(one) === uidOf(pod));
+  // The answer to a release has no owner.
+  return [...members, ...own].some((one) => uidOf(one) === uidOf(pod) && controllerOf(one)?.uid === uidOf(set));
 }
