@@ -44,6 +44,15 @@ describe("two writers", () => {
     expect(world.notes.get("apiserver/rest/write-tried-again")).toBe(1);
   });
 
+  test("a dry run does not trust a cache that lacks a deletion", () => {
+    const world = begin();
+    world.object("a", createRequest(configMap("x")));
+    world.hold = ({ to, message }) => to === "a" && message.kind === "watchResponse";
+    world.call("b", deleteRequest("configmaps", "default", "x"));
+    const patch = patchRequest("configmaps", "default", "x", { data: { one: "1" } });
+    expect(world.failure("a", { ...patch, dryRun: true }).code).toBe(404);
+  });
+
   test("create pods in a namespace whose quota has room for one, and one of them is refused", () => {
     const world = begin();
     const pod = (name: string) =>

@@ -30,7 +30,10 @@ type Writing = Extract<Stage, { readonly kind: "write" }>;
 
 const FOR_REQUEST: Change = Object.freeze({ kind: "request" });
 
-/** Begins a write with the object in the cache, or reads the object from the store if the cache does not have it. */
+/**
+ * Begins a write with the object in the cache, or reads the object from the store if the cache does not have it.
+ * No write would show a dry run that the cache is old, so it always reads the store (registry/dryrun.go).
+ */
 export function beginWrite(
   turn: ServerTurn,
   flight: FlightDraft,
@@ -39,6 +42,7 @@ export function beginWrite(
   change: Change = FOR_REQUEST,
 ): Next | null {
   const write: ObjectWrite = { resource, key, change };
+  if (isDryRun(flight)) return readFirst(turn, flight, write);
   const cached = turn.reflector.phase === "ready" ? mapGet(turn.cacheOf(resource)!.objects, key) : undefined;
   return cached === undefined ? readFirst(turn, flight, write) : attempt(turn, flight, write, cached, true);
 }
