@@ -206,3 +206,8 @@ function whyKill(worker: PodWorker, container: Container, running: RuntimeContai
 export function containerHash({ name, image = "" }: Container): string {
   return `${name}=${image}`;
 }
+
+/** The image in a {@link containerHash}. The name of a container has no `=`. */
+export function imageOfHash(hash: string): string {
+  return hash.slice(hash.indexOf("=") + 1);
+}

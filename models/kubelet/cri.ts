@@ -1,8 +1,7 @@
 import { copyWith, emptyOrderedMap, mapDelete, mapEach, mapHas, mapSet, type RequestId } from "../kernel/index.ts";
-import type { Container } from "../machinery/kinds/index.ts";
 import { allContainers } from "../machinery/restarts.ts";
 import type { CriResult, CriServerMessage, PodSnapshot } from "../runtime/types.ts";
-import { containerHash } from "./actions.ts";
+import { containerHash, imageOfHash } from "./actions.ts";
 import { dueOf } from "./agenda.ts";
 import { lengthened } from "./backoff.ts";
 import { postStartError, postStartMessage, runPostStart } from "./hooks.ts";
@@ -234,10 +233,14 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
         ? withoutWait(worker, "")
         : waits(worker, "", "FailedCreatePodSandBox", failure, retryNow);
     case "pullImage": {
+      const image = imageOfHash(about);
+      const after = failure === null ? imagePulled(turn, worker, image) : pullFailed(turn, worker, image);
       // If the container has got another image meanwhile, the next sync pulls that one.
       const container = allContainers(worker.pod.spec).find((one) => containerHash(one) === about);
-      if (container === undefined) return worker;
-      return failure === null ? imagePulled(turn, worker, container) : pullFailed(turn, worker, container, failure);
+      if (container === undefined) return after;
+      return failure === null
+        ? create(turn, after, container)
+        : waits(after, container.name, "ErrImagePull", failure, turn.now);
     }
     case "createContainer": {
       if (result.kind !== "container")
@@ -277,19 +280,18 @@ function withoutWait(worker: PodWorker, container: string): PodWorker {
   return workerWith(worker, { waiting: worker.waiting.filter((one) => one.container !== container) });
 }
 
-function imagePulled(turn: KubeletTurn, worker: PodWorker, container: Container): PodWorker {
-  const { image = "" } = container;
+function imagePulled(turn: KubeletTurn, worker: PodWorker, image: string): PodWorker {
   const { images } = turn.state.runtime;
   if (!images.includes(image)) turn.editRuntime().images = [...images, image];
   const backoffs = worker.backoffs.filter(({ key }) => key !== imageKey(image));
-  return create(turn, workerWith(worker, { backoffs }), container);
+  return workerWith(worker, { backoffs });
 }
 
 /** Each failed pull doubles the wait before the next one (images/image_manager.go). */
-function pullFailed(turn: KubeletTurn, worker: PodWorker, { name, image = "" }: Container, message: string): PodWorker {
+function pullFailed(turn: KubeletTurn, worker: PodWorker, image: string): PodWorker {
   turn.note(note.imagePullFailed);
   const { imageBackoffUs, imageBackoffMaxUs } = turn.config;
   const key = imageKey(image);
   const backoffs = lengthened(worker.backoffs, key, turn.wall, turn.wall, imageBackoffUs, imageBackoffMaxUs);
-  return waits(workerWith(worker, { backoffs }), name, "ErrImagePull", message, turn.now);
+  return workerWith(worker, { backoffs });
 }

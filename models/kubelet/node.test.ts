@@ -384,6 +384,18 @@ describe("containers", () => {
     expect(node.runtime.disk.images).toEqual(["app", "other"]);
   });
 
+  test("do not pull an image again that was pulled for a container that has changed meanwhile", () => {
+    const node = new TestNode({ behaviours: [behaviour("app", { pullUs: 8_000_000 })] });
+    const pod = started(node, "web", { containers: [container("a", "app"), container("b", "app")] }).pod("web")!;
+    node.api.put({
+      ...pod,
+      spec: { ...pod.spec, containers: [container("a", "other"), container("b", "app")] },
+    } as Pod);
+    node.flushApi();
+    node.until(() => node.running("web").length === 2);
+    expect(node.noted("runtime/image/pulled")).toBe(2);
+  });
+
   test("start although another one cannot, unless that is an init container", () => {
     const node = new TestNode({ behaviours: [MISSING] });
     node.addPod("web", { containers: [container("app", "missing"), container("b", "good")] });

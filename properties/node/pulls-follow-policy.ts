@@ -1,4 +1,4 @@
-import { type Micros, mapGet } from "../../models/kernel/index.ts";
+import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -38,9 +38,7 @@ function listen(kubelet: KubeletView): KubeletListener {
   };
   return {
     ended(request, outcome) {
-      const pod = request.kind === "pullImage" && mapGet(kubelet.state.workers, request.podUid)?.pod;
-      // The kubelet ignores the pull of an image that the pod has no more.
-      if (!pod || !containersOf(pod.spec).some(({ image }) => image === request.image)) return;
+      if (request.kind !== "pullImage") return;
       const key = `${request.podUid} ${request.image}`;
       const { times = 0, lastNow = kubelet.now } = failed.get(key) ?? {};
       const isForgotten = kubelet.now - lastNow > 2 * imageBackoffMaxUs;
