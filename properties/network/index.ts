@@ -1,4 +1,6 @@
+import { reading } from "../../src/checkers/state-format.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { CLUSTER_STATE } from "../cluster/state-format.ts";
 import { podAddressesAreUnique } from "../node/pod-addresses-are-unique.ts";
 import { slicesAreMadeOnce } from "../workloads/slices-are-made-once.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
@@ -30,7 +32,7 @@ import { networkSituations } from "./sometimes/index.ts";
 export const sliceProperties: readonly ClusterProperty[] = [sliceWritesMatchTheView, idleSlicesAreDone];
 
 /** Properties of addresses and ports, of the proxies' rules and flows, and of the clients of services. */
-export const networkProperties: readonly ClusterProperty[] = [
+export const networkProperties: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
   nodeBlocksAreDisjoint,
   podAddressesAreUnique,
   serviceAddressesAreUnique,
@@ -56,4 +58,4 @@ export const networkProperties: readonly ClusterProperty[] = [
   nothingIsLeaked,
   loadBalancersFollowServices,
   ...networkSituations,
-];
+]);
