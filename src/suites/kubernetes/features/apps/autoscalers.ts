@@ -2,7 +2,7 @@ import { fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { kubectl, objectRef } from "../../episode.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
-import { inTurn, type Step } from "./steps.ts";
+import { inTurn, SETTLE, type Step } from "./steps.ts";
 
 const seconds = (min: number, max: number) => fc.integer({ min, max });
 const micros = (min: number, max: number) => seconds(min, max).map((drawn) => drawn * 1_000_000);
@@ -91,14 +91,13 @@ export const AUTOSCALER_FEATURES: FeatureTable = {
             (atMs, session) =>
               kubectl.patch(atMs, session, ref, patch),
         );
-      const spec = fc.record(
-        {
-          scaleTargetRef: fc.constant({ apiVersion: "apps/v1", kind, name }),
-          metrics: fc.array(metric, { maxLength: 2 }),
-          behavior: fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] }),
-        },
-        { requiredKeys: ["scaleTargetRef", "metrics"] },
-      );
+      const plain = {
+        scaleTargetRef: fc.constant({ apiVersion: "apps/v1", kind, name }),
+        metrics: fc.array(metric, { maxLength: 2 }),
+      };
+      const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
+      // Without `behavior`, the controller has other limits and stabilizes in another way.
+      const spec = fc.oneof(fc.record(plain), fc.record({ ...plain, behavior }));
       const autoscaler = fc.tuple(fc.option(load), limits, spec).map(([load, limits, spec]) => ({
         apiVersion: "autoscaling/v2",
         kind: "HorizontalPodAutoscaler",
@@ -108,7 +107,7 @@ export const AUTOSCALER_FEATURES: FeatureTable = {
       return fc.record({
         objects: fc.tuple(autoscaler),
         system: settings.map((drawn) => controllerSettings({ "horizontal-pod-autoscaler": drawn })),
-        workload: inTurn(context, change, change, change),
+        workload: inTurn(context, change, SETTLE, change, SETTLE, change),
       });
     },
   },
