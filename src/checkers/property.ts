@@ -58,6 +58,8 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
   pending?(): string | null;
   /** For `eventually`: the objects that `pending` skips now, wholly or in part. Called once, after the last poll. */
   exemptions?(): readonly Exemption[];
+  /** Whether it is too early to end the run. Polled once the system has converged, for as long as it has to do so. */
+  isWaiting?(): boolean;
   /** Sentences to be shown beside the verdict. Results count the runs of each. Called once, at the end of the run. */
   remarks?(): readonly string[];
   /** Called once, when the run has settled. */

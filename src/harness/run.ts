@@ -4,6 +4,7 @@ import { type Agenda, TimedAgenda } from "../simulator/agenda.ts";
 import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../simulator/chooser.ts";
 import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
 import type { WorldEvent } from "../simulator/process.ts";
+import type { Setup } from "../simulator/system.ts";
 import type { TraceSink } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
@@ -72,6 +73,10 @@ export interface Variation {
 
 const EVENTS_MAX = 2_000_000;
 
+const WAIT_POLL_US = 20_000;
+/** How long a setup waits for services. One that listens on no port is never ready. */
+const SERVICES_START_US = 5_000_000;
+
 /** An `eventually` property that does not hold yet, and why. */
 interface Pending {
   readonly property: string;
@@ -119,6 +124,7 @@ class Run<T extends MachineTypes> {
   #variation: Variation | null;
   #violation: Violation | null = null;
   #exemptObjects: readonly ExemptObject[] = [];
+  #polls = 0;
   #unknown: string | null = null;
   /** The reason of the first undecided property. */
   #undecided: string | null = null;
@@ -144,27 +150,50 @@ class Run<T extends MachineTypes> {
     this.#clients = suite.clients?.(this.#world, scenario);
     this.#monitors = watched.map((property) => ({ property, monitor: this.#watch(property) }));
     this.#awaited = this.#monitors.filter(({ monitor }) => monitor.pending !== undefined);
-    const observers = [this.#clients, ...this.#monitors.map(({ monitor }) => monitor)];
-    this.#world.observe(observers.filter((observer) => observer !== undefined));
     this.#faults = new FaultInjector(this.#world);
+    const supervising = system.supervision === undefined ? [] : [this.#faults.supervisor, system.supervision.setup];
+    const observers = [...supervising, this.#clients, ...this.#monitors.map(({ monitor }) => monitor)];
+    this.#world.observe(observers.filter((observer) => observer !== undefined));
   }
 
   *execute(): Generator<Micros, RunResult> {
     const { phases } = this.#scenario;
+    const world = this.#world;
+    const setup = world.system.supervision?.setup;
+    if (setup !== undefined) yield* this.#setUp(setup);
+    if (!this.#isRunning()) return this.#result(null);
     this.#schedule();
-    this.#world.start();
-    yield* this.#runUntil(Math.round(phases.chaosMs * 1000));
+    world.start();
+    yield* this.#runUntil(world.originUs + Math.round(phases.chaosMs * 1000));
     let exemption: string | null = null;
     if (this.#isRunning()) exemption = yield* this.#settle();
     if (this.#isRunning()) for (const { monitor } of this.#monitors) monitor.atEnd?.();
     return this.#result(exemption);
   }
 
+  /** Starts the services, and runs each job to its end. If one fails, the run is undecided. */
+  *#setUp(setup: Setup<T>): Generator<Micros, void> {
+    const world = this.#world;
+    for (const id of setup.services) world.boot(id);
+    const isStarting = (id: string) => !world.system.supervision!.isReady(world.process(id));
+    yield* this.#runWhile(() => setup.services.some(isStarting), world.now + SERVICES_START_US);
+    for (const id of setup.jobs) {
+      if (!this.#isRunning()) return;
+      world.boot(id);
+      world.signal(id, setup.runToEnd);
+      yield* this.#runWhile(() => !this.#faults.supervisor.hasExited(id), world.now + setup.limitMs * 1000);
+      if (!this.#isRunning()) return;
+      this.#unknown = setup.failureOf(world.process(id));
+      world.retire(id);
+    }
+    world.originUs = world.now;
+  }
+
   #schedule(): void {
     const world = this.#world;
     this.#faults.schedule(this.#scenario.faults);
     this.#scenario.workload.forEach((operation, index) => {
-      world.schedule(Math.round(operation.atMs * 1000), () => {
+      world.schedule(world.originUs + Math.round(operation.atMs * 1000), () => {
         if (operation.on === undefined) this.#suite.perform(world, operation, index, null);
         else
           armFaultPoint(world, operation.on, (self) => {
@@ -182,6 +211,22 @@ class Run<T extends MachineTypes> {
     const { stayDown, stayApart } = this.#scenario.phases;
     this.#faults.heal(stayDown, stayApart);
     if (this.#agenda instanceof ChosenAgenda) this.#agenda.chooseByTime();
+    yield* this.#runWhile(() => this.#faults.supervisor.isDeploying, Number.POSITIVE_INFINITY);
+    const healedUs = world.now;
+    const { settleMs, observeMs = 0 } = this.#scenario.phases;
+    const [earliestUs, latestUs] = [healedUs + observeMs * 1000, healedUs + Math.max(settleMs, observeMs) * 1000];
+    const isEarly = () => world.now < earliestUs || this.#monitors.some(({ monitor }) => monitor.isWaiting?.());
+    for (let isFirst = true; ; isFirst = false) {
+      const exemption = yield* this.#converge(isFirst ? 0 : Math.round((world.now - healedUs) / 1000));
+      if (exemption !== null || !this.#isRunning() || world.now >= latestUs || !isEarly()) return exemption;
+      // Probes would be most of the cost of this time. After it, the system has to converge once more.
+      yield* this.#runWhile(isEarly, latestUs);
+    }
+  }
+
+  /** @param sinceHealMs the time that has passed since the heal */
+  *#converge(sinceHealMs: number): Generator<Micros, string | null> {
+    const world = this.#world;
     const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
     const polls = Math.max(stayPolls, Math.ceil(this.#scenario.phases.settleMs / pollMs));
     /** The polls in a row in which nothing was pending, and those of them in which no client was busy either. */
@@ -190,7 +235,7 @@ class Run<T extends MachineTypes> {
     for (let poll = 0; poll < polls && quiet < stayPolls; poll++) {
       yield* this.#runUntil(world.now + pollMs * 1000);
       if (!this.#isRunning()) return null;
-      this.#suite.probe(world, poll);
+      this.#suite.probe(world, this.#polls++);
       const pending = this.#firstPending();
       held = pending === null ? held + 1 : 0;
       quiet = pending === null && this.#clients?.isBusy() !== true ? quiet + 1 : 0;
@@ -203,7 +248,7 @@ class Run<T extends MachineTypes> {
       (monitor.exemptions?.() ?? []).map((exempt) => ({ ...exempt, property: property.id })),
     );
     if (hasConverged || last === null) return null;
-    const seconds = this.#scenario.phases.settleMs / 1000;
+    const seconds = (sinceHealMs + this.#scenario.phases.settleMs) / 1000;
     const still = held === 0 ? "still pending" : "does not keep holding";
     this.#violate(last.property, `${still} ${seconds} s after the heal: ${last.reason}`, this.#evidenceOf(last));
     return null;
@@ -236,6 +281,11 @@ class Run<T extends MachineTypes> {
       this.#unknown = `not decided within ${this.#eventsMax} events`;
       world.stopped = true;
     }
+  }
+
+  *#runWhile(goesOn: () => boolean, untilUs: Micros): Generator<Micros, void> {
+    const world = this.#world;
+    while (this.#isRunning() && world.now < untilUs && goesOn()) yield* this.#runUntil(world.now + WAIT_POLL_US);
   }
 
   #runToVariation({ afterEvent, seed }: Variation, untilUs: Micros): void {

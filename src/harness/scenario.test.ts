@@ -30,6 +30,8 @@ const LEAST: Record<(typeof FAULT_KINDS)[number], object> = {
   refuse: { from: "m1", to: "m2", durationMs: 5 },
   hungDisk: { target: "m1", durationMs: 5 },
   crashByFile: { target: "m1", downMs: 5 },
+  terminate: { target: "m1", graceMs: 5, downMs: 5 },
+  rollingRestart: { order: ["m1", "m2"], graceMs: 5, downMs: 5 },
 };
 
 describe("a fault", () => {

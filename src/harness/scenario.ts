@@ -85,6 +85,11 @@ export const LastingPartition = Schema.Struct({
   ),
 });
 
+/** A field of the phases of suites whose timers may act long after the heal. */
+export const Observation = Schema.Struct({
+  observeMs: optional(Milliseconds, "How long the run lasts at least after the heal, in milliseconds."),
+});
+
 /** {@link phasesSchema} for suites whose liveness properties ask nothing of processes that nobody can reach. */
 export function phasesWithPartition(settleMs: number) {
   return described(Schema.Struct({ ...phasesSchema(settleMs).fields, ...LastingPartition.fields }), PHASES);
@@ -125,8 +130,8 @@ export interface Operation {
 
 /** Everything that decides a run, as plain data. The same scenario gives the same trace hash on every machine. */
 export interface Scenario<Spec = unknown, Op extends Operation = Operation> extends Fields {
-  /** `stayApart` is there only if the suite's schema has it. */
-  readonly phases: Fields["phases"] & Partial<typeof LastingPartition.Type>;
+  /** `stayApart` and `observeMs` are there only if the suite's schema has them. */
+  readonly phases: Fields["phases"] & Partial<typeof LastingPartition.Type> & typeof Observation.Type;
   readonly system: Spec;
   readonly workload: readonly Op[];
 }

@@ -72,6 +72,7 @@ function startOf({ atMs }: Fault): number {
 function describeTarget(fault: Fault): string {
   if ("target" in fault) return fault.target === "self" ? "whichever process gets there" : fault.target;
   if ("from" in fault) return `the link from ${fault.from} to ${fault.to}`;
+  if ("order" in fault) return joinNames(fault.order);
   if ("side" in fault) return joinNames(fault.side);
   return "groups" in fault ? joinNames(fault.groups.flat()) : "the whole network";
 }

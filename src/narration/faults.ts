@@ -52,7 +52,7 @@ export function narrateWorldEvent({ what, process, text, atUs }: TraceEntry): Na
 
 /** Whether a process ends here, and loses its memory. */
 export function isProcessExit({ what, process, text }: TraceEntry): boolean {
-  return what.kind === "words" && process?.status === "down" && /^(power lost|killed$|stops: )/.test(text().trim());
+  return what.kind === "words" && process?.status === "down" && /^(power lost|killed$|stops: |exits|gets SIGKILL)/.test(text().trim());
 }
 
 /** Whether a process starts here. */
@@ -122,6 +122,10 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
       return [`${target}'s clock runs at ${fault.rate} times its normal speed for ${time}`, healed];
     case "clockJump":
       return [`${target}'s clock jumps by ${fault.byMs} ms`];
+    case "terminate":
+      return [`${target} is restarted, with ${formatMicros(fault.graceMs * 1000)} to shut down`];
+    case "rollingRestart":
+      return [`rolling restart of ${target}, each with ${formatMicros(fault.graceMs * 1000)} to shut down`];
   }
 }
 

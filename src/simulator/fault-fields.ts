@@ -41,6 +41,10 @@ export const durationFields = { durationMs: described(Milliseconds, "How long it
 export const downtimeFields = {
   downMs: described(Milliseconds, "After how many milliseconds the processes start again."),
 };
+export const shutdownFields = {
+  graceMs: described(Milliseconds, "After how many milliseconds a process that has not exited gets SIGKILL."),
+  downMs: described(Milliseconds, "How many milliseconds after its end a process starts again."),
+};
 export const targetField = {
   ...startFields,
   target: described(

@@ -11,6 +11,7 @@ import {
   lastingTargetFields,
   linkFields,
   noiseFields,
+  shutdownFields,
   startFields,
   TargetNames,
   targetField,
@@ -104,6 +105,15 @@ export const FaultSchema = Schema.Union([
     "Like `crash`, but each file on the disk loses its last unsynced writes independently of the others.",
     { ...targetField, ...downtimeFields },
   ),
+  kind("terminate", "The target gets SIGTERM. Only a Node program can handle it; any other process ends at once.", {
+    ...targetField,
+    ...shutdownFields,
+  }),
+  kind("rollingRestart", "Like `terminate`, for one process after the other: each when the one before is ready again.", {
+    ...startFields,
+    order: described(TargetNames, "Processes, roles or hosts."),
+    ...shutdownFields,
+  }),
 ]);
 
 export type Fault = typeof FaultSchema.Type;
@@ -111,9 +121,11 @@ export type Fault = typeof FaultSchema.Type;
 /** The kinds of fault, in the order in which reports list them. */
 export const FAULT_KINDS: readonly Fault["kind"][] = FaultSchema.members.map(({ fields }) => fields.kind.literal);
 
-/** A fault of processes or their hosts, not of links. */
-export type ProcessFault = Extract<Fault, { readonly target: string }>;
-export type LinkFault = Exclude<Fault, ProcessFault>;
+/** A fault that the supervisor carries out. It ends when its processes have started again. */
+export type DeploymentFault = Extract<Fault, { readonly graceMs: number }>;
+/** Any other fault of processes or their hosts, not of links. */
+export type ProcessFault = Exclude<Extract<Fault, { readonly target: string }>, DeploymentFault>;
+export type LinkFault = Exclude<Fault, ProcessFault | DeploymentFault>;
 
 /** The targets of a fault, and the `others` from which it separates them. */
 export interface FaultTargets {

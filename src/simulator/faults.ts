@@ -3,6 +3,7 @@ import type { FaultPointSpec } from "./fault-fields.ts";
 import {
   affectsHost,
   cutLink,
+  type DeploymentFault,
   type Fault,
   type FaultTargets,
   type HealFault,
@@ -12,6 +13,7 @@ import {
   networkLinks,
   type ProcessFault,
 } from "./fault-kinds.ts";
+import { Supervisor } from "./supervisor.ts";
 import type { World } from "./world.ts";
 
 export type { FaultPointSpec } from "./fault-fields.ts";
@@ -32,15 +34,17 @@ export class FaultInjector<T extends MachineTypes> {
   #healed = false;
   /** How many faults were injected, by kind. A fault that finds no target does not count. */
   readonly struck = new Map<Fault["kind"], number>();
+  readonly supervisor: Supervisor<T>;
 
   constructor(world: World<T>) {
     this.#world = world;
+    this.supervisor = new Supervisor(world);
   }
 
   /** Puts the faults on the agenda. */
   schedule(faults: readonly Fault[]): void {
     for (const fault of faults)
-      this.#world.schedule(Math.round(fault.atMs * 1000), () => {
+      this.#world.schedule(this.#world.originUs + Math.round(fault.atMs * 1000), () => {
         if (fault.on === undefined) this.#injectAndScheduleEnd(fault, null);
         else armFaultPoint(this.#world, fault.on, (self) => this.#injectAndScheduleEnd(fault, self));
       });
@@ -57,6 +61,7 @@ export class FaultInjector<T extends MachineTypes> {
     this.#healed = true;
     world.network.calm = true;
     world.points.disarmAll();
+    this.supervisor.resetBackoffs();
     for (const { id, status } of stayDown.flatMap((name) => world.resolveAll(name)))
       if (status !== "dead" && world.mayLose(id)) world.abandon(id);
     for (const { id, status } of stayApart.flatMap((name) => world.resolveAll(name)))
@@ -75,7 +80,7 @@ export class FaultInjector<T extends MachineTypes> {
 
   #injectAndScheduleEnd(fault: Fault, self: string | null): void {
     const active = this.strike(fault, self);
-    if (active !== null)
+    if (active !== null && !("graceMs" in fault))
       this.#world.schedule(this.#world.now + Math.round((durationMsOf(fault) ?? MOMENT_MS) * 1000), active.end);
   }
 
@@ -89,7 +94,7 @@ export class FaultInjector<T extends MachineTypes> {
     const world = this.#world;
     const affected = this.#targetsOf(fault, self);
     const heal =
-      "target" in fault
+      "graceMs" in fault ? this.#deploy(fault, affected, () => end()) : "target" in fault
         ? this.#injectIntoTargets(fault, affected.targets)
         : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
     if (heal === null) {
@@ -112,10 +117,20 @@ export class FaultInjector<T extends MachineTypes> {
     const all = (names: readonly string[]) => [...new Set(names.flatMap((name) => this.#resolve(name, self)))];
     if ("target" in fault) return { targets: all([fault.target]), others: [] };
     if ("from" in fault) return { targets: all([fault.from]), others: all([fault.to]) };
+    if ("order" in fault) return { targets: all(fault.order), others: [] };
     if ("groups" in fault) return { targets: all(fault.groups.flat()), others: [] };
     if (!("side" in fault)) return { targets: [], others: [] };
     const targets = all(fault.side);
-    return { targets, others: this.#world.processes.map(({ id }) => id).filter((id) => !targets.includes(id)) };
+    const apart = [...targets, ...(this.#world.system.supervision?.setup?.jobs ?? [])];
+    return { targets, others: this.#world.processes.map(({ id }) => id).filter((id) => !apart.includes(id)) };
+  }
+
+  #deploy(fault: DeploymentFault, affected: FaultTargets, onDone: () => void): HealFault | null {
+    const { targets } = affected;
+    if (targets.length === 0) return null;
+    const what = { kind: "fault", fault, ...affected } as const;
+    this.#world.tell(() => `fault ${fault.kind} is injected into ${targets.join(" ")}`, what);
+    return this.supervisor.deploy(fault, targets, onDone);
   }
 
   /** Injects a fault into each target; a fault of a whole host only into the first to which it applies. */

@@ -45,6 +45,8 @@ export interface System<T extends MachineTypes> {
    * in order. Left out: everything waits.
    */
   passesDisk?(message: T["message"]): boolean;
+  /** For processes that take signals and may exit. */
+  readonly supervision?: Supervision<T>;
   /** The kind of a message, as observers name it in their concerns. */
   messageKind(message: T["message"]): string;
   /** A more precise name than the kind, for coverage and for faults that name a message. Left out: the kind. */
@@ -65,6 +67,30 @@ export interface System<T extends MachineTypes> {
   resolve(role: string, processes: readonly ProcessView<T>[]): ProcessId | null;
   /** Whether the system must tolerate the loss of these processes and their disks. Faults never destroy more. */
   survives(lost: ReadonlySet<ProcessId>, processes: readonly ProcessView<T>[]): boolean;
+}
+
+/** What a supervisor knows about processes. One that exits has the note `exit` as its last effect. */
+export interface Supervision<T extends MachineTypes> {
+  /** The message that a process gets from itself as SIGTERM. */
+  readonly sigterm: T["message"];
+  /** Whether a process that has exited by itself is started again. If not, it stays up with its last state. */
+  restarts(process: ProcessView<T>): boolean;
+  /** Whether a process that is up takes requests. */
+  isReady(process: ProcessView<T>): boolean;
+  readonly setup?: Setup<T>;
+}
+
+/** Processes that run to their end, one after the other, before the others start. It observes the world. */
+export interface Setup<T extends MachineTypes> extends Observer<T> {
+  /** The processes that start even before. */
+  readonly services: readonly ProcessId[];
+  readonly jobs: readonly ProcessId[];
+  /** The message that a job gets from itself after its start. */
+  readonly runToEnd: T["message"];
+  /** The time that each job has. */
+  readonly limitMs: number;
+  /** Why a job that has exited or used up its time has failed; null if it has not. */
+  failureOf(job: ProcessView<T>): string | null;
 }
 
 /**

@@ -25,6 +25,8 @@ export class World<T extends MachineTypes> {
   readonly network: Network<T>;
   /** {@link run} stops after this number of events. */
   eventsMax = Number.POSITIVE_INFINITY;
+  /** The time from which the times of a scenario count: the end of its setup. */
+  originUs: Micros = 0;
   readonly #options: WorldOptions<T>;
   readonly #agenda: Agenda<WorldEvent<T>>;
   readonly #executor: Executor<T>;
@@ -199,11 +201,24 @@ export class World<T extends MachineTypes> {
   }
 
   /** A process dies. Its writes are in the host's page cache and survive. */
-  kill(id: ProcessId): void {
+  kill(id: ProcessId, how = "killed"): void {
     const process = this.process(id);
     if (process.status !== "up") return;
     process.disk.sync();
-    this.#executor.lose(process, "killed");
+    this.#executor.lose(process, how);
+  }
+
+  /** Sends a process a message from itself, which no fault of the network affects. */
+  signal(id: ProcessId, message: T["message"], text?: string): void {
+    const process = this.process(id);
+    if (text !== undefined) this.#executor.tell(process, () => text);
+    this.network.send(process, process, message);
+  }
+
+  /** A process has done its job, and never starts again. It does not count as lost. */
+  retire(id: ProcessId): void {
+    this.kill(id, "exits");
+    this.process(id).status = "dead";
   }
 
   /** The power of a process's host fails: all processes of the host die, and unsynced writes may be lost. */

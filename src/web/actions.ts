@@ -117,6 +117,7 @@ function faultText(fault: Fault): string {
 function namedBy(fault: Fault): { readonly targets: readonly string[]; readonly others: readonly string[] } {
   if ("target" in fault) return { targets: [fault.target], others: [] };
   if ("from" in fault) return { targets: [fault.from], others: [fault.to] };
+  if ("order" in fault) return { targets: fault.order, others: [] };
   if ("side" in fault) return { targets: fault.side, others: ["all others"] };
   return { targets: [], others: [] };
 }

@@ -38,6 +38,7 @@ export class NameValidator {
       const named: [(string | number)[], string][] = [];
       if ("target" in fault) named.push([["target"], fault.target]);
       if ("from" in fault) named.push([["from"], fault.from], [["to"], fault.to]);
+      if ("order" in fault) for (const [j, name] of fault.order.entries()) named.push([["order", j], name]);
       if ("side" in fault) for (const [j, name] of fault.side.entries()) named.push([["side", j], name]);
       if ("groups" in fault)
         for (const [j, group] of fault.groups.entries())

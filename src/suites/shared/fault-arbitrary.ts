@@ -41,7 +41,12 @@ export interface FaultContext {
   readonly points: readonly EffectPoint[];
   /** Possible rates of a clock; 1 is normal speed. */
   readonly clockRates: readonly number[];
+  /** The time from SIGTERM to SIGKILL. Default: {@link DEFAULT_GRACE_MS}. */
+  readonly graceMs?: number;
 }
+
+/** That of `docker stop`. */
+const DEFAULT_GRACE_MS = 10_000;
 
 /** Up to `maxLength` faults of these kinds. */
 export function faultListArbitrary(
@@ -55,7 +60,7 @@ export function faultListArbitrary(
 
 /** A fault of one kind. */
 export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbitrary<Fault> {
-  const { electionTimeoutMs, processes, target } = context;
+  const { electionTimeoutMs, processes, target, graceMs = DEFAULT_GRACE_MS } = context;
   const atMs = fc.integer({ min: 0, max: context.chaosMs });
   const process = fc.constantFrom(...processes);
   // Either shorter than an election timeout, or up to six times as long.
@@ -122,6 +127,13 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
         onProcess,
         fc.record({ kind: fc.constant(kind), byMs: fc.constantFrom(-3_600_000, -1000, 1000, 3_600_000) }),
       );
+    case "terminate":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), graceMs: fc.constant(graceMs), downMs: durationMs }));
+    case "rollingRestart": {
+      const order = fc.shuffledSubarray([...processes], { minLength: processes.length });
+      const downMs = fc.integer({ min: 0, max: Math.min(electionTimeoutMs, 500) });
+      return fc.record({ kind: fc.constant(kind), atMs, order, graceMs: fc.constant(graceMs), downMs });
+    }
   }
 }
 

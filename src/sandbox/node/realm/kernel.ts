@@ -4,17 +4,19 @@ import { createBindings } from "./bindings.ts";
 import { installClock } from "./clock.ts";
 import { createDisk, type DiskRecord } from "./disk.ts";
 import { createDns } from "./dns.ts";
+import { isHousekeeping, trackDurations } from "./durations.ts";
 import { createFiles } from "./files.ts";
 import { createGaps } from "./gaps.ts";
 import { installGlobals } from "./globals.ts";
 import type { Callback, Host, Members, RequireModule } from "./host.ts";
+import { installSignals, type ProgramStatus, type SupervisorMessage } from "./lifecycle.ts";
 import { createModules } from "./modules.ts";
 import { createProcess, type Runtime } from "./process.ts";
 import { assignAddresses } from "./sockets.ts";
 import { createTcp, type Segment } from "./tcp.ts";
 import { createUdp, type Datagram } from "./udp.ts";
 
-type Message = Segment | Datagram | { readonly kind: "durable"; readonly serial: number };
+type Message = Segment | Datagram | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
 type KernelEffect = Effect<MachineTypes & { message: Message; record: DiskRecord; response: HttpAnswer }>;
 type ClientRequest = HttpRequest & { readonly look?: HttpRequest };
 type Task = { readonly dueUs: number; readonly fn: () => void };
@@ -35,6 +37,8 @@ export function createKernel(host: Host) {
   /** Lines that the program has printed in this step. */
   let printed: string[] = [];
   let exitCode: number | null = null;
+  let hasCrashed = false;
+  let told: ProgramStatus["told"] = null;
   /** How much the program had done when it called `process.exit`. One that catches everything goes on for a moment. */
   let done: { readonly effects: number; readonly printed: number } | null = null;
 
@@ -66,7 +70,7 @@ export function createKernel(host: Host) {
   /** Once the program asks for AsyncLocalStorage, callbacks carry its content. Promises do so by themselves. */
   let carriesContext = false;
   function carry<T>(fn: T): T {
-    if (!carriesContext || typeof fn !== "function") return fn;
+    if (!carriesContext || typeof fn !== "function" || isHousekeeping(fn)) return fn;
     const bound = host.asyncHooks.AsyncResource.bind(fn as Callback);
     // A function of this realm: a promise calls one that was made outside too late.
     return ((...args: unknown[]) => bound(...args)) as T;
@@ -106,6 +110,11 @@ export function createKernel(host: Host) {
     }
     throw EXIT;
   }
+  function abort(code: number): never {
+    exitCode ??= code;
+    done ??= { effects: effects.length, printed: printed.length };
+    throw EXIT;
+  }
   const process = createProcess(host, runtime, internalBinding, exit);
   const dns = createDns(host, network.addresses, (fn) => process.nextTick(fn));
   const { requireModule, isLoading } = createModules(host, runtime, binding, { process, dns, random, later });
@@ -138,6 +147,8 @@ export function createKernel(host: Host) {
   process.nextTick = (fn, ...args) => nextTick(carry(fn), ...args);
   const { processImmediate, processTimers } = requireModule("internal/timers").getTimerCallbacks(runNextTicks);
   installGlobals(host, { ...runtime, requireModule }, binding, process, carry);
+  const deliverSignal = installSignals(host, runtime, process, later, abort);
+  const durations = trackDurations(requireModule);
   isBooting = false;
 
   /** One callback with its ticks and promises. An error that nobody catches ends the process. */
@@ -175,6 +186,20 @@ export function createKernel(host: Host) {
     // An object without a prototype cannot be converted to a string.
     print(`Uncaught ${typeof why === "object" && !why?.toString ? host.inspecting.inspect(why) : String(why)}`);
     exitCode = code;
+    hasCrashed = true;
+  }
+
+  /** Whether anything keeps the event loop alive. */
+  function isAlive() {
+    const hasTimers = binding.bindings.timers.timerInfo[0]! > 0 || immediates[1]! > 0;
+    return hasTimers || waiting.length > 0 || durable.size > 0 || tcp.isAlive() || udp.isAlive();
+  }
+
+  /** Only a program that is expected to end does so when it has nothing more to do. Conditions can see an idle one. */
+  function exitIfIdle() {
+    if (told === null || isAlive()) return;
+    turn(() => process.emit("beforeExit", Number(process.exitCode ?? 0)));
+    if (!isAlive()) turn(() => exit());
   }
 
   function runTimers(now: number) {
@@ -222,6 +247,8 @@ export function createKernel(host: Host) {
   /** The answer to the last probe. */
   let seen: HttpAnswer | null = null;
   let exported: unknown = null;
+  /** What the process has sent to its own sockets, and has not received yet. */
+  const loopback: Message[] = [];
 
   function request(requestId: string, { look, ...asked }: ClientRequest) {
     const respond = (response: HttpAnswer) => {
@@ -229,6 +256,28 @@ export function createKernel(host: Host) {
       effects.push({ kind: "reply", id: requestId, response });
     };
     ask(look ?? asked).then(respond, (error: Error) => respond({ error: error.message }));
+  }
+
+  /**
+   * Clients run in this realm, but a real one gets what the program has written before its exit. So their sockets
+   * read it now. Of all that this causes, only the answers count.
+   */
+  function answerAfterExit() {
+    const segments = loopback.splice(0).filter((one) => "side" in one && one.side === "client") as Segment[];
+    if (segments.length === 0) return;
+    exported = plain(exported);
+    const before = { effects: effects.length, printed: printed.length };
+    for (const segment of segments) {
+      try {
+        tcp.receive(id, segment);
+        runNextTicks();
+      } catch {
+        // What the program still had to do may fail in any way.
+      }
+    }
+    host.unhandledRejections();
+    effects = effects.filter(({ kind }, i) => i < before.effects || kind === "reply");
+    printed.length = before.printed;
   }
 
   /** Plain data of a value: maps and sets become lists, functions are left out, and so is what contains itself. */
@@ -253,7 +302,28 @@ export function createKernel(host: Host) {
       turn(durable.get(message.serial)!);
       durable.delete(message.serial);
     } else if (message.kind === "datagram") turn(() => udp.receive(from, message));
-    else turn(() => tcp.receive(from, message));
+    else if (message.kind === "sigterm" || message.kind === "runToEnd") {
+      told = message.kind;
+      if (told === "sigterm") turn(() => deliverSignal("SIGTERM"));
+    } else {
+      if (from === id) loopback.shift();
+      turn(() => tcp.receive(from, message as Segment));
+    }
+  }
+
+  /** Ends a step. */
+  function finish() {
+    exitIfIdle();
+    if (done !== null) {
+      effects.length = Math.min(effects.length, done.effects);
+      printed.length = Math.min(printed.length, done.printed);
+    }
+    for (const effect of effects)
+      if (effect.kind === "send" && effect.to === id && "side" in effect.message) loopback.push(effect.message);
+    if (exitCode === null) return;
+    answerAfterExit();
+    tcp.closeAll();
+    trailing.push({ kind: "note", name: "exit" });
   }
 
   return {
@@ -284,11 +354,7 @@ export function createKernel(host: Host) {
       else runTimers(now);
       runWaiting();
       if (immediates[0] > 0 && kind !== "boot") turn(processImmediate);
-      if (done !== null) {
-        effects.length = Math.min(effects.length, done.effects);
-        printed.length = Math.min(printed.length, done.printed);
-      }
-      if (exitCode !== null) tcp.closeAll();
+      finish();
     },
     /** When the process has to run next, in microseconds; null: when something comes. */
     dueUs() {
@@ -306,6 +372,10 @@ export function createKernel(host: Host) {
     },
     /** The observable state of the process, as JSON. */
     view: () => JSON.stringify([plain(exported) ?? null, seen, exitCode, printed]),
+    /** As JSON. */
+    status: () => JSON.stringify({ isListening: tcp.firstPort() !== undefined, told, hasCrashed } satisfies ProgramStatus),
+    /** As JSON. */
+    durations: () => JSON.stringify(durations()),
     /** After a step that did not return: what it printed at its beginning, as JSON. */
     printedBeforeStall: () => JSON.stringify(printed.slice(0, printedAtPoll)),
   };

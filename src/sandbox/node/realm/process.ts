@@ -3,7 +3,7 @@ import type { Gaps } from "./gaps.ts";
 import { bytesOf, type Callback, type Host, nothing, type RequireModule, underNames } from "./host.ts";
 
 /** The members of `process` that the realm itself uses. The kernel adds those of an event emitter, and `nextTick`. */
-export type Process = NodeJS.EventEmitter & Pick<NodeJS.Process, "cwd" | "exitCode"> & { nextTick: Callback };
+export type Process = NodeJS.EventEmitter & Pick<NodeJS.Process, "cwd" | "exitCode" | "pid"> & { nextTick: Callback };
 
 /** The kernel's services for `process`, modules and globals. */
 export interface Runtime {

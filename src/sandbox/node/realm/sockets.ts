@@ -23,6 +23,7 @@ export function assignAddresses({ peers, services }: Host): Pick<Network<never>,
 export abstract class SocketHandle {
   declare address?: string;
   declare port: number;
+  #hasRef = true;
 
   static {
     const options = "setNoDelay setTypeOfService setKeepAlive setBroadcast setTTL setMulticastTTL setMulticastLoopback";
@@ -41,9 +42,13 @@ export abstract class SocketHandle {
   getAsyncId() {
     return 1;
   }
-  ref() {}
-  unref() {}
+  ref() {
+    this.#hasRef = true;
+  }
+  unref() {
+    this.#hasRef = false;
+  }
   hasRef() {
-    return true;
+    return this.#hasRef;
   }
 }

@@ -107,6 +107,8 @@ export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send 
       const address = sender === id ? "127.0.0.1" : addresses[sender];
       socket.onmessage(bytes.length, socket, bytes, { address, family: "IPv4", port: from });
     },
+    /** Whether a socket keeps the event loop alive. */
+    isAlive: () => [...bound.values()].some((socket) => socket.isReceiving && socket.hasRef()),
     binding: { UDP, SendWrap: class SendWrap {}, constants: { UV_UDP_IPV6ONLY: 1, UV_UDP_REUSEADDR: 4 } },
   };
 }

@@ -1,0 +1,56 @@
+import type { Host, Later } from "./host.ts";
+import type { Process, Runtime } from "./process.ts";
+
+/** What a supervisor tells a process. `runToEnd`: it is a script, which exits when it has nothing more to do. */
+export type SupervisorMessage = { readonly kind: "sigterm" | "runToEnd" };
+
+export interface ProgramStatus {
+  readonly isListening: boolean;
+  /** The last thing that a supervisor has told it; null: nothing. */
+  readonly told: SupervisorMessage["kind"] | null;
+  /** Whether an error that nobody caught has ended it. */
+  readonly hasCrashed: boolean;
+}
+
+/** The default action of these is nothing. SIGUSR1 starts Node's inspector, and Node ignores SIGPIPE and SIGXFSZ. */
+const IGNORED = new Set(["SIGCHLD", "SIGCONT", "SIGPIPE", "SIGURG", "SIGUSR1", "SIGWINCH", "SIGXFSZ"]);
+const STOPPING = new Set(["SIGSTOP", "SIGTSTP", "SIGTTIN", "SIGTTOU"]);
+
+/**
+ * Adds `process.kill`, and returns a function that delivers a signal. Call it in a turn of the event loop.
+ *
+ * @param abort ends the process at once, without the event `exit`
+ */
+export function installSignals(
+  host: Host,
+  { gaps }: Runtime,
+  process: Process,
+  later: Later,
+  abort: (code: number) => never,
+): (name: string) => void {
+  const numbers = (host.constants as { readonly os: { readonly signals: Record<string, number> } }).os.signals;
+  const isHandled = (name: string) => name !== "SIGKILL" && name !== "SIGSTOP" && process.listenerCount(name) > 0;
+
+  function deliver(name: string) {
+    if (isHandled(name)) process.emit(name, name, numbers[name]);
+    else if (STOPPING.has(name)) gaps.unsupported(`the default action of ${name}`);
+    // The exit code by which shells and container runtimes report a signal.
+    else if (!IGNORED.has(name)) abort(128 + numbers[name]!);
+  }
+
+  /** The program is the only process of its host. Libraries raise a signal again after they have cleaned up. */
+  function kill(pid: number, signal: string | number = "SIGTERM") {
+    const name = Object.keys(numbers).find((one) => one === signal || numbers[one] === signal);
+    if (name === undefined && signal !== 0)
+      throw Object.assign(new TypeError(`Unknown signal: ${signal}`), { code: "ERR_UNKNOWN_SIGNAL" });
+    if (![0, process.pid, -process.pid].includes(Number(pid)))
+      throw Object.assign(new Error("kill ESRCH"), { errno: host.uv.UV_ESRCH, code: "ESRCH", syscall: "kill" });
+    if (name === undefined) return true;
+    if (isHandled(name)) later(() => deliver(name));
+    else deliver(name);
+    return true;
+  }
+
+  Object.defineProperty(process, "kill", { value: kill, writable: true, configurable: true, enumerable: true });
+  return deliver;
+}
