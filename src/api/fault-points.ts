@@ -2,7 +2,7 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import { runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import type { AnySuite } from "../harness/suite.ts";
-import type { TraceEntry } from "../simulator/trace.ts";
+import type { TraceEntry, TraceSink } from "../simulator/trace.ts";
 import type { EffectPoint } from "../suites/shared/fault-arbitrary.ts";
 
 /** Observations from a run without faults. */
@@ -16,11 +16,17 @@ export interface FaultFreeRun {
 /** For systems without timers. */
 const TIMERS_MS = [20, 200];
 
-/** Runs a scenario that has no faults, and watches. */
-export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario): FaultFreeRun {
+/**
+ * Runs a scenario that has no faults, and watches.
+ *
+ * @param other gets the trace, too
+ */
+export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?: TraceSink): FaultFreeRun {
   const points = new Map<string, EffectPoint>();
   const timers: number[] = [];
-  const tell = ({ what }: TraceEntry<MachineTypes>) => {
+  const tell = (entry: TraceEntry<MachineTypes>) => {
+    other?.tell(entry);
+    const { what } = entry;
     if (what.kind !== "effect") return;
     const { effect } = what;
     if (effect.kind === "setTimer") timers.push((effect.minUs + effect.maxUs) / 2000);
@@ -31,6 +37,11 @@ export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario): FaultF
   runScenario({ ...suite, properties: [] }, scenario, { trace: { tell } });
   const timersMs = scalesOf(timers, scenario.phases.chaosMs / 4);
   return { points: [...points.values()], timersMs: timersMs.length > 0 ? timersMs : TIMERS_MS };
+}
+
+/** The same observations with more timers. */
+export function withTimers(run: FaultFreeRun, timersMs: readonly number[]): FaultFreeRun {
+  return { ...run, timersMs: scalesOf([...run.timersMs, ...timersMs], Number.POSITIVE_INFINITY) };
 }
 
 /** Of durations, the shortest of each that is at least twice as long as the one before. */

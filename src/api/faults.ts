@@ -1,10 +1,11 @@
-import type { ProcessId } from "../../models/kernel/index.ts";
+import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../harness/fast-check.ts";
 import type { Profile } from "../harness/suite.ts";
 import type { Fault } from "../simulator/faults.ts";
+import type { TraceEntry } from "../simulator/trace.ts";
 import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../suites/shared/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
-import type { FaultFreeRun } from "./fault-points.ts";
+import { type FaultFreeRun, faultPointsIn } from "./fault-points.ts";
 import { type ClientOperation, requestsTo } from "./workload.ts";
 
 /** The processes and the kinds of fault that a generated run may use. */
@@ -16,6 +17,23 @@ export interface FaultScope {
   readonly roles?: readonly string[];
   readonly kinds: readonly Fault["kind"][];
   readonly habits: FaultFreeRun;
+  /** The processes that get SIGTERM. Left out: all. */
+  readonly deployed?: readonly ProcessId[];
+  /** Their time from SIGTERM to SIGKILL. */
+  readonly graceMs?: number;
+}
+
+/** Generates the runs of a suite, in place of {@link requestsAndFaults}. */
+export interface RunGenerator<T extends MachineTypes> {
+  /** Gets the trace of the run without faults, before any run is generated. */
+  tell(entry: TraceEntry<T>): void;
+  arbitrary(
+    profile: Profile,
+    scope: FaultScope,
+    workload: (profile: Profile) => Arbitrary<readonly ClientOperation[]>,
+  ): Arbitrary<object>;
+  /** What the generated runs cannot cover. */
+  remarks(): readonly string[];
 }
 
 /**
@@ -65,28 +83,50 @@ function faultsOf(scope: FaultScope, chaosMs: number, faultsMax: number): Arbitr
 
 /** A fault at any time, which lasts about as long as one of the system's timers. */
 function oneOf(
-  { ids, roles = [], habits }: FaultScope,
+  scope: FaultScope,
   kinds: readonly Fault["kind"][],
   chaosMs: number,
-  timersMs = habits.timersMs,
+  timersMs = scope.habits.timersMs,
 ): Arbitrary<Fault> {
+  const contexts = kinds.map((kind) => contextOf(kind, scope, chaosMs));
+  return fc.oneof(
+    ...timersMs.flatMap((electionTimeoutMs) =>
+      kinds.map((kind, i) => faultArbitrary(kind, { ...contexts[i]!, electionTimeoutMs })),
+    ),
+  );
+}
+
+/** A fault of one process, or of its links, at time 0. */
+export function singleFault(kind: Fault["kind"], id: ProcessId, timerMs: number, scope: FaultScope): Arbitrary<Fault> {
+  const target = fc.constant(id);
+  const context = { ...contextOf(kind, scope, 0), target, diskTarget: target, electionTimeoutMs: timerMs };
+  return faultArbitrary(kind, context).map(({ on: _, ...fault }) => {
+    if ("target" in fault) return { ...fault, target: id };
+    if ("order" in fault && fault.order.includes(id)) return { ...fault, order: [...new Set([id, ...fault.order])] };
+    return "side" in fault ? { ...fault, side: [id] } : fault;
+  });
+}
+
+function targetsOf(kind: Fault["kind"], { ids, deployed = ids }: FaultScope): readonly ProcessId[] {
+  return kind === "terminate" || kind === "rollingRestart" ? deployed : ids;
+}
+
+function contextOf(kind: Fault["kind"], scope: FaultScope, chaosMs: number): Omit<FaultContext, "electionTimeoutMs"> {
+  const { roles = [], habits, graceMs } = scope;
+  const ids = targetsOf(kind, scope);
   const process = fc.constantFrom(...ids);
   const target = roles.length === 0 ? process : fc.oneof(process, fc.constantFrom(...roles));
-  const { points } = habits;
-  const setting: Omit<FaultContext, "electionTimeoutMs"> = {
+  // If nothing is ever in flight, faults wait for any message.
+  const points = habits.points.length > 0 ? habits.points : [{ effect: "send", detail: "message" } as const];
+  return {
     chaosMs,
     processes: ids,
     target,
     diskTarget: target,
-    // If nothing is ever in flight, faults wait for any message.
-    points: points.length > 0 ? points : [{ effect: "send", detail: "message" }],
+    points: ids === scope.ids ? points : faultPointsIn(points, ids),
     clockRates: [0.9, 1.1],
+    ...(graceMs !== undefined && { graceMs }),
   };
-  return fc.oneof(
-    ...timersMs.flatMap((electionTimeoutMs) =>
-      kinds.map((kind) => faultArbitrary(kind, { ...setting, electionTimeoutMs })),
-    ),
-  );
 }
 
 /** Several faults within the time of a few timers, or the same fault in several processes. */
@@ -104,7 +144,9 @@ function together(
   const everywhere = fc
     .tuple(fault, fc.shuffledSubarray([...scope.ids], { minLength: 1 }))
     .map(([fault, ids]) =>
-      "target" in fault && fault.on === undefined ? ids.map((id) => ({ ...fault, target: id })) : [fault],
+      "target" in fault && fault.on === undefined
+        ? ids.filter((id) => targetsOf(fault.kind, scope).includes(id)).map((id) => ({ ...fault, target: id }))
+        : [fault],
     );
   const restarts = kinds.filter((kind) => kind === "kill" || kind === "crash");
   const apart = kinds.includes("partition") && restarts.length > 0 ? [restartApart(scope, restarts, timerMs)] : [];

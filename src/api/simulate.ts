@@ -1,18 +1,18 @@
 import * as Schema from "effect/Schema";
 import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
-import { type Scenario, scenarioFields } from "../harness/scenario.ts";
+import { Observation, type Scenario, scenarioFields } from "../harness/scenario.ts";
 import { decode, withDefault } from "../harness/schema.ts";
 import type { AnySuite, Profile, Suite } from "../harness/suite.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { hashData } from "../simulator/hash.ts";
-import type { System } from "../simulator/system.ts";
+import type { Supervision, System } from "../simulator/system.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./cluster/suite.ts";
 import type { OperatorTypes } from "./cluster/system.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
-import { requestsAndFaults } from "./faults.ts";
+import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
@@ -145,17 +145,21 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   configOf(id: ProcessId, seed: number, engine?: string): T["config"];
   /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;
+  /** Called for each run. */
+  supervision?(): Supervision<T>;
+  readonly generator?: RunGenerator<T>;
   readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator">>;
 }
 
 export function createSuite<T extends MachineTypes>(name: string, simulation: SuiteDefinition<T>): SimulationSuite<T> {
   const id = toKebabCase(name);
-  const { machine, ids, request, chaosMs = 5000, settleMs = 10_000 } = simulation;
+  const { machine, ids, request, generator, chaosMs = 5000, settleMs = 10_000 } = simulation;
   const asked = request === undefined && simulation.workload === undefined ? [] : (simulation.requestTo ?? ids);
   const workload: Workload<T> = simulation.workload ?? machineWorkload<T>({ ids, asked }, request);
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
+    phases: Schema.Struct({ ...scenarioFields.phases.fields, ...Observation.fields }),
     system: withDefault(SystemSchema, {}),
     workload: withDefault(Schema.Array(workload.schema), []),
   });
@@ -179,7 +183,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     rules: [],
     ...recorded,
     arbitrary(profile) {
-      observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }));
+      observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }), generator);
       const {
         faults: kinds = DEFAULT_FAULTS,
         struck,
@@ -187,7 +191,8 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       } = simulation;
       const habits = struck === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, struck) };
       const scope = { ids: struck ?? ids, asked, roles, kinds, habits };
-      return requestsAndFaults(profile, scope, workload.arbitrary(profile)).map(scenarioWith);
+      const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within));
+      return (runs ?? requestsAndFaults(profile, scope, workload.arbitrary(profile))).map(scenarioWith);
     },
     contradiction: () => null,
     system: ({ seed, system }): System<T> => ({
@@ -203,6 +208,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       digestState: hashData,
       resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
       survives: () => false,
+      ...(simulation.supervision && { supervision: simulation.supervision() }),
       ...simulation.system,
     }),
     ...(workload.clients && { clients: workload.clients }),
@@ -210,7 +216,12 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     perform: (world, operation, index) => workload.perform(world, operation, index),
     probe() {},
     excuse: () => null,
-    simplify: (scenario) => workload.simplify?.(scenario) ?? [],
+    ...(generator && { remarks: () => generator.remarks() }),
+    *simplify(scenario) {
+      const { phases } = scenario;
+      if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };
+      yield* workload.simplify?.(scenario) ?? [];
+    },
     simplifyOperation: (operation) => (workload.simplifyOperation?.(operation) ?? []) as Iterable<ClientRequest>,
     ...simulation.more,
   };

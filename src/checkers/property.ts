@@ -17,7 +17,10 @@ export interface Property<T extends MachineTypes> {
   readonly summary?: string;
   /** The section of a paper or document that demands it, with a quotation. */
   readonly source: string;
-  /** For `sometimes`: a default-size campaign that misses it is undecided. Otherwise reports only name the gap. */
+  /**
+   * Some run must call {@link MonitorContext.reach}, or a default-size campaign is undecided. Without it, reports only
+   * name a `sometimes` property that was missed. The other kinds call `reach` when they have had something to check.
+   */
   readonly required?: boolean;
   /** Makes a monitor for one run. Its cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
@@ -30,7 +33,7 @@ export interface MonitorContext<T extends MachineTypes> {
   readonly now: () => Micros;
   /** Reports a violation, explained in one sentence, and ends the run. Only the first call counts. */
   violate(explanation: string, evidence?: Evidence): void;
-  /** Reports that a `sometimes` property was reached. */
+  /** Reports that a `sometimes` property was reached, or that a `required` one has had something to check. */
   reach(): void;
   /**
    * Reports that the property cannot be decided in this run. The run continues, and its verdict is `unknown` unless

@@ -17,7 +17,10 @@ const HOOKS = Object.keys({
   onFault: true,
   atEnd: true,
   pending: true,
-} satisfies Record<Exclude<keyof Monitor<ToyTypes>, "concerns" | "exemptions">, true>) as (keyof Observer<ToyTypes>)[];
+} satisfies Record<
+  Exclude<keyof Monitor<ToyTypes>, "concerns" | "exemptions" | "isWaiting" | "remarks">,
+  true
+>) as (keyof Observer<ToyTypes>)[];
 
 /** A monitor with all hooks that writes down which of them are called, and with how many arguments. */
 function recording(name: string, calls: string[]): Monitor<ToyTypes> {
@@ -61,6 +64,12 @@ describe("a monitor that several properties share", () => {
   test("keeps the exemptions of the property's monitor", () => {
     const exempt = [{ object: "web", reason: "blocked" }];
     expect(new SharedMonitor<ToyTypes>({}).with({ exemptions: () => exempt }).exemptions?.()).toEqual(exempt);
+  });
+
+  test("keeps the remarks of both, and waits if either does", () => {
+    const shared = new SharedMonitor<ToyTypes>({ remarks: () => ["a"], isWaiting: () => false });
+    const both = shared.with({ remarks: () => ["b"], isWaiting: () => true });
+    expect([both.remarks?.(), both.isWaiting?.()]).toEqual([["a", "b"], true]);
   });
 
   test("lets the run wait only where one of the two has something to wait for", () => {

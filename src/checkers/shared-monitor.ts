@@ -40,7 +40,10 @@ export class SharedMonitor<T extends MachineTypes> {
 type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 
 /** A record, so that the compiler refuses it when a hook is missing. */
-const HOOKS: Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions">, true> = {
+const HOOKS: Record<
+  Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions" | "isWaiting" | "remarks">,
+  true
+> = {
   onBoot: true,
   onStep: true,
   onCrash: true,
@@ -69,6 +72,10 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
     joined.pending = () => first.pending?.() ?? second.pending?.() ?? null;
   if (first.exemptions !== undefined || second.exemptions !== undefined)
     joined.exemptions = () => [...(first.exemptions?.() ?? []), ...(second.exemptions?.() ?? [])];
+  if (first.isWaiting !== undefined || second.isWaiting !== undefined)
+    joined.isWaiting = () => first.isWaiting?.() === true || second.isWaiting?.() === true;
+  if (first.remarks !== undefined || second.remarks !== undefined)
+    joined.remarks = () => [...(first.remarks?.() ?? []), ...(second.remarks?.() ?? [])];
   return joined;
 }
 

@@ -1,5 +1,6 @@
-import type { MachineTypes, Micros, RequestId } from "../../models/kernel/index.ts";
+import type { MachineTypes, Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { Evidence, Exemption, Monitor, Property } from "../checkers/property.ts";
+import { unreadableReason } from "../checkers/state-format.ts";
 import { type Agenda, TimedAgenda } from "../simulator/agenda.ts";
 import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../simulator/chooser.ts";
 import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
@@ -8,6 +9,7 @@ import type { Setup } from "../simulator/system.ts";
 import type { TraceSink } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
+import { ConditionError } from "./condition-error.ts";
 import type { Scenario } from "./scenario.ts";
 import { type AnySuite, DEFAULT_SETTLE, type RunClients } from "./suite.ts";
 
@@ -73,6 +75,8 @@ export interface Variation {
 
 const EVENTS_MAX = 2_000_000;
 
+/** From this poll on, a run of a program that has not converged skips most polls. */
+const SPARSE = { from: 300, every: 10, skipped: 50 };
 const WAIT_POLL_US = 20_000;
 /** How long a setup waits for services. One that listens on no port is never ready. */
 const SERVICES_START_US = 5_000_000;
@@ -151,9 +155,6 @@ class Run<T extends MachineTypes> {
     this.#monitors = watched.map((property) => ({ property, monitor: this.#watch(property) }));
     this.#awaited = this.#monitors.filter(({ monitor }) => monitor.pending !== undefined);
     this.#faults = new FaultInjector(this.#world);
-    const supervising = system.supervision === undefined ? [] : [this.#faults.supervisor, system.supervision.setup];
-    const observers = [...supervising, this.#clients, ...this.#monitors.map(({ monitor }) => monitor)];
-    this.#world.observe(observers.filter((observer) => observer !== undefined));
   }
 
   *execute(): Generator<Micros, RunResult> {
@@ -162,8 +163,9 @@ class Run<T extends MachineTypes> {
     const setup = world.system.supervision?.setup;
     if (setup !== undefined) yield* this.#setUp(setup);
     if (!this.#isRunning()) return this.#result(null);
+    this.#observe(setup?.services ?? []);
     this.#schedule();
-    world.start();
+    this.#start();
     yield* this.#runUntil(world.originUs + Math.round(phases.chaosMs * 1000));
     let exemption: string | null = null;
     if (this.#isRunning()) exemption = yield* this.#settle();
@@ -174,6 +176,7 @@ class Run<T extends MachineTypes> {
   /** Starts the services, and runs each job to its end. If one fails, the run is undecided. */
   *#setUp(setup: Setup<T>): Generator<Micros, void> {
     const world = this.#world;
+    world.observe([this.#faults.supervisor, setup]);
     for (const id of setup.services) world.boot(id);
     const isStarting = (id: string) => !world.system.supervision!.isReady(world.process(id));
     yield* this.#runWhile(() => setup.services.some(isStarting), world.now + SERVICES_START_US);
@@ -187,6 +190,31 @@ class Run<T extends MachineTypes> {
       world.retire(id);
     }
     world.originUs = world.now;
+  }
+
+  /** @param started processes of the setup that stay. To clients and properties, they start now */
+  #observe(started: readonly ProcessId[]): void {
+    const world = this.#world;
+    const observers = [...(this.#clients ? [this.#clients] : []), ...this.#monitors.map(({ monitor }) => monitor)];
+    world.observe(world.system.supervision === undefined ? observers : [this.#faults.supervisor, ...observers]);
+    const running = started.map((id) => world.process(id)).filter(({ status }) => status === "up");
+    for (const process of running) for (const observer of observers) observer.onBoot?.(process);
+  }
+
+  /** Boots all processes. Throws ConditionError if a built-in property cannot read them. */
+  #start(): void {
+    const refuseUnreadable = () => {
+      const reason = unreadableReason(this.#suite.properties, () => this.#world.processes);
+      if (reason !== null) throw new ConditionError(reason);
+    };
+    try {
+      this.#world.start();
+    } catch (error) {
+      // A property may fail on the first state that it sees.
+      if (this.#world.processes.some(({ state }) => state !== null)) refuseUnreadable();
+      throw error;
+    }
+    refuseUnreadable();
   }
 
   #schedule(): void {
@@ -240,6 +268,12 @@ class Run<T extends MachineTypes> {
       held = pending === null ? held + 1 : 0;
       quiet = pending === null && this.#clients?.isBusy() !== true ? quiet + 1 : 0;
       last = pending ?? last;
+      // A long limit is there for a long timer. Probes all the way would make each violation slow.
+      if (pending === null || this.#scenario.phases.observeMs === undefined || poll < SPARSE.from) continue;
+      const skipped = poll % SPARSE.every === 0 ? Math.min(SPARSE.skipped, polls - poll - 3 * stayPolls) : 0;
+      if (skipped <= 0) continue;
+      yield* this.#runUntil(world.now + skipped * pollMs * 1000);
+      poll += skipped;
     }
     const hasConverged = held >= stayPolls;
     const exemption = hasConverged ? null : this.#suite.excuse(world);
@@ -325,7 +359,8 @@ class Run<T extends MachineTypes> {
   #result(exemption: string | null): RunResult {
     const world = this.#world;
     const clients = this.#clients?.tally();
-    const remarks = [...new Set(this.#monitors.flatMap(({ monitor }) => monitor.remarks?.() ?? []))];
+    const sources = [this.#suite, ...this.#monitors.map(({ monitor }) => monitor)];
+    const remarks = [...new Set(sources.flatMap((source) => source.remarks?.() ?? []))];
     return {
       verdict: this.#verdict(),
       hash: world.hash.digest(),

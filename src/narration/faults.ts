@@ -52,7 +52,11 @@ export function narrateWorldEvent({ what, process, text, atUs }: TraceEntry): Na
 
 /** Whether a process ends here, and loses its memory. */
 export function isProcessExit({ what, process, text }: TraceEntry): boolean {
-  return what.kind === "words" && process?.status === "down" && /^(power lost|killed$|stops: |exits|gets SIGKILL)/.test(text().trim());
+  return (
+    what.kind === "words" &&
+    process?.status === "down" &&
+    /^(power lost|killed$|stops: |exits|gets SIGKILL)/.test(text().trim())
+  );
 }
 
 /** Whether a process starts here. */

@@ -109,11 +109,15 @@ export const FaultSchema = Schema.Union([
     ...targetField,
     ...shutdownFields,
   }),
-  kind("rollingRestart", "Like `terminate`, for one process after the other: each when the one before is ready again.", {
-    ...startFields,
-    order: described(TargetNames, "Processes, roles or hosts."),
-    ...shutdownFields,
-  }),
+  kind(
+    "rollingRestart",
+    "Like `terminate`, for one process after the other: each when the one before is ready again.",
+    {
+      ...startFields,
+      order: described(TargetNames, "Processes, roles or hosts."),
+      ...shutdownFields,
+    },
+  ),
 ]);
 
 export type Fault = typeof FaultSchema.Type;

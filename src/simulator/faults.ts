@@ -94,9 +94,11 @@ export class FaultInjector<T extends MachineTypes> {
     const world = this.#world;
     const affected = this.#targetsOf(fault, self);
     const heal =
-      "graceMs" in fault ? this.#deploy(fault, affected, () => end()) : "target" in fault
-        ? this.#injectIntoTargets(fault, affected.targets)
-        : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
+      "graceMs" in fault
+        ? this.#deploy(fault, affected, () => end())
+        : "target" in fault
+          ? this.#injectIntoTargets(fault, affected.targets)
+          : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
     if (heal === null) {
       world.tell(() => `fault ${fault.kind} finds no target`);
       return null;

@@ -109,7 +109,9 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
     if (sigterm === undefined || start.hasExited) this.#end(process, start, "exits");
     else {
       world.signal(process.id, sigterm, "gets SIGTERM");
-      this.#after(Math.round(graceMs * 1000), () => this.#end(process, start, "gets SIGKILL: its grace period is over"));
+      this.#after(Math.round(graceMs * 1000), () =>
+        this.#end(process, start, "gets SIGKILL: its grace period is over"),
+      );
     }
   }
 

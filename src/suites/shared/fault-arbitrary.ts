@@ -128,7 +128,10 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
         fc.record({ kind: fc.constant(kind), byMs: fc.constantFrom(-3_600_000, -1000, 1000, 3_600_000) }),
       );
     case "terminate":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), graceMs: fc.constant(graceMs), downMs: durationMs }));
+      return merged(
+        onProcess,
+        fc.record({ kind: fc.constant(kind), graceMs: fc.constant(graceMs), downMs: durationMs }),
+      );
     case "rollingRestart": {
       const order = fc.shuffledSubarray([...processes], { minLength: processes.length });
       const downMs = fc.integer({ min: 0, max: Math.min(electionTimeoutMs, 500) });

@@ -373,7 +373,8 @@ export function createKernel(host: Host) {
     /** The observable state of the process, as JSON. */
     view: () => JSON.stringify([plain(exported) ?? null, seen, exitCode, printed]),
     /** As JSON. */
-    status: () => JSON.stringify({ isListening: tcp.firstPort() !== undefined, told, hasCrashed } satisfies ProgramStatus),
+    status: () =>
+      JSON.stringify({ isListening: tcp.firstPort() !== undefined, told, hasCrashed } satisfies ProgramStatus),
     /** As JSON. */
     durations: () => JSON.stringify(durations()),
     /** After a step that did not return: what it printed at its beginning, as JSON. */

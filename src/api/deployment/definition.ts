@@ -1,0 +1,66 @@
+import { type ProgramTypes, realmOfState } from "../../sandbox/node/machine.ts";
+import type { Fault } from "../../simulator/faults.ts";
+import type { Supervision } from "../../simulator/system.ts";
+import { type ProgramSimulation, programSuiteDefinition } from "../program.ts";
+import { applySettings, stringifyValues } from "../program-settings.ts";
+import type { SuiteDefinition } from "../simulate.ts";
+import { programRuns } from "../timing/generator.ts";
+import { waitingForAnswers } from "../timing/open-requests.ts";
+import { noCrashLoop } from "./crash-loops.ts";
+import type { DeploymentOptions } from "./options.ts";
+import { type SetupProgram, setupOf } from "./setup.ts";
+
+const FAULTS: readonly Fault["kind"][] = [
+  "crash",
+  "kill",
+  "partition",
+  "pause",
+  "storm",
+  "clog",
+  "terminate",
+  "rollingRestart",
+];
+
+/** The definition of a suite that runs a program under a supervisor, after its setup, in runs that fit its timers. */
+export function deployedProgram(simulation: ProgramSimulation & DeploymentOptions): SuiteDefinition<ProgramTypes> {
+  const { setup = [], graceMs, chaosMs, settleMs, mayExit = simulation.restart !== undefined } = simulation;
+  if (!mayExit && simulation.restart !== undefined) throw new Error("restart: has no effect with mayExit: false");
+  const { restart = mayExit ? "on-failure" : "never" } = simulation;
+  const isRestarted = (exitCode: number) => restart === "always" || (restart === "on-failure" && exitCode !== 0);
+  const nodes = Array.from({ length: simulation.nodes }, (_, i) => `n${i + 1}`);
+  const option = simulation.neighbours === undefined ? "services" : "neighbours";
+  const services = simulation[option] ?? {};
+  const jobs = new Map(
+    setup.map((one, i): [string, SetupProgram] => [
+      `setup-${i + 1}`,
+      typeof one === "string" || one instanceof URL ? { program: one } : one,
+    ]),
+  );
+  // To the definition, each is a service that never fails.
+  const hosts = [...jobs].map(([id, job]) => {
+    if (id in services) throw new Error(`${option}: ${id} is the name of a host of the setup`);
+    const env = { ...applySettings(simulation, "n1", nodes).env, ...stringifyValues(job.env) };
+    return [id, { ...job, env, mayFail: false }];
+  });
+  const definition = programSuiteDefinition({
+    ...simulation,
+    mayExit,
+    properties: [...simulation.properties, ...(mayExit ? [noCrashLoop(isRestarted)] : [])],
+    [option]: { ...services, ...Object.fromEntries(hosts) },
+  });
+  const supervision = (): Supervision<ProgramTypes> => ({
+    sigterm: { kind: "sigterm" },
+    restarts: ({ state }) => isRestarted(state.exitCode!),
+    isReady: ({ state }) => realmOfState(state).status.isListening,
+    ...(jobs.size > 0 && { setup: setupOf(Object.keys(services), jobs) }),
+  });
+  return {
+    ...definition,
+    faults: simulation.faults ?? FAULTS,
+    workload: waitingForAnswers(definition.workload!),
+    supervision,
+    generator: programRuns({ chaosMs, settleMs }, { deployed: nodes, ...(graceMs !== undefined && { graceMs }) }, [
+      ...jobs.keys(),
+    ]),
+  };
+}

@@ -1,0 +1,17 @@
+import type { SetupProgram } from "./setup.ts";
+
+/** How a program is started, stopped and restarted. */
+export interface DeploymentOptions {
+  /**
+   * Programs that run to their end, one after the other, after the services have started and before the program does:
+   * `[{ program: "node_modules/knex/bin/cli.js", args: ["migrate:latest"] }, "./seed.js"]`. No fault affects them.
+   */
+  readonly setup?: readonly (string | URL | SetupProgram)[];
+  /**
+   * When a supervisor restarts a program that has ended by itself [on-failure: unless its exit code is 0]. It implies
+   * `mayExit`.
+   */
+  readonly restart?: "on-failure" | "always" | "never";
+  /** The time from SIGTERM to SIGKILL, in milliseconds [10,000]. */
+  readonly graceMs?: number;
+}

@@ -1,0 +1,55 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { truncateMiddle } from "../../narration/text.ts";
+import { firstUnsupportedCallOrStall, type ProgramTypes } from "../../sandbox/node/machine.ts";
+import type { ProcessView, Setup } from "../../simulator/system.ts";
+
+/** A program that runs to its end before the tested one starts, such as a migration. */
+export interface SetupProgram {
+  /** Its main file: a path or a URL. */
+  readonly program: string | URL;
+  /** Its command line, after the main file. */
+  readonly args?: readonly string[];
+  /** Variables beside those of the host `n1`. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+const LIMIT_MS = 120_000;
+/** The lines of output that are kept for the reason of a failure. */
+const LINES_MAX = 12;
+
+/**
+ * The setup of one run.
+ *
+ * @param jobs the programs, by the names of their hosts
+ */
+export function setupOf(
+  services: readonly ProcessId[],
+  jobs: ReadonlyMap<ProcessId, SetupProgram>,
+): Setup<ProgramTypes> {
+  let output: string[] = [];
+  const keep = ({ id, state }: ProcessView<ProgramTypes>) => {
+    if (!jobs.has(id) || state.printed.length === 0) return;
+    const lines = state.printed.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("at "));
+    output = [...output, ...lines].slice(-LINES_MAX);
+  };
+  return {
+    services,
+    jobs: [...jobs.keys()],
+    runToEnd: { kind: "runToEnd" },
+    limitMs: LIMIT_MS,
+    onBoot(process) {
+      if (jobs.has(process.id)) output = [];
+      keep(process);
+    },
+    onStep: keep,
+    failureOf({ id, state: { exitCode }, config }) {
+      if (exitCode === 0) return null;
+      const { program, args = [] } = jobs.get(id)!;
+      const name = [String(program).split("/").at(-1), ...args].join(" ");
+      const blocker = firstUnsupportedCallOrStall(config);
+      const end = exitCode === null ? `has not ended after ${LIMIT_MS / 1000} s` : `ended with exit code ${exitCode}`;
+      const how = blocker?.kind === "gap" ? `uses ${blocker.name}, which cannot be simulated, and ${end}` : end;
+      return `the setup program ${name} ${how}${output.length === 0 ? "" : `: ${truncateMiddle(output.join(" | "), 600)}`}`;
+    },
+  };
+}

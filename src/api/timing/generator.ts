@@ -1,0 +1,55 @@
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import { type Arbitrary, fc } from "../../harness/fast-check.ts";
+import type { Profile } from "../../harness/suite.ts";
+import type { ProgramTypes } from "../../sandbox/node/machine.ts";
+import { weighted } from "../../suites/shared/arbitrary.ts";
+import { withTimers } from "../fault-points.ts";
+import { type FaultScope, type RunGenerator, requestsAndFaults } from "../faults.ts";
+import { type Actions, withAimedFault, withLongFault } from "./aimed-faults.ts";
+import { TimingObserver } from "./observer.ts";
+import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
+
+/** Weights are integers. */
+const PARTS = 100_000;
+
+/**
+ * Generates runs that fit the timing of programs. Most are as short as those of a machine. The others have one fault
+ * that outlasts a long duration, and go on until the timers of that length have had their effect.
+ *
+ * @param jobs the processes of the setup
+ */
+export function programRuns(
+  given: GivenPhases,
+  deployment: Pick<FaultScope, "deployed" | "graceMs">,
+  jobs: readonly ProcessId[],
+): RunGenerator<ProgramTypes> {
+  const observer = new TimingObserver(jobs);
+  let remarks: readonly string[] = [];
+  return {
+    tell: (entry) => observer.tell(entry),
+    remarks: () => remarks,
+    arbitrary(profile, basic, workload) {
+      const { timing } = observer;
+      const plan = planTime(timing, profile.chaosMsMax, given);
+      remarks = plan.remarks;
+      const scope = { ...basic, ...deployment, habits: withTimers(basic.habits, plan.shortMs) };
+      const run = ({ gapMs, observeMs }: Omit<LongRun, "share">): Arbitrary<object> => {
+        const windowMs = profile.chaosMsMax - (given.chaosMs === undefined ? 0 : gapMs);
+        const within: Profile = { ...profile, chaosMsMax: windowMs };
+        const phases = { chaosMs: windowMs + gapMs, settleMs: plan.settleMs, observeMs };
+        return requestsAndFaults(within, scope, workload(within)).chain((drawn) => {
+          const actions = drawn as Actions;
+          const more = () => {
+            if (gapMs > 0) return withLongFault(actions, scope, timing.requests, windowMs, gapMs);
+            if (scope.kinds.length === 0) return fc.constant(actions);
+            return fc.oneof(fc.constant(actions), withAimedFault(actions, scope, timing.requests, windowMs));
+          };
+          return fc.noBias(more()).map((changed) => ({ ...drawn, ...changed, phases }));
+        });
+      };
+      const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), run(one)] as const);
+      const rest = long.reduce((left, [parts]) => left - parts, PARTS);
+      return fc.noBias(weighted([rest, run({ gapMs: 0, observeMs: 0 })], ...long)).chain((chosen) => chosen);
+    },
+  };
+}
