@@ -7,6 +7,7 @@ import type { Service } from "../sandbox/service.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { isArbitrary } from "./clients/generated.ts";
 import type { ClusterSimulation } from "./cluster/suite.ts";
+import type { SetupProgram } from "./deployment/options.ts";
 import type { ProgramSimulation } from "./program.ts";
 import type { Simulation } from "./simulate.ts";
 
@@ -90,6 +91,17 @@ const ServicesSchema = recordOf(
   ),
 );
 
+const Arguments = listOf("a list of arguments", expecting("a string", Schema.String));
+
+const SetupSchema = objectOf(
+  'a program, such as { program: "./migrate.js", args: ["up"] }',
+  Schema.Struct({
+    program: MainFile,
+    args: optional(Arguments),
+    env: optional(Variables),
+  } satisfies FieldsOf<SetupProgram>),
+);
+
 const RaftReader = matching(
   "a function such as (node) => ({ term, role, log, commitIndex }), or { withoutLog: FUNCTION }",
   (value) =>
@@ -134,6 +146,9 @@ const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
   services: optional(ServicesSchema),
   neighbours: optional(ServicesSchema),
   mayExit: optional(Flag),
+  restart: optional(Schema.Literals(["on-failure", "always", "never"])),
+  graceMs: optional(matching("milliseconds, up to a week", Schema.is(Milliseconds))),
+  setup: optional(listOf('a list of programs, such as ["./migrate.js"]', Schema.Union([MainFile, SetupSchema]))),
   raft: optional(RaftReader),
 };
 

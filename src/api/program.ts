@@ -16,6 +16,8 @@ import type { World } from "../simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
 import { programWorkload, type Requests } from "./clients/workload.ts";
+import type { DeploymentOptions } from "./deployment/options.ts";
+import { staysUp } from "./exits.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
@@ -24,7 +26,7 @@ import { guardProperties } from "./sandbox-limits.ts";
 import type { SuiteDefinition } from "./simulate.ts";
 
 /** An ordinary Node program on several hosts. Only `program`, `nodes` and `properties` are needed. */
-export interface ProgramSimulation extends ProgramSettings {
+export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
   /**
    * The main file: JavaScript or TypeScript. A path is relative to the directory in which the command runs. A URL,
    * such as `new URL("./server.ts", import.meta.url)`, works from everywhere.
@@ -58,13 +60,25 @@ export interface ProgramSimulation extends ProgramSettings {
   readonly services?: Readonly<Record<ProcessId, Service>>;
   /** The older name of `services`. */
   readonly neighbours?: Readonly<Record<ProcessId, Service>>;
-  /** Kinds of fault to inject (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog]. */
+  /**
+   * Kinds of fault to inject (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog, terminate,
+   * rollingRestart].
+   */
   readonly faults?: readonly Fault["kind"][];
-  /** A program may end by itself. Left out: that is a violation. */
+  /**
+   * A program may end by itself, and a supervisor restarts it if it has failed. Left out: an exit is a violation,
+   * except after SIGTERM.
+   */
   readonly mayExit?: boolean;
-  /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
+  /**
+   * How long faults and requests go on, in milliseconds of virtual time [5000, and longer in runs with a fault that
+   * outlasts a lock or timer].
+   */
   readonly chaosMs?: number;
-  /** The time limit for liveness properties after the faults have ended, in milliseconds [30,000]. */
+  /**
+   * The time limit for liveness properties after the faults have ended, in milliseconds [30,000, or three times the
+   * longest lock or timer].
+   */
   readonly settleMs?: number;
 }
 
@@ -98,7 +112,10 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     ...rest,
     settleMs,
     machine: nodeProgram,
-    properties: guardProperties(mayExit ? properties : [...properties, staysUp]),
+    properties: guardProperties(
+      mayExit ? properties : [...properties, staysUp],
+      beside.filter((name) => isBuiltIn(services[name]!)),
+    ),
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
     ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
@@ -165,19 +182,6 @@ function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): P
 /** Polls of a converging system between two probes. */
 const PROBE_POLLS = 5;
 
-const staysUp: Property<ProgramTypes> = {
-  id: "no process ends by itself",
-  kind: "always",
-  source: "an uncaught error ends a Node process",
-  monitor: ({ violate }) => {
-    const check = ({ id }: { readonly id: string }, { exitCode, printed }: ProgramTypes["state"]) => {
-      if (exitCode === null) return;
-      const why = printed.find((line) => line.startsWith("Uncaught ")) ?? printed.at(-1) ?? "";
-      violate(`${id} ended with exit code ${exitCode}: ${why}`.slice(0, 500));
-    };
-    return {
-      onBoot: (process) => check(process, process.state),
-      onStep: (process, _before, after) => check(process, after),
-    };
-  },
-};
+function isBuiltIn({ program }: Service): boolean {
+  return String(program).startsWith(new URL("../sandbox/", import.meta.url).href);
+}

@@ -1,8 +1,22 @@
-import type { MachineTypes } from "../../models/kernel/index.ts";
+import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
-import { firstUnsupportedCallOrStall, isProgramConfig, type UnsupportedCallOrStall } from "../sandbox/node/machine.ts";
+import { sharedByRun } from "../checkers/shared-monitor.ts";
+import {
+  firstUnsupportedCallOrStall,
+  isProgramConfig,
+  type ProgramTypes,
+  type UnsupportedCallOrStall,
+} from "../sandbox/node/machine.ts";
 import { explainPostgresGap, explainProbeFailure } from "../sandbox/postgres/gaps.ts";
+import { hasEndedByItself } from "./deployment/ending.ts";
+import { lastWordsOf } from "./program-output.ts";
 import type { ConditionContext } from "./properties.ts";
+
+type Blocker =
+  | UnsupportedCallOrStall
+  | { readonly kind: "service"; readonly host: ProcessId; readonly stack: readonly string[]; readonly what: string };
+type Finder = () => Blocker | null;
+type FinderOf<T extends MachineTypes> = (context: MonitorContext<T>) => Finder;
 
 /** Frames in an explanation. The evidence has all of them. */
 const FRAMES_SHOWN = 4;
@@ -10,16 +24,22 @@ const FRAMES_SHOWN = 4;
 /**
  * The properties of a simulation with programs, and the one that every step returns. After an unsupported call or a
  * stalled step, the rest of the run says nothing about the program: the properties see no more, and are undecided.
+ *
+ * @param builtIn the services that are part of seatrial. If one ends or stalls, that is not the program's fault either
  */
-export function guardProperties<T extends MachineTypes>(properties: readonly Property<T>[]): readonly Property<T>[] {
-  return [...properties.map(guardProperty), stepsReturn()];
+export function guardProperties<T extends MachineTypes>(
+  properties: readonly Property<T>[],
+  builtIn: readonly ProcessId[] = [],
+): readonly Property<T>[] {
+  const finderOf = sharedByRun((context: MonitorContext<T>) => blockerFinder(context, builtIn));
+  return [...properties.map((property) => guardProperty(property, finderOf)), stepsReturn(finderOf)];
 }
 
-function guardProperty<T extends MachineTypes>(property: Property<T>): Property<T> {
+function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: FinderOf<T>): Property<T> {
   return {
     ...property,
     monitor(context) {
-      const find = blockerFinder(context);
+      const find = finderOf(context);
       const guardedContext: ConditionContext<T> = {
         ...context,
         violate: (...report) => void (find() === null && context.violate(...report)),
@@ -58,13 +78,13 @@ function bindMethods<T extends MachineTypes>(monitor: Monitor<T>): Monitor<T> {
   return members;
 }
 
-function stepsReturn<T extends MachineTypes>(): Property<T> {
+function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>): Property<T> {
   return {
     id: "every step returns",
     kind: "always",
     source: "a Node process handles nothing else until its current callback returns",
     monitor(context) {
-      const find = blockerFinder(context);
+      const find = finderOf(context);
       const check = () => {
         const found = find();
         if (found?.kind === "stall") context.violate(explain(found), { host: found.host, stack: found.stack });
@@ -83,19 +103,37 @@ function stepsReturn<T extends MachineTypes>(): Property<T> {
 }
 
 /** A function that gives the first blocker that it has seen in a run, or null. */
-function blockerFinder<T extends MachineTypes>({ processes }: MonitorContext<T>): () => UnsupportedCallOrStall | null {
+function blockerFinder<T extends MachineTypes>(
+  { processes }: MonitorContext<T>,
+  builtIn: readonly ProcessId[],
+): Finder {
   const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
-  let found: UnsupportedCallOrStall | null = null;
+  const services = processes.filter(({ id }) => builtIn.includes(id));
+  let found: Blocker | null = null;
   return () => {
+    if (found !== null) return found;
     for (const config of configs) found ??= firstUnsupportedCallOrStall(config);
+    // The frames of a built-in service are ours, and say nothing to its user.
+    if (found !== null && builtIn.includes(found.host))
+      found = found.kind === "gap" ? { ...found, stack: [] } : brokenService(found.host, "does not return from a step");
+    for (const { id, state } of services) {
+      const own = state as ProgramTypes["state"] | null;
+      if (own !== null && hasEndedByItself(own)) found ??= brokenService(id, `has ended: ${lastWordsOf(own.printed)}`);
+    }
     return found;
   };
 }
 
-function explain(blocker: UnsupportedCallOrStall): string {
+function brokenService(host: ProcessId, what: string): Blocker {
+  return { kind: "service", host, stack: [], what };
+}
+
+function explain(blocker: Blocker): string {
   const { host, stack } = blocker;
   const place = stack.length === 0 ? "" : ` at ${stack.slice(0, FRAMES_SHOWN).join(", called from ")}`;
   switch (blocker.kind) {
+    case "service":
+      return `the simulated service ${host} ${blocker.what}. That is a gap in seatrial, and no fault of the program`;
     case "stall":
       return `${host} does not return from a step${place}. If the step is only slow, raise stepLimitMs`;
     case "busyWait":
