@@ -5,6 +5,7 @@ import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { mostly, weighted } from "../../../shared/arbitrary.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
@@ -252,14 +253,18 @@ function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureCon
     );
 }
 
-/** A further Job is deleted while its controller still collects the changes of a pod that was deleted before. */
+/**
+ * A further Job is deleted while its controller still collects the changes of a pod that was deleted before. Mostly the
+ * controller learns of that only when the pod has stopped.
+ */
 function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
   const plan = { ...original, name: `brief-${original.name}` };
   const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
   const propagation = fc.constantFrom("Background", "Background", "Background", "Foreground", "Orphan");
   return fc
-    .tuple(episodeStart(context), int(200, 2500), int(100, 900), propagation, session)
-    .map(([atMs, podMs, jobMs, propagation, session]) => ({
+    .tuple(episodeStart(context), int(1100, 2500), int(100, 900), propagation, session, mostly(true))
+    .map(([atMs, podMs, jobMs, propagation, session, isLate]) => ({
+      faults: isLate ? delayedWatchEvents(context.cast, "jobs", { atMs: atMs + podMs }, 3500) : [],
       workload: [
         kubectl.apply(atMs, session, manifestsOf(plan)),
         kubectl.delete(atMs + podMs, session, pod),
