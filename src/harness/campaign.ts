@@ -1,6 +1,7 @@
 import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage } from "./cause.ts";
+import { addTallies, type ClientTally } from "./client-tally.ts";
 import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
 import { type Behaviours, runObserved } from "./guided/behaviours.ts";
 import { type Parent, variantsOf } from "./guided/mutate.ts";
@@ -71,6 +72,10 @@ export interface RunTotals {
   excuses: Record<string, number>;
   /** How many single objects were exempt in the other runs, by reason. */
   exemptObjects: Record<string, number>;
+  /** What the clients of a program were told. */
+  clients?: ClientTally | undefined;
+  /** How many runs made each remark. */
+  remarks?: Record<string, number> | undefined;
 }
 
 /** The results of some runs of a campaign. */
@@ -315,6 +320,7 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
       keepFirstRuns(sums.firstRuns, row, counts.map(runIfHit));
   }
   for (const { reason } of distinctExemptions(result)) addCounts(sums.exemptObjects, { [reason]: 1 });
+  addNotes(sums, result.clients, result.remarks && Object.fromEntries(result.remarks.map((remark) => [remark, 1])));
   if (result.excuse === null) return;
   sums.excused++;
   const exemption = normalizeMessage(result.excuse);
@@ -330,9 +336,18 @@ export function addTotals(
   for (const field of ["runs", "events", "virtualUs", "excused"] as const) to[field] += from[field];
   for (const table of ["excuses", "exemptObjects", "reached", "struck"] as const) addCounts(to[table], from[table]);
   addRows(to.coverage, from.coverage);
+  addNotes(to, from.clients, from.remarks);
   for (const [id, run] of Object.entries(from.firstReached))
     to.firstReached[id] = Math.min(to.firstReached[id] ?? run, run);
   for (const [row, runs] of Object.entries(from.firstRuns)) keepFirstRuns(to.firstRuns, row, runs);
+}
+
+/** Most suites have neither, and their totals then lack the fields. */
+function addNotes(to: RunTotals, clients: RunTotals["clients"], remarks: RunTotals["remarks"]): void {
+  if (clients !== undefined) to.clients = addTallies(to.clients, clients);
+  if (remarks === undefined) return;
+  to.remarks ??= {};
+  addCounts(to.remarks, remarks);
 }
 
 function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: readonly number[]): void {

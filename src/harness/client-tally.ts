@@ -1,5 +1,8 @@
 /** Counts of what the clients of a program were told, in one run or in many. */
+
 import * as Schema from "effect/Schema";
+import { formatCount } from "../narration/numbers.ts";
+import { compareText, sortedByKey } from "../simulator/collections.ts";
 import { described, optional } from "../simulator/schema.ts";
 
 const Counts = Schema.Record(Schema.String, Schema.Int);
@@ -20,6 +23,58 @@ export const ClientTallySchema = Schema.Struct({
 export type ClientTally = typeof ClientTallySchema.Type;
 
 /** Whether a label of `answers`, `probes` or `clients` counts as a success. */
-export function isSuccess(label: string): boolean {
+function isSuccess(label: string): boolean {
   return label === "finished" || Number(label) < 400;
+}
+
+const TABLES = ["answers", "probes", "clients"] as const;
+
+/** The sum of two tallies, the same in any order. It keeps the sample of the run with the fewest faults. */
+export function addTallies(one: ClientTally | undefined, other: ClientTally | undefined): ClientTally | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  const sums = TABLES.filter((table) => (one[table] ?? other[table]) !== undefined).map((table) => {
+    const sum = { ...one[table] };
+    for (const [label, count] of Object.entries(other[table] ?? {})) sum[label] = (sum[label] ?? 0) + count;
+    return [table, sortedByKey(sum)];
+  });
+  const [sample] = [one.sample, other.sample]
+    .filter((given) => given !== undefined)
+    .sort((a, b) => a.faults - b.faults || b.lines.length - a.lines.length || compareText(`${a.lines}`, `${b.lines}`));
+  return { ...Object.fromEntries(sums), ...(sample !== undefined && { sample }) };
+}
+
+/** Whether some requests, probes or clients were counted, and none of that kind has succeeded. */
+export function lacksSuccess(tally: ClientTally): boolean {
+  return TABLES.some((table) => hasOnlyFailures(tally[table]));
+}
+
+export function hasOnlyFailures(counts: Readonly<Record<string, number>> = {}): boolean {
+  const labels = Object.keys(counts);
+  return labels.length > 0 && !labels.some(isSuccess);
+}
+
+/** A campaign's tally, whose sample matters only if no run has had a success. */
+export function withoutIdleSample({ sample, ...counts }: ClientTally): ClientTally {
+  return sample !== undefined && lacksSuccess(counts) ? { ...counts, sample } : counts;
+}
+
+/** Counts in words, the most frequent first: `200 × 31, no answer × 2`. */
+export function describeCounts(counts: Readonly<Record<string, number>>): string {
+  const sorted = Object.entries(counts).sort((a, b) => b[1] - a[1] || compareText(a[0], b[0]));
+  return sorted.map(([label, count]) => `${label} × ${formatCount(count)}`).join(", ") || "none";
+}
+
+/** Why runs with this tally have tested nothing. */
+export function untestedReasons({ answers, probes, clients }: ClientTally): readonly string[] {
+  const reasons: string[] = [];
+  const isSilent = (counts: object) =>
+    "not listening" in counts && Object.keys(counts).every((label) => /^\D/.test(label));
+  if (answers !== undefined && !Object.keys(answers).some(isSuccess)) {
+    const what = isSilent(answers) ? "the program never listened on a port" : "no request succeeded";
+    reasons.push(Object.keys(answers).length === 0 ? "no request was made" : `${what} (${describeCounts(answers)})`);
+  } else if (hasOnlyFailures(clients)) reasons.push(`no client ran to its end (${describeCounts(clients!)})`);
+  // A probe for something that no run has written may well get 404.
+  if (probes !== undefined && !Object.keys(probes).some((label) => Number(label) < 500))
+    reasons.push(`no probe succeeded (${describeCounts(probes)})`);
+  return reasons;
 }

@@ -1,5 +1,6 @@
 import * as Schema from "effect/Schema";
 import { described, optional, withDefault } from "../simulator/schema.ts";
+import { ClientTallySchema } from "./client-tally.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
 import { FindingEvidence } from "./known-findings.ts";
 
@@ -96,6 +97,12 @@ export const SuiteResultSchema = Schema.Struct({
     {},
     "How many single objects were exempt from some liveness properties in the other runs, by reason.",
   ),
+  engines: optional(
+    Schema.Record(Schema.String, Schema.String),
+    "The implementation of each service that has several, by host.",
+  ),
+  clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
+  remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
   faults: described(CountsByName, "How many faults were injected, by kind."),
   coverage: described(
     Schema.Struct({

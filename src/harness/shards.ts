@@ -4,7 +4,7 @@ import { addTotals, byRun, emptyTotals } from "./campaign.ts";
 import { causeKeyOf } from "./cause.ts";
 import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "./code-coverage.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "./result.ts";
-import { eventsPerSecond } from "./suite-result.ts";
+import { eventsPerSecond, notesOf } from "./suite-result.ts";
 import { decideVerdict, verdictOf } from "./verdict.ts";
 
 /** The fields of a result that follow from its suites. */
@@ -61,7 +61,7 @@ export function mergeShards(parts: readonly CampaignResult[]): CampaignResult {
 
 /** @param isLacking whether a part ended before this suite */
 function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteResult {
-  const { runHashes: _, ...first } = parts[0]!;
+  const { runHashes: _, clients: _clients, ...first } = parts[0]!;
   const totals = emptyTotals();
   for (const { faults, coverage, firstReached = {}, ...part } of parts) {
     const { rows, firstRuns = {} } = coverage;
@@ -89,6 +89,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
     excused,
     excuses,
     exemptObjects: sortedByKey(totals.exemptObjects),
+    ...notesOf(totals),
     faults: struck,
     firstReached: sortedByKey(firstReached),
     coverage: {

@@ -1,6 +1,7 @@
 import { sortedByKey } from "../simulator/collections.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { addTotals, type BatchCollector, type CampaignPlan, emptyTotals, type RunTotals } from "./campaign.ts";
+import { withoutIdleSample } from "./client-tally.ts";
 import type { SuiteResult } from "./result.ts";
 import type { AnySuite } from "./suite.ts";
 
@@ -49,6 +50,8 @@ export function suiteResultOf(
     excused,
     excuses,
     exemptObjects: sortedByKey(sums.exemptObjects),
+    ...(suite.engines !== undefined && { engines: suite.engines }),
+    ...notesOf(sums),
     faults: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
     coverage: {
       columns: ["none", ...FAULT_KINDS],
@@ -60,6 +63,14 @@ export function suiteResultOf(
     hash: tally.hash(),
     // `report` needs them for the hash of the whole campaign.
     ...(plan.shard.of > 1 && { runHashes: tally.runHashes() }),
+  };
+}
+
+/** The fields of a result that only some suites have. */
+export function notesOf({ clients, remarks }: RunTotals): Pick<SuiteResult, "clients" | "remarks"> {
+  return {
+    ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
+    ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
   };
 }
 

@@ -85,6 +85,8 @@ export interface Suite<
   readonly schema: Schema.ConstraintDecoder<unknown> & { readonly Type: S };
   readonly profiles: Readonly<Record<string, Profile>>;
   readonly properties: readonly Property<T>[];
+  /** The implementation of each service that has several, by host. Results record it. */
+  readonly engines?: Readonly<Record<ProcessId, string>>;
   /** The rules that the machines note. A report names those that were never taken. */
   readonly rules: readonly string[];
   /**

@@ -1,6 +1,8 @@
 /** The verdict of a campaign. The command line, vitest, every report format and merged shards all take it from here. */
+
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
+import { describeCounts, hasOnlyFailures, untestedReasons } from "./client-tally.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
 
 /** A reason, other than a violation, why a campaign does not pass. */
@@ -13,12 +15,16 @@ export interface Problem {
     | "undecided-runs"
     | "errors"
     | "unreached"
+    | "untested"
     | "coverage"
     | "recorded";
   /** The suite that it concerns; null for the whole campaign. */
   readonly suite: string | null;
   readonly message: string;
 }
+
+/** The most frequent remarks of a suite that reports show. The result file has all. */
+const REMARKS_MAX = 5;
 
 const RECORDED = "the result was recorded as undecided";
 
@@ -76,8 +82,14 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
   else if (suite.runs === 0 && suite.plannedRuns !== undefined && suite.plannedRuns !== 0)
     add("no-runs", "none of the generated runs was made");
   // Another part may reach what this one does not.
-  if (shard.of === 1 && suite.runs >= (suite.runsToReach ?? Number.POSITIVE_INFINITY))
-    for (const id of unreachedOf(suite)) add("unreached", `none of ${pluralize(suite.runs, "run")} reached ${id}`);
+  if (shard.of === 1 && suite.runs >= (suite.runsToReach ?? Number.POSITIVE_INFINITY)) {
+    const runs = pluralize(suite.runs, "run");
+    for (const id of unreachedOf(suite, true)) add("unreached", `none of ${runs} reached ${id}`);
+    for (const id of unreachedOf(suite, false)) add("unreached", `${id} had nothing to check in any of ${runs}`);
+  }
+  // A corpus file may well be about requests that fail.
+  if (shard.of === 1 && suite.runs > 0)
+    for (const reason of untestedReasons(suite.clients ?? {})) add("untested", reason);
   return problems;
 }
 
@@ -91,9 +103,14 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
   if (stoppedBy === "time") caveats.push("Stopped when the time was up. The number of runs depends on this machine.");
   if (stoppedBy === "bail") caveats.push("Stopped at the first violation (--bail).");
   for (const suite of suites) {
-    const unreached = unreachedOf(suite);
-    if (unreached.length > 0 && suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
-      caveats.push(`Not tested, because none of ${pluralize(suite.runs, "run")} reached it: ${joinNames(unreached)}.`);
+    if (suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
+      caveats.push(...unreachedCaveats(suite));
+    const { probes = {} } = suite.clients ?? {};
+    if (hasOnlyFailures(probes) && untestedReasons({ probes }).length === 0)
+      caveats.push(`${suite.suite}: no probe got a status below 400 (${describeCounts(probes)}).`);
+    const remarks = Object.entries(suite.remarks ?? {}).sort((a, b) => b[1] - a[1]);
+    for (const [remark, runs] of remarks.slice(0, REMARKS_MAX))
+      caveats.push(`${suite.suite}: ${remark} (${pluralize(runs, "run")}).`);
     if (isLivenessUnchecked(suite)) caveats.push(`${suite.suite}: no run had to meet the liveness properties.`);
     const exempt = Object.entries(suite.exemptObjects).sort((a, b) => b[1] - a[1]);
     const reasons = exempt.map(([reason, count]) => `${reason} (${pluralize(count, "object")})`);
@@ -103,12 +120,24 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
   return caveats;
 }
 
+function unreachedCaveats(suite: SuiteResult): readonly string[] {
+  const runs = pluralize(suite.runs, "run");
+  const [unreached, idle] = [unreachedOf(suite, true), unreachedOf(suite, false)];
+  return [
+    ...(unreached.length > 0 ? [`Not tested, because none of ${runs} reached it: ${joinNames(unreached)}.`] : []),
+    ...(idle.length > 0 ? [`Not tested, because it had nothing to check in any of ${runs}: ${joinNames(idle)}.`] : []),
+  ];
+}
+
 /** Whether every run of a suite was exempt from its `eventually` properties. */
 export function isLivenessUnchecked({ excused, runs, corpus }: SuiteResult): boolean {
   return excused > 0 && excused >= runs + corpus;
 }
 
-/** The required `sometimes` properties that no run reached. */
-function unreachedOf({ properties, reached }: SuiteResult): readonly string[] {
-  return properties.filter(({ id, required }) => required === true && (reached[id] ?? 0) === 0).map(({ id }) => id);
+/** The required properties that no run reached: those of the kind `sometimes`, or the others. */
+function unreachedOf({ properties, reached }: SuiteResult, isSometimes: boolean): readonly string[] {
+  const required = properties.filter(
+    ({ kind, required }) => required === true && (kind === "sometimes") === isSometimes,
+  );
+  return required.map(({ id }) => id).filter((id) => (reached[id] ?? 0) === 0);
 }

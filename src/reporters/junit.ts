@@ -1,5 +1,6 @@
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { caveatsOf, isLivenessUnchecked, type Problem, problemsOf } from "../harness/verdict.ts";
+import { describeClients, sampleOf } from "./clients.ts";
 import { describeFinding } from "./known-findings.ts";
 
 /**
@@ -12,7 +13,15 @@ export function renderJunit(result: CampaignResult): string {
   const own = (suite: string) => problems.filter((problem) => problem.suite === suite);
   const suites = result.suites.map((suite) => suiteElement(suite, result, own(suite.suite)));
   const others = problems.filter((problem) => result.suites.every(({ suite }) => suite !== problem.suite));
-  if (others.length > 0) suites.push(element("campaign", others.map(problemCase), 0, {}));
+  if (others.length > 0)
+    suites.push(
+      element(
+        "campaign",
+        others.map((problem) => problemCase(problem)),
+        0,
+        {},
+      ),
+    );
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites name="seatrial">',
@@ -36,18 +45,21 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
   const { faults, seed, profile, hash, schedule, manifests } = result;
   const known = new Set(suite.properties.map(({ id }) => id));
   const cases: Case[] = [
-    ...suite.properties.map(({ id, kind }) => propertyCase(suite, id, kind)),
+    ...suite.properties.map((property) => propertyCase(suite, property)),
     ...suite.violations.filter(({ property }) => !known.has(property)).map((violation) => violationCase([violation])),
     ...undecidedCases(suite),
     // Undecided runs and errors have cases of their own, with more details.
-    ...problems.filter(({ kind }) => kind !== "undecided-runs" && kind !== "errors").map(problemCase),
+    ...problems
+      .filter(({ kind }) => kind !== "undecided-runs" && kind !== "errors")
+      .map((problem) => problemCase(problem, problem.kind === "untested" ? sampleOf(suite)?.lines : undefined)),
     ...faults
       .filter((fault) => fault.suite === suite.suite)
       .slice(0, ERROR_CASES_MAX)
       .map(errorCase),
   ];
   const limits = caveatsOf({ ...result, suites: [suite] }).join(" ") || undefined;
-  const properties = { seed, profile, schedule, manifests, runs: suite.runs, hash, limits };
+  const clients = describeClients(suite).join(" ") || undefined;
+  const properties = { seed, profile, schedule, manifests, runs: suite.runs, hash, clients, limits };
   return element(suite.suite, cases, suite.wallSeconds, properties);
 }
 
@@ -75,13 +87,14 @@ function element(
   ].join("\n");
 }
 
-function propertyCase(suite: SuiteResult, id: string, kind: string): Case {
+function propertyCase(suite: SuiteResult, { id, kind, required }: SuiteResult["properties"][number]): Case {
   const violations = suite.violations.filter(({ property }) => property === id);
   if (violations.length > 0) return violationCase(violations);
   const known = suite.knownFindings.filter(({ properties }) => properties.includes(id));
   if (known.length > 0) return knownCase(id, known);
   if (suite.runs + suite.corpus === 0) return skippedCase(id, "no run has checked it");
   if (kind === "sometimes" && (suite.reached[id] ?? 0) === 0) return skippedCase(id, "never reached by these runs");
+  if (required === true && (suite.reached[id] ?? 0) === 0) return skippedCase(id, "it had nothing to check");
   if (kind === "eventually" && isLivenessUnchecked(suite)) return skippedCase(id, "no run had to meet it");
   return { name: id, outcome: "", element: "" };
 }
@@ -90,9 +103,10 @@ function skippedCase(name: string, why: string): Case {
   return { name, outcome: "skipped", element: `      <skipped message="${why}"/>` };
 }
 
-function problemCase({ kind, suite, message }: Problem): Case {
+function problemCase({ kind, suite, message }: Problem, details: readonly string[] = []): Case {
   const name = suite === null ? message : `${suite}: ${message}`;
-  return { name, outcome: "error", element: `      <error message="${escapeXml(name)}" type="${kind}"/>` };
+  const end = details.length === 0 ? "/>" : `>${escapeXml(details.join("\n"))}</error>`;
+  return { name, outcome: "error", element: `      <error message="${escapeXml(name)}" type="${kind}"${end}` };
 }
 
 function knownCase(name: string, findings: SuiteResult["knownFindings"]): Case {

@@ -4,6 +4,7 @@ import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/resul
 import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
+import { describeClients, sampleOf } from "./clients.ts";
 import { formatSeconds, shortNumber } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
 
@@ -41,6 +42,7 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   for (const caveat of caveatsOf(result)) add(RANK.failure, [`> ${text(caveat)}`]);
   add(RANK.verdict, [describeSettings(result)]);
   add(RANK.failure, suiteTable(result));
+  for (const suite of result.suites) add(RANK.failure, clientsPart(suite));
   for (const suite of result.suites)
     for (const violation of suite.violations) {
       add(RANK.failure, violationPart(violation));
@@ -108,6 +110,14 @@ function suiteRow(suite: SuiteResult): string {
   return `| ${cells.join(" | ")} |`;
 }
 
+function clientsPart(suite: SuiteResult): string[] {
+  const sentences = describeClients(suite);
+  if (sentences.length === 0) return [];
+  const sample = sampleOf(suite);
+  const shown = sample === null ? [] : ["", `${sample.heading}:`, "", ...codeBlock(sample.lines)];
+  return [`**${text(suite.suite)}:** ${text(sentences.join(" "))}`, ...shown];
+}
+
 function violationPart(violation: ViolationRow): string[] {
   const { property, explanation, run, occurrences, actionsBefore, actionsAfter, replay, scenarioFile } = violation;
   const where = run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
@@ -143,7 +153,7 @@ function undecidedPart({ suite, unknown }: SuiteResult): string[] {
 }
 
 function errorPart({ suite, run, seed, message, replay }: CampaignResult["faults"][number]): string[] {
-  const kind = isConditionError(message) ? "Error in a condition" : "Internal error";
+  const kind = isConditionError(message) ? "Error in a condition or a client" : "Internal error";
   return [
     `**${kind}** in ${text(suite)}, ${run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`}:`,
     ...codeBlock(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),

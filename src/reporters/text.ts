@@ -4,6 +4,7 @@ import { caveatsOf, decideVerdict } from "../harness/verdict.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
 import { compareText, sumBy } from "../simulator/collections.ts";
+import { describeClients, sampleOf } from "./clients.ts";
 import { formatSeconds, shortNumber, wrapText } from "./format.ts";
 import { invariantsOf } from "./invariants.ts";
 import { describeFinding } from "./known-findings.ts";
@@ -79,6 +80,7 @@ function overview(result: CampaignResult, layout: Layout): string[] {
   const findings = suites.flatMap(({ knownFindings }) => knownFindings);
   const fixed = suites.flatMap(({ mended }) => mended);
   const notes = [
+    ...suites.flatMap((suite) => clientLines(suite, layout, `${suite.suite}: `)),
     ...findingLines(findings, layout, 0),
     ...(exemptRuns === 0 ? [] : [layout.paragraph(exempt)]),
     ...fixedFailureLines(fixed, layout),
@@ -88,15 +90,21 @@ function overview(result: CampaignResult, layout: Layout): string[] {
     invariantLines(result, layout.paint),
     notes.join("\n"),
     ...suites.flatMap((suite) => suite.violations.map((violation) => violationPart(violation, suite, layout))),
-    suites.flatMap((suite) => undecidedLines(suite, layout, `${suite.suite}, `)).join("\n"),
+    suites
+      .flatMap((suite) => [
+        ...sampleLines(suite, layout, `${suite.suite}: `),
+        ...undecidedLines(suite, layout, `${suite.suite}, `),
+      ])
+      .join("\n"),
   ];
 }
 
 function suiteTable(suites: readonly SuiteResult[], paint: Colors): string {
-  const rows = suites.map(({ runs, corpus, reached, properties, virtualSeconds, wallSeconds }) => [
+  const situations = suites.map(situationsOf);
+  const rows = suites.map(({ runs, corpus, properties, virtualSeconds, wallSeconds }, i) => [
     formatCount(runs + corpus),
     String(properties.filter(({ kind }) => kind !== "sometimes").length),
-    `${Object.values(reached).filter((times) => times > 0).length} of ${Object.keys(reached).length}`,
+    `${situations[i]!.filter(([, times]) => times > 0).length} of ${situations[i]!.length}`,
     formatSeconds(virtualSeconds),
     formatSeconds(wallSeconds),
   ]);
@@ -141,9 +149,9 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
   lines.push(paragraph(describeRuns(suite)));
   const faults = byCount(suite.faults).map(([kind, count]) => `${kind} ${formatCount(count)}`);
   if (faults.length > 0) lines.push(paragraph(`Faults: ${faults.join(", ")}.`));
-  lines.push(paragraph(describeChecks(suite)));
+  lines.push(...clientLines(suite, layout, ""), paragraph(describeChecks(suite)));
   if (suite.excused > 0) lines.push(paragraph(describeExemptions(suite)));
-  const missed = Object.keys(suite.reached).filter((id) => suite.reached[id] === 0);
+  const missed = situationsOf(suite).flatMap(([id, runs]) => (runs === 0 ? id : []));
   // Each corpus file is about one situation, and need not reach the others.
   if (missed.length > 0 && suite.runs > 0)
     lines.push(
@@ -151,8 +159,28 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
     );
   lines.push(...fixedFailureLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout));
   for (const violation of suite.violations) lines.push("", violationPart(violation, suite, layout));
-  lines.push(...undecidedLines(suite, layout, ""));
+  lines.push(...sampleLines(suite, layout, ""), ...undecidedLines(suite, layout, ""));
   return lines.join("\n");
+}
+
+function clientLines(suite: SuiteResult, { paragraph }: Layout, prefix: string): string[] {
+  const sentences = describeClients(suite);
+  return sentences.length === 0 ? [] : [paragraph(prefix + sentences.join(" "))];
+}
+
+function sampleLines(suite: SuiteResult, { paint, paragraph }: Layout, prefix: string): string[] {
+  const sample = sampleOf(suite);
+  if (sample === null) return [];
+  return [
+    paint.doubtful(paragraph(`${prefix}${sample.heading}:`)),
+    ...sample.lines.map((line) => `    ${printable(line)}`),
+  ];
+}
+
+/** The runs that reached each `sometimes` property. `reached` also has required properties of other kinds. */
+function situationsOf({ properties, reached }: SuiteResult): readonly (readonly [id: string, runs: number])[] {
+  const others = new Set(properties.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
+  return Object.entries(reached).filter(([id]) => !others.has(id));
 }
 
 function fixedFailureLines(files: readonly string[], { paragraph }: Layout): string[] {
@@ -182,9 +210,10 @@ function describeRuns({ runs, corpus, wallSeconds, virtualSeconds, events, event
   return `${made} in ${formatSeconds(wallSeconds)}: ${formatSeconds(virtualSeconds)} of virtual time (${speed}).`;
 }
 
-function describeChecks({ properties, reached }: SuiteResult): string {
+function describeChecks(suite: SuiteResult): string {
+  const { properties } = suite;
   const number = (kind: string) => properties.filter((property) => property.kind === kind).length;
-  const sometimes = Object.values(reached);
+  const sometimes = situationsOf(suite).map(([, runs]) => runs);
   const reachedCount = sometimes.filter((runs) => runs > 0).length;
   return [
     `Checked ${pluralize(number("always"), "safety invariant")} at every step`,
@@ -262,7 +291,7 @@ function errorParts({ faults }: CampaignResult, { paint }: Layout): string[] {
     return [paint.bad(heading), ...lines, ...more].join("\n");
   };
   return [
-    part(`A mistake in a condition ended ${pluralize(ofConditions.length, "run")}:`, ofConditions, 1),
+    part(`A mistake in a condition or a client ended ${pluralize(ofConditions.length, "run")}:`, ofConditions, 1),
     part(
       `${pluralize(internal.length, "internal error")}, not a failure of the simulated system:`,
       internal,

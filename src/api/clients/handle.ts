@@ -37,7 +37,7 @@ export function createClient(port: ClientPort): Client {
   const headers: Record<string, string> = {};
   const cookies = new CookieJar();
 
-  async function send(request: HttpRequest, options: SendOptions = {}): Promise<HttpResponse> {
+  function send(request: HttpRequest, options: SendOptions = {}): Promise<HttpResponse> {
     const { host: to = host, timeoutMs = TIMEOUT_MS } = options;
     const flaw = requestFlawOf(request);
     if (flaw !== null) throw new TypeError(flaw);
@@ -54,7 +54,13 @@ export function createClient(port: ClientPort): Client {
     const merged = Object.fromEntries(all.map(([name, value]) => [name.toLowerCase(), value]));
     // A copy, because the client may change the body later.
     const sent: HttpRequest = JSON.parse(JSON.stringify({ ...request, ...(all.length > 0 && { headers: merged }) }));
-    const call = await port.call(to, sent, timeoutMs);
+    const response = port.call(to, sent, timeoutMs).then((call) => responseOf(call, path));
+    // Of several requests in progress, a client may never await those after the first that fails.
+    response.catch(() => {});
+    return response;
+  }
+
+  function responseOf(call: Call, path: string): HttpResponse {
     const { answer, outcome } = call;
     if (answer === undefined) throw new NoAnswerError(describeCall(call), outcome === "failed" ? outcome : "unknown");
     cookies.take(answer.headers, path);

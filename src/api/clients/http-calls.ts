@@ -1,5 +1,5 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
-import { type ClientTally, isSuccess } from "../../harness/client-tally.ts";
+import { type ClientTally, hasOnlyFailures, lacksSuccess } from "../../harness/client-tally.ts";
 import { truncate } from "../../narration/text.ts";
 import type { HttpAnswer, HttpRequest, HttpResponse } from "../../sandbox/node/http.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
@@ -66,9 +66,8 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
       ...(clients !== undefined && { clients }),
     };
     if (Object.keys(tally).length === 0) return undefined;
-    const lacksSuccess = (counts = {}) => Object.keys(counts).length > 0 && !Object.keys(counts).some(isSuccess);
-    if (![tally.answers, tally.probes, clients].some(lacksSuccess)) return tally;
-    const probe = lacksSuccess(tally.probes) ? [this.#lastProbe!] : [];
+    if (!lacksSuccess(tally)) return tally;
+    const probe = hasOnlyFailures(tally.probes) ? [this.#lastProbe!] : [];
     return { ...tally, sample: { faults, lines: [...this.#failedCalls(), ...probe, ...this.#output.lines()] } };
   }
 

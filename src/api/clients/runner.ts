@@ -166,7 +166,6 @@ export class ClientRunner {
       throw new ConditionError(
         "a client function cannot run in a synchronous call from an async function. Use simulate of seatrial/vitest, or call runScenario in a callback of setImmediate",
       );
-    // Of several requests in progress, a client may never await those after the first that fails.
     for (const reason of rejections) if (!isGivingUp(reason)) this.#fail(client, reason);
     const stuck = this.#waiting === 0 ? this.#clients.find(({ state }) => state === "running") : undefined;
     if (stuck !== undefined) this.#fail(stuck, new ConditionError(`${stuck.name} ${WAITS_OUTSIDE}`));

@@ -1,5 +1,6 @@
 import type { CampaignResult } from "../../harness/result.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
+import { describeClients, sampleOf } from "../../reporters/clients.ts";
 import { FaultSchema } from "../../simulator/fault-kinds.ts";
 import { html } from "./html.ts";
 import type { Section } from "./widgets.ts";
@@ -54,6 +55,25 @@ export function exemptionsSection({ suites }: CampaignResult): Section | null {
     id: "exemptions",
     title: "Liveness exemptions",
     note: "Liveness was not checked in these runs, because their faults keep the system from converging. It was checked only in part for these objects, because something blocks them.",
+    body: html`<div class="card">${items}</div>`,
+  };
+}
+
+/** What the clients of programs were told. */
+export function answersSection({ suites }: CampaignResult): Section | null {
+  const items = suites
+    .filter((suite) => describeClients(suite).length > 0)
+    .map((suite) => {
+      const sample = sampleOf(suite);
+      const shown =
+        sample !== null && html`<p class="note">${sample.heading}:</p><pre>${sample.lines.join("\n")}</pre>`;
+      return html`<div class="item"><b>${suite.suite}</b>: ${describeClients(suite).join(" ")}${shown}</div>`;
+    });
+  if (items.length === 0) return null;
+  return {
+    id: "answers",
+    title: "Answers",
+    note: "Requests by their HTTP status. If none succeeds, the runs have tested nothing.",
     body: html`<div class="card">${items}</div>`,
   };
 }

@@ -8,7 +8,7 @@ import { formatSeconds } from "../../reporters/format.ts";
 import { codeSection } from "./code.ts";
 import { growthSection } from "./curves.ts";
 import { errorsSection, failuresSection, undecidedSection } from "./failures.ts";
-import { exemptionsSection, faultsSection } from "./faults.ts";
+import { answersSection, exemptionsSection, faultsSection } from "./faults.ts";
 import { rulesSection } from "./heat-map.ts";
 import { html, Markup } from "./html.ts";
 import { mutantsSection } from "./mutants.ts";
@@ -48,6 +48,7 @@ export function renderCampaignPage(
     growthSection(result, growths),
     codeSection(result, baseline, sourceOf, mutation?.mutants),
     propertiesSection(result),
+    answersSection(result),
     faultsSection(result),
     findingsSection(result),
     exemptionsSection(result),

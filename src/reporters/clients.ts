@@ -1,0 +1,22 @@
+/** The services of a suite, and what its clients were told, for all report formats. */
+import { describeCounts } from "../harness/client-tally.ts";
+import type { SuiteResult } from "../harness/result.ts";
+
+/** Sentences such as `Answers: 200 × 31, 503 × 2.`; none for a suite without a program. */
+export function describeClients({ clients: tally = {}, engines = {} }: SuiteResult): readonly string[] {
+  const services = Object.entries(engines).map(([host, engine]) => `${host} is ${engine}`);
+  const tables = Object.entries({ Answers: tally.answers, Probes: tally.probes, Clients: tally.clients });
+  return [
+    ...(services.length > 0 ? [`Services: ${services.join(", ")}.`] : []),
+    ...tables.flatMap(([name, counts]) => (counts === undefined ? [] : `${name}: ${describeCounts(counts)}.`)),
+  ];
+}
+
+/** A heading, and the answers and the program's output that show why nothing succeeded; null if something did. */
+export function sampleOf({
+  clients,
+}: SuiteResult): { readonly heading: string; readonly lines: readonly string[] } | null {
+  if (clients?.sample === undefined) return null;
+  const { faults, lines } = clients.sample;
+  return { heading: `Answers and output of a run ${faults === 0 ? "without" : "with"} faults`, lines };
+}
