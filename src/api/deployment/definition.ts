@@ -58,6 +58,10 @@ export function deployedProgram(simulation: ProgramSimulation & DeploymentOption
     ...definition,
     faults: simulation.faults ?? FAULTS,
     workload: waitingForAnswers(definition.workload!),
+    configOf(id, seed, engine) {
+      const config = definition.configOf(id, seed, engine);
+      return jobs.has(id) ? { ...config, args: jobs.get(id)!.args ?? [] } : config;
+    },
     supervision,
     generator: programRuns({ chaosMs, settleMs }, { deployed: nodes, ...(graceMs !== undefined && { graceMs }) }, [
       ...jobs.keys(),

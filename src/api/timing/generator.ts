@@ -47,9 +47,9 @@ export function programRuns(
           return fc.noBias(more()).map((changed) => ({ ...drawn, ...changed, phases }));
         });
       };
-      const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), run(one)] as const);
+      const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), one] as const);
       const rest = long.reduce((left, [parts]) => left - parts, PARTS);
-      return fc.noBias(weighted([rest, run({ gapMs: 0, observeMs: 0 })], ...long)).chain((chosen) => chosen);
+      return fc.noBias(weighted([rest, { gapMs: 0, observeMs: 0 }], ...long)).chain(run);
     },
   };
 }

@@ -101,6 +101,9 @@ export function createKernel(host: Host) {
   const runtime: Runtime = { clock, gaps, print, importModule, requireModule: requireLater };
   const binding = createBindings(host, runtime, later, (): boolean => isBooting || isLoading());
   Object.assign(binding.bindings, tcp.bindings, { udp_wrap: udp.binding });
+  /** The library keeps the number of timers that keep the event loop alive here. */
+  const timeoutInfo = new Int32Array(1);
+  Object.assign(binding.bindings.timers, { timeoutInfo });
   const { internalBinding, milliseconds, immediates, timers } = binding;
   function exit(code?: number | string): never {
     if (exitCode === null) {
@@ -191,7 +194,7 @@ export function createKernel(host: Host) {
 
   /** Whether anything keeps the event loop alive. */
   function isAlive() {
-    const hasTimers = binding.bindings.timers.timerInfo[0]! > 0 || immediates[1]! > 0;
+    const hasTimers = timeoutInfo[0]! > 0 || immediates[1]! > 0;
     return hasTimers || waiting.length > 0 || durable.size > 0 || tcp.isAlive() || udp.isAlive();
   }
 

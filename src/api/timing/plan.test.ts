@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { type GivenPhases, planTime } from "./plan.ts";
+
+const lock = { ms: 20_000, what: "an expiry in Redis" };
+const planOf = (durations: readonly { ms: number }[], given: GivenPhases = {}, idleCost = 0) =>
+  planTime({ durations, requests: [], runCost: 1000, idleCost }, given.chaosMs ?? 5000, given);
+
+test("long durations get a minority of the runs, and those of services the most", () => {
+  const { shortMs, longRuns, settleMs, remarks } = planOf([{ ms: 500 }, { ms: 9500 }, { ms: 10_000 }, lock]);
+  expect({ shortMs, settleMs, remarks }).toEqual({ shortMs: [500], settleMs: 60_000, remarks: [] });
+  expect(longRuns.map(({ gapMs, share }) => [gapMs, Number(share.toFixed(2))])).toEqual([
+    [11_020, 0.08],
+    [22_020, 0.32],
+  ]);
+});
+
+test("long runs are rare where idle time is expensive", () => {
+  const [run] = planOf([lock], {}, 500).longRuns;
+  expect(run!.share).toBeLessThan(0.01);
+  expect(planOf([lock], {}, 5000)).toMatchObject({ longRuns: [], remarks: [expect.stringContaining("(20 s)")] });
+});
+
+test("explicit phases are kept, and what they leave out is named", () => {
+  expect(planOf([lock], { chaosMs: 5000, settleMs: 2000 })).toMatchObject({
+    longRuns: [{ gapMs: 0, observeMs: 2000 }],
+    settleMs: 2000,
+    remarks: [expect.stringContaining("chaosMs is too short"), expect.stringContaining("settleMs is too short")],
+  });
+});
+
+test("a very long duration is named, unless chaosMs has room for it", () => {
+  const hour = [{ ms: 3_600_000 }];
+  expect(planOf(hour).remarks).toEqual([expect.stringContaining("no fault outlasts a timer (60 min)")]);
+  const { remarks, longRuns } = planOf(hour, { chaosMs: 5_000_000 });
+  expect(remarks).toEqual([]);
+  expect(longRuns[0]!.gapMs).toBeGreaterThan(3_600_000);
+});
