@@ -20,7 +20,7 @@ export default {
     "src/**/*.mjs",
     "src/runner/coverage/hooks.ts",
     "src/sandbox/*/server.ts",
-    "src/sandbox/node/{bundler.ts,realm/*}",
+    "src/sandbox/node/{addon-thread.ts,realm/*}",
     "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
     "bench/{bench.mjs,main.ts}",
     "test/fixtures/{*,mutation/simulation}.ts",

@@ -119,7 +119,7 @@ describe("a gap of the simulator", () => {
     ["require('dgram').createSocket('udp4').addSourceSpecificMembership('1.1.1.1', '232.1.1.1');", /addSourceSpec/],
     ["crypto.subtle.importKey();", /crypto.subtle.importKey/],
     ["process.chdir('/data');", /process.chdir/],
-    ["import(process.env.HOSTNAME);", /import\(\) of a computed path/],
+    ["import('data:text/javascript,');", /import of a URL/],
   ])("is named, and no violation: %s", (source, reason) => {
     expect(run(define(source)).verdict).toMatchObject(undecided(reason));
   });

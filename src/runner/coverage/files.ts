@@ -1,14 +1,13 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { realpathSync } from "node:fs";
+import { join, resolve } from "node:path";
 import type { BuildOptions } from "esbuild";
 import { scenarioOf } from "../../harness/campaign.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { followImports } from "../../loader/imports.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { suitesIn } from "../../loader/suites.ts";
+import { programOf } from "../../sandbox/node/bundle.ts";
 import { isProgramConfig } from "../../sandbox/node/machine.ts";
-import { inlineSourceMapOf } from "../../sandbox/node/stack-frames.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
 
@@ -36,14 +35,10 @@ export async function listImports(modules: readonly string[], options: BuildOpti
   return Object.keys(inputs).map((path) => resolve(PROJECT_ROOT, path));
 }
 
-/** The absolute paths of the files in the bundles of a suite's programs. */
+/** The absolute paths of the own files that a suite's programs import. */
 export function listProgramFiles(suite: AnySuite): readonly string[] {
   const [profile] = Object.values(suite.profiles);
   const { processes } = suite.system(scenarioOf(suite, { seed: 1, profile: profile! }, 0));
-  const bundles = new Set(processes.flatMap(({ config }) => (isProgramConfig(config) ? [config.program] : [])));
-  return [...bundles].flatMap((bundle) =>
-    (inlineSourceMapOf(readFileSync(bundle, "utf8"))?.sources ?? [])
-      .map((source) => (source.startsWith("file:") ? fileURLToPath(source) : resolve(dirname(bundle), source)))
-      .filter(existsSync),
-  );
+  const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
+  return [...new Set(configs.flatMap(({ program, root }) => programOf(program, root).listOwnFiles()))];
 }

@@ -2,9 +2,9 @@ import type { ParserPlugin } from "@babel/parser";
 import type { FileCoverage } from "../../harness/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../sandbox/node/counters.ts";
 import { applyInsertions, sourceMapComment } from "../../sandbox/node/instrument/insertions.ts";
+import { sourceMapOf } from "../../sandbox/node/instrument/source-map.ts";
 import { parseSyntax, type SyntaxTree } from "../../sandbox/node/instrument/syntax.ts";
 import { type Probes, placeProbes } from "./probes.ts";
-import { sourceMapOf } from "./source-map.ts";
 import { hashSource, type SourceFile } from "./sources.ts";
 
 const GETTER = "$seatrialHits";

@@ -1,41 +1,17 @@
-import { spawnSync } from "node:child_process";
-import { createHash, randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir, userInfo } from "node:os";
-import { dirname, extname, join, resolve } from "node:path";
-import process from "node:process";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { instrumentedSources } from "./counters.ts";
+import { instrumentedSource } from "./counters.ts";
+import { cacheFor, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
+import { Program } from "./modules/program.ts";
 
-/** The directory of all bundles. */
-export const BUNDLE_DIRECTORY = join(tmpdir(), `seatrial-programs-${userInfo().uid}`);
+export { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
 
-const FOLDER = fileURLToPath(new URL(".", import.meta.url));
-/** Sources are TypeScript in a checkout, and JavaScript in a package. */
-export const SOURCE_EXTENSION = extname(import.meta.url);
-
-let sourceHash: string | undefined;
+const FOLDER = new URL(".", import.meta.url);
 
 /** A path for a cached file that depends on some inputs, and on the sources in this folder. */
-export function cachePathOf(...inputs: readonly string[]): string {
-  const hashOf = (value: unknown) => createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 24);
-  sourceHash ??= hashOf(
-    readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith(SOURCE_EXTENSION) && !file.includes(".test."))
-      .sort()
-      .map((file) => readFileSync(FOLDER + file, "utf8")),
-  );
-  return join(BUNDLE_DIRECTORY, hashOf([sourceHash, ...inputs]));
-}
-
-/** Creates a file of the bundle directory under another name first: other workers must never read half of it. */
-export function createAtomically(file: string, write: (draft: string) => void): void {
-  mkdirSync(BUNDLE_DIRECTORY, { recursive: true, mode: 0o700 });
-  const draft = `${file}-${randomUUID()}`;
-  write(draft);
-  renameSync(draft, file);
-}
+export const cachePathOf = cacheFor(FOLDER);
 
 /**
  * Compiles a module of this folder and its imports into one cached script, for places that have no loader of TypeScript
@@ -48,7 +24,7 @@ export function compileScript(module: string, around: readonly [string, string])
   const file = `${cachePathOf(module, ...around)}.script.cjs`;
   if (existsSync(file)) return file;
   const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
-  const entryPoints = [FOLDER + module + SOURCE_EXTENSION];
+  const entryPoints = [fileURLToPath(FOLDER) + module + SOURCE_EXTENSION];
   const [banner, footer] = around.map((js) => ({ js }));
   const options = { bundle: true, format: "cjs", platform: "node", packages: "external", tsconfigRaw: {} } as const;
   createAtomically(file, (outfile) => buildSync({ ...options, entryPoints, outfile, banner, footer }));
@@ -57,65 +33,43 @@ export function compileScript(module: string, around: readonly [string, string])
 
 /** A program that is ready to run in a realm. */
 export interface ProgramBundle {
-  /** One script with all of its packages. */
+  /** Its main file. */
   readonly file: string;
   /** The directory of its installation. */
   readonly root: string;
 }
 
-/** A bundle, and its source files with the times of their last changes. */
-type CachedBundle = { readonly file: string; readonly inputs: Readonly<Record<string, number>> };
+const mainFiles = new Set<string>();
+const programs = new Map<string, Program>();
 
-const programs = new Set<string>();
-
-/** The main files of all programs that this process has bundled. */
+/** The main files of all programs that this process has prepared. */
 export function bundledPrograms(): readonly string[] {
-  return [...programs];
+  return [...mainFiles];
 }
 
 /**
- * A program with its packages as one script. All workers share it, and it is made again when one of its files changes.
+ * Prepares a program: compiles those of its own files that the main file imports, directly or not. Other modules are
+ * compiled when a process first asks for them. This thread reads each file once, until the next call for the program.
  *
  * @param entry the program's main file: JavaScript or TypeScript
  * @param within the directory that it sees as `/app`. Left out: that of its installation
- * @throws Error that names file and line of what cannot be bundled
+ * @throws Error that names file and line of what cannot be compiled
  */
 export function bundleProgram(entry: string | URL, within?: string): ProgramBundle {
-  const main = typeof entry === "string" ? resolve(entry) : fileURLToPath(entry);
-  if (!existsSync(main)) throw new Error(`${main}: there is no such program`);
-  programs.add(main);
-  const root = within ?? packageRootOf(dirname(main));
-  const plain = bundleOf(main, root, {});
-  const counting = instrumentedSources(Object.keys(plain.inputs));
-  return { file: (Object.keys(counting).length === 0 ? plain : bundleOf(main, root, counting)).file, root };
+  const file = typeof entry === "string" ? resolve(entry) : fileURLToPath(entry);
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw new Error(`${file}: there is no such program`);
+  mainFiles.add(file);
+  const root = within ?? packageRootOf(dirname(file));
+  programs.delete(`${root}\0${file}`);
+  programOf(file, root).listOwnFiles();
+  return { file, root };
 }
 
-/** @param sources by path, what to bundle in the place of some files */
-function bundleOf(main: string, root: string, sources: Readonly<Record<string, string>>): CachedBundle {
-  const input = JSON.stringify(sources);
-  const name = cachePathOf(input, main, root);
-  const list = `${name}.json`;
-  const known = existsSync(list) ? (JSON.parse(readFileSync(list, "utf8")) as CachedBundle) : null;
-  if (known !== null && isCurrent(known)) return known;
-  // The plugins of esbuild are asynchronous, so the bundler is a process of its own.
-  const ownPackages = `require = require("node:module").createRequire(${JSON.stringify(FOLDER)});`;
-  const bundler = compileScript("bundler", [ownPackages, ""]);
-  // Other workers may be reading the old bundle, or making this one.
-  const file = `${name}-${randomUUID()}.cjs`;
-  const made = spawnSync(process.execPath, [bundler, main, file, root], { cwd: root, encoding: "utf8", input });
-  if (made.status !== 0) throw new Error(`${main} cannot be bundled: ${made.stderr || String(made.error)}`);
-  const inputs = (JSON.parse(made.stdout) as readonly string[]).map((path) => resolve(root, path));
-  const bundle = { file, inputs: Object.fromEntries(inputs.map((path) => [path, changedAt(path)])) };
-  createAtomically(list, (draft) => writeFileSync(draft, JSON.stringify(bundle)));
-  return bundle;
-}
-
-function isCurrent({ file, inputs }: CachedBundle): boolean {
-  return existsSync(file) && Object.entries(inputs).every(([path, at]) => changedAt(path) === at);
-}
-
-function changedAt(path: string): number {
-  return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+/** The modules and files of a program, which all of its processes in this thread share. */
+export function programOf(file: string, root: string): Program {
+  const key = `${root}\0${file}`;
+  if (!programs.has(key)) programs.set(key, new Program(file, root, instrumentedSource));
+  return programs.get(key)!;
 }
 
 /** The nearest directory upwards that has a package.json, or the directory itself. */

@@ -25,7 +25,7 @@ function countersOf(layout: string, size: number): Float64Array {
   return counts;
 }
 
-/** From now on, instrumented code can run in this thread, and programs are bundled from instrumented sources. */
+/** From now on, instrumented code can run in this thread, and programs are compiled from instrumented sources. */
 export function startCounting(instrument: Instrumenter): void {
   instrumenter = instrument;
   shareCounters(globalThis);
@@ -36,10 +36,9 @@ export function shareCounters(global: object): void {
   if (instrumenter !== null) Object.defineProperty(global, COUNTERS_GLOBAL, { value: countersOf });
 }
 
-/** The instrumented sources of the measured ones among some files, by path. Empty unless this thread counts. */
-export function instrumentedSources(files: readonly string[]): Readonly<Record<string, string>> {
-  const entries = files.map((file) => [file, instrumenter?.(file) ?? null] as const);
-  return Object.fromEntries(entries.filter((entry): entry is readonly [string, string] => entry[1] !== null));
+/** The instrumented source of a file; null if it is not measured, or this thread does not count. */
+export function instrumentedSource(file: string): string | null {
+  return instrumenter?.(file) ?? null;
 }
 
 /** The files that were hit since the last call. Sets their counters to zero. */

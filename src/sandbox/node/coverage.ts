@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import { BUNDLE_DIRECTORY } from "./bundle.ts";
@@ -79,12 +79,12 @@ function partsIn(bundle: string): readonly Part[] {
   for (const line of lines) starts.push(starts.at(-1)! + line.length + 1);
   const mappings = decode(map.mappings);
   return map.sources.flatMap((source, index): Part[] => {
-    if (/(^|\/)node_modules\/|^native:/.test(source)) return [];
+    if (source.includes("/node_modules/")) return [];
     const own = mappings.map((segments) => segments.filter((segment) => segment[1] === index));
     const first = own.findIndex((segments) => segments.length > 0);
     const end = own.findLastIndex((segments) => segments.length > 0) + 1;
     if (first < 0) return [];
-    const file = pathToFileURL(resolve(dirname(bundle), source)).href;
+    const file = source;
     const kept = own.slice(first, end).map((segments) => segments.map(ofOnlySource));
     // The text before the first statement belongs to the file, too.
     if (kept[0]![0]![0] > 0) kept[0]!.unshift([0, 0, 0, 0]);

@@ -1,15 +1,18 @@
 import { readFileSync } from "node:fs";
-import { createRequire, isBuiltin } from "node:module";
-import { dirname } from "node:path";
 import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../models/kernel/index.ts";
 import { hashText } from "../../simulator/hash.ts";
-import { compileScript } from "./bundle.ts";
+import { callAddon } from "./addons.ts";
+import { compileScript, programOf } from "./bundle.ts";
 import { shareCounters } from "./counters.ts";
 import type { HttpAnswer, HttpRequest } from "./http.ts";
+import { ModuleFunctions } from "./modules/program.ts";
+import { findAmong } from "./modules/project.ts";
 import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
-import type { Host } from "./realm/host.ts";
+import type { Duration } from "./realm/durations.ts";
+import type { Callback, Host } from "./realm/host.ts";
 import type { createKernel } from "./realm/kernel.ts";
+import type { ProgramStatus } from "./realm/lifecycle.ts";
 import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
@@ -19,7 +22,8 @@ export type { HttpAnswer, HttpRequest };
 /** The observable state of a program. */
 export interface ProgramView {
   /** The exports of its main module, as plain data: a map is a list of its entries. Functions are left out. */
-  readonly exports: unknown;
+  // biome-ignore lint/suspicious/noExplicitAny: like the result of JSON.parse
+  readonly exports: any;
   /** Its answer to the last probe; null: there was none. */
   readonly seen: HttpAnswer | null;
   /** Null while it runs. */
@@ -30,8 +34,10 @@ export interface ProgramView {
 
 export interface ProgramConfig {
   readonly id: ProcessId;
-  /** A file that Node could run without others: see `bundle.ts`. */
+  /** Its main file: see `bundleProgram`. */
   readonly program: string;
+  /** Its command line, after the main file. */
+  readonly args?: readonly string[];
   /** The directory of its installation, which it sees as `/app`. */
   readonly root: string;
   readonly seed: number;
@@ -105,72 +111,52 @@ function compileKernel(): vm.Script {
 const DRAIN = new vm.Script("0");
 const CALL = new vm.Script("$call()");
 
-const PARAMETERS = ["exports", "require", "module", "__filename", "__dirname"];
-const programs = new Map<string, vm.Script>();
-
-function textOf(file: string): string {
-  const text = readFileSync(file, "utf8").replace(/^#!.*/, "");
-  return file.endsWith(".json") ? `module.exports = ${text}` : text;
-}
-
-/** Compiled once in a worker: that is most of the time in which a large program starts. */
-function programOf(file: string): vm.Script {
-  const known = programs.get(file);
-  if (known !== undefined) return known;
-  const script = new vm.Script(readFileSync(file, "utf8"), { filename: file });
-  programs.set(file, script);
-  return script;
-}
-
 type Stepped = Step<ProgramTypes>;
 
 /** One start of a process: a JavaScript realm with time, randomness, network and disk of its own. */
 export class Realm {
   /** Its global object is an ordinary one. That of other contexts asks the host at each access to a global. */
   readonly #context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { microtaskMode: "afterEvaluate" });
-  readonly #modules = new Map<string, { exports: unknown }>();
   readonly #kernel: Kernel;
-  readonly #program: string;
   readonly #config: ProgramConfig;
   readonly #watchdog: Watchdog;
-  /** The program as a function. It is made before anything runs, like those of Node's library. */
-  readonly #main: ReturnType<typeof vm.compileFunction>;
+  #exports: unknown;
   #armedUs: Micros | null = null;
   #state: ProgramTypes["state"] | null = null;
   /** The state as JSON. */
   #seen = "";
 
   constructor(config: ProgramConfig, seed: number) {
-    const { id, program, root, peers, env, services = {}, files = {}, seed: seedOfRun, resident } = config;
+    const {
+      id,
+      program: file,
+      root,
+      args = [],
+      peers,
+      env,
+      services = {},
+      files = {},
+      seed: seedOfRun,
+      resident,
+    } = config;
     const evaluate = <T>(script: vm.Script): T => script.runInContext(this.#context);
     const library = evaluate<Host["library"]>(NODE_LIBRARY);
-    this.#program = program;
+    const program = programOf(file, root);
+    const functions = new ModuleFunctions(program, this.#context);
+    const watchdog = new Watchdog(file, config.stepLimitMs);
     this.#config = config;
-    this.#watchdog = new Watchdog(program, config.stepLimitMs);
-    this.#main = evaluate(programOf(program));
-    const installed = (path: string) => (path.startsWith("/app/") ? root + path.slice("/app".length) : path);
+    this.#watchdog = watchdog;
     const host: Host = {
       ...HOST_SERVICES,
-      ...{ id, seed, peers, services, env, library },
+      ...{ id, seed, peers, services, env, library, args, main: program.main },
       timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
-      shippedFile(path) {
-        if (Object.hasOwn(files, path)) return Buffer.from(files[path]!);
-        try {
-          return path.startsWith("/app/") ? readFileSync(installed(path)) : undefined;
-        } catch {
-          return undefined;
-        }
-      },
-      resolveFile(name, from) {
-        try {
-          return createRequire(installed(from)).resolve(installed(name));
-        } catch {
-          return null;
-        }
-      },
-      loadFile: (file) => this.#load(file),
-      locateFrame: (file, line, column) => locateStackLine(program, root, file, line, column),
+      shippedFile: (path) => findAmong(files, path) ?? program.project.find(path),
+      resolveModule: (request, from, kind) => program.resolve(request, from, kind),
+      loadModule: (path) => (program.isLoaded(path) ? program.load(path) : watchdog.without(() => program.load(path))),
+      functionOf: (module) => functions.functionOf(module) as Callback,
+      callAddon: (from, ...call) => watchdog.without(() => callAddon(program.realFile(from), ...call)),
+      locateFrame: (script, line, column) => locateStackLine(file, root, script, line, column),
       pollTicks: POLL_TICKS,
       poll: (tick, clockReads) => this.#watchdog.poll(tick, clockReads),
       reportGap: (name, sites) => {
@@ -185,12 +171,25 @@ export class Realm {
 
   /** The exports of the main module themselves, not a copy. */
   get exports(): unknown {
-    return this.#modules.get(this.#program)?.exports;
+    return this.#exports;
+  }
+
+  /** What a supervisor and the generator of faults need to know. It is no part of the trace hash. */
+  get status(): ProgramStatus {
+    return JSON.parse(this.#kernel.status());
+  }
+
+  /** The durations of its pending timers, and those that it has reported with `$duration`. */
+  get durations(): readonly Duration[] {
+    return JSON.parse(this.#kernel.durations());
   }
 
   /** Starts the program. */
   boot(reading: ClockReading, disk: { readonly records: readonly unknown[]; readonly hostBoots: number }): Stepped {
-    return this.take("boot", reading, "", disk, () => this.#load(this.#program));
+    return this.take("boot", reading, "", disk, () => {
+      this.#exports = (this.#kernel.requireModule("module") as { runMain(): unknown }).runMain();
+      return this.#exports;
+    });
   }
 
   /** @param body plain data that comes with the input */
@@ -252,23 +251,6 @@ export class Realm {
     this.#seen = text;
     this.#state = { exports, seen, exitCode, printed, [HIDDEN]: { realm: this, digest: hashText(text) } };
     return this.#state;
-  }
-
-  #load(file: string): unknown {
-    const known = this.#modules.get(file);
-    if (known !== undefined) return known.exports;
-    const module = { exports: {}, id: file, filename: file, paths: [], children: [] };
-    const near = createRequire(file);
-    this.#modules.set(file, module);
-    const require = (name: string) =>
-      isBuiltin(name) ? this.#kernel.requireModule(name) : this.#load(near.resolve(name));
-    const made =
-      file === this.#program
-        ? this.#main
-        : vm.compileFunction(textOf(file), PARAMETERS, { filename: file, parsingContext: this.#context });
-    const requiring = Object.assign(require, { resolve: near.resolve, cache: {} });
-    made.call(module.exports, module.exports, requiring, module, file, dirname(file));
-    return module.exports;
   }
 }
 

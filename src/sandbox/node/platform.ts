@@ -3,7 +3,7 @@ import asyncHooks, { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import buffer from "node:buffer";
 import crypto from "node:crypto";
 import fs from "node:fs";
-import { createRequire, isBuiltin } from "node:module";
+import { builtinModules, createRequire, isBuiltin } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import process from "node:process";
@@ -205,6 +205,7 @@ export const HOST_SERVICES = {
   punycode: {},
   vm,
   isBuiltin,
+  builtinModules,
   membersOf: apiMembersOf,
   version: process.version,
   versions: process.versions,
@@ -231,7 +232,17 @@ export const HOST_SERVICES = {
     constants: ofOs,
     hostname: () => hostname,
     networkInterfaces: () => ({}),
-    cpus: () => [{}],
+    cpus: () => [{ model: "simulated", speed: 1000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+    // These would tell of the real machine, or name folders that the simulated disk lacks.
+    tmpdir: () => "/tmp",
+    homedir: () => "/data",
+    userInfo: () => ({ uid: 1000, gid: 1000, username: "node", homedir: "/data", shell: null }),
+    platform: () => "linux",
+    type: () => "Linux",
+    arch: () => "x64",
+    machine: () => "x86_64",
+    release: () => "6.0.0",
+    version: () => "simulated",
     availableParallelism: () => 1,
     loadavg: () => [0, 0, 0],
     uptime: () => 1,

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
@@ -10,8 +10,6 @@ import { runStandalone } from "./standalone.ts";
 const directory = mkdtempSync(join(tmpdir(), "seatrial-realm-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 writeFileSync(join(directory, "package.json"), "{}");
-mkdirSync(join(directory, "config"));
-writeFileSync(join(directory, "config", "shipped.txt"), "shipped");
 let files = 0;
 
 function write(source: string): string {
@@ -66,15 +64,6 @@ test.each([
   ["Symbol('why')", "Symbol(why)"],
 ])("throwing %s ends the program, not the simulator", (value, text) => {
   expect(runStandalone(write(`throw ${value};`))).toMatchObject({ printed: `Uncaught ${text}\n`, exitCode: 1 });
-});
-
-test.each([
-  'appendFileSync("package.json", "more")',
-  'unlinkSync("package.json")',
-  'renameSync("config/shipped.txt", "/data/moved")',
-])("changing a shipped file is reported, even if the program catches the error: %s", (call) => {
-  const { obstacle } = runStandalone(write(`try { require("fs").${call}; } catch {}`));
-  expect(obstacle).toMatchObject({ kind: "gap", name: "changing a file that came with the program" });
 });
 
 test.each(["fs", "types", "constants", "http_parser", "never_heard_of"])(

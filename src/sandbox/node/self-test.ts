@@ -8,8 +8,8 @@ import { runUntilIdle } from "./standalone.ts";
 /** The versions of Node that CI runs programs with. */
 const TESTED = "20, 22, 24 and 26";
 
-/** A bundle that uses what nearly every service needs: timers, files, streams, http on both sides, and UDP. */
-const PROGRAM = `(function (exports, require) {
+/** A program that uses what nearly every service needs: timers, files, streams, http on both sides, and UDP. */
+const PROGRAM = `
   const { once } = require("node:events");
   const fs = require("node:fs/promises");
   (async () => {
@@ -25,14 +25,13 @@ const PROGRAM = `(function (exports, require) {
     require("node:assert").deepStrictEqual([String(message)], ["1000"]);
     console.log("works");
     process.exit(0);
-  })();
-})`;
+  })();`;
 
 let hasPassed = false;
 
 /**
  * Checks that programs can run on this version of Node. They run on its own library, whose private parts change between
- * versions. A pass is stored beside the bundles, so the test runs once for each version of Node and of the realm.
+ * versions. A pass is stored beside the compiled modules, so the test runs once for each version of Node and of the realm.
  *
  * @throws Error that says what does not work
  */

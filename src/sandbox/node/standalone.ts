@@ -31,7 +31,7 @@ export function runStandalone(program: string, limitMs = 60_000): StandaloneResu
 
 /** Runs a program without faults, until it ends, has nothing more to do, or the time is over. */
 export function runUntilIdle(
-  given: Pick<ProgramConfig, "program" | "root" | "env" | "stepLimitMs">,
+  given: Pick<ProgramConfig, "program" | "root" | "env" | "args" | "stepLimitMs">,
   limitMs: number,
 ): Omit<StandaloneResult, "exitCode"> & { readonly state: ProgramTypes["state"] } {
   const config = { ...given, id: "n1", seed: 1, peers: ["n1"] };

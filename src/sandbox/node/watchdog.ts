@@ -71,7 +71,7 @@ export class Watchdog {
   #search: Search | null = null;
   #hasSearchedKnown = false;
 
-  /** @param program the file of the bundle */
+  /** @param program its main file */
   constructor(program: string, limitMs = STEP_LIMIT_MS) {
     const key = `${limitMs} ${program}`;
     if (!histories.has(key)) histories.set(key, { endless: new Set(), slowestMs: { boot: 0, step: 0 } });
@@ -91,6 +91,18 @@ export class Watchdog {
     const { slowestMs } = this.#history;
     if (this.stall === null && this.#usedMs > slowestMs[this.#kind!]) slowestMs[this.#kind!] = this.#usedMs;
     this.#kind = null;
+  }
+
+  /** Does work of the simulator, such as compiling a module, whose time does not count for the step. */
+  without<T>(work: () => T): T {
+    if (Number.isNaN(this.#cpuMs)) return work();
+    const [cpuMs, heapBytes] = [readCpuMs(), v8.getHeapStatistics().used_heap_size];
+    try {
+      return work();
+    } finally {
+      this.#cpuMs += readCpuMs() - cpuMs;
+      this.#heapBytes += v8.getHeapStatistics().used_heap_size - heapBytes;
+    }
   }
 
   /**

@@ -5,15 +5,17 @@ import { encode, type SourceMapMappings } from "@jridgewell/sourcemap-codec";
 export interface Insertion {
   readonly offset: number;
   readonly text: string;
+  /** It belongs to the code before the offset, and so it precedes the insertions there that do not. */
+  readonly isClosing?: boolean;
 }
 
 /**
- * A source with insertions. Those at one offset keep their order.
+ * A source with insertions. Those at one offset keep their order, after the closing ones.
  *
  * @param mappings of the source. They are changed to those of the result, and returned in their encoded form
  */
 export function applyInsertions(source: string, unsorted: readonly Insertion[], mappings: SourceMapMappings = []) {
-  const insertions = unsorted.toSorted((a, b) => a.offset - b.offset);
+  const insertions = unsorted.toSorted((a, b) => a.offset - b.offset || Number(!a.isClosing) - Number(!b.isClosing));
   const lineBreak = /\r\n?|[\n\u2028\u2029]|$/g;
   let next = 0;
   for (const segments of mappings) {

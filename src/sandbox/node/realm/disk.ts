@@ -8,6 +8,8 @@ type Position = number | bigint | null | undefined;
 export type DiskRecord =
   | { readonly op: "node"; readonly node: number; readonly type: number; readonly to?: string | undefined }
   | { readonly op: "entry"; readonly directory: number; readonly name: string; readonly node: number | null }
+  /** A file or folder that came with the program is about to change, and gets a number. */
+  | { readonly op: "copy"; readonly directory: number; readonly name: string; readonly node: number }
   | { readonly op: "write"; readonly node: number; readonly at: number; readonly text: string }
   | { readonly op: "size"; readonly node: number; readonly size: number }
   | { readonly op: "sync"; readonly node: number }
@@ -15,19 +17,23 @@ export type DiskRecord =
   | { readonly op: "settled"; readonly dropped: readonly number[] };
 
 interface Inode {
-  readonly i: number;
+  i: number;
   readonly type: number;
   /** The target of a symbolic link. */
   readonly to?: string | undefined;
-  /** Null unless it is a directory. */
-  readonly entries: Map<string, number> | null;
+  /** Null unless it is a directory. The entries that the program has changed; null: it has removed a shipped one. */
+  readonly entries: Map<string, number | null> | null;
+  /** Where it is among the files that came with the program. A directory has the entries of that one, too. */
+  origin?: string;
+  /** Where a shipped file is, until it is copied. Only then does it have records. */
+  place?: { readonly parent: Inode; readonly name: string } | undefined;
   data: Buffer;
   size: number;
   links: number;
   atMs: number;
 }
 
-/** The result of looking a path up. The root has no parent, nor has a shipped file outside the disk's directories. */
+/** The result of looking a path up. The root has no parent. */
 type Lookup = { node: Inode | undefined; parent: Inode | null; name: string; path: string };
 
 export const PROMISE = Symbol("kUsePromises");
@@ -53,7 +59,8 @@ export type Disk = ReturnType<typeof createDisk>;
 
 /**
  * Replaces Node's binding to the file system. `fs` above it is Node's own. Every change is a record. After a crash, the
- * records make the disk again, and some that were not synced may be missing.
+ * records make the disk again, and some that were not synced may be missing. The files that came with the program lie
+ * below those records, and are copied when they change.
  */
 export function createDisk(host: Host, { errors, clock, random, after, record, sync }: DiskServices, gaps: Gaps) {
   const { O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_WRONLY, O_RDWR, S_IFDIR, S_IFREG, S_IFLNK } = host.constants.fs;
@@ -61,13 +68,63 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
   const nodes = new Map<number | undefined, Inode>();
   const files = new Map<number, { readonly node: Inode; readonly appends: boolean; at: number }>();
   const shipped = new Map<string, Inode | undefined>();
+  /** Standard output and standard error, by their descriptors. */
+  const outputs = new Map<number, (bytes: Buffer) => unknown>();
+  /** Whether the program has changed any file. */
+  let hasFiles = false;
   let nextNode = 1;
   let nextFile = 3;
   const fail = (code: string, syscall: string, path?: Path, dest?: Path): never => {
     throw new errors.UVException({ errno: host.uv[`UV_${code}`], syscall, path, dest });
   };
-  /** Shipped files have no records, so they can only be read. */
-  const writable = (i?: number) => nodes.get(i) ?? gaps.unsupported("changing a file that came with the program");
+  // A record of an earlier start may name a file that the project no longer has.
+  const inode = (i?: number | null) =>
+    nodes.get(i ?? undefined) ?? gaps.unsupported("a project that changes during a run");
+
+  /** The files that came with the program are on the disk of every host. */
+  function shippedChild(parent: Inode, name: string): Inode | undefined {
+    if (parent.origin === undefined) return undefined;
+    const origin = `${parent.origin}/${name}`;
+    if (!shipped.has(origin)) {
+      const file = host.shippedFile(origin);
+      const common = {
+        i: 1e9 + shipped.size,
+        origin,
+        place: { parent, name },
+        data: Buffer.alloc(0),
+        links: 1,
+        atMs: 0,
+      };
+      const ofKind =
+        file?.kind === "file"
+          ? { type: S_IFREG, size: file.size, entries: null }
+          : { type: S_IFDIR, size: 0, entries: new Map() };
+      shipped.set(origin, file && { ...common, ...ofKind });
+    }
+    return shipped.get(origin);
+  }
+  function childOf(parent: Inode, name: string): Inode | undefined {
+    const i = parent.entries!.get(name);
+    return i === undefined ? shippedChild(parent, name) : nodes.get(i ?? undefined);
+  }
+  function namesIn(directory: Inode): string[] {
+    const below = directory.origin === undefined ? undefined : host.shippedFile(directory.origin || "/");
+    const names = new Set([...directory.entries!.keys(), ...(below?.kind === "folder" ? below.list() : [])]);
+    return [...names].filter((name) => directory.entries!.get(name) !== null).sort();
+  }
+  /** All processes share the bytes of a shipped file, so nobody may change them. */
+  function contentOf(node: Inode): Buffer {
+    const file = node.place === undefined ? undefined : host.shippedFile(node.origin!);
+    return (file?.kind === "file" ? file.read() : node.data).subarray(0, node.size);
+  }
+  /** The number by which records name a file. */
+  function writable(node: Inode): number {
+    if (node.place !== undefined) {
+      const directory = writable(node.place.parent);
+      change({ op: "copy", directory, name: node.place.name, node: nextNode });
+    }
+    return node.i;
+  }
 
   const resize = (node: Inode, size: number) => {
     if (size > node.data.length) {
@@ -82,44 +139,49 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     const atMs = clock.wall / 1000;
     if (change.op === "node") {
       const { node: i, type, to } = change;
-      const entries = type === S_IFDIR ? new Map<string, number>() : null;
+      const entries = type === S_IFDIR ? new Map<string, number | null>() : null;
       nodes.set(i, { i, type, to, data: Buffer.alloc(0), size: 0, entries, links: 0, atMs });
       nextNode = Math.max(nextNode, i + 1);
+      hasFiles ||= type === S_IFREG;
+    } else if (change.op === "copy") {
+      const parent = inode(change.directory);
+      const node = shippedChild(parent, change.name) ?? inode(null);
+      const data = Buffer.from(contentOf(node));
+      nodes.set(change.node, Object.assign(node, { i: change.node, data, size: data.length, place: undefined }));
+      parent.entries!.set(change.name, node.i);
+      nextNode = Math.max(nextNode, node.i + 1);
+      hasFiles = true;
     } else if (change.op === "entry") {
       const { directory, name, node } = change;
-      const entries = writable(directory).entries!;
-      if (node !== null) writable(node).links++;
-      if (node === null || entries.has(name)) writable(entries.get(name)).links--;
-      if (node === null) entries.delete(name);
-      else entries.set(name, node);
+      const parent = inode(directory);
+      const before = childOf(parent, name);
+      if (node !== null) inode(node).links++;
+      if (before !== undefined) before.links--;
+      parent.entries!.set(name, node);
+      if (directory === ROOT && name === "app" && node !== null) inode(node).origin ??= "/app";
     } else if (change.op === "write") {
-      const node = writable(change.node);
+      const node = inode(change.node);
       resize(node, Math.max(node.size, change.at + change.text.length));
       node.data.write(change.text, change.at, "latin1");
       node.atMs = atMs;
-    } else if (change.op === "size") resize(writable(change.node), change.size);
+    } else if (change.op === "size") resize(inode(change.node), change.size);
   }
   const change = (op: DiskRecord) => {
     apply(op);
     record(op);
   };
-  const setEntry = ({ parent, name }: Lookup, node: number | null) =>
-    change({ op: "entry", directory: writable(parent?.i).i, name, node });
+  function setEntry({ parent, name, node: before, path }: Lookup, node: number | null) {
+    const directory = writable(parent ?? fail("EBUSY", "open", path));
+    // An open file can still be written when it has lost its name.
+    if (before !== undefined && [...files.values()].some((file) => file.node === before)) writable(before);
+    change({ op: "entry", directory, name, node });
+  }
   const make = (type: number, to?: string) => {
     const node = nextNode;
     change({ op: "node", node, type, to });
     return node;
   };
 
-  /** The files that came with the program are on the disk of every host. */
-  const shippedNode = (path: string) => {
-    if (!shipped.has(path)) {
-      const data = host.shippedFile(path);
-      const i = 1e9 + shipped.size;
-      shipped.set(path, data && { i, type: S_IFREG, data, size: data.length, entries: null, links: 1, atMs: 0 });
-    }
-    return shipped.get(path);
-  };
   const partsOf = (path: string) => {
     const parts: string[] = [];
     for (const part of (path[0] === "/" ? path : `/app/${path}`).split("/")) {
@@ -135,19 +197,16 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     let parent: Inode | null = null;
     let name = "";
     for (const [k, part] of parts.entries()) {
-      if (node === undefined) {
-        const own = shippedNode(path);
-        return own ? { node: own, parent: null, name, path } : fail("ENOENT", syscall, given);
-      }
+      if (node === undefined) return fail("ENOENT", syscall, given);
       if (node.entries === null) return fail("ENOTDIR", syscall, given);
       [parent, name] = [node, part];
-      node = nodes.get(node.entries.get(name));
+      node = childOf(node, name);
       if (node?.type !== S_IFLNK || (!follow && k === parts.length - 1)) continue;
       if (depth > 20) return fail("ELOOP", syscall, given);
       const target = [...(node.to![0] === "/" ? [] : ["", ...parts.slice(0, k)]), node.to, ...parts.slice(k + 1)];
       return find(target.join("/"), syscall, follow, depth + 1);
     }
-    return { node: node ?? shippedNode(path), parent, name, path };
+    return { node, parent, name, path };
   }
   const existing = (path: Path, syscall: string, follow?: boolean) => {
     const found = find(path, syscall, follow);
@@ -162,18 +221,22 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     if (node && flags & O_CREAT && flags & O_EXCL) fail("EEXIST", "open", path);
     if (!node) {
       if (!(flags & O_CREAT)) fail("ENOENT", "open", path);
-      node = writable(make(S_IFREG));
+      node = inode(make(S_IFREG));
       setEntry(found, node.i);
     }
     if (node.entries && flags & (O_WRONLY | O_RDWR)) fail("EISDIR", "open", path);
-    if (flags & O_TRUNC && node.size > 0) change({ op: "size", node: node.i, size: 0 });
+    if (flags & O_TRUNC && node.size > 0) change({ op: "size", node: writable(node), size: 0 });
     files.set(nextFile, { node, at: 0, appends: Boolean(flags & O_APPEND) });
     return nextFile++;
   }
   function write(fd: number, bytes: Buffer, position: Position) {
+    if (outputs.has(fd)) {
+      outputs.get(fd)!(bytes);
+      return bytes.length;
+    }
     const file = opened(fd, "write");
     const at = file.appends ? file.node.size : isAt(position) ? Number(position) : file.at;
-    if (bytes.length > 0) change({ op: "write", node: file.node.i, at, text: bytes.toString("latin1") });
+    if (bytes.length > 0) change({ op: "write", node: writable(file.node), at, text: bytes.toString("latin1") });
     if (!isAt(position)) file.at = at + bytes.length;
     return bytes.length;
   }
@@ -182,7 +245,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     const at = isAt(position) ? Number(position) : file.at;
     if (file.node.entries) fail("EISDIR", "read");
     const count = Math.max(0, Math.min(length, file.node.size - at));
-    if (count > 0) file.node.data.copy(bytesOf(buffer), offset, at, at + count);
+    if (count > 0) contentOf(file.node).copy(bytesOf(buffer), offset, at, at + count);
     if (!isAt(position)) file.at += count;
     return count;
   }
@@ -207,14 +270,14 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
   function remove(path: Path, syscall: string, isDirectory: boolean) {
     const found = existing(path, syscall, false);
     if (isDirectory !== Boolean(found.node.entries)) fail(isDirectory ? "ENOTDIR" : "EISDIR", syscall, path);
-    if (found.node.entries?.size) fail("ENOTEMPTY", syscall, path);
+    if (isDirectory && namesIn(found.node).length > 0) fail("ENOTEMPTY", syscall, path);
     setEntry(found, null);
   }
   function rename(from: Path, to: Path) {
     const [old, next] = [existing(from, "rename", false), find(to, "rename", false)];
-    if (next.node?.entries?.size) fail("ENOTEMPTY", "rename", from, to);
+    if (next.node?.entries && namesIn(next.node).length > 0) fail("ENOTEMPTY", "rename", from, to);
     if (next.node === old.node) return;
-    setEntry(next, old.node.i);
+    setEntry(next, writable(old.node));
     setEntry(old, null);
   }
   function link(path: Path, syscall: string, node: () => number) {
@@ -232,10 +295,10 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
   }
   const ENTRY_TYPES = { [S_IFREG]: 1, [S_IFDIR]: 2, [S_IFLNK]: 3 };
   function readdir(path: Path, encoding?: string, withTypes?: boolean) {
-    const entries = existing(path, "scandir").node.entries ?? fail("ENOTDIR", "scandir", path);
-    const sorted = [...entries.keys()].sort();
+    const { node } = existing(path, "scandir");
+    const sorted = node.entries ? namesIn(node) : fail("ENOTDIR", "scandir", path);
     const names = encoding === "buffer" ? sorted.map((entry) => Buffer.from(entry)) : sorted;
-    return withTypes ? [names, sorted.map((entry) => ENTRY_TYPES[nodes.get(entries.get(entry))!.type])] : names;
+    return withTypes ? [names, sorted.map((entry) => ENTRY_TYPES[childOf(node, entry)!.type])] : names;
   }
   const withOpen = <T>(path: Path | number, flags: number, mode: number, use: (fd: number) => T) => {
     const fd = typeof path === "number" ? path : open(path, flags, mode);
@@ -248,7 +311,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
   const readText = (fd: number) => {
     const { node, at } = opened(fd, "read");
     if (node.entries) fail("EISDIR", "read");
-    return node.data.toString("utf8", at, node.size);
+    return contentOf(node).toString("utf8", at);
   };
 
   /** In microseconds. Like real disks, this one is slow at times: much can happen before it answers. */
@@ -294,7 +357,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
   }
 
   const close = operation(1, (fd: number) => {
-    opened(fd, "close");
+    if (!outputs.has(fd)) opened(fd, "close");
     files.delete(fd);
   });
   class FileHandle {
@@ -333,9 +396,9 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
       write(fd, Buffer.from(text, encoding), at),
     ),
     ftruncate: operation(2, (fd: number, size: number = 0) =>
-      change({ op: "size", node: opened(fd, "ftruncate").node.i, size }),
+      change({ op: "size", node: writable(opened(fd, "ftruncate").node), size }),
     ),
-    fsync: operation(1, (fd: number) => opened(fd, "fsync").node.i, true),
+    fsync: operation(1, (fd: number) => (outputs.has(fd) ? ROOT : opened(fd, "fsync").node.i), true),
     fdatasync: operation(1, (fd: number) => opened(fd, "fdatasync").node.i, true),
     mkdir: operation(3, mkdir),
     rmdir: operation(1, (path: Path) => remove(path, "rmdir", true)),
@@ -351,10 +414,10 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     copyFile: operation(3, (from: Path, to: Path, mode: number) => {
       const { node } = existing(from, "copyfile");
       const flags = O_CREAT | O_TRUNC | O_WRONLY | (mode & 1 ? O_EXCL : 0);
-      withOpen(to, flags, 0, (fd) => write(fd, node.data.subarray(0, node.size), 0));
+      withOpen(to, flags, 0, (fd) => write(fd, contentOf(node), 0));
     }),
     symlink: operation(3, (to: Path, path: Path) => link(path, "symlink", () => make(S_IFLNK, String(to)))),
-    link: operation(2, (from: Path, path: Path) => link(path, "link", () => existing(from, "link").node.i)),
+    link: operation(2, (from: Path, path: Path) => link(path, "link", () => writable(existing(from, "link").node))),
     readlink: operation(
       2,
       (path: Path) => existing(path, "readlink", false).node.to ?? fail("EINVAL", "readlink", path),
@@ -379,12 +442,17 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     bigintStatValues: new BigInt64Array(36),
     FSReqCallback: class FSReqCallback {},
     FileHandle,
-    existsSync: (path: Path) => {
+    existsSync: (path: Path): boolean => {
       try {
         return Boolean(find(path, "access").node);
       } catch {
         return false;
       }
+    },
+    /** For the loader of modules: whether a path has a file that the program has made or changed. */
+    hasWritten: (path: string): boolean => {
+      const node = hasFiles && binding.existsSync(path) ? find(path, "access").node : undefined;
+      return node?.type === S_IFREG && node.place === undefined;
     },
     internalModuleStat: (...args: Path[]) => {
       try {
@@ -415,6 +483,8 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
       const dropped: number[] = [];
       for (const [k, op] of records.entries()) if (op.op === "sync") synced.set(op.node, k);
       apply({ op: "node", node: ROOT, type: S_IFDIR });
+      inode(ROOT).origin = "";
+      for (const { fd, write } of [process.stdout, process.stderr]) outputs.set(fd, write);
       for (const [k, op] of records.entries()) {
         const mayBeLost =
           lostPower && (op.op === "write" || op.op === "size") && k > Math.max(synced.get(op.node) ?? -1, settled);
@@ -425,7 +495,8 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
       }
       if (lostPower) record({ op: "settled", dropped }, true);
       record({ op: "boot", hostBoots });
-      for (const path of ["/app", "/data", "/tmp"]) if (!find(path, "stat").node) mkdir(path);
+      for (const name of ["app", "data", "tmp"])
+        if (!inode(ROOT).entries!.get(name)) change({ op: "entry", directory: ROOT, name, node: make(S_IFDIR) });
       return lostPower;
     },
   };

@@ -17,10 +17,10 @@ export function createGaps(host: Host) {
       unsupported(name);
     };
 
-  /** Bundlers and `await` look for these in every module. */
+  /** Compiled code and `await` look for these in every module. */
   const PROBED = new Set(["then", "__esModule", "default"]);
 
-  /** An object that inherits what `make` returns for a key. The bundler keeps the prototype when it copies a module. */
+  /** An object that inherits what `make` returns for a key. Copies of a module that compilers make keep the prototype. */
   function inheriting(make: (key: string) => unknown, own: object): object {
     const get = (all: Members, key: string | symbol) => {
       if (typeof key === "symbol" || PROBED.has(key)) return undefined;

@@ -8,10 +8,10 @@ const WEB_STREAMS = `ReadableStream WritableStream TransformStream ByteLengthQue
   ReadableStreamBYOBReader ReadableStreamBYOBRequest ReadableStreamDefaultController ReadableStreamDefaultReader
   TransformStreamDefaultController WritableStreamDefaultController WritableStreamDefaultWriter`.split(/\s+/);
 
-/** Adds Node's globals to JavaScript's own, and the functions that bundles call. */
+/** Adds Node's globals to JavaScript's own. */
 export function installGlobals(
   host: Host,
-  { requireModule, importModule, print, gaps }: Runtime,
+  { requireModule, print, gaps }: Runtime,
   { bindings }: Bindings,
   process: Process,
   carry: <T>(fn: T) => T,
@@ -60,27 +60,6 @@ export function installGlobals(
     performance: gaps.complete("performance", performance),
     console,
     fetch: (input: unknown, init: unknown) => requireModule("internal/deps/undici/undici").fetch(input, init),
-    // The bundler puts a call of this in the place of a module that nobody has installed.
-    $absent(name: string) {
-      throw Object.assign(new Error(`Cannot find module '${name}'`), { code: "MODULE_NOT_FOUND" });
-    },
-    // And of this in the place of `import.meta`, `__dirname` and `__filename`.
-    $$meta: (filename: string, main: boolean) => ({
-      url: host.url.pathToFileURL(filename).href,
-      filename,
-      dirname: host.path.dirname(filename),
-      main,
-      resolve: gaps.stub("import.meta.resolve"),
-    }),
-    // And of this in the place of a native addon.
-    $unsupported: gaps.unsupported,
-    // It makes a call of this out of each import() that is left in the bundle.
-    async $import(name: string) {
-      if (String(name).startsWith("node:") && !host.isBuiltin(name))
-        throw Object.assign(new Error(`No such built-in module: ${name}`), { code: "ERR_UNKNOWN_BUILTIN_MODULE" });
-      if (!host.isBuiltin(name)) gaps.unsupported("import() of a computed path");
-      return { ...importModule(name), default: importModule(name), __proto__: importModule(name) };
-    },
   });
   const { defineLazyProperties } = bindings.util;
   const isInNode = (name: string) => host.membersOf("globalThis").has(name);
@@ -90,7 +69,7 @@ export function installGlobals(
   defineLazyProperties(globalThis, "stream/web", WEB_STREAMS, false);
   Object.defineProperty(globalThis, "crypto", { configurable: true, value: requireModule("crypto").webcrypto });
   defineLazyProperties(globalThis, "perf_hooks", ["PerformanceObserver"], false);
-  defineLazyProperties(console, "internal/console/constructor", ["Console"], false);
+  defineLazyProperties(console, "internal/console/constructor", ["Console"]);
   const navigator = {
     hardwareConcurrency: 1,
     language: "en-US",

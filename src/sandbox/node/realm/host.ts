@@ -1,3 +1,7 @@
+import type { AddonResult } from "../addons.ts";
+import type { CodeModule, LoadedModule } from "../modules/program.ts";
+import type { ShippedFile } from "../modules/project.ts";
+import type { RequestKind } from "../modules/resolver.ts";
 import type { HOST_SERVICES } from "../platform.ts";
 
 export type Callback = (...args: unknown[]) => unknown;
@@ -20,10 +24,16 @@ export type Host = typeof HOST_SERVICES & {
   poll(tick: number, clockReads: number): number;
   /** Settles the promises of the realm. */
   drain(): void;
-  shippedFile(path: string): Buffer | undefined;
-  /** The file that `require(name)` finds in the program's installation; null: none. */
-  resolveFile(name: string, from: string): string | null;
-  loadFile(file: string): unknown;
+  /** The path of the main module, and the command line after it. */
+  readonly main: string;
+  readonly args: readonly string[];
+  shippedFile(path: string): ShippedFile | undefined;
+  /** See `Program`. */
+  resolveModule(request: string, from: string, kind: RequestKind): string | null;
+  loadModule(path: string): LoadedModule;
+  functionOf(module: CodeModule): Callback;
+  /** See `callAddon`. */
+  callAddon(from: string, name: string, args: readonly unknown[], hasCallback: boolean): AddonResult;
   /** See `locateStackLine`. */
   locateFrame(file: string, line: number, column: number): string | null;
   reportGap(name: string, sites?: readonly NodeJS.CallSite[]): void;

@@ -1,18 +1,18 @@
+import type { Socket } from "node:net";
 import type { Bindings } from "./bindings.ts";
 import { type Callback, type Host, type Later, type Members, nothing, type RequireModule, underNames } from "./host.ts";
+import { createLoader } from "./loader.ts";
 import type { Process, Runtime } from "./process.ts";
-
-/** See `globals.ts`. */
-declare function $absent(name: string): never;
 
 /** Node's modules. Most are evaluated here from Node's own sources. Pure and synchronous ones are the host's. */
 export function createModules(
   host: Host,
-  { clock, gaps }: Runtime,
+  runtime: Runtime,
   { internalBinding, privateSymbols, isolateSymbols }: Bindings,
   { process, dns, random, later }: { process: Process; dns: { promises: object }; random(): number; later: Later },
 ) {
   const { library } = host;
+  const { clock, gaps } = runtime;
   const { unavailable, partial } = gaps;
   const modules = new Map<string, { exports: unknown }>();
 
@@ -47,11 +47,13 @@ export function createModules(
     const done = typeof args.at(-1) === "function" ? (args.pop() as Callback) : undefined;
     const names = ["port", "host"];
     const given = args.map((arg) => (typeof arg === "object" ? arg : { [names.shift()!]: arg }));
-    const socket = requireModule("net").connect(Object.assign({}, ...given, { path: undefined }));
+    const options = Object.assign({}, ...given, { path: undefined });
+    const socket: Socket = options.socket ?? requireModule("net").connect(options);
     const ofTls = { encrypted: true, authorized: true, alpnProtocol: false, getPeerCertificate: () => ({}) };
     Object.assign(socket, ofTls);
     if (done) socket.once("secureConnect", done);
-    socket.once("connect", () => socket.emit("secureConnect"));
+    if (socket.connecting) socket.once("connect", () => socket.emit("secureConnect"));
+    else process.nextTick(() => socket.emit("secureConnect"));
     return socket;
   }
 
@@ -85,12 +87,22 @@ export function createModules(
     return host.url.pathToFileURL(isRelative ? `${process.cwd()}/${file}` : file, options);
   }
 
-  /** Its modules are not in the bundle: they come from the program's installation. */
-  function createRequire(from: string | URL) {
-    const path = String(from).startsWith("file:") ? host.url.fileURLToPath(String(from)) : String(from);
-    const requireHere = (name: string) =>
-      host.isBuiltin(name) ? requireModule(name) : host.loadFile(host.resolveFile(name, path) ?? $absent(name));
-    return Object.assign(requireHere, { resolve: (name: string) => name });
+  /** As in Node, `NODE_UNIQUE_ID` makes a worker of a process. A primary cannot start one. */
+  function cluster() {
+    const EventEmitter = requireModule("events");
+    const id = host.env.NODE_UNIQUE_ID;
+    const isWorker = id !== undefined;
+    const ofRole = isWorker
+      ? {
+          worker: Object.assign(new EventEmitter(), {
+            id: Number(id),
+            process,
+            send: gaps.stub("cluster.worker.send"),
+          }),
+        }
+      : { workers: {} };
+    const events = underNames("on once off", nothing);
+    return partial("cluster", { isPrimary: !isWorker, isMaster: !isWorker, isWorker, ...events, ...ofRole });
   }
 
   /** Modules that are not evaluated from Node's sources. */
@@ -116,8 +128,11 @@ export function createModules(
       isURL: (it?: Members) => Boolean(it?.href && it.protocol && it.path === undefined),
       toPathIfFileURL: (it: unknown) => (it instanceof URL ? host.url.fileURLToPath(it) : it),
     }),
-    // The source of a failed assertion is in the bundle, which is not on the simulated disk.
+    // The place of a failed assertion is in compiled code, which is not on the simulated disk.
     "internal/errors/error_source": () => ({ getErrorSourceExpression: () => "…", getErrorSourceLocation: nothing }),
+    // Node 20 looks for it among these tokens, and does without it if there are none.
+    "internal/deps/acorn/acorn/dist/acorn": () => ({ Parser: { parseExpressionAt: nothing, tokenizer: () => [] } }),
+    "internal/deps/acorn/acorn-walk/dist/walk": () => ({}),
     "internal/encoding": () => ({ TextEncoder, TextDecoder }),
     "internal/options": () => ({ getOptionValue: (name: string) => OPTIONS[name] }),
     os: () => host.os(host.id),
@@ -142,24 +157,9 @@ export function createModules(
         PerformanceObserver,
         monitorEventLoopDelay: () => ({ ...eventLoopDelay, percentile: () => 0 }),
       }),
-    module: () =>
-      partial("module", {
-        builtinModules: [],
-        isBuiltin: host.isBuiltin,
-        createRequire,
-        enableCompileCache: () => ({ status: 3 }),
-        findSourceMap: nothing,
-        syncBuiltinESMExports: nothing,
-      }),
+    module: () => createLoader(host, runtime, process, later),
     tty: () => ({ isatty: () => false, ReadStream: class {}, WriteStream: class {} }),
-    cluster: () =>
-      partial("cluster", {
-        isPrimary: true,
-        isMaster: true,
-        isWorker: false,
-        ...underNames("on once off", nothing),
-        workers: {},
-      }),
+    cluster,
     worker_threads: () =>
       partial("worker_threads", {
         isMainThread: true,

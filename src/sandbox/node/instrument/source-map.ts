@@ -10,10 +10,14 @@ interface SourceMap {
 }
 
 /** The source map that a compiler has left for a file, or else one that maps the file to itself. */
-export function sourceMapOf(file: string, source: string): { map: object; mappings: SourceMapMappings } {
+export function sourceMapOf(
+  file: string,
+  source: string,
+): { map: Pick<SourceMap, "sources">; mappings: SourceMapMappings } {
   const own = ownMapOf(file, source);
   const mappings = own === null ? source.split(/\r\n?|[\n\u2028\u2029]/).map(identityOf) : decode(own.mappings);
-  return { map: { version: 3, sources: [encodeURIComponent(basename(file))], names: [], ...own }, mappings };
+  const map = { version: 3, sources: [encodeURIComponent(basename(file))], names: [], ...own };
+  return { map, mappings };
 }
 
 /** Maps each word and each other character of a line to itself. */

@@ -1,0 +1,197 @@
+import { readFileSync, realpathSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { join } from "node:path";
+import process from "node:process";
+import vm from "node:vm";
+import type { ModuleShape } from "../instrument/es-module.ts";
+import { splitAtSourceMap } from "../instrument/insertions.ts";
+import { SCRIPT_START } from "../instrument/wrap.ts";
+import { type CompiledModule, compileModule, locatorOf, type ModuleSource } from "./compile.ts";
+import { Project } from "./project.ts";
+import { type RequestKind, Resolver, TYPESCRIPT_FILE } from "./resolver.ts";
+import { becomesCommonJs, needsTsc, SourceError } from "./typescript.ts";
+
+/** A module that can run. All processes of a thread share its script, and so its bytecode. */
+export interface CodeModule {
+  readonly kind: "code";
+  /** Null if it is CommonJS. */
+  readonly shape: ModuleShape | null;
+  /** It is an ES module for Node too, so its default import of CommonJS is always `module.exports`. */
+  readonly isNative: boolean;
+  readonly isTyped: boolean;
+  readonly compiled: CompiledModule;
+  readonly scriptName: string;
+  readonly script: vm.Script;
+}
+
+export type LoadedModule =
+  | CodeModule
+  | { readonly kind: "json"; readonly text: string }
+  /** `invalid`: Node would refuse it too. `unsupported`: V8 refuses what the simulator has made of it. */
+  | { readonly kind: "invalid" | "unsupported"; readonly place: string; readonly message: string };
+
+/** By cached file and name. A program that is prepared again keeps the scripts of its unchanged modules. */
+const scripts = new Map<string, vm.Script>();
+
+/** The modules of a program. Its methods take and return the paths that the program sees, unless they say otherwise. */
+export class Program {
+  readonly project: Project;
+  readonly main: string;
+  /** Every module that a process of this program has loaded in this thread. */
+  readonly used = new Set<CodeModule>();
+  readonly #resolver = new Resolver();
+  readonly #instrument: (file: string) => string | null;
+  readonly #resolved = { require: new Map<string, Resolutions>(), import: new Map<string, Resolutions>() };
+  readonly #modules = new Map<string, LoadedModule>();
+  readonly #byScript = new Map<string, { path: string; script: string; locate?: ReturnType<typeof locatorOf> }>();
+
+  /**
+   * @param main the real path of its main file
+   * @param instrument returns the text that replaces a real file, or null
+   */
+  constructor(main: string, root: string, instrument: (file: string) => string | null) {
+    this.project = new Project(root);
+    this.main = this.project.seenPath(realpathSync(main));
+    this.#instrument = instrument;
+  }
+
+  /** The module that another one gets for a request; null: there is none. */
+  resolve(request: string, from: string, kind: RequestKind): string | null {
+    const all = this.#resolved[kind];
+    const known = all.get(from) ?? all.set(from, new Map()).get(from)!;
+    let found = known.get(request);
+    if (found === undefined) {
+      const target = request.startsWith("/") ? this.project.realPath(request) : request;
+      const real = target === null ? null : this.#resolver.resolve(target, this.realFile(from), kind);
+      found = real === null ? null : this.project.seenPath(real);
+      known.set(request, found);
+    }
+    return found;
+  }
+
+  /** Its real path. A package finds its dependencies from where it really is, not from a link to it. */
+  realFile(path: string): string {
+    const real = this.project.realPath(path) ?? join(this.project.root, "[eval]");
+    try {
+      return realpathSync.native(real);
+    } catch {
+      return real;
+    }
+  }
+
+  isLoaded(path: string): boolean {
+    return this.#modules.has(path);
+  }
+
+  /** The module at a path that `resolve` has returned. */
+  load(path: string): LoadedModule {
+    return this.#modules.get(path) ?? this.#modules.set(path, this.#read(path)).get(path)!;
+  }
+
+  #read(path: string): LoadedModule {
+    const file = this.realFile(path);
+    const text = readFileSync(file, "utf8");
+    if (file.endsWith(".json")) return { kind: "json", text: text.replace(/^\uFEFF/, "") };
+    const source = this.#sourceOf(file, !path.includes("/node_modules/"), text);
+    let compiled: CompiledModule;
+    try {
+      compiled = compileModule(source);
+    } catch (error) {
+      if (!(error instanceof SourceError)) throw error;
+      return { kind: "invalid", place: `${error.line}:${error.column}`, message: error.message };
+    }
+    // V8's coverage names a script, and `coverSources` needs the map in it.
+    const scriptName = source.isOwn && process.env.NODE_V8_COVERAGE ? compiled.cacheFile : path;
+    const key = `${compiled.cacheFile} ${scriptName}`;
+    try {
+      if (!scripts.has(key)) scripts.set(key, new vm.Script(compiled.script, { filename: scriptName }));
+    } catch (error) {
+      return { kind: "unsupported", place: "1:0", message: (error as Error).message };
+    }
+    this.#byScript.set(scriptName, { path, script: compiled.script });
+    const [isNative, isTyped] = [source.declared === "module", TYPESCRIPT_FILE.test(file)];
+    return { kind: "code", shape: compiled.shape, isNative, isTyped, compiled, scriptName, script: scripts.get(key)! };
+  }
+
+  #sourceOf(file: string, isOwn: boolean, text: string): ModuleSource {
+    const resolver = this.#resolver;
+    const declared = resolver.declaredFormatOf(file);
+    const options = TYPESCRIPT_FILE.test(file) ? (resolver.tsconfigOf(file)?.options ?? null) : null;
+    const wantsTsc = options !== null && needsTsc(options, becomesCommonJs(declared, options) ? "commonjs" : "module");
+    const [main, manifest] = ["typescript", "typescript/package.json"].map((name) =>
+      wantsTsc ? resolver.resolve(name, file, "require") : null,
+    );
+    const version: string = manifest ? JSON.parse(readFileSync(manifest, "utf8")).version : "";
+    // From version 7, TypeScript is a native program without this API.
+    const tsc = main && Number.parseInt(version, 10) < 7 ? { file: main, version } : null;
+    return { file, text: this.#instrument(file) ?? text, isOwn, declared, options, tsc };
+  }
+
+  /**
+   * The real paths of the program's own modules that its main file names, directly or not.
+   *
+   * @throws Error that names file and line of a syntax error, or of an import of an own file that is missing
+   */
+  listOwnFiles(): readonly string[] {
+    const paths = new Set([this.main]);
+    // The loop also visits the paths that it adds.
+    for (const path of paths) {
+      const module = this.load(path);
+      if (module.kind === "invalid") throw new Error(`${this.realFile(path)}:${module.place}: ${module.message}`);
+      if (module.kind !== "code") continue;
+      for (const { request, kind, at } of module.compiled.requests) {
+        if (isBuiltin(request)) continue;
+        const found = this.resolve(request, path, kind === "require" ? kind : "import");
+        if (found === null && kind === "static" && request.startsWith(".")) {
+          const { line } = this.#locate(module.scriptName, ...at) ?? { line: at[0] };
+          throw new Error(`${this.realFile(path)}:${line}: there is no module ${JSON.stringify(request)}`);
+        }
+        if (found !== null && !found.includes("/node_modules/") && /\.[cm]?[jt]sx?$/.test(found)) paths.add(found);
+      }
+    }
+    return [...paths].map((path) => this.realFile(path));
+  }
+
+  #locate(scriptName: string, line: number, column: number) {
+    const known = this.#byScript.get(scriptName);
+    if (known === undefined) return null;
+    known.locate ??= locatorOf(splitAtSourceMap(known.script)!.map);
+    const place = known.locate(line, column);
+    return place && { ...place, file: place.file === null ? known.path : this.project.seenPath(place.file) };
+  }
+
+  /** A place in a script as `file:line:column` of its source; null if it is not in a module of the program. */
+  locate(scriptName: string, line: number, column: number): string | null {
+    const place = this.#locate(scriptName, line, column);
+    return place && `${place.file}:${place.line}:${place.column}`;
+  }
+}
+
+type Resolutions = Map<string, string | null>;
+
+/** The modules of a program as functions of one realm. */
+export class ModuleFunctions {
+  readonly #program: Program;
+  readonly #context: vm.Context;
+  readonly #functions = new Map<CodeModule, unknown>();
+
+  /**
+   * Whenever the evaluation of a script ends, Node settles the promises of its realm, which must not happen in the
+   * middle of a callback. So this evaluates the scripts of all modules that earlier processes have used, before
+   * anything runs.
+   */
+  constructor(program: Program, context: vm.Context) {
+    this.#program = program;
+    this.#context = context;
+    for (const module of program.used) this.#functions.set(module, module.script.runInContext(context));
+  }
+
+  functionOf(module: CodeModule): unknown {
+    const known = this.#functions.get(module);
+    if (known !== undefined) return known;
+    this.#program.used.add(module);
+    // This settles no promises, but shares nothing with other realms. All positions are those of the script.
+    const body = "return".padEnd(SCRIPT_START.length) + module.compiled.script.slice(SCRIPT_START.length);
+    return vm.compileFunction(body, [], { filename: module.scriptName, parsingContext: this.#context })();
+  }
+}

@@ -1,0 +1,107 @@
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { basename, dirname, join } from "node:path";
+import type { PathsMatcher, TsConfigJson } from "get-tsconfig";
+import type { ResolverFactory } from "oxc-resolver";
+
+// Suites without programs do not pay for loading these libraries.
+const require = createRequire(import.meta.url);
+
+/** How a module is asked for. That selects among the `exports` of a package. */
+export type RequestKind = "require" | "import";
+
+/** The settings of a tsconfig.json, with those that it extends. */
+export interface Tsconfig {
+  readonly options: TsConfigJson.CompilerOptions;
+  readonly paths: PathsMatcher | null;
+}
+
+export const TYPESCRIPT_FILE = /\.([cm]?ts|[jt]sx)$/;
+
+/**
+ * Finds modules by their real paths. It accepts what Node does, and also what TypeScript's runners do: an import may
+ * lack its extension, name a folder, name `a.js` for `a.ts`, or use `paths` and `baseUrl`.
+ */
+export class Resolver {
+  readonly #resolvers: Readonly<Record<RequestKind, readonly [ResolverFactory, ResolverFactory]>>;
+  readonly #tsconfigs = new Map<string, Tsconfig | null>();
+  readonly #types = new Map<string, unknown>();
+
+  constructor() {
+    const { ResolverFactory } = require("oxc-resolver") as typeof import("oxc-resolver");
+    const base = new ResolverFactory({});
+    const forKind = (kind: RequestKind) => {
+      const common = { conditionNames: ["node", kind, "module-sync"], nodePath: false };
+      const scripts = [".js", ".json", ".node"];
+      const typed = [".ts", ".tsx"];
+      const aliases = { ".js": [".js", ...typed], ".mjs": [".mjs", ".mts"], ".cjs": [".cjs", ".cts"] };
+      return [
+        base.cloneWithOptions({ ...common, extensions: [...scripts, ...typed, ".jsx"], extensionAlias: aliases }),
+        // Beside `a.ts`, an `a.js` is what a compiler once made of it.
+        base.cloneWithOptions({
+          ...common,
+          extensions: [...typed, ...scripts, ".jsx"],
+          extensionAlias: { ".js": [...typed, ".js"], ".mjs": [".mts", ".mjs"], ".cjs": [".cts", ".cjs"] },
+        }),
+      ] as const;
+    };
+    this.#resolvers = { require: forKind("require"), import: forKind("import") };
+  }
+
+  /** The file that a module gets for a request; null: there is none. */
+  resolve(request: string, from: string, kind: RequestKind): string | null {
+    const isTyped = TYPESCRIPT_FILE.test(from);
+    const isRelative = /^\.\.?(\/|$)/.test(request);
+    const find = (name: string, as: RequestKind) =>
+      this.#resolvers[as][Number(isTyped && (isRelative || name !== request))]!.sync(dirname(from), name).path;
+    const mapped = isRelative ? [] : (this.tsconfigOf(from)?.paths?.(request) ?? []);
+    for (const name of [...mapped, request]) {
+      // TypeScript's `import` may have become `require`.
+      const found = find(name, kind) ?? (isTyped && kind === "require" ? find(name, "import") : undefined);
+      if (found !== undefined) return found;
+    }
+    return null;
+  }
+
+  /**
+   * The nearest tsconfig.json above a file. Installed packages have none.
+   *
+   * @throws Error if it, or one that it extends, cannot be read
+   */
+  tsconfigOf(file: string): Tsconfig | null {
+    if (/[\\/]node_modules[\\/]/.test(file)) return null;
+    return nearest(this.#tsconfigs, dirname(file), "tsconfig.json", (path) => {
+      const { parseTsconfig, createPathsMatcher } = require("get-tsconfig") as typeof import("get-tsconfig");
+      try {
+        const config = parseTsconfig(path);
+        return { options: config.compilerOptions ?? {}, paths: createPathsMatcher({ path, config }) };
+      } catch (error) {
+        throw new Error(`${path}: ${(error as Error).message}`);
+      }
+    });
+  }
+
+  /** The format that its extension or its package.json gives a file; null: only its syntax tells. */
+  declaredFormatOf(file: string): "module" | "commonjs" | null {
+    if (/\.m[jt]s$/.test(file)) return "module";
+    if (/\.c[jt]s$/.test(file)) return "commonjs";
+    const type = nearest(this.#types, dirname(file), "package.json", (path) => {
+      try {
+        return JSON.parse(readFileSync(path, "utf8").trim()).type;
+      } catch {
+        return null;
+      }
+    });
+    return type === "module" || type === "commonjs" ? type : null;
+  }
+}
+
+/** What `read` makes of the nearest file of a name, from a folder upwards to the end of its package. */
+function nearest<T>(known: Map<string, T | null>, folder: string, name: string, read: (path: string) => T): T | null {
+  if (!known.has(folder)) {
+    const path = join(folder, name);
+    const isLast = dirname(folder) === folder || basename(folder) === "node_modules";
+    known.set(folder, existsSync(path) ? read(path) : isLast ? null : nearest(known, dirname(folder), name, read));
+  }
+  return known.get(folder) ?? null;
+}

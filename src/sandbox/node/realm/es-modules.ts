@@ -1,0 +1,247 @@
+import type { ModuleShape } from "../instrument/es-module.ts";
+import type { Callback, Members } from "./host.ts";
+
+/** Reads an exported variable. */
+type Getter = () => unknown;
+
+/** An ES module of this process, or something else that one has imported: CommonJS, JSON or a module of Node. */
+export type ModuleRecord = EsRecord | ForeignRecord;
+
+interface ForeignRecord {
+  readonly shape: null;
+  readonly load: () => unknown;
+  isLoaded: boolean;
+  exports: Members | undefined;
+  /** Its namespaces for importers that know `__esModule`, and for those that do not. */
+  readonly namespaces: [object?, object?];
+}
+
+export interface EsRecord {
+  readonly shape: ModuleShape;
+  readonly source: EsSource;
+  state: "new" | "linked" | "started" | "failed";
+  error?: unknown;
+  /** While it, or a module that it imports, waits at its top level. */
+  pending?: Promise<void> | undefined;
+  dependencies: readonly ModuleRecord[];
+  getters: readonly Getter[];
+  run: () => unknown;
+  table?: ExportTable;
+  namespace?: Members;
+}
+
+/** What the loader knows of an ES module. See `instrument/es-module.ts` for its function. */
+export interface EsSource {
+  readonly path: string;
+  readonly isNative: boolean;
+  /** Its compiler cannot know which of the imported names are only types. */
+  readonly isTyped: boolean;
+  call(module: object): unknown;
+  find(request: string): ModuleRecord;
+  meta(): object;
+}
+
+/** The exports of a module by name, with those of `export *`. Foreign modules tell their names only once they have run. */
+interface ExportTable {
+  readonly names: Map<string, readonly [owner: EsRecord, index: number]>;
+  readonly foreign: ForeignRecord[];
+}
+
+export function foreignRecord(load: () => unknown): ModuleRecord {
+  return { shape: null, load, isLoaded: false, exports: undefined, namespaces: [] };
+}
+
+export function esRecord(shape: ModuleShape, source: EsSource): EsRecord {
+  return { shape, source, state: "new", dependencies: [], getters: [], run: () => {} };
+}
+
+function tableOf(record: EsRecord): ExportTable {
+  if (record.table !== undefined) return record.table;
+  const table: ExportTable = { names: new Map(), foreign: [] };
+  const owners = new Set<ModuleRecord>([record]);
+  // The loop also visits the modules that it adds.
+  for (const owner of owners) {
+    if (owner.shape === null) {
+      table.foreign.push(owner);
+      continue;
+    }
+    const { own, forwarded, stars } = owner.shape;
+    for (let i = 0; i < own.length + forwarded.length; i++) {
+      const name = own[i] ?? forwarded[i - own.length][0];
+      if (!table.names.has(name) && (owner === record || name !== "default")) table.names.set(name, [owner, i]);
+    }
+    for (const star of stars) owners.add(owner.dependencies[star]);
+  }
+  record.table = table;
+  return table;
+}
+
+/** @param name null: the namespace */
+function getterOf(importer: EsRecord, request: number, name: string | null): Getter {
+  const record = importer.dependencies[request];
+  const { isNative, isTyped, path } = importer.source;
+  if (name === null) return () => namespaceOf(record, isNative);
+  if (record.shape === null)
+    return name === "default" ? () => defaultOf(record.exports, isNative) : () => record.exports?.[name];
+  const { names, foreign } = tableOf(record);
+  const found = names.get(name);
+  if (found !== undefined) return exportAt(found[0], found[1]);
+  if (foreign.length > 0 || isTyped)
+    return () => foreign.find(({ exports }) => name in Object(exports))?.exports?.[name];
+  const from = importer.shape.requests[request];
+  throw new SyntaxError(`The requested module '${from}' does not provide an export named '${name}' to ${path}`);
+}
+
+function exportAt(owner: EsRecord, index: number): Getter {
+  const { own, forwarded } = owner.shape;
+  // A module with top-level `await` gives its variables only when it starts.
+  if (index < own.length) return owner.getters[index] ?? (() => owner.getters[index]?.());
+  const [, request, name] = forwarded[index - own.length];
+  return getterOf(owner, request, name);
+}
+
+function defaultOf(exports: Members | undefined, isNative: boolean): unknown {
+  return !isNative && exports?.__esModule ? exports.default : exports;
+}
+
+/** @param isNative see `CodeModule.isNative` */
+export function namespaceOf(record: ModuleRecord, isNative = true): object {
+  if (record.shape === null) {
+    const { exports, namespaces } = record;
+    const known = namespaces[Number(isNative)];
+    if (known !== undefined) return known;
+    const source = Object(exports) as Members;
+    const getters = Object.keys(source).map((name): Entry => [name, () => source[name]]);
+    // Modules of Node that are only partly simulated inherit their other members.
+    const inherited = Object.getPrototypeOf(source);
+    const isPlain = [Object.prototype, Function.prototype, Array.prototype].includes(inherited);
+    getters.push(["default", () => defaultOf(exports, isNative)]);
+    const made = makeNamespace(getters, isPlain ? null : inherited);
+    if (record.isLoaded) namespaces[Number(isNative)] = made;
+    return made;
+  }
+  record.namespace ??= makeNamespace(entriesOf(record), null);
+  return record.namespace;
+}
+
+type Entry = readonly [name: string, read: Getter];
+
+function entriesOf(record: EsRecord): readonly Entry[] {
+  const { names, foreign } = tableOf(record);
+  const ofForeign = foreign.flatMap(({ exports }) =>
+    Object.keys(exports ?? {}).map((name): Entry => [name, () => exports![name]]),
+  );
+  const own = [...names].map(([name, [owner, index]]): Entry => [name, exportAt(owner, index)]);
+  return [...ofForeign.filter(([name]) => name !== "default"), ...own];
+}
+
+/** Of entries with the same name, the last counts. */
+function makeNamespace(entries: readonly Entry[], prototype: object | null): Members {
+  const getters = new Map(entries);
+  const namespace = Object.create(prototype, { [Symbol.toStringTag]: { value: "Module" } });
+  for (const name of [...getters.keys()].sort())
+    Object.defineProperty(namespace, name, { enumerable: true, get: getters.get(name)! });
+  return namespace;
+}
+
+/** What `require` returns for an ES module that has run. */
+export function requiredOf(record: EsRecord): unknown {
+  const { names } = tableOf(record);
+  if (names.has("module.exports")) return (namespaceOf(record) as Members)["module.exports"];
+  if (!names.has("default") || names.has("__esModule")) return namespaceOf(record);
+  return makeNamespace([...entriesOf(record), ["__esModule", () => true]], null);
+}
+
+/** The exports of a module for an observer. A variable that is not initialized yet is undefined. */
+export function observedExportsOf(record: EsRecord): object {
+  const tolerant = (read: Getter) => () => {
+    try {
+      return read();
+    } catch {
+      return undefined;
+    }
+  };
+  return makeNamespace(
+    entriesOf(record).map(([name, read]) => [name, tolerant(read)]),
+    null,
+  );
+}
+
+/** Finds all modules that one imports, directly or not, and connects their variables. None of them runs yet. */
+export function link(top: ModuleRecord): void {
+  if (top.shape === null || top.state !== "new") return;
+  const records = new Set([top]);
+  for (const record of records) {
+    record.dependencies = record.shape.requests.map((request) => record.source.find(request));
+    for (const one of record.dependencies) if (one.shape !== null && one.state === "new") records.add(one);
+  }
+  const steps = [...records].map(instantiate);
+  for (const takeImports of steps) takeImports();
+  for (const record of records) record.state = "linked";
+}
+
+/** Returns the function that takes its imports. */
+function instantiate(record: EsRecord): () => void {
+  const { source, shape } = record;
+  let meta: object | undefined;
+  const module = {
+    give(getters: readonly Getter[]) {
+      record.getters = getters;
+    },
+    take: (request: number, name: string | null) => getterOf(record, request, name),
+    nameDefault: (fn: Callback) => Object.defineProperty(fn, "name", { value: "default" }),
+    get $() {
+      meta ??= source.meta();
+      return meta;
+    },
+  };
+  if (shape.isAsync) {
+    record.run = () => source.call(module);
+    return () => {};
+  }
+  const steps = source.call(module) as Generator;
+  steps.next();
+  record.run = steps.next.bind(steps);
+  return record.run;
+}
+
+/** Whether a linked module, or one that it imports, has top-level `await`. */
+export function isAsync(top: EsRecord): boolean {
+  const records = new Set([top]);
+  for (const record of records) {
+    if (record.shape.isAsync) return true;
+    for (const one of record.dependencies) if (one.shape !== null) records.add(one);
+  }
+  return false;
+}
+
+/** Runs a linked module after those that it imports, unless it has started. Returns a promise if something waits. */
+export function evaluate(record: ModuleRecord): Promise<void> | undefined {
+  if (record.shape === null) {
+    if (!record.isLoaded) record.exports = record.load() as Members;
+    record.isLoaded = true;
+    return undefined;
+  }
+  if (record.state === "failed") throw record.error;
+  if (record.state === "started") return record.pending;
+  record.state = "started";
+  try {
+    const waits: Promise<void>[] = [];
+    for (const dependency of record.dependencies) {
+      const pending = evaluate(dependency);
+      if (pending !== undefined) waits.push(pending);
+    }
+    if (waits.length === 0 && !record.shape.isAsync) record.run();
+    else record.pending = finish(record, waits);
+  } catch (error) {
+    Object.assign(record, { state: "failed", error });
+    throw error;
+  }
+  return record.pending;
+}
+
+async function finish(record: EsRecord, waits: readonly Promise<void>[]): Promise<void> {
+  if (waits.length > 0) await Promise.all(waits);
+  await record.run();
+  record.pending = undefined;
+}
