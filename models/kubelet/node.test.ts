@@ -713,6 +713,16 @@ describe("a pod that is being deleted", () => {
     expect(node.isReady("web")).toBe(true);
   });
 
+  test("has not terminated before a sandbox that was on its way has been stopped", () => {
+    const node = new TestNode();
+    node.addPod("web");
+    node.flushApi();
+    node.until(() => node.runtime.state!.operations.some(({ request }) => request.kind === "runPodSandbox"));
+    remove(node, "web");
+    node.until(() => node.noted("kubelet/worker/terminated") > 0);
+    expect(node.runtime.disk.sandboxes).toMatchObject([{ state: "notReady" }]);
+  });
+
   test("has at least two seconds to stop", () => {
     const node = started(new TestNode({ behaviours: [STUBBORN] }), "web", {
       containers: [container("app", "stubborn")],

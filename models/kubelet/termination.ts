@@ -1,4 +1,4 @@
-import { type Micros, mapEach } from "../kernel/index.ts";
+import { type Micros, mapEach, mapGet, type RequestId } from "../kernel/index.ts";
 import type { Uid } from "../machinery/kinds/index.ts";
 import type { RuntimeContainer } from "../runtime/types.ts";
 import { dueOf } from "./agenda.ts";
@@ -22,7 +22,7 @@ export function beginTermination(
   overrideUs: Micros = -1,
 ): void {
   turn.note(note.podTerminating);
-  cancelCalls(turn, worker);
+  const calls = cancelCalls(turn, worker);
   turn.keep(
     workerWith(worker, {
       phase: "terminating",
@@ -31,7 +31,7 @@ export function beginTermination(
       graceUs: shorter(overrideUs, requestedGrace(worker.pod)),
       killNow: turn.now,
       preStops: [],
-      calls: [],
+      calls,
       dueNow: 0,
     }),
   );
@@ -40,13 +40,20 @@ export function beginTermination(
 
 /**
  * Gives up the calls in progress, so that the pod can be stopped at once. The runtime drops what it has only begun; a
- * container that has got SIGTERM still stops.
+ * container that has got SIGTERM still stops. Returns the calls that go on: the start of a sandbox or container may have
+ * succeeded already, so the pod has not terminated before its answer (kubelet.go, SyncPod: WithoutCancel).
  */
-function cancelCalls(turn: KubeletTurn, worker: PodWorker): void {
+function cancelCalls(turn: KubeletTurn, worker: PodWorker): readonly RequestId[] {
+  const starts: RequestId[] = [];
   for (const id of worker.calls) {
-    turn.takeCall(id);
-    turn.send(turn.config.runtime, { kind: "criCancel", id });
+    const what = mapGet(turn.state.calls, id)?.what;
+    if (what === "runPodSandbox" || what === "startContainer") starts.push(id);
+    else {
+      turn.takeCall(id);
+      turn.send(turn.config.runtime, { kind: "criCancel", id });
+    }
   }
+  return starts;
 }
 
 /**
@@ -57,8 +64,8 @@ export function shortenGrace(turn: KubeletTurn, worker: PodWorker): void {
   const graceUs = requestedGrace(worker.pod);
   if (worker.phase !== "terminating" || graceUs >= worker.graceUs) return;
   turn.note(note.graceShortened);
-  cancelCalls(turn, worker);
-  turn.keep(workerWith(worker, { graceUs, killNow: turn.now, preStops: [], calls: [] }));
+  const calls = cancelCalls(turn, worker);
+  turn.keep(workerWith(worker, { graceUs, killNow: turn.now, preStops: [], calls }));
   turn.dirty.add(worker.uid);
 }
 
