@@ -11,6 +11,7 @@ import type { Supervision, System } from "../simulator/system.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./cluster/suite.ts";
 import type { OperatorTypes } from "./cluster/system.ts";
+import { deployedProgram } from "./deployment/definition.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
@@ -18,7 +19,7 @@ import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
 import { toKebabCase } from "./names.ts";
 import { checkOptions } from "./options.ts";
-import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
+import type { ProgramSimulation } from "./program.ts";
 import { registerSimulation } from "./registry.ts";
 import type { ClientRequest } from "./requests.ts";
 import type { Workload } from "./workload.ts";
@@ -125,7 +126,7 @@ function suiteFor(
 ): AnySuite {
   if ("cluster" in simulation)
     return clusterSuite(name, { ...simulation, ...(simulation.probe && { look: simulation.probe }) });
-  if ("program" in simulation) return createSuite(name, programSuiteDefinition(simulation));
+  if ("program" in simulation) return createSuite(name, deployedProgram(simulation));
   const { processes, ...rest } = simulation;
   return createSuite(name, { ...rest, ids: Object.keys(processes), configOf: (id) => processes[id] });
 }

@@ -1,3 +1,4 @@
+import { bundleProgram } from "../../sandbox/node/bundle.ts";
 import { type ProgramTypes, realmOfState } from "../../sandbox/node/machine.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { Supervision } from "../../simulator/system.ts";
@@ -7,8 +8,8 @@ import type { SuiteDefinition } from "../simulate.ts";
 import { programRuns } from "../timing/generator.ts";
 import { waitingForAnswers } from "../timing/open-requests.ts";
 import { noCrashLoop } from "./crash-loops.ts";
-import type { DeploymentOptions } from "./options.ts";
-import { type SetupProgram, setupOf } from "./setup.ts";
+import type { SetupProgram } from "./options.ts";
+import { setupOf } from "./setup.ts";
 
 const FAULTS: readonly Fault["kind"][] = [
   "crash",
@@ -22,7 +23,7 @@ const FAULTS: readonly Fault["kind"][] = [
 ];
 
 /** The definition of a suite that runs a program under a supervisor, after its setup, in runs that fit its timers. */
-export function deployedProgram(simulation: ProgramSimulation & DeploymentOptions): SuiteDefinition<ProgramTypes> {
+export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<ProgramTypes> {
   const { setup = [], graceMs, chaosMs, settleMs, mayExit = simulation.restart !== undefined } = simulation;
   if (!mayExit && simulation.restart !== undefined) throw new Error("restart: has no effect with mayExit: false");
   const { restart = mayExit ? "on-failure" : "never" } = simulation;
@@ -48,6 +49,9 @@ export function deployedProgram(simulation: ProgramSimulation & DeploymentOption
     properties: [...simulation.properties, ...(mayExit ? [noCrashLoop(isRestarted)] : [])],
     [option]: { ...services, ...Object.fromEntries(hosts) },
   });
+  // A command line in node_modules works on the project of the tested program.
+  const { root } = definition.configOf("n1", 0);
+  for (const { program } of jobs.values()) bundleProgram(program, root);
   const supervision = (): Supervision<ProgramTypes> => ({
     sigterm: { kind: "sigterm" },
     restarts: ({ state }) => isRestarted(state.exitCode!),
@@ -60,7 +64,7 @@ export function deployedProgram(simulation: ProgramSimulation & DeploymentOption
     workload: waitingForAnswers(definition.workload!),
     configOf(id, seed, engine) {
       const config = definition.configOf(id, seed, engine);
-      return jobs.has(id) ? { ...config, args: jobs.get(id)!.args ?? [] } : config;
+      return jobs.has(id) ? { ...config, root, args: jobs.get(id)!.args ?? [] } : config;
     },
     supervision,
     generator: programRuns({ chaosMs, settleMs }, { deployed: nodes, ...(graceMs !== undefined && { graceMs }) }, [

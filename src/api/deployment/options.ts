@@ -1,4 +1,12 @@
-import type { SetupProgram } from "./setup.ts";
+/** A program that runs to its end before the tested one starts, such as a migration. */
+export interface SetupProgram {
+  /** Its main file: a path or a URL. */
+  readonly program: string | URL;
+  /** Its command line, after the main file. */
+  readonly args?: readonly string[];
+  /** Variables beside those of the host `n1`. */
+  readonly env?: Readonly<Record<string, string>>;
+}
 
 /** How a program is started, stopped and restarted. */
 export interface DeploymentOptions {

@@ -2,16 +2,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import { truncateMiddle } from "../../narration/text.ts";
 import { firstUnsupportedCallOrStall, type ProgramTypes } from "../../sandbox/node/machine.ts";
 import type { ProcessView, Setup } from "../../simulator/system.ts";
-
-/** A program that runs to its end before the tested one starts, such as a migration. */
-export interface SetupProgram {
-  /** Its main file: a path or a URL. */
-  readonly program: string | URL;
-  /** Its command line, after the main file. */
-  readonly args?: readonly string[];
-  /** Variables beside those of the host `n1`. */
-  readonly env?: Readonly<Record<string, string>>;
-}
+import type { SetupProgram } from "./options.ts";
 
 const LIMIT_MS = 120_000;
 /** The lines of output that are kept for the reason of a failure. */

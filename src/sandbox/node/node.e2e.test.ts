@@ -94,7 +94,7 @@ describe("a program", () => {
     expect(printed.slice(0, 3)).toEqual([
       "n1: Error: broken",
       `n1:     at fail (${file}:4:15)`,
-      `n1:     at program-${files}.ts (${file}:6:13)`,
+      `n1:     at Object.<anonymous> (${file}:6:13)`,
     ]);
     expect(printed.join("\n")).not.toContain(directory);
     expect(printed.join("\n")).not.toContain("machine");
@@ -235,7 +235,7 @@ test("a package is missed where it is used, and found once it is installed", () 
   const program = join(project, "main.mjs");
   writeFileSync(program, `import late from "late"; console.log(late); process.exit(0);`);
   expect(runStandalone(program)).toMatchObject({
-    printed: expect.stringContaining("Cannot find module 'late'"),
+    printed: expect.stringContaining("Cannot find package 'late'"),
     exitCode: 1,
   });
   mkdirSync(join(project, "node_modules", "late"), { recursive: true });
