@@ -131,6 +131,7 @@ const HOST_FIELDS = {
   look: optional(ProbeSchema),
   // Checked once the hosts are known, because it may be a function of the host.
   env: optional(Schema.Unknown),
+  args: optional(Arguments),
   stepLimitMs: optional(matching("a number of milliseconds above 0", Schema.is(Schema.Number.check(ABOVE_ZERO)))),
   allowUnsupported: optional(
     listOf("a list of calls", expecting('the name of a call, such as "child_process.execSync"', Schema.String)),
@@ -145,6 +146,7 @@ const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
   client: optional(matching("an async function, or the result of withInput or commands", isClient)),
   services: optional(ServicesSchema),
   neighbours: optional(ServicesSchema),
+  localhost: optional(listOf('a list of services, such as ["db"]', expecting("a name", Schema.String))),
   mayExit: optional(Flag),
   restart: optional(Schema.Literals(["on-failure", "always", "never"])),
   graceMs: optional(matching("milliseconds, up to a week", Schema.is(Milliseconds))),

@@ -10,6 +10,8 @@ export interface ProgramSettings {
    * commas, and `HOSTNAME` the host's own.
    */
   readonly env?: Variables | ((id: ProcessId) => Variables);
+  /** The command line after the main file, such as `["serve", "--port", "80"]`. */
+  readonly args?: readonly string[];
   /** A request to every host while the system converges. Properties find the answer in `state.seen`. */
   readonly probe?: HttpRequest;
   /** The older name of `probe`. */
@@ -25,12 +27,13 @@ export interface ProgramSettings {
 
 /** The part of a host's config that the settings decide. */
 export function applySettings(
-  { env, stepLimitMs, allowUnsupported }: ProgramSettings,
+  { env, args, stepLimitMs, allowUnsupported }: ProgramSettings,
   id: ProcessId,
   peers: readonly ProcessId[],
-): Pick<ProgramConfig, "env" | "stepLimitMs" | "allowUnsupported"> {
+): Pick<ProgramConfig, "env" | "args" | "stepLimitMs" | "allowUnsupported"> {
   return {
     env: { PEERS: peers.join(","), ...stringifyValues(typeof env === "function" ? env(id) : env) },
+    ...(args !== undefined && { args }),
     ...(stepLimitMs !== undefined && { stepLimitMs }),
     ...(allowUnsupported !== undefined && { allowUnsupported }),
   };

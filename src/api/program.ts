@@ -1,5 +1,6 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
+import { printable } from "../narration/text.ts";
 import { bundleProgram } from "../sandbox/node/bundle.ts";
 import {
   connectionRefusal,
@@ -58,6 +59,8 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    * `{ cache: redis() }` is found at `cache:6379`.
    */
   readonly services?: Readonly<Record<ProcessId, Service>>;
+  /** Services that the program also finds on `localhost`, at their usual ports: `["db"]` for `localhost:5432`. */
+  readonly localhost?: readonly ProcessId[];
   /** The older name of `services`. */
   readonly neighbours?: Readonly<Record<ProcessId, Service>>;
   /**
@@ -101,9 +104,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
   const engines = beside.flatMap((name) =>
     services[name]!.engine === undefined ? [] : [[name, services[name]!.engine]],
   );
-  const local = beside.flatMap((name) =>
-    services[name]!.port === undefined ? [] : [[`localhost:${services[name]!.port}`, [name]]],
-  );
+  const local = localPorts(simulation.localhost ?? [], services);
   // Whoever defines a simulation learns at once what cannot run.
   checkPlatform();
   const own = bundleProgram(program);
@@ -128,7 +129,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       const settings =
         service === undefined
           ? applySettings(simulation, id, ids)
-          : { ...applySettings({ ...simulation, env: {} }, id, ids), env: stringifyValues(service.env) };
+          : { ...applySettings({ ...simulation, env: {}, args: [] }, id, ids), env: stringifyValues(service.env) };
       const config = {
         id,
         program: file,
@@ -136,8 +137,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         seed,
         peers: [...ids, ...beside],
         ...settings,
-        // The first service with a port gets it.
-        services: Object.fromEntries(local.toReversed().filter(([, [name]]) => name !== id)),
+        ...(!simulation.localhost?.includes(id) && { services: local }),
       };
       const { resident } = service ?? {};
       return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident(engine)) };
@@ -158,6 +158,19 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       narrator: () => new ProgramNarrator(formatters),
     },
   };
+}
+
+/** The service behind each address such as `localhost:5432`. */
+function localPorts(names: readonly ProcessId[], services: Readonly<Record<ProcessId, Service>>) {
+  const local: Record<string, readonly ProcessId[]> = {};
+  for (const name of new Set(names)) {
+    const port = Object.hasOwn(services, name) ? services[name]!.port : undefined;
+    if (port === undefined) throw new Error(`localhost: ${printable(JSON.stringify(name))} is no service with a port`);
+    const [other] = local[`localhost:${port}`] ?? [];
+    if (other !== undefined) throw new Error(`localhost: ${other} and ${name} both have the port ${port}`);
+    local[`localhost:${port}`] = [name];
+  }
+  return local;
 }
 
 function checkName(option: string, name: string, ids: readonly ProcessId[]): void {

@@ -18,5 +18,12 @@ export function sampleOf({
 }: SuiteResult): { readonly heading: string; readonly lines: readonly string[] } | null {
   if (clients?.sample === undefined) return null;
   const { faults, lines } = clients.sample;
-  return { heading: `Answers and output of a run ${faults === 0 ? "without" : "with"} faults`, lines };
+  const isLocal = lines.some((line) => /ECONNREFUSED (127\.0\.0\.1|::1|localhost)/.test(line));
+  const hints = isLocal
+    ? ["Each service has a host of its own. Connect to its name, or list it in the option localhost."]
+    : [];
+  return {
+    heading: `Answers and output of a run ${faults === 0 ? "without" : "with"} faults`,
+    lines: [...lines, ...hints],
+  };
 }

@@ -9,7 +9,7 @@ export interface Service {
   readonly env?: Readonly<Record<string, string>>;
   /** Whether faults affect its process and host [true]. The network between it and others fails in any case. */
   readonly mayFail?: boolean;
-  /** The port on which it listens. A program that connects to this port of `localhost` then reaches the service. */
+  /** The port on which it listens. The option `localhost` of `simulate` needs it. */
   readonly port?: number;
   /** The implementation that runs it, if there are several. Scenarios and results record it. */
   readonly engine?: string;

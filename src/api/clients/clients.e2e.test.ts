@@ -194,9 +194,9 @@ test("workers find, shrink, store, replay and show the failure of a client", asy
   const file = readdirSync(files.at("cli", "failures")).find((name) => name.endsWith(".json"))!;
   const { scenario, origin } = files.json<Failure>("cli", "failures", file);
   expect(scenario.workload).toHaveLength(2);
-  const bySeed = ["1", "--suite", "seat-booking", "--run", String(origin!.run), "--suites", module];
+  const bySeed = ["1", "--suite", "seat-booking", "--run", String(origin!.run)];
   for (const what of [[files.at("cli", "failures", file)], bySeed]) {
-    const replayed = await seatrial(["replay", ...what]);
+    const replayed = await seatrial(["replay", ...what, "--suites", module]);
     expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining("has booked seat")]);
   }
 });
