@@ -10,8 +10,8 @@ export { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "./modules/
 
 const FOLDER = new URL(".", import.meta.url);
 
-/** A path for a cached file that depends on some inputs, and on the sources in this folder. */
-export const cachePathOf = cacheFor(FOLDER);
+/** A path for a cached file that depends on some inputs, and on the sources of the sandbox. */
+export const cachePathOf = cacheFor(new URL("..", FOLDER));
 
 /**
  * Compiles a module of this folder and its imports into one cached script, for places that have no loader of TypeScript

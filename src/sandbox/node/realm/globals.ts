@@ -60,6 +60,8 @@ export function installGlobals(
     performance: gaps.complete("performance", performance),
     console,
     fetch: (input: unknown, init: unknown) => requireModule("internal/deps/undici/undici").fetch(input, init),
+    // For the programs of services.
+    $unsupported: gaps.unsupported,
   });
   const { defineLazyProperties } = bindings.util;
   const isInNode = (name: string) => host.membersOf("globalThis").has(name);
