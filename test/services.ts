@@ -9,13 +9,18 @@ import { FAULT_KINDS } from "../src/simulator/faults.ts";
 import { EVEN_NETWORK } from "../src/simulator/testing.ts";
 import { World } from "../src/simulator/world.ts";
 
-/** Runs a program beside a service, which is called `db`, on a network without faults. */
-export function startBeside(service: Service, source: string, nodes = 1) {
-  // Below this project, so that it finds its packages.
+/** Writes a program for one test. It lies below this project, so that it finds its packages. */
+export function writeProgram(source: string): string {
   const directory = mkdtempSync(join(import.meta.dirname, "../node_modules/.beside-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const program = join(directory, "program.ts");
   writeFileSync(program, source);
+  return program;
+}
+
+/** Runs a program beside a service, which is called `db`, on a network without faults. */
+export function startBeside(service: Service, source: string, nodes = 1) {
+  const program = writeProgram(source);
   const suite = createSuite(
     "beside",
     programSuiteDefinition({ program, nodes, services: { db: service }, properties: [] }),

@@ -11,6 +11,8 @@ export interface CommandCall {
   readonly now: number;
   /** From 0 up to 1. */
   random(): number;
+  /** Hears for how long entries of a stream must be idle before this command claims them. */
+  readonly onIdleTime?: (ms: number) => void;
 }
 
 /** The number of arguments of a command (negative: at least that many), and its implementation. */
@@ -45,19 +47,35 @@ export const SYNTAX_ERROR = "ERR syntax error";
 export const NOT_AN_INTEGER = "ERR value is not an integer or out of range";
 export const NOT_A_FLOAT = "ERR value is not a valid float";
 
-export function parseInteger(text: string | undefined, message: string = NOT_AN_INTEGER): number {
+/** An integer of 64 bits. */
+export function parseLong(text: string | undefined, message: string = NOT_AN_INTEGER): bigint {
   if (text === undefined) throw new ErrorReply(SYNTAX_ERROR);
-  const value = Number(text);
-  if (!/^-?(0|[1-9]\d*)$/.test(text) || !Number.isSafeInteger(value)) throw new ErrorReply(message);
+  if (!/^(0|-?[1-9]\d{0,18})$/.test(text) || !fitsLong(BigInt(text))) throw new ErrorReply(message);
+  return BigInt(text);
+}
+
+export const fitsLong = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
+
+/** The same as a number, for indexes, counts and times. */
+export function parseInteger(text: string | undefined, message: string = NOT_AN_INTEGER): number {
+  return Number(parseLong(text, message));
+}
+
+/** An integer that is at least `least`. */
+export function parseAtLeast(least: number, text: string | undefined, message: string): number {
+  const value = parseInteger(text, message);
+  if (value < least) throw new ErrorReply(message);
   return value;
 }
 
 /** How many items a command takes out. */
 export function parseCount(text: string): number {
-  const message = "ERR value is out of range, must be positive";
-  const value = parseInteger(text, message);
-  if (value < 0) throw new ErrorReply(message);
-  return value;
+  return parseAtLeast(0, text, "ERR value is out of range, must be positive");
+}
+
+/** Refuses more than `most` arguments, for a command whose last ones are optional. */
+export function checkAtMost(most: number, args: readonly string[], message: string = SYNTAX_ERROR): void {
+  if (args.length > most) throw new ErrorReply(message);
 }
 
 export function parseDouble(text: string | undefined, message: string = NOT_A_FLOAT): number {
@@ -75,7 +93,7 @@ export function parseOptions(
   const found = new Map<string, readonly string[]>();
   for (let at = 0; at < args.length; ) {
     const name = args[at]!.toUpperCase();
-    const count = known[name];
+    const count = Object.hasOwn(known, name) ? known[name] : undefined;
     if (count === undefined || at + count >= args.length) throw new ErrorReply(SYNTAX_ERROR);
     found.set(name, args.slice(at + 1, at + 1 + count));
     at += 1 + count;
@@ -96,11 +114,16 @@ export function indexRange<T extends { readonly length: number; slice(from: numb
 
 /** Whether a text fits a pattern with `*`, `?`, `[a-z]` and `\`. */
 export function matchesGlob(pattern: string): (text: string) => boolean {
-  const source = pattern.replace(/\\(.)|\[(\^?)((?:\\.|[^\]])*)\]|[*?]|[^\w]/gs, (all, escaped, not, set) => {
-    if (all === "*") return "[^]*";
+  const literal = (one: string) => `\\x${one.charCodeAt(0).toString(16).padStart(2, "0")}`;
+  // Ranges may run backwards, and a set may lack its end.
+  const members = (set: string) =>
+    set.replace(/\\(.)|(.)-(.)|./gs, (all, escaped, from, to) =>
+      from === undefined ? literal(escaped ?? all) : [from, to].sort().map(literal).join("-"),
+    );
+  const source = pattern.replace(/\\(.)|\[(\^?)((?:\\.|[^\]])*)\]?|\*+|./gs, (all, escaped, not, set) => {
+    if (all.startsWith("*")) return "[^]*";
     if (all === "?") return "[^]";
-    if (set !== undefined) return `[${not}${set.replace(/[[\]]/g, "\\$&")}]`;
-    return `\\${escaped ?? all}`.replace(/^\\(\w)$/, "$1");
+    return set === undefined ? literal(escaped ?? all) : `[${not}${members(set)}]`;
   });
   const expression = new RegExp(`^${source}$`);
   return (text) => expression.test(text);
@@ -115,7 +138,9 @@ export function scanReply<T>(
 ): readonly T[] {
   const [cursor, ...rest] = given;
   if (!/^\d+$/.test(cursor ?? "")) throw new ErrorReply("ERR invalid cursor");
-  const pattern = parseOptions(rest, { MATCH: 1, COUNT: 1, ...more }).get("MATCH")?.[0];
+  const options = parseOptions(rest, { MATCH: 1, COUNT: 1, ...more });
+  if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw new ErrorReply(SYNTAX_ERROR);
+  const pattern = options.get("MATCH")?.[0];
   if (cursor !== "0") return [];
   const isWanted = pattern === undefined ? () => true : matchesGlob(pattern);
   return items.filter((item) => isWanted(nameOf(item)));

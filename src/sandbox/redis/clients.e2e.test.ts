@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
 import { suite } from "../../../examples/invoice-numbers/simulation.ts";
-import { startBeside } from "../../../test/services.ts";
+import { startBeside, writeProgram } from "../../../test/services.ts";
+import { simulate } from "../../api/simulate.ts";
 import { runBatch, runNumbersOf } from "../../harness/campaign.ts";
+import { runScenario } from "../../harness/run.ts";
+import type { Scenario } from "../../harness/scenario.ts";
+import { decode } from "../../harness/schema.ts";
+import type { AnySuite } from "../../harness/suite.ts";
 import { redis } from "./index.ts";
 
 test("ioredis and redis talk with it as with any Redis", () => {
@@ -33,6 +38,22 @@ test("ioredis and redis talk with it as with any Redis", () => {
     "n1: [ 'jobs', 'mow' ] 1 1.5",
     "n1: null",
   ]);
+});
+
+test("a command that it lacks leaves the run undecided, although the program ends on the error", () => {
+  const program = writeProgram(`import { Redis } from "ioredis"; await new Redis().pfadd("visitors", "me");`);
+  const simulation: AnySuite = simulate("gap", {
+    program,
+    nodes: 1,
+    services: { cache: redis() },
+    localhost: ["cache"],
+    properties: [],
+  });
+  const scenario = decode(simulation.schema, { suite: "gap", phases: { chaosMs: 1000 } }, "a scenario") as Scenario;
+  expect(runScenario(simulation, scenario).verdict).toMatchObject({
+    kind: "unknown",
+    reason: expect.stringContaining("cache uses PFADD"),
+  });
 });
 
 test.each([

@@ -4,3 +4,9 @@ declare module "fengari" {
   const fengari: any;
   export default fengari;
 }
+
+declare module "fengari/src/*.js" {
+  // biome-ignore lint/suspicious/noExplicitAny: the internals of its virtual machine
+  const internals: any;
+  export default internals;
+}

@@ -25,11 +25,11 @@ export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Servi
     program: new URL(`./server${SOURCE_EXTENSION}`, import.meta.url),
     env: appendfsync === undefined ? {} : { APPENDFSYNC: appendfsync },
     mayFail,
+    port: 6379,
     wording: formatRedisMessage,
   };
   if (!isInstalled("fengari") || !isInstalled("@msgpack/msgpack")) return server;
-  const env = { FENGARICONF: '{"LUA_COMPAT_FLOATSTRING":true}' };
-  return { ...server, resident: () => ({ program: new URL(`./lua${SOURCE_EXTENSION}`, import.meta.url), env }) };
+  return { ...server, resident: () => ({ program: new URL(`./lua${SOURCE_EXTENSION}`, import.meta.url), env: {} }) };
 }
 
 function isInstalled(name: string): boolean {

@@ -1,253 +1,207 @@
-// Lua for scripts. It keeps nothing between two of them, and so it stays in a worker.
-import { decode, encode } from "@msgpack/msgpack";
-import fengari from "fengari";
+// Lua for scripts. No script can leave anything to the next one, and so the engine stays in a worker.
+import "./lua/modulo.ts";
+import { CJSON, CMSGPACK } from "./lua/codecs.ts";
+import { translateError, translateSource, useDoubles } from "./lua/dialect.ts";
+import { BIT, MATH, STRING, seedGenerator } from "./lua/libraries.ts";
+import { PRELUDE } from "./lua/prelude.ts";
+import {
+  bytesOf,
+  JSON_NULL,
+  type LuaFunction,
+  type LuaValue,
+  lauxlib,
+  lua,
+  lualib,
+  placesOf,
+  push,
+  returning,
+  type State,
+  stringAt,
+  textOf,
+  valueAt,
+} from "./lua/stack.ts";
+import { castToInteger } from "./printf.ts";
 import { ErrorReply, formatDouble, type Reply, Status } from "./reply.ts";
-import type { Lua, Script } from "./scripts.ts";
+import { type Lua, type Script, sha1Of } from "./scripts.ts";
+import { VERSION } from "./version.ts";
 
-const { lua, lauxlib, lualib } = fengari;
-type State = object;
+/** Redis would answer BUSY to other clients while such a script runs. Virtual time stands still, so it is a gap. */
+const INSTRUCTIONS_MAX = 20_000_000;
+const ENDLESS = "a Lua script of more than 20 million instructions";
 
-const bytesOf = (text: string) => new Uint8Array(Buffer.from(text, "latin1"));
-const stringAt = (state: State, at: number) => Buffer.from(lua.lua_tostring(state, at)).toString("latin1");
+/** The script that runs now. */
+let running: {
+  readonly script: Script;
+  readonly call: (command: readonly string[]) => Reply;
+  /** What `tostring` has given to tables. fengari's own addresses depend on earlier scripts. */
+  readonly addresses: string[];
+  /** Where it has failed. */
+  line: number;
+};
 
-/** The globals that scripts for Lua 5.1 expect, and those that Redis adds. */
-const PRELUDE = `
-  unpack, loadstring, math.pow = table.unpack, load, function(a, b) return a ^ b end
-  math.randomseed(0)
-  table.getn = function(list) return #list end
-  math.mod = math.fmod
-  function redis.error_reply(text) return { err = text:find(" ") and text or "ERR " .. text } end
-  function redis.status_reply(text) return { ok = text } end
-  function redis.log() end
-  function redis.setresp() end
-  function redis.replicate_commands() return true end
-  redis.LOG_DEBUG, redis.LOG_VERBOSE, redis.LOG_NOTICE, redis.LOG_WARNING = 0, 1, 2, 3
-  function redis.call(...)
-    local reply = redis.pcall(...)
-    if type(reply) == "table" and reply.err then error(reply) end
-    return reply
-  end
-  bit = {
-    band = function(a, b) return a & b end, bor = function(a, b) return a | b end, bxor = function(a, b) return a ~ b end,
-    bnot = function(a) return ~a end, lshift = function(a, n) return a << n end, rshift = function(a, n) return a >> n end,
+/** A reply as a script sees it: null is false, as Redis has it. */
+function toLua(reply: Reply): LuaValue {
+  if (reply === null) return false;
+  if (typeof reply === "bigint") return Number(reply);
+  if (typeof reply !== "object") return reply;
+  if (!("kind" in reply)) return Array.from(reply, toLua);
+  switch (reply.kind) {
+    case "nothing":
+      return false;
+    case "double":
+      return formatDouble(reply.value);
+    case "set":
+      return toLua(reply.items);
+    case "status":
+      return new Map([["ok", reply.text]]);
+    case "failure":
+      return new Map([["err", reply.message]]);
+    default:
+      return toLua(reply.kind === "listed map" ? reply.pairs : reply.pairs.flat());
   }
-  os = { clock = os.clock, time = os.time }
-  io, require, dofile, loadfile, package, debug = nil, nil, nil, nil, nil, nil
-`;
-
-/** Scripts have no global variables of their own: a misspelt name is an error. */
-const SEAL = `
-  setmetatable(_G, {
-    __index = function(_, name) error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2) end,
-    __newindex = function() error("Attempt to modify a readonly table", 2) end,
-  })
-`;
-
-/** Puts a value of a client on the stack: null is false, as Redis has it. */
-function pushReply(state: State, reply: Reply): void {
-  if (reply === null) lua.lua_pushboolean(state, false);
-  else if (typeof reply === "number") lua.lua_pushinteger(state, reply);
-  else if (typeof reply === "string") lua.lua_pushstring(state, bytesOf(reply));
-  else if (!("kind" in reply)) pushList(state, reply);
-  else if (reply.kind === "nothing") lua.lua_pushboolean(state, false);
-  else if (reply.kind === "double") lua.lua_pushstring(state, bytesOf(formatDouble(reply.value)));
-  else if (reply.kind === "set") pushList(state, reply.items);
-  else if (reply.kind === "status") pushField(state, "ok", reply.text);
-  else if (reply.kind === "failure") pushField(state, "err", reply.message);
-  else pushList(state, reply.kind === "listed map" ? reply.pairs : reply.pairs.flat());
-}
-
-function pushField(state: State, name: string, text: string): void {
-  lua.lua_newtable(state);
-  lua.lua_pushstring(state, bytesOf(text));
-  lua.lua_setfield(state, -2, bytesOf(name));
-}
-
-function pushList(state: State, items: readonly Reply[]): void {
-  lua.lua_newtable(state);
-  for (const [i, item] of items.entries()) {
-    pushReply(state, item);
-    lua.lua_rawseti(state, -2, i + 1);
-  }
-}
-
-function fieldOf(state: State, at: number, name: string): string | null {
-  lua.lua_getfield(state, at, bytesOf(name));
-  const text = lua.lua_isstring(state, -1) ? stringAt(state, -1) : null;
-  lua.lua_pop(state, 1);
-  return text;
 }
 
 /** The result of a script, as Redis sends it. */
-function replyAt(state: State, at: number): Reply {
-  switch (lua.lua_type(state, at)) {
-    case lua.LUA_TSTRING:
-      return stringAt(state, at);
-    case lua.LUA_TNUMBER:
-      return Math.trunc(lua.lua_tonumber(state, at));
-    case lua.LUA_TBOOLEAN:
-      return lua.lua_toboolean(state, at) ? 1 : null;
-    case lua.LUA_TTABLE: {
-      const table = lua.lua_absindex(state, at);
-      const error = fieldOf(state, table, "err");
-      if (error !== null) return new ErrorReply(error);
-      const status = fieldOf(state, table, "ok");
-      if (status !== null) return new Status(status);
-      const items: Reply[] = [];
-      for (;;) {
-        const isEnd = lua.lua_rawgeti(state, table, items.length + 1) === lua.LUA_TNIL;
-        if (!isEnd) items.push(replyAt(state, -1));
-        lua.lua_pop(state, 1);
-        if (isEnd) return items;
-      }
-    }
-    default:
-      return null;
+function replyOf(value: LuaValue): Reply {
+  if (typeof value === "string") return value;
+  if (typeof value === "number") return castToInteger(value);
+  if (!(value instanceof Map)) return value === true ? 1 : null;
+  const [error, status] = [value.get("err"), value.get("ok")];
+  if (typeof error === "string") return new ErrorReply(error);
+  if (typeof status === "string") return new Status(status.replace(/[\r\n]/g, " "));
+  for (const type of ["double", "big_number", "verbatim_string", "map", "set"])
+    if (value.has(type)) running.script.reportGap?.(`a Lua reply with the field ${type}`);
+  const items: Reply[] = [];
+  while (value.has(items.length + 1)) items.push(replyOf(value.get(items.length + 1)!));
+  return items;
+}
+
+function callRedis(state: State): Reply {
+  const words = placesOf(state).map((at) => valueAt(state, at));
+  if (words.length === 0) return new ErrorReply("ERR Please specify at least one argument for this redis lib call");
+  if (!words.every((word) => typeof word === "string" || typeof word === "number"))
+    return new ErrorReply("ERR Lua redis lib command arguments must be strings or integers");
+  return running.call(words.map((word) => (typeof word === "number" ? formatDouble(word) : word)));
+}
+
+const LIBRARIES: Readonly<Record<string, Readonly<Record<string, LuaFunction | LuaValue>>>> = {
+  redis: {
+    pcall: returning((state) => [toLua(callRedis(state))]),
+    sha1hex: returning((state) => [sha1Of(stringAt(state, 1))]),
+    REDIS_VERSION: VERSION,
+    REDIS_VERSION_NUM: VERSION.split(".").reduce((sum, part) => sum * 256 + Number(part), 0),
+  },
+  cjson: CJSON,
+  cmsgpack: CMSGPACK,
+  math: MATH,
+  bit: BIT,
+  string: STRING,
+};
+
+const PRELUDE_ARGUMENTS: readonly LuaFunction[] = [
+  returning((state) => {
+    running.script.reportGap?.(stringAt(state, 1));
+    return [`${stringAt(state, 1)} cannot be simulated`];
+  }),
+  returning((state) => [translateSource(stringAt(state, 1))]),
+  returning((state) => {
+    const [text, { addresses }] = [stringAt(state, 1), running];
+    const place = addresses.indexOf(text) + 1 || addresses.push(text);
+    return [text.replace(/0x.*/, `0x${place.toString(16).padStart(8, "0")}`)];
+  }),
+];
+
+// These stay at the bottom of the stack.
+const [ENVIRONMENT, GLOBALS, COMPILED, ON_ERROR] = [1, 2, 3, 4];
+
+function noteLine(state: State): number {
+  const frame = new lua.lua_Debug();
+  for (let level = 1; lua.lua_getstack(state, level, frame); level++) {
+    lua.lua_getinfo(state, bytesOf("Sl"), frame);
+    if (textOf(frame.source) !== "@user_script") continue;
+    running.line = frame.currentline;
+    break;
   }
+  return 1;
 }
 
-// ---- cjson and cmsgpack
-
-/** `cjson.null`, which tables can have. */
-const NULL = {};
-const pushNull = (state: State) => lua.lua_pushlightuserdata(state, NULL);
-const pushNil = (state: State) => lua.lua_pushnil(state);
-
-function push(state: State, value: unknown, pushNone: (state: State) => void): void {
-  if (value === null || value === undefined) pushNone(state);
-  else if (typeof value === "boolean") lua.lua_pushboolean(state, value);
-  else if (typeof value === "number")
-    Number.isInteger(value) && Math.abs(value) < 2 ** 31
-      ? lua.lua_pushinteger(state, value)
-      : lua.lua_pushnumber(state, value);
-  else if (typeof value === "bigint") lua.lua_pushnumber(state, Number(value));
-  else if (typeof value === "string") lua.lua_pushstring(state, new Uint8Array(Buffer.from(value)));
-  else if (value instanceof Uint8Array) lua.lua_pushstring(state, new Uint8Array(value));
-  else {
-    const entries = Array.isArray(value)
-      ? value.map((item, i) => [i + 1, item] as const)
-      : Object.entries(value as object);
-    lua.lua_newtable(state);
-    for (const [key, item] of entries) {
-      push(state, key, pushNone);
-      push(state, item, pushNone);
-      lua.lua_rawset(state, -3);
-    }
-  }
-}
-
-function valueAt(state: State, at: number): unknown {
-  switch (lua.lua_type(state, at)) {
-    case lua.LUA_TSTRING:
-      return Buffer.from(stringAt(state, at), "latin1").toString();
-    case lua.LUA_TNUMBER:
-      return lua.lua_tonumber(state, at);
-    case lua.LUA_TBOOLEAN:
-      return lua.lua_toboolean(state, at);
-    case lua.LUA_TTABLE: {
-      const table = lua.lua_absindex(state, at);
-      const entries: [unknown, unknown][] = [];
-      lua.lua_pushnil(state);
-      while (lua.lua_next(state, table) !== 0) {
-        entries.push([valueAt(state, -2), valueAt(state, -1)]);
-        lua.lua_pop(state, 1);
-      }
-      const isList = entries.length > 0 && entries.every(([key]) => Number.isInteger(key) && (key as number) > 0);
-      if (!isList) return Object.fromEntries(entries);
-      const list: unknown[] = [];
-      for (const [key, value] of entries) list[(key as number) - 1] = value;
-      return Array.from(list, (value) => value ?? null);
-    }
-    default:
-      return null;
-  }
-}
-
-/** A library of functions that take and return values. */
-function library(state: State, name: string, functions: Readonly<Record<string, (state: State) => number>>): void {
-  lua.lua_newtable(state);
-  for (const [key, fn] of Object.entries(functions)) {
-    lua.lua_pushcfunction(state, (own: State) => {
-      try {
-        return fn(own);
-      } catch (error) {
-        if (!(error instanceof Error)) throw error;
-        lua.lua_pushstring(own, bytesOf(error.message));
-        return lua.lua_error(own);
-      }
-    });
-    lua.lua_setfield(state, -2, bytesOf(key));
-  }
-  if (name === "cjson") {
-    lua.lua_pushlightuserdata(state, NULL);
-    lua.lua_setfield(state, -2, bytesOf("null"));
-  }
-  lua.lua_setglobal(state, bytesOf(name));
-}
-
-function listOf(state: State, name: string, items: readonly string[]): void {
-  pushReply(state, items);
-  lua.lua_setglobal(state, bytesOf(name));
-}
-
-function argumentsOf(state: State): readonly string[] {
-  return Array.from({ length: lua.lua_gettop(state) }, (_, i) => {
-    if (!lua.lua_isstring(state, i + 1)) throw new Error("Lua redis lib command arguments must be strings or integers");
-    const value = lua.lua_type(state, i + 1) === lua.LUA_TNUMBER ? formatDouble(lua.lua_tonumber(state, i + 1)) : null;
-    return value ?? stringAt(state, i + 1);
-  });
-}
-
-function prepared(call: (command: readonly string[]) => Reply): State {
+function createState(): State {
+  useDoubles();
   const state = lauxlib.luaL_newstate();
   lualib.luaL_openlibs(state);
-  library(state, "redis", {
-    pcall(own) {
-      pushReply(own, call(argumentsOf(own)));
-      return 1;
-    },
-    sha1hex(own) {
-      pushReply(own, call(["SCRIPT", "LOAD", stringAt(own, 1)]));
-      return 1;
-    },
-  });
-  library(state, "cjson", {
-    encode(own) {
-      push(own, JSON.stringify(valueAt(own, 1)), pushNull);
-      return 1;
-    },
-    decode(own) {
-      push(own, JSON.parse(Buffer.from(stringAt(own, 1), "latin1").toString()), pushNull);
-      return 1;
-    },
-  });
-  library(state, "cmsgpack", {
-    pack(own) {
-      push(own, encode(valueAt(own, 1)), pushNil);
-      return 1;
-    },
-    unpack(own) {
-      push(own, decode(bytesOf(stringAt(own, 1))), pushNil);
-      return 1;
-    },
-  });
-  lauxlib.luaL_dostring(state, bytesOf(PRELUDE));
+  for (const [name, members] of Object.entries(LIBRARIES)) {
+    lua.lua_pushglobaltable(state);
+    lauxlib.luaL_getsubtable(state, 1, bytesOf(name));
+    for (const [key, member] of Object.entries(members)) {
+      if (typeof member === "function") lua.lua_pushcfunction(state, member);
+      else push(state, member);
+      lua.lua_setfield(state, 2, bytesOf(key));
+    }
+    lua.lua_settop(state, 0);
+  }
+  lauxlib.luaL_loadbuffer(state, bytesOf(PRELUDE), PRELUDE.length, bytesOf("=redis"));
+  for (const argument of PRELUDE_ARGUMENTS) lua.lua_pushcfunction(state, argument);
+  push(state, JSON_NULL);
+  lua.lua_call(state, PRELUDE_ARGUMENTS.length + 1, 2);
+  lua.lua_newtable(state);
+  lua.lua_pushcfunction(state, noteLine);
   return state;
 }
 
-function run({ text, sha, keys, args }: Script, call: (command: readonly string[]) => Reply): Reply {
-  const state = prepared(call);
-  listOf(state, "KEYS", keys);
-  listOf(state, "ARGV", args);
-  lauxlib.luaL_dostring(state, bytesOf(SEAL));
-  const source = bytesOf(text);
-  if (lauxlib.luaL_loadbuffer(state, source, source.length, bytesOf("@user_script")) !== lua.LUA_OK)
-    return new ErrorReply(`ERR Error compiling script (new function): ${stringAt(state, -1)}`);
-  if (lua.lua_pcall(state, 0, 1, 0) === lua.LUA_OK) return replyAt(state, -1);
-  const message = lua.lua_istable(state, -1) ? fieldOf(state, -1, "err") : `ERR ${stringAt(state, -1)}`;
-  return new ErrorReply(
-    `${message} script: ${sha}, on @user_script:${/user_script:(\d+)/.exec(message ?? "")?.[1] ?? 1}.`,
-  );
+let shared: State | undefined;
+
+/** Calls `use` with the script's function on top of the stack. Returns its result, or the error of the compiler. */
+function withCompiled<T>({ text, sha }: Pick<Script, "text" | "sha">, use: (state: State) => T): T | ErrorReply {
+  shared ??= createState();
+  const state = shared;
+  try {
+    if (lua.lua_getfield(state, COMPILED, bytesOf(sha)) === lua.LUA_TNIL) {
+      const source = bytesOf(translateSource(text.replace(/^#!.*/, "")));
+      if (lauxlib.luaL_loadbufferx(state, source, source.length, bytesOf("@user_script"), bytesOf("t")) !== lua.LUA_OK)
+        return new ErrorReply(`ERR Error compiling script (new function): ${stringAt(state, -1)}`);
+      lua.lua_pushvalue(state, -1);
+      lua.lua_setfield(state, COMPILED, bytesOf(sha));
+    }
+    lua.lua_pushvalue(state, ENVIRONMENT);
+    lua.lua_setupvalue(state, -2, 1);
+    return use(state);
+  } finally {
+    lua.lua_settop(state, ON_ERROR);
+  }
 }
 
-export const engine: Lua = { run };
+function endScript(state: State): void {
+  running.script.reportGap?.(ENDLESS);
+  // From now on each instruction fails, so that no `pcall` can go on.
+  lua.lua_sethook(state, endScript, lua.LUA_MASKCOUNT, 1);
+  lauxlib.luaL_error(state, bytesOf(`${ENDLESS} cannot be simulated`));
+}
+
+function run(script: Script, call: (command: readonly string[]) => Reply): Reply {
+  return withCompiled(script, (state) => {
+    running = { script, call, addresses: [], line: 1 };
+    seedGenerator(script.seed ?? 0);
+    for (const [name, items] of Object.entries({ KEYS: script.keys, ARGV: script.args })) {
+      push(state, items);
+      lua.lua_setfield(state, GLOBALS, bytesOf(name));
+    }
+    lua.lua_sethook(state, endScript, lua.LUA_MASKCOUNT, INSTRUCTIONS_MAX);
+    const hasFailed = lua.lua_pcall(state, 0, 1, ON_ERROR) !== lua.LUA_OK;
+    lua.lua_sethook(state, null, 0, 0);
+    const result = resultOf(state);
+    if (!hasFailed) return replyOf(result);
+    const message = result instanceof Map ? result.get("err") : `ERR ${translateError(String(result))}`;
+    return new ErrorReply(`${String(message)} script: ${script.sha}, on @user_script:${running.line}.`);
+  });
+}
+
+function resultOf(state: State): LuaValue {
+  try {
+    return valueAt(state, -1);
+  } catch {
+    // A table that contains itself.
+    return new Map([["err", "ERR reached lua stack limit"]]);
+  }
+}
+
+export const engine: Lua = { run, compile: (script) => withCompiled(script, () => null) };

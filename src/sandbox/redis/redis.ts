@@ -10,9 +10,11 @@ import { SET_COMMANDS } from "./commands/sets.ts";
 import { SORTED_SET_COMMANDS } from "./commands/sorted-sets.ts";
 import { STREAM_COMMANDS } from "./commands/streams.ts";
 import { STRING_COMMANDS } from "./commands/strings.ts";
+import { gapOf, Unsupported } from "./gaps.ts";
 import { ErrorReply, encodeReply, NULL_ARRAY, type Reply, Status } from "./reply.ts";
 import { type Lua, SCRIPT_COMMANDS, ScriptCache } from "./scripts.ts";
 import { SERVER_COMMANDS, type ServerCommand } from "./serving.ts";
+import { initialSettings } from "./settings.ts";
 import { Keyspace } from "./store.ts";
 import { PUBSUB_COMMANDS } from "./subscriptions.ts";
 
@@ -44,6 +46,12 @@ export interface RedisHost {
   /** Keeps what has changed something, before its client hears of it. */
   keep(work: CommandBatch): void;
   readonly lua: Lua | null;
+  /** When `keep` syncs; undefined: it keeps nothing. */
+  readonly appendfsync?: string | undefined;
+  /** Hears of a command or an option that a real Redis has and this one lacks. */
+  reportGap?(name: string): void;
+  /** Hears of a time that clients rely on, such as the expiry of a lock. */
+  reportDuration?(ms: number, what: string): void;
 }
 
 /** Commands that belong together, and all that their outcome depends on. */
@@ -65,6 +73,7 @@ export class Redis {
   readonly surroundings: RedisHost;
   readonly clients = new Set<Client>();
   readonly scripts = new ScriptCache();
+  readonly settings: Map<string, string>;
   readonly stores: readonly Keyspace[];
   /** The time at which the command began. */
   now = 0;
@@ -77,12 +86,19 @@ export class Redis {
 
   constructor(surroundings: RedisHost) {
     this.surroundings = surroundings;
+    this.settings = initialSettings(surroundings.appendfsync);
     this.stores = Array.from({ length: DATABASES }, (_, database) => {
       const changed = (key: string) => {
         this.#changes++;
-        this.#touched.add(`${database} ${key}`);
+        const place = `${database} ${key}`;
+        this.#touched.add(place);
+        for (const client of this.clients) if (client.watched.has(place)) client.hasSeenChange = true;
       };
-      return new Keyspace(() => this.now, changed);
+      return new Keyspace(
+        () => this.now,
+        changed,
+        (ms) => surroundings.reportDuration?.(ms, "an expiry in Redis"),
+      );
     });
   }
 
@@ -108,7 +124,7 @@ export class Redis {
   }
 
   /** From 0 up to 1, and the same when the command is done again. */
-  readonly #random = (): number => {
+  readonly random = (): number => {
     this.#seed = (Math.imul(this.#seed, 1_103_515_245) + 12_345) & 0x7fffffff;
     return this.#seed / 2 ** 31;
   };
@@ -130,8 +146,14 @@ export class Redis {
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
       if (client.queue !== null && !/^(MULTI|WATCH|EXEC)$/.test(name)) client.isSpoiled = true;
-      return error;
+      return this.#refuse(command, error);
     }
+  }
+
+  #refuse(command: readonly string[], error: ErrorReply): ErrorReply {
+    const gap = gapOf(command, error);
+    if (gap !== null) this.surroundings.reportGap?.(gap);
+    return error;
   }
 
   #arityOf(command: readonly string[]): "data" | "connection" {
@@ -140,7 +162,8 @@ export class Redis {
     if (arity === undefined) {
       const args = command.slice(1).map((arg) => `'${arg.slice(0, 128)}' `);
       const more = args.length === 0 ? "" : `, with args beginning with: ${args.join("").slice(0, 128)}`;
-      throw new ErrorReply(`ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
+      // It may be one of a later Redis, or of a module.
+      throw new Unsupported(name, `ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
     }
     const count = command.length - 1;
     if (arity >= 0 && !Object.is(arity, -0) ? count !== arity : count < -arity)
@@ -150,7 +173,17 @@ export class Redis {
 
   /** Carries out a command on data. */
   run(client: Pick<Client, "database">, [name, ...args]: readonly string[]): Reply | BlockedCommand {
-    const call: CommandCall = { args, store: this.stores[client.database]!, now: this.now, random: this.#random };
+    const redis = this;
+    const call: CommandCall = {
+      args,
+      store: this.stores[client.database]!,
+      // A command that has waited goes on at a later time.
+      get now() {
+        return redis.now;
+      },
+      random: this.random,
+      onIdleTime: (ms) => this.surroundings.reportDuration?.(ms, "an idle time in Redis"),
+    };
     const reply = DATA.get(name!.toUpperCase())![1](call);
     if (!(reply instanceof BlockedCommand)) return reply;
     return reply.attempt() ?? reply;
@@ -165,7 +198,7 @@ export class Redis {
         : CONNECTION.get(command[0]!.toUpperCase())![1](this, client, command.slice(1));
       return reply instanceof BlockedCommand ? reply.otherwise : (reply ?? NULL_ARRAY);
     } catch (error) {
-      if (error instanceof ErrorReply) return error;
+      if (error instanceof ErrorReply) return this.#refuse(command, error);
       throw error;
     }
   }
@@ -194,26 +227,25 @@ export class Redis {
     client.isBlocked = true;
     if (waiting.timeoutMs === 0) return;
     this.surroundings.later(waiting.timeoutMs, () => {
-      const at = this.#blocked.indexOf(blocked);
-      if (at === -1) return;
-      this.#blocked.splice(at, 1);
-      this.#resume(blocked, waiting.otherwise);
+      if (!this.#blocked.includes(blocked)) return;
+      this.#answer(blocked, waiting.otherwise);
+      client.proceed();
     });
   }
 
-  #resume({ client }: Blocked, reply: Reply): void {
+  #answer(blocked: Blocked, reply: Reply): void {
+    const { client } = blocked;
+    this.#blocked.splice(this.#blocked.indexOf(blocked), 1);
     client.send(encodeReply(reply, client.version));
     client.isBlocked = false;
-    client.proceed();
   }
 
   /** Serves those that have waited longest first. What they take may be what others wait for. */
   #settle(): void {
+    const served: Client[] = [];
     while (this.#touched.size > 0) {
       const touched = new Set(this.#touched);
       this.#touched.clear();
-      for (const client of this.clients)
-        if ([...client.watched].some((key) => touched.has(key))) client.hasSeenChange = true;
       for (const blocked of [...this.#blocked]) {
         const { database, waiting, command } = blocked;
         if (!waiting.keys.some((key) => touched.has(`${database} ${key}`))) continue;
@@ -221,19 +253,20 @@ export class Redis {
         const reply = this.#attempt(waiting);
         if (reply === null) continue;
         if (this.#changes > before) this.#keep(database, [command], this.#seed);
-        this.#blocked.splice(this.#blocked.indexOf(blocked), 1);
-        this.#resume(blocked, reply);
+        this.#answer(blocked, reply);
+        served.push(blocked.client);
       }
     }
+    for (const client of served) client.proceed();
   }
 
   #attempt(waiting: BlockedCommand): Reply {
     try {
       return waiting.attempt();
     } catch (error) {
-      // The key has become one of another kind: those who wait go on waiting.
-      if (error instanceof ErrorReply) return null;
-      throw error;
+      if (!(error instanceof ErrorReply)) throw error;
+      // If the key has become one of another kind, the client goes on waiting.
+      return error.message.startsWith("WRONGTYPE") ? null : error;
     }
   }
 }

@@ -3,6 +3,7 @@
 export type Reply =
   | string
   | number
+  | bigint
   | null
   | readonly Reply[]
   | Status
@@ -74,14 +75,15 @@ export const NULL_ARRAY = new NullArray();
 export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
   if (Object.is(value, -0)) return "-0";
-  return Math.abs(value) >= 2 ** 63 ? value.toExponential() : String(value);
+  if (Math.abs(value) >= 2 ** 63) return value.toExponential();
+  return String(Number.isInteger(value) ? BigInt(value) : value);
 }
 
 export function encodeReply(reply: Reply, version: 2 | 3): string {
   const listed = (sign: string, items: readonly Reply[], length = items.length) =>
     `${sign}${length}\r\n${items.map((item) => encodeReply(item, version)).join("")}`;
   if (typeof reply === "string") return `$${reply.length}\r\n${reply}\r\n`;
-  if (typeof reply === "number") return `:${reply}\r\n`;
+  if (typeof reply === "number" || typeof reply === "bigint") return `:${reply}\r\n`;
   if (reply === null) return version === 2 ? "$-1\r\n" : "_\r\n";
   if (!("kind" in reply)) return listed("*", reply);
   switch (reply.kind) {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { parseInteger } from "./call.ts";
-import type { Client } from "./client.ts";
+import { Unsupported, unknownSubcommand } from "./gaps.ts";
 import type { Redis } from "./redis.ts";
 import { ErrorReply, OK, type Reply } from "./reply.ts";
 import type { ServerCommand } from "./serving.ts";
@@ -9,6 +9,8 @@ import type { ServerCommand } from "./serving.ts";
 export interface Lua {
   /** @param call carries out a command */
   run(script: Script, call: (command: readonly string[]) => Reply): Reply;
+  /** The compiler's error, or null. */
+  compile?(script: Pick<Script, "text" | "sha">): ErrorReply | null;
 }
 
 export interface Script {
@@ -16,14 +18,20 @@ export interface Script {
   readonly sha: string;
   readonly keys: readonly string[];
   readonly args: readonly string[];
+  /** Of `math.random`. */
+  readonly seed?: number;
+  /** Hears of a part of Redis's Lua that the engine lacks. */
+  readonly reportGap?: (name: string) => void;
 }
+
+export const sha1Of = (text: string): string => createHash("sha1").update(text, "latin1").digest("hex");
 
 /** The scripts that clients have sent, by their SHA-1. */
 export class ScriptCache {
   readonly #texts = new Map<string, string>();
 
   load(text: string): string {
-    const sha = createHash("sha1").update(text, "latin1").digest("hex");
+    const sha = sha1Of(text);
     this.#texts.set(sha, text);
     return sha;
   }
@@ -39,54 +47,107 @@ export class ScriptCache {
   /** The same command, without a need for a script that was sent earlier. */
   whole(command: readonly string[]): readonly string[] {
     const [name, sha, ...rest] = command as [string, string, ...string[]];
-    return /^evalsha/i.test(name) ? ["EVAL", this.find(sha)!, ...rest] : command;
+    const text = /^evalsha/i.test(name) ? this.find(sha) : undefined;
+    return text === undefined ? command : [name.replace(/sha/i, ""), text, ...rest];
   }
 }
 
-function run(redis: Redis, client: Client, text: string, given: readonly string[]): Reply {
-  const { lua } = redis.surroundings;
-  if (lua === null)
-    throw new ErrorReply("ERR scripts need a package that is not installed: npm install --save-dev fengari");
-  const count = parseInteger(given[0]);
-  if (count > given.length - 1) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
-  if (count < 0) throw new ErrorReply("ERR Number of keys can't be negative");
-  const script = { text, sha: redis.scripts.load(text), keys: given.slice(1, 1 + count), args: given.slice(1 + count) };
-  const { database } = client;
-  try {
-    return lua.run(script, (command) => {
-      if (/^(P?(UN)?SUBSCRIBE|MULTI|EXEC|WATCH|EVAL|EVALSHA|AUTH|HELLO)$/i.test(command[0] ?? ""))
-        return new ErrorReply("ERR This Redis command is not allowed from script");
-      return redis.runNow(client, command);
-    });
-  } finally {
-    client.database = database;
-  }
+const NOT_IN_SCRIPTS =
+  /^(P?(UN)?SUBSCRIBE|MULTI|EXEC|DISCARD|(UN)?WATCH|EVAL(SHA)?(_RO)?|SCRIPT|AUTH|HELLO|CLIENT|CONFIG|QUIT|RESET|ROLE)$/i;
+/** The commands here that Redis flags as `write` or `may_replicate`. */
+const WRITES = new RegExp(
+  `^(${[
+    "[MH]?SET(NX)?|P?SETEX|SETRANGE|SETBIT|GET(SET|DEL|EX)|APPEND|(IN|DE)CR(BY)?|[HZ]INCRBY|H?INCRBYFLOAT|HMSET",
+    "[HX]?DEL|UNLINK|RENAME(NX)?|COPY|P?EXPIRE(AT)?|PERSIST|FLUSH(DB|ALL)|PUBLISH",
+    "[LR]PUSHX?|B?[LR]POP|B?[LZ]MPOP|B?RPOPLPUSH|B?LMOVE|L(SET|TRIM|INSERT)|[LSZ]REM|[SZX]ADD|S(POP|MOVE)",
+    "[SZ][A-Z]+STORE|ZREMRANGEBY[A-Z]+|B?ZPOP(MIN|MAX)|X(TRIM|GROUP|READGROUP|ACK|(AUTO)?CLAIM)",
+  ].join("|")})$`,
+  "i",
+);
+const FLAGS = ["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"];
+
+/** The flags in a first line such as `#!lua flags=no-writes`; null: the script has no such line. */
+function flagsOf(text: string): readonly string[] | null {
+  if (!text.startsWith("#!")) return null;
+  if (!text.includes("\n")) throw new ErrorReply("ERR Invalid script shebang");
+  const [engine, ...options] = text.slice(0, text.indexOf("\n")).trim().split(/\s+/);
+  if (engine !== "#!lua") throw new ErrorReply(`ERR Unexpected engine in script shebang: ${engine}`);
+  return options.flatMap((option) => {
+    if (!option.startsWith("flags=")) throw new ErrorReply(`ERR Unknown lua shebang option: ${option}`);
+    const flags = option.slice("flags=".length).split(",").filter(Boolean);
+    const unknown = flags.find((flag) => !FLAGS.includes(flag));
+    if (unknown !== undefined) throw new ErrorReply(`ERR Unexpected flag in script shebang: ${unknown}`);
+    return flags;
+  });
 }
 
-function runKnown(redis: Redis, client: Client, [sha, ...given]: readonly string[]): Reply {
-  const text = redis.scripts.find(sha!);
-  if (text === undefined) throw new ErrorReply("NOSCRIPT No matching script. Please use EVAL.");
-  return run(redis, client, text, given);
+function engineOf({ surroundings: { lua } }: Redis): Lua {
+  if (lua === null) throw new Unsupported("a Lua script without the packages fengari and @msgpack/msgpack");
+  return lua;
+}
+
+/** Keeps a script that compiles, and returns its SHA-1. */
+function load(redis: Redis, text: string): string {
+  flagsOf(text);
+  const error = engineOf(redis).compile?.({ text, sha: sha1Of(text) });
+  if (error) throw new ErrorReply(error.message);
+  return redis.scripts.load(text);
+}
+
+/** EVAL and its like. */
+function evaluating(source: "text" | "sha", isReadOnly: boolean): ServerCommand {
+  const run: ServerCommand[1] = (redis, client, [named, keyCount, ...given]) => {
+    const count = parseInteger(keyCount);
+    if (count > given.length) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
+    if (count < 0) throw new ErrorReply("ERR Number of keys can't be negative");
+    const sha = source === "text" ? load(redis, named!) : named!.toLowerCase();
+    const text = redis.scripts.find(sha);
+    if (text === undefined) throw new ErrorReply("NOSCRIPT No matching script. Please use EVAL.");
+    const mayWrite = flagsOf(text)?.every((flag) => flag !== "no-writes");
+    if (isReadOnly && mayWrite)
+      throw new ErrorReply("ERR Can not execute a script with write flag using *_ro command.");
+    const script: Script = {
+      ...{ text, sha, keys: given.slice(0, count), args: given.slice(count) },
+      seed: redis.random() * 2 ** 31,
+      reportGap: (name) => redis.surroundings.reportGap?.(name),
+    };
+    const { database } = client;
+    try {
+      return engineOf(redis).run(script, (command) => {
+        if (NOT_IN_SCRIPTS.test(command[0]!))
+          return new ErrorReply("ERR This Redis command is not allowed from script");
+        if ((isReadOnly || mayWrite === false) && WRITES.test(command[0]!))
+          return new ErrorReply("ERR Write commands are not allowed from read-only scripts.");
+        return redis.runNow(client, [...command]);
+      });
+    } finally {
+      client.database = database;
+    }
+  };
+  return [-2, run];
 }
 
 export const SCRIPT_COMMANDS: Readonly<Record<string, ServerCommand>> = {
-  EVAL: [-2, (redis, client, [text, ...given]) => run(redis, client, text!, given)],
-  EVAL_RO: [-2, (redis, client, [text, ...given]) => run(redis, client, text!, given)],
-  EVALSHA: [-2, runKnown],
-  EVALSHA_RO: [-2, runKnown],
+  EVAL: evaluating("text", false),
+  EVAL_RO: evaluating("text", true),
+  EVALSHA: evaluating("sha", false),
+  EVALSHA_RO: evaluating("sha", true),
   SCRIPT: [
     -1,
     (redis, _client, [action, ...args]) => {
       switch (action!.toUpperCase()) {
         case "LOAD":
-          return redis.scripts.load(args[0] ?? "");
+          if (args.length !== 1) throw new ErrorReply("ERR wrong number of arguments for 'script|load' command");
+          return load(redis, args[0]!);
         case "EXISTS":
           return args.map((sha) => Number(redis.scripts.find(sha) !== undefined));
         case "FLUSH":
           redis.scripts.clear();
           return OK;
+        case "KILL":
+          throw new ErrorReply("NOTBUSY No scripts in execution right now.");
         default:
-          throw new ErrorReply(`ERR unknown subcommand '${action}'. Try SCRIPT HELP.`);
+          throw unknownSubcommand("SCRIPT", action!);
       }
     },
   ],

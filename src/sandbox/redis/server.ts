@@ -30,16 +30,37 @@ function keep(entry: Entry): void {
   }
 }
 
-const { engine: lua = null } = (globalThis as { readonly $resident?: { readonly engine: Lua } }).$resident ?? {};
+/** What the simulator adds to the globals. */
+const simulator = globalThis as {
+  readonly $resident?: { readonly engine: Lua };
+  $unsupported?(name: string): never;
+  $duration?(ms: number, what: string): void;
+};
+
+function reportGap(name: string): void {
+  try {
+    simulator.$unsupported?.(name);
+  } catch {
+    // It reports the gap and throws. Only the client's command fails, and this process goes on.
+  }
+}
+
+let isReplaying = true;
 const redis = new Redis({
   now: () => Date.now(),
   random: () => Math.random(),
   later: (ms, fn) => setTimeout(fn, ms),
   keep,
-  lua,
+  lua: simulator.$resident?.engine ?? null,
+  appendfsync,
+  reportGap,
+  reportDuration(ms, what) {
+    if (!isReplaying && ms > 0) simulator.$duration?.(ms, what);
+  },
 });
 // The last line may be cut off.
 for (const line of before.split("\n").slice(0, -1)) redis.replay(JSON.parse(line));
+isReplaying = false;
 
 let ids = 0;
 createServer((socket) => {

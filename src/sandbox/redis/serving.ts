@@ -1,16 +1,17 @@
 // Commands on the connection and the server, and transactions.
-import { parseInteger, SYNTAX_ERROR } from "./call.ts";
+import { BlockedCommand, parseInteger, SYNTAX_ERROR } from "./call.ts";
 import type { Client } from "./client.ts";
+import { unknownSubcommand } from "./gaps.ts";
 import type { Redis } from "./redis.ts";
 import { ErrorReply, MapReply, NULL_ARRAY, OK, type Reply, Status } from "./reply.ts";
+import { configure } from "./settings.ts";
+import { VERSION } from "./version.ts";
 
 /** How many arguments a command has, and what it does; undefined: it has answered already. */
 export type ServerCommand = readonly [
   arity: number,
-  run: (redis: Redis, client: Client, args: readonly string[]) => Reply | undefined,
+  run: (redis: Redis, client: Client, args: readonly string[]) => Reply | BlockedCommand | undefined,
 ];
-
-const VERSION = "7.4.0";
 
 function hello(_redis: Redis, client: Client, args: readonly string[]): Reply {
   if (args.length > 0) {
@@ -31,10 +32,11 @@ function hello(_redis: Redis, client: Client, args: readonly string[]): Reply {
 }
 
 function execute(redis: Redis, client: Client): Reply {
-  const { queue, isSpoiled, hasSeenChange } = client;
+  const { queue, isSpoiled } = client;
   if (queue === null) throw new ErrorReply("ERR EXEC without MULTI");
   // A watched key may have expired since.
   for (const key of client.watched) redis.stores[Number(key.split(" ", 1)[0])]!.find(key.slice(key.indexOf(" ") + 1));
+  const { hasSeenChange } = client;
   client.endTransaction();
   if (isSpoiled) throw new ErrorReply("EXECABORT Transaction discarded because of previous errors.");
   if (hasSeenChange) return NULL_ARRAY;
@@ -60,28 +62,33 @@ function aboutClient(redis: Redis, client: Client, [action = "", value = ""]: re
     case "NO-EVICT":
     case "NO-TOUCH":
       return OK;
-    default:
+    // Clients try this on every connection. Only Redis Enterprise has it.
+    case "MAINT_NOTIFICATIONS":
       throw new ErrorReply(`ERR unknown subcommand '${action}'. Try CLIENT HELP.`);
+    default:
+      throw unknownSubcommand("CLIENT", action);
   }
 }
 
 function info(redis: Redis): string {
   const databases = redis.stores.flatMap((store, i) => {
-    const { length } = store.keys();
-    return length === 0 ? [] : [`db${i}:keys=${length},expires=0,avg_ttl=0`];
+    const keys = store.keys();
+    const expiring = keys.filter((key) => store.find(key)!.expiresAt !== null);
+    return keys.length === 0 ? [] : [`db${i}:keys=${keys.length},expires=${expiring.length},avg_ttl=0`];
   });
   return [
     ...["# Server", `redis_version:${VERSION}`, "redis_mode:standalone", "", "# Persistence", "loading:0", ""],
     ...["# Replication", "role:master", "connected_slaves:0", "", "# Memory", "maxmemory_policy:noeviction", ""],
+    ...["# Clients", `connected_clients:${redis.clients.size}`, ""],
     ...["# Keyspace", ...databases, ""],
   ].join("\r\n");
 }
 
-function configure([action = "", ...names]: readonly string[]): Reply {
-  const known = { "maxmemory-policy": "noeviction", "notify-keyspace-events": "", databases: "16", save: "" };
-  if (/^get$/i.test(action)) return new MapReply(Object.entries(known).filter(([name]) => names.includes(name)));
-  if (/^(set|resetstat)$/i.test(action)) return OK;
-  throw new ErrorReply(`ERR unknown subcommand '${action}'. Try CONFIG HELP.`);
+/** There are no replicas, so a client that asks for some waits until its timeout. */
+function waitForReplicas([replicas, timeout]: readonly string[]): Reply | BlockedCommand {
+  const timeoutMs = parseInteger(timeout, "ERR timeout is not an integer or out of range");
+  if (timeoutMs < 0) throw new ErrorReply("ERR timeout is negative");
+  return parseInteger(replicas) <= 0 ? 0 : new BlockedCommand([], timeoutMs, () => null, 0);
 }
 
 export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
@@ -118,11 +125,11 @@ export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   ],
   QUIT: [-0, () => OK],
   CLIENT: [-1, aboutClient],
-  COMMAND: [-0, () => []],
-  CONFIG: [-1, (_redis, _client, args) => configure(args)],
+  ROLE: [0, () => ["master", 0, []]],
+  CONFIG: [-1, (redis, _client, args) => configure(redis.settings, args)],
   INFO: [-0, (redis) => info(redis)],
   TIME: [0, (redis) => [String(Math.floor(redis.now / 1000)), String((redis.now % 1000) * 1000)]],
-  WAIT: [2, () => 0],
+  WAIT: [2, (_redis, _client, args) => waitForReplicas(args)],
   FLUSHALL: [
     -0,
     (redis, _client, args) => {

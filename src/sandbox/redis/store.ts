@@ -23,15 +23,18 @@ export class Keyspace {
   readonly #entries = new Map<string, Entry>();
   readonly #now: () => number;
   readonly #onChange: (key: string) => void;
+  readonly #onExpiry: (ms: number) => void;
 
-  constructor(now: () => number, onChange: (key: string) => void) {
+  /** @param onExpiry hears of the time to live that a key gets */
+  constructor(now: () => number, onChange: (key: string) => void, onExpiry: (ms: number) => void = () => {}) {
+    this.#onExpiry = onExpiry;
     this.#now = now;
     this.#onChange = onChange;
   }
 
   find(key: string): Entry | undefined {
     const entry = this.#entries.get(key);
-    if (entry === undefined || entry.expiresAt === null || entry.expiresAt > this.#now()) return entry;
+    if (entry === undefined || entry.expiresAt === null || entry.expiresAt >= this.#now()) return entry;
     this.#entries.delete(key);
     this.#onChange(key);
     return undefined;
@@ -56,6 +59,7 @@ export class Keyspace {
 
   /** Replaces whatever the key has. */
   put<T extends ValueType>(key: string, type: T, data: Types[T], expiresAt: number | null = null): void {
+    if (expiresAt !== null && expiresAt !== this.#entries.get(key)?.expiresAt) this.#onExpiry(expiresAt - this.#now());
     this.#entries.set(key, { type, data, expiresAt });
     this.changed(key);
   }

@@ -1,10 +1,18 @@
 // A stream: entries in the order of their ids, and groups of consumers.
+import { Unsupported } from "./gaps.ts";
 import { ErrorReply } from "./reply.ts";
 
 export type StreamId = readonly [ms: number, sequence: number];
+/** Counts entries that have been deleted, too. */
+interface Block {
+  size: number;
+  last: StreamId;
+}
 export interface StreamEntry {
   readonly id: StreamId;
   readonly fields: readonly string[];
+  /** Redis keeps entries in blocks of up to 100. Trimming with `~` removes only whole blocks. */
+  readonly block?: Block;
 }
 /** An entry that a consumer has got and not yet confirmed. */
 export interface PendingEntry {
@@ -26,6 +34,8 @@ export const compareIds = ([a, b]: StreamId, [c, d]: StreamId): number => a - c 
 export const textOfId = ([ms, sequence]: StreamId): string => `${ms}-${sequence}`;
 export const LAST_SEQUENCE = Number.MAX_SAFE_INTEGER;
 
+const BLOCK_ENTRIES = 100;
+export const ZERO_ID = "ERR The ID specified in XADD must be greater than 0-0";
 const BAD_ID = "ERR Invalid stream ID specified as stream command argument";
 
 /** @param sequence the second part, if the text has none */
@@ -34,7 +44,13 @@ export function parseStreamId(text: string, sequence: number): StreamId {
   if (text === "+") return [LAST_SEQUENCE, LAST_SEQUENCE];
   const [, ms, own] = /^(\d+)(?:-(\d+))?$/.exec(text) ?? [];
   if (ms === undefined) throw new ErrorReply(BAD_ID);
-  return [Number(ms), own === undefined ? sequence : Number(own)];
+  const partOf = (digits: string) => {
+    if (BigInt(digits) >= 2n ** 64n) throw new ErrorReply(BAD_ID);
+    if (BigInt(digits) === 2n ** 64n - 1n) return LAST_SEQUENCE;
+    if (!Number.isSafeInteger(Number(digits))) throw new Unsupported("a stream ID above 2^53");
+    return Number(digits);
+  };
+  return [partOf(ms), own === undefined ? sequence : partOf(own)];
 }
 
 export class Stream {
@@ -46,10 +62,13 @@ export class Stream {
   /** @param id `*`, or with `*` for its second part, or whole */
   add(id: string, fields: readonly string[], now: number): StreamId {
     const next = this.#next(id, now);
-    if (compareIds(next, [0, 0]) === 0) throw new ErrorReply("ERR The ID specified in XADD must be greater than 0-0");
+    if (compareIds(next, [0, 0]) === 0) throw new ErrorReply(ZERO_ID);
     if (compareIds(next, this.last) <= 0)
       throw new ErrorReply("ERR The ID specified in XADD is equal or smaller than the target stream top item");
-    this.items.push({ id: next, fields });
+    const open = this.items.at(-1)?.block;
+    const block = open !== undefined && open.size < BLOCK_ENTRIES ? open : { size: 0, last: next };
+    Object.assign(block, { size: block.size + 1, last: next });
+    this.items.push({ id: next, fields, block });
     this.last = next;
     this.added++;
     return next;
@@ -59,8 +78,8 @@ export class Stream {
     const [lastMs, lastSequence] = this.last;
     if (id === "*") return now > lastMs ? [now, 0] : [lastMs, lastSequence + 1];
     const [, ms] = /^(\d+)-\*$/.exec(id) ?? [];
-    if (ms === undefined) return parseStreamId(/^[-+]$/.test(id) ? "" : id, 0);
-    return Number(ms) === lastMs ? [lastMs, lastSequence + 1] : [Number(ms), 0];
+    const given = parseStreamId(ms ?? (/^[-+]$/.test(id) ? "" : id), 0);
+    return ms !== undefined && given[0] === lastMs ? [lastMs, lastSequence + 1] : given;
   }
 
   between(from: StreamId, to: StreamId): readonly StreamEntry[] {

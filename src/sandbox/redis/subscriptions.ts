@@ -1,7 +1,8 @@
 import { matchesGlob } from "./call.ts";
 import type { Client } from "./client.ts";
+import { unknownSubcommand } from "./gaps.ts";
 import type { Redis } from "./redis.ts";
-import { ErrorReply, encodeReply, type Reply } from "./reply.ts";
+import { encodeReply, type Reply } from "./reply.ts";
 import type { ServerCommand } from "./serving.ts";
 
 /** Version 3 marks what nobody has asked for. */
@@ -63,7 +64,7 @@ function about(redis: Redis, [action = "", ...names]: readonly string[]): Reply 
   if (/^numsub$/i.test(action))
     return names.flatMap((name) => [name, clients.filter(({ channels }) => channels.has(name)).length]);
   if (/^numpat$/i.test(action)) return new Set(clients.flatMap(({ patterns }) => [...patterns])).size;
-  throw new ErrorReply(`ERR unknown subcommand '${action}'. Try PUBSUB HELP.`);
+  throw unknownSubcommand("PUBSUB", action);
 }
 
 export const PUBSUB_COMMANDS: Readonly<Record<string, ServerCommand>> = {

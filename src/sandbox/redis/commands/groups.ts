@@ -1,4 +1,13 @@
-import { type CommandCall, type Commands, parseInteger, parseOptions, SYNTAX_ERROR } from "../call.ts";
+import {
+  type CommandCall,
+  type Commands,
+  checkAtMost,
+  parseAtLeast,
+  parseInteger,
+  parseOptions,
+  SYNTAX_ERROR,
+} from "../call.ts";
+import { unknownSubcommand } from "../gaps.ts";
 import { ErrorReply, MapReply, NULL_ARRAY, OK, type Reply } from "../reply.ts";
 import {
   type ConsumerGroup,
@@ -55,10 +64,13 @@ export function readAsGroup(
     return ofConsumer(group, consumer)
       .filter(({ id }) => compareIds(id, start) > 0)
       .slice(0, count)
-      .map(({ id }) => [
-        textOfId(id),
-        stream.items.find((item) => compareIds(item.id, id) === 0)?.fields ?? NULL_ARRAY,
-      ]);
+      .map((entry) => {
+        const item = stream.items.find(({ id }) => compareIds(id, entry.id) === 0);
+        if (item === undefined) return [textOfId(entry.id), NULL_ARRAY];
+        Object.assign(entry, { deliveredAt: call.now, deliveries: entry.deliveries + 1 });
+        call.store.changed(key);
+        return entryReply(item);
+      });
   const items = stream.after(group.last).slice(0, count);
   for (const { id } of items) {
     group.last = id;
@@ -71,12 +83,14 @@ export function readAsGroup(
 
 const inOrder = ({ pending }: ConsumerGroup): readonly PendingEntry[] =>
   [...pending.values()].sort((a, b) => compareIds(a.id, b.id));
+const byName = <T>(all: ReadonlyMap<string, T>) => [...all].sort(([a], [b]) => (a < b ? -1 : 1));
 const ofConsumer = (group: ConsumerGroup, name: string) => inOrder(group).filter(({ consumer }) => consumer === name);
 
 function groups(call: CommandCall): Reply {
   const [action, key, name, ...rest] = call.args as [string, string, string, ...string[]];
   const verb = action.toUpperCase();
-  const given = verb === "CREATE" ? parseOptions(rest.slice(1), { MKSTREAM: 0, ENTRIESREAD: 1 }) : new Map();
+  if (!/^(CREATE|DESTROY|SETID|(CREATE|DEL)CONSUMER)$/.test(verb)) throw unknownSubcommand("XGROUP", action);
+  const given = parseOptions(rest.slice(1), verb === "CREATE" ? { MKSTREAM: 0 } : {});
   if (readStreams(call, key) === undefined) {
     if (!given.has("MKSTREAM"))
       throw new ErrorReply(
@@ -105,7 +119,6 @@ function groups(call: CommandCall): Reply {
     group.consumers.set(consumer, call.now);
     return 1;
   }
-  if (verb !== "DELCONSUMER") throw new ErrorReply(`ERR unknown subcommand '${action}'. Try XGROUP HELP.`);
   const lost = ofConsumer(group, consumer);
   for (const { id } of lost) group.pending.delete(textOfId(id));
   group.consumers.delete(consumer);
@@ -120,9 +133,7 @@ function pending(call: CommandCall): Reply {
     if (all.length === 0) return [0, null, null, NULL_ARRAY];
     const counts = new Map<string, number>();
     for (const { consumer } of all) counts.set(consumer, (counts.get(consumer) ?? 0) + 1);
-    const consumers = [...counts]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([consumer, count]) => [consumer, String(count)]);
+    const consumers = byName(counts).map(([consumer, count]) => [consumer, String(count)]);
     return [all.length, textOfId(all[0]!.id), textOfId(all.at(-1)!.id), consumers];
   }
   const idle = rest[0]!.toUpperCase() === "IDLE" ? parseInteger(rest.splice(0, 2)[1]) : 0;
@@ -134,7 +145,7 @@ function pending(call: CommandCall): Reply {
         compareIds(one.id, parseRangeBound(from, true)) >= 0 && compareIds(one.id, parseRangeBound(to, false)) <= 0,
     )
     .filter((one) => (consumer === undefined || one.consumer === consumer) && call.now - one.deliveredAt >= idle)
-    .slice(0, parseInteger(count))
+    .slice(0, Math.max(0, parseInteger(count)))
     .map((one) => [textOfId(one.id), one.consumer, call.now - one.deliveredAt, one.deliveries]);
 }
 
@@ -147,13 +158,13 @@ function claim(
 ): readonly Reply[] {
   const stream = readStreams(call, call.args[0]!)!;
   const group = groupOf(call, call.args[0]!, call.args[1]!);
-  group.consumers.set(consumer, call.now);
   const items = claimed.flatMap((one) => {
     const item = stream.items.find(({ id }) => compareIds(id, one.id) === 0);
     if (item === undefined) {
       group.pending.delete(textOfId(one.id));
       return [];
     }
+    group.consumers.set(consumer, call.now);
     Object.assign(one, { consumer, deliveredAt: call.now, deliveries: one.deliveries + Number(!justIds) });
     return [item];
   });
@@ -161,8 +172,13 @@ function claim(
   return items.map((item) => (justIds ? textOfId(item.id) : entryReply(item)));
 }
 
-const isIdle = (call: CommandCall, minimum: string) => (one: PendingEntry) =>
-  call.now - one.deliveredAt >= parseInteger(minimum);
+/** Whether a claim takes an entry: it has been idle for long enough, or is no longer in the stream. */
+function isDue(call: CommandCall, minimum: string): (one: PendingEntry) => boolean {
+  const idleMs = parseInteger(minimum);
+  call.onIdleTime?.(idleMs);
+  const { items } = readStreams(call, call.args[0]!)!;
+  return (one) => call.now - one.deliveredAt >= idleMs || !items.some(({ id }) => compareIds(id, one.id) === 0);
+}
 
 export const GROUP_COMMANDS: Commands = {
   XGROUP: [-3, groups],
@@ -183,9 +199,12 @@ export const GROUP_COMMANDS: Commands = {
       const [key, name, consumer, minimum, ...rest] = call.args as [string, string, string, string, ...string[]];
       const group = groupOf(call, key, name);
       const ids = rest.filter((one) => /^\d+(-\d+)?$/.test(one));
+      const justIds = parseOptions(
+        rest.filter((one) => !ids.includes(one)),
+        { JUSTID: 0 },
+      ).has("JUSTID");
       const known = ids.flatMap((id) => group.pending.get(textOfId(parseStreamId(id, 0))) ?? []);
-      const justIds = rest.some((one) => one.toUpperCase() === "JUSTID");
-      return claim(call, known.filter(isIdle(call, minimum)), consumer, justIds);
+      return claim(call, known.filter(isDue(call, minimum)), consumer, justIds);
     },
   ],
   XAUTOCLAIM: [
@@ -201,25 +220,30 @@ export const GROUP_COMMANDS: Commands = {
       ];
       const given = parseOptions(rest, { COUNT: 1, JUSTID: 0 });
       const from = parseRangeBound(start, true);
-      const due = inOrder(groupOf(call, key, name))
-        .filter((one) => compareIds(one.id, from) >= 0)
-        .filter(isIdle(call, minimum));
-      const count = parseInteger(given.get("COUNT")?.[0] ?? "100");
+      const count = parseAtLeast(1, given.get("COUNT")?.[0] ?? "100", "ERR COUNT must be > 0");
+      const all = inOrder(groupOf(call, key, name)).filter((one) => compareIds(one.id, from) >= 0);
       const stream = readStreams(call, key)!;
-      const some = due.slice(0, count);
+      // Redis looks at ten entries for each one that it may claim, and the cursor is the entry after those.
+      const some = all
+        .slice(0, count * 10)
+        .filter(isDue(call, minimum))
+        .slice(0, count);
+      const next = all[some.length === count ? all.indexOf(some.at(-1)!) + 1 : count * 10];
       const gone = some.filter((one) => !stream.items.some(({ id }) => compareIds(id, one.id) === 0));
       const items = claim(call, some, consumer, given.has("JUSTID"));
-      return [due[count] === undefined ? "0-0" : textOfId(due[count].id), items, gone.map(({ id }) => textOfId(id))];
+      return [next === undefined ? "0-0" : textOfId(next.id), items, gone.map(({ id }) => textOfId(id))];
     },
   ],
   XINFO: [
     -2,
     (call) => {
       const [what, key, name] = call.args as [string, string, string?];
+      if (!/^(groups|consumers|stream)$/i.test(what)) throw unknownSubcommand("XINFO", what);
+      checkAtMost(/^consumers$/i.test(what) ? 3 : 2, call.args);
       const stream = readStreams(call, key);
       if (stream === undefined) throw new ErrorReply("ERR no such key");
       if (/^groups$/i.test(what))
-        return [...stream.groups].map(
+        return byName(stream.groups).map(
           ([group, { consumers, pending, last, read }]) =>
             new MapReply([
               ["name", group],
@@ -232,7 +256,7 @@ export const GROUP_COMMANDS: Commands = {
         );
       if (/^consumers$/i.test(what)) {
         const group = groupOf(call, key, name ?? "");
-        return [...group.consumers].map(
+        return byName(group.consumers).map(
           ([consumer, seenAt]) =>
             new MapReply([
               ["name", consumer],

@@ -1,14 +1,16 @@
 import {
   type CommandCall,
   type Commands,
+  checkAtMost,
   parseDouble,
   parseInteger,
+  parseLong,
   replyingOk,
   SYNTAX_ERROR,
   scanReply,
 } from "../call.ts";
 import { ErrorReply, MapReply, Pairs, type Reply } from "../reply.ts";
-import { formatDecimal } from "./strings.ts";
+import { addFloats, addLongs } from "./strings.ts";
 
 const read = ({ args, store }: CommandCall) => store.read(args[0]!, "hash") ?? new Map<string, string>();
 const make = ({ args, store }: CommandCall) => store.make(args[0]!, "hash", () => new Map());
@@ -43,6 +45,7 @@ export function randomSample<T>(items: readonly T[], count: number, random: () =
 }
 
 function randomField(call: CommandCall): Reply {
+  checkAtMost(3, call.args);
   const [, count, withValues] = call.args;
   const fields = [...read(call)];
   if (count === undefined) return fields[Math.floor(call.random() * fields.length)]?.[0] ?? null;
@@ -67,20 +70,15 @@ export const HASH_COMMANDS: Commands = {
   HINCRBY: [
     3,
     (call) => {
-      const by = parseInteger(call.args[2]);
-      const increment = (before: string) => {
-        const sum = parseInteger(before, "ERR hash value is not an integer") + by;
-        if (!Number.isSafeInteger(sum)) throw new ErrorReply("ERR increment or decrement would overflow");
-        return String(sum);
-      };
-      return Number(add(call, increment));
+      const by = parseLong(call.args[2]);
+      return BigInt(add(call, (before) => String(addLongs(parseLong(before, "ERR hash value is not an integer"), by))));
     },
   ],
   HINCRBYFLOAT: [
     3,
     (call) => {
-      const by = parseDouble(call.args[2]);
-      return add(call, (before) => formatDecimal(parseDouble(before, "ERR hash value is not a float") + by));
+      if (!Number.isFinite(parseDouble(call.args[2]))) throw new ErrorReply("ERR value is NaN or Infinity");
+      return add(call, (before) => addFloats(before, call.args[2]!, "ERR hash value is not a float"));
     },
   ],
   HSCAN: [

@@ -9,6 +9,7 @@ import {
   scanReply,
 } from "../call.ts";
 import { ErrorReply, OK, type Reply, Status } from "../reply.ts";
+import { Stream } from "../stream.ts";
 
 /** EXPIRE and its like. */
 function expire({ args, store, now }: CommandCall, command: string, factor: number, isAbsolute: boolean): number {
@@ -19,7 +20,7 @@ function expire({ args, store, now }: CommandCall, command: string, factor: numb
     throw new ErrorReply("ERR NX and XX, GT or LT options at the same time are not compatible");
   if (given.has("GT") && given.has("LT"))
     throw new ErrorReply("ERR GT and LT options at the same time are not compatible");
-  if (!Number.isSafeInteger(at)) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
+  if (Math.abs(at) >= 2 ** 63) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
   const entry = store.find(key);
   if (entry === undefined) return 0;
   const before = entry.expiresAt ?? Number.POSITIVE_INFINITY;
@@ -27,10 +28,7 @@ function expire({ args, store, now }: CommandCall, command: string, factor: numb
   if (given.has("XX") && entry.expiresAt === null) return 0;
   if ((given.has("GT") && at <= before) || (given.has("LT") && at >= before)) return 0;
   if (at <= now) store.remove(key);
-  else {
-    entry.expiresAt = at;
-    store.changed(key);
-  }
+  else store.put(key, entry.type, entry.data, at);
   return 1;
 }
 
@@ -39,8 +37,7 @@ function timeOf({ args, store, now }: CommandCall, factor: number, isAbsolute: b
   const entry = store.find(args[0]!);
   if (entry === undefined) return -2;
   if (entry.expiresAt === null) return -1;
-  const ms = entry.expiresAt - (isAbsolute ? 0 : now);
-  return isAbsolute ? Math.floor(ms / factor) : Math.floor((ms + factor / 2) / factor);
+  return Math.round((entry.expiresAt - (isAbsolute ? 0 : now)) / factor);
 }
 
 function rename({ args, store }: CommandCall, onlyNew: boolean): boolean {
@@ -61,7 +58,8 @@ function copy({ args, store }: CommandCall): Reply {
   const entry = store.find(from);
   if (from === to) throw new ErrorReply("ERR source and destination objects are the same");
   if (entry === undefined || (store.find(to) !== undefined && !given.has("REPLACE"))) return 0;
-  store.put(to, entry.type, structuredClone(entry.data), entry.expiresAt);
+  const data = structuredClone(entry.data);
+  store.put(to, entry.type, entry.type === "stream" ? Object.assign(new Stream(), data) : data, entry.expiresAt);
   return 1;
 }
 

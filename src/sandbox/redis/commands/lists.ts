@@ -2,7 +2,9 @@ import {
   BlockedCommand,
   type CommandCall,
   type Commands,
+  checkAtMost,
   indexRange,
+  parseAtLeast,
   parseCount,
   parseDouble,
   parseInteger,
@@ -33,6 +35,7 @@ function pop(store: Keyspace, key: string, side: Side): string | null {
 
 function popSome({ args, store }: CommandCall, side: Side): Reply {
   const [key, given] = args as [string, string?];
+  checkAtMost(2, args, `ERR wrong number of arguments for '${side[0]!.toLowerCase()}pop' command`);
   if (given === undefined) return pop(store, key, side);
   const count = parseCount(given);
   const list = store.read(key, "list");
@@ -47,9 +50,13 @@ function sideOf(text: string | undefined): Side {
 }
 
 function move(store: Keyspace, from: string, to: string, [take, give]: readonly [Side, Side]): string | null {
+  const source = store.read(from, "list");
+  if (source === undefined) return null;
   store.read(to, "list");
-  const item = pop(store, from, take);
-  if (item !== null) push(store, to, [item], give);
+  // The source goes away only afterwards: a list that is moved onto itself keeps its expiry.
+  const item = (take === "LEFT" ? source.shift() : source.pop())!;
+  push(store, to, [item], give);
+  store.changed(from);
   return item;
 }
 
@@ -81,20 +88,38 @@ function waitToMove(call: CommandCall, sides: readonly [Side, Side], timeout: st
   return new BlockedCommand([from], parseTimeout(timeout), () => move(call.store, from, to, sides), NULL_ARRAY);
 }
 
-/** Pops some items from the first key that has any. */
-function popFrom(store: Keyspace, given: readonly string[]): Pick<BlockedCommand, "keys" | "attempt"> {
-  const count = parseInteger(given[0], "ERR numkeys should be greater than 0");
-  if (count <= 0) throw new ErrorReply("ERR numkeys should be greater than 0");
-  const keys = given.slice(1, 1 + count);
-  const side = sideOf(given[1 + count]);
-  const most = parseInteger(parseOptions(given.slice(2 + count), { COUNT: 1 }).get("COUNT")?.[0] ?? "1");
-  const attempt = () => {
-    const key = keys.find((one) => store.read(one, "list") !== undefined);
-    if (key === undefined) return null;
-    const length = Math.min(most, store.read(key, "list")!.length);
-    return [key, Array.from({ length }, () => pop(store, key, side))];
+/** How LMPOP or ZMPOP takes items. */
+interface Popping {
+  readonly type: "list" | "zset";
+  readonly sides: readonly string[];
+  pop(store: Keyspace, key: string, side: string, most: number): Reply;
+}
+
+/** LMPOP or ZMPOP, and its blocking form: they pop some items from the first key that has any. */
+export function poppingMany(name: string, { type, sides, pop }: Popping): Commands {
+  const parse = (store: Keyspace, given: readonly string[]) => {
+    const count = parseAtLeast(1, given[0], "ERR numkeys should be greater than 0");
+    const keys = given.slice(1, 1 + count);
+    const side = given[1 + count]?.toUpperCase() ?? "";
+    if (!sides.includes(side)) throw new ErrorReply(SYNTAX_ERROR);
+    const options = parseOptions(given.slice(2 + count), { COUNT: 1 });
+    const most = parseAtLeast(1, options.get("COUNT")?.[0] ?? "1", "ERR count should be greater than 0");
+    const attempt = () => {
+      const key = keys.find((one) => store.read(one, type) !== undefined);
+      return key === undefined ? null : [key, pop(store, key, side, most)];
+    };
+    return { keys, attempt };
   };
-  return { keys, attempt };
+  return {
+    [name]: [-3, ({ args, store }) => parse(store, args).attempt() ?? NULL_ARRAY],
+    [`B${name}`]: [
+      -4,
+      ({ args, store }) => {
+        const { keys, attempt } = parse(store, args.slice(1));
+        return new BlockedCommand(keys, parseTimeout(args[0]), attempt, NULL_ARRAY);
+      },
+    ],
+  };
 }
 
 function insert(call: CommandCall): number {
@@ -131,16 +156,16 @@ function positions(call: CommandCall): Reply {
     throw new ErrorReply(
       "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
     );
+  const [count, most] = ["COUNT", "MAXLEN"].map(
+    (name) => parseAtLeast(0, given.get(name)?.[0] ?? "0", `ERR ${name} can't be negative`) || undefined,
+  );
   const list = read(call);
   const order = rank > 0 ? [...list.keys()] : [...list.keys()].reverse();
-  const most = Number(given.get("MAXLEN")?.[0] ?? 0) || list.length;
   const found = order
     .slice(0, most)
     .filter((i) => list[i] === item)
     .slice(Math.abs(rank) - 1);
-  const count = given.get("COUNT")?.[0];
-  if (count === undefined) return found[0] ?? null;
-  return found.slice(0, Number(count) || undefined);
+  return given.has("COUNT") ? found.slice(0, count) : (found[0] ?? null);
 }
 
 export const LIST_COMMANDS: Commands = {
@@ -183,16 +208,14 @@ export const LIST_COMMANDS: Commands = {
   LPOS: [-2, positions],
   RPOPLPUSH: [2, ({ args, store }) => move(store, args[0]!, args[1]!, ["RIGHT", "LEFT"])],
   LMOVE: [4, ({ args, store }) => move(store, args[0]!, args[1]!, [sideOf(args[2]), sideOf(args[3])])],
-  LMPOP: [-3, ({ args, store }) => popFrom(store, args).attempt() ?? NULL_ARRAY],
   BLPOP: [-2, (call) => waitForItem(call, "LEFT")],
   BRPOP: [-2, (call) => waitForItem(call, "RIGHT")],
   BRPOPLPUSH: [3, (call) => waitToMove(call, ["RIGHT", "LEFT"], call.args[2])],
   BLMOVE: [5, (call) => waitToMove(call, [sideOf(call.args[2]), sideOf(call.args[3])], call.args[4])],
-  BLMPOP: [
-    -4,
-    ({ args, store }) => {
-      const { keys, attempt } = popFrom(store, args.slice(1));
-      return new BlockedCommand(keys, parseTimeout(args[0]), attempt, NULL_ARRAY);
-    },
-  ],
+  ...poppingMany("LMPOP", {
+    type: "list",
+    sides: ["LEFT", "RIGHT"],
+    pop: (store, key, side, most) =>
+      Array.from({ length: Math.min(most, store.read(key, "list")!.length) }, () => pop(store, key, sideOf(side))),
+  }),
 };

@@ -1,9 +1,25 @@
-import { type CommandCall, type Commands, parseCount, parseInteger, parseOptions, scanReply } from "../call.ts";
-import { type Reply, SetReply } from "../reply.ts";
+import {
+  type CommandCall,
+  type Commands,
+  checkAtMost,
+  parseAtLeast,
+  parseCount,
+  parseInteger,
+  parseOptions,
+  scanReply,
+} from "../call.ts";
+import { ErrorReply, type Reply, SetReply } from "../reply.ts";
 import { randomSample } from "./hashes.ts";
 
 const NONE: ReadonlySet<string> = new Set();
 const read = ({ store }: CommandCall, key: string): ReadonlySet<string> => store.read(key, "set") ?? NONE;
+
+/** Redis keeps a small set of integers sorted, and programs come to rely on it. */
+function inOrder(set: Iterable<string>): readonly string[] {
+  const items = [...set];
+  const areIntegers = items.length <= 512 && items.every((item) => /^(0|-?[1-9]\d{0,17})$/.test(item));
+  return areIntegers ? items.sort((a, b) => Number(BigInt(a) - BigInt(b))) : items;
+}
 
 function add({ store }: CommandCall, key: string, items: readonly string[]): number {
   const set = store.make(key, "set", () => new Set());
@@ -21,7 +37,7 @@ const combine = {
 };
 
 function combined(call: CommandCall, how: keyof typeof combine, keys: readonly string[]): readonly string[] {
-  return combine[how](keys.map((key) => read(call, key)));
+  return inOrder(combine[how](keys.map((key) => read(call, key))));
 }
 
 function store(call: CommandCall, how: keyof typeof combine): number {
@@ -34,6 +50,7 @@ function store(call: CommandCall, how: keyof typeof combine): number {
 
 function take(call: CommandCall): Reply {
   const [key, given] = call.args as [string, string?];
+  checkAtMost(2, call.args);
   const count = parseCount(given ?? "1");
   const items = randomSample([...read(call, key)], count, call.random);
   call.store.removeItems(key, "set", items);
@@ -43,7 +60,7 @@ function take(call: CommandCall): Reply {
 export const SET_COMMANDS: Commands = {
   SADD: [-2, (call) => add(call, call.args[0]!, call.args.slice(1))],
   SREM: [-2, ({ args, store }) => store.removeItems(args[0]!, "set", args.slice(1))],
-  SMEMBERS: [1, (call) => new SetReply(read(call, call.args[0]!))],
+  SMEMBERS: [1, (call) => new SetReply(inOrder(read(call, call.args[0]!)))],
   SISMEMBER: [2, (call) => Number(read(call, call.args[0]!).has(call.args[1]!))],
   SMISMEMBER: [-2, (call) => call.args.slice(1).map((item) => Number(read(call, call.args[0]!).has(item)))],
   SCARD: [1, (call) => read(call, call.args[0]!).size],
@@ -52,6 +69,7 @@ export const SET_COMMANDS: Commands = {
     -1,
     (call) => {
       const [key, count] = call.args as [string, string?];
+      checkAtMost(2, call.args);
       const items = randomSample([...read(call, key)], parseInteger(count ?? "1"), call.random);
       return count === undefined ? (items[0] ?? null) : items;
     },
@@ -60,7 +78,9 @@ export const SET_COMMANDS: Commands = {
     3,
     (call) => {
       const [from, to, item] = call.args as [string, string, string];
+      if (call.store.find(from) === undefined) return 0;
       read(call, to);
+      if (from === to) return Number(read(call, from).has(item));
       if (call.store.removeItems(from, "set", [item]) === 0) return 0;
       add(call, to, [item]);
       return 1;
@@ -75,8 +95,10 @@ export const SET_COMMANDS: Commands = {
   SINTERCARD: [
     -2,
     (call) => {
-      const count = parseInteger(call.args[0], "ERR numkeys should be greater than 0");
-      const limit = parseInteger(parseOptions(call.args.slice(1 + count), { LIMIT: 1 }).get("LIMIT")?.[0] ?? "0");
+      const count = parseAtLeast(1, call.args[0], "ERR numkeys should be greater than 0");
+      if (count >= call.args.length) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
+      const options = parseOptions(call.args.slice(1 + count), { LIMIT: 1 });
+      const limit = parseAtLeast(0, options.get("LIMIT")?.[0] ?? "0", "ERR LIMIT can't be negative");
       const { length } = combined(call, "SINTER", call.args.slice(1, 1 + count));
       return limit === 0 ? length : Math.min(limit, length);
     },

@@ -1,7 +1,9 @@
 import {
   type CommandCall,
   type Commands,
+  checkAtMost,
   indexRange,
+  parseAtLeast,
   parseCount,
   parseDouble,
   parseInteger,
@@ -12,7 +14,7 @@ import {
 import { Double, ErrorReply, formatDouble, NULL_ARRAY, Pairs, type Reply } from "../reply.ts";
 import type { Keyspace } from "../store.ts";
 import { randomSample } from "./hashes.ts";
-import { waitToPop } from "./lists.ts";
+import { poppingMany, waitToPop } from "./lists.ts";
 
 type Member = readonly [member: string, score: number];
 
@@ -25,6 +27,7 @@ const named = (members: readonly Member[], withScores: boolean): Reply =>
   withScores ? scored(members) : namesOf(members);
 const flatten = (members: readonly Member[]) => members.flatMap(([member, score]) => [member, new Double(score)]);
 
+const zeroIfNaN = (score: number) => (Number.isNaN(score) ? 0 : score);
 const SUM_IS_NAN = "ERR resulting score is not a number (NaN)";
 
 function add({ args, store }: CommandCall): Reply {
@@ -39,7 +42,7 @@ function add({ args, store }: CommandCall): Reply {
   if (flags.has("INCR") && rest.length > 2)
     throw new ErrorReply("ERR INCR option supports a single increment-element pair");
   const scores = rest.filter((_, i) => i % 2 === 0).map((text) => parseDouble(text));
-  const set = store.make(key, "zset", () => new Map());
+  const set = store.read(key, "zset") ?? new Map<string, number>();
   let [added, changed] = [0, 0];
   let last: number | null = null;
   for (const [i, given] of scores.entries()) {
@@ -55,7 +58,7 @@ function add({ args, store }: CommandCall): Reply {
     else if (before !== score) changed++;
     set.set(member, score);
   }
-  store.changed(key);
+  if (added + changed > 0) store.put(key, "zset", set, store.find(key)?.expiresAt);
   if (flags.has("INCR")) return last === null ? null : new Double(last);
   return added + (flags.has("CH") ? changed : 0);
 }
@@ -118,7 +121,8 @@ function rangeOf(
   const [key, from, to, ...rest] = args as [string, string, string, ...string[]];
   const given = parseOptions(rest, { BYSCORE: 0, BYLEX: 0, REV: 0, LIMIT: 2, ...more });
   const by = given.has("BYSCORE") ? "score" : given.has("BYLEX") ? "text" : "index";
-  if (given.has("LIMIT") && by === "index")
+  if (given.has("BYLEX") && (given.has("BYSCORE") || given.has("WITHSCORES"))) throw new ErrorReply(SYNTAX_ERROR);
+  if (parseInteger(given.get("LIMIT")?.[1] ?? "-1") !== -1 && by === "index")
     throw new ErrorReply("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
   const [isReversed, withScores] = [given.has("REV"), given.has("WITHSCORES")];
   return { key, from, to, by, isReversed, limit: given.get("LIMIT"), withScores };
@@ -161,6 +165,7 @@ function pop(store: Keyspace, key: string, isHighest: boolean, count: number): r
 }
 
 function popSome({ args, store }: CommandCall, isHighest: boolean): Reply {
+  checkAtMost(2, args);
   const count = parseCount(args[1] ?? "1");
   const some = pop(store, args[0]!, isHighest, count);
   return args[1] === undefined ? flatten(some) : scored(some);
@@ -175,25 +180,30 @@ function combined(
   store: Keyspace,
   how: string,
   args: readonly string[],
-): { readonly members: Member[]; readonly withScores: boolean } {
+): { readonly members: Member[]; readonly withScores: boolean; readonly limit: string | undefined } {
   const count = parseInteger(args[0]);
   if (count < 1) throw new ErrorReply(`ERR at least 1 input key is needed for 'z${how}' command`);
   const keys = args.slice(1, 1 + count);
   if (keys.length < count) throw new ErrorReply(SYNTAX_ERROR);
-  const known = how.startsWith("diff") ? { WITHSCORES: 0 } : { WITHSCORES: 0, WEIGHTS: count, AGGREGATE: 1 };
+  for (const key of keys) if (store.find(key)?.type !== "set") store.read(key, "zset");
+  const known = {
+    ...(/^(union|inter|diff)$/.test(how) && { WITHSCORES: 0 }),
+    ...(how === "intercard" ? { LIMIT: 1 } : !how.startsWith("diff") && { WEIGHTS: count, AGGREGATE: 1 }),
+  };
   const given = parseOptions(args.slice(1 + count), known);
   const weights = given.get("WEIGHTS")?.map((text) => parseDouble(text, "ERR weight value is not a float"));
   const aggregate = given.get("AGGREGATE")?.[0]?.toUpperCase() ?? "SUM";
+  if (!/^(SUM|MIN|MAX)$/.test(aggregate)) throw new ErrorReply(SYNTAX_ERROR);
   const inputs = keys.map((key, i) => {
     const entry = store.find(key);
     const members =
       entry?.type === "set"
         ? [...(entry.data as Set<string>)].map((name) => [name, 1] as const)
         : [...(store.read(key, "zset") ?? [])];
-    return new Map(members.map(([name, score]) => [name, score * (weights?.[i] ?? 1)]));
+    return new Map(members.map(([name, score]) => [name, zeroIfNaN(score * (weights?.[i] ?? 1))]));
   });
   const join = (a: number, b: number) =>
-    aggregate === "MIN" ? Math.min(a, b) : aggregate === "MAX" ? Math.max(a, b) : a + b;
+    aggregate === "MIN" ? Math.min(a, b) : aggregate === "MAX" ? Math.max(a, b) : zeroIfNaN(a + b);
   const [first, ...rest] = inputs as [Map<string, number>, ...Map<string, number>[]];
   const names = how.startsWith("union") ? new Set(inputs.flatMap((input) => [...input.keys()])) : first.keys();
   const members: Member[] = [];
@@ -203,7 +213,7 @@ function combined(
     const scores = (how.startsWith("diff") ? [first] : inputs).flatMap((input) => input.get(name) ?? []);
     members.push([name, scores.reduce(join)]);
   }
-  return { members: members.sort(order), withScores: given.has("WITHSCORES") };
+  return { members: members.sort(order), withScores: given.has("WITHSCORES"), limit: given.get("LIMIT")?.[0] };
 }
 
 function storeMembers(store: Keyspace, key: string, members: readonly Member[]): number {
@@ -263,6 +273,18 @@ export const SORTED_SET_COMMANDS: Commands = {
   ZPOPMAX: [-1, (call) => popSome(call, true)],
   BZPOPMIN: [-2, (call) => waitForMember(call, false)],
   BZPOPMAX: [-2, (call) => waitForMember(call, true)],
+  ...poppingMany("ZMPOP", {
+    type: "zset",
+    sides: ["MIN", "MAX"],
+    pop: (store, key, side, most) => pop(store, key, side === "MAX", most).map((member) => flatten([member])),
+  }),
+  ZINTERCARD: [
+    -2,
+    ({ args, store }) => {
+      const { members, limit = "0" } = combined(store, "intercard", args);
+      return members.slice(0, parseAtLeast(0, limit, "ERR LIMIT can't be negative") || undefined).length;
+    },
+  ],
   ...combining("union"),
   ...combining("inter"),
   ...combining("diff"),
@@ -270,6 +292,7 @@ export const SORTED_SET_COMMANDS: Commands = {
     -1,
     (call) => {
       const [key, given, withScores] = call.args as [string, string?, string?];
+      parseOptions(call.args.slice(2), { WITHSCORES: 0 });
       const some = randomSample(inOrder(call.store, key), parseInteger(given ?? "1"), call.random);
       return given === undefined ? (some[0]?.[0] ?? null) : named(some, withScores !== undefined);
     },

@@ -1,6 +1,14 @@
-import { BlockedCommand, type CommandCall, type Commands, parseInteger, parseOptions, SYNTAX_ERROR } from "../call.ts";
+import {
+  BlockedCommand,
+  type CommandCall,
+  type Commands,
+  parseAtLeast,
+  parseInteger,
+  parseOptions,
+  SYNTAX_ERROR,
+} from "../call.ts";
 import { ErrorReply, ListedMap, NULL_ARRAY, type Reply } from "../reply.ts";
-import { compareIds, parseStreamId, Stream, textOfId } from "../stream.ts";
+import { compareIds, parseStreamId, Stream, type StreamEntry, type StreamId, textOfId, ZERO_ID } from "../stream.ts";
 
 import { entryReply, groupOf, parseRangeBound, readAsGroup, readStreams } from "./groups.ts";
 
@@ -11,12 +19,21 @@ function trimming(args: readonly string[]): { readonly taken: number; trim(strea
   const signs = /^[=~]$/.test(args[1] ?? "") ? 1 : 0;
   const limit = args[1 + signs];
   const hasLimit = args[2 + signs]?.toUpperCase() === "LIMIT";
-  if (kind === "MAXLEN") parseInteger(limit);
+  if (limit === undefined) throw new ErrorReply(SYNTAX_ERROR);
+  const isApproximate = args[1] === "~";
+  const length = kind === "MAXLEN" ? parseAtLeast(0, limit, "ERR The MAXLEN argument must be >= 0.") : null;
+  const first = kind === "MINID" ? parseStreamId(limit, 0) : null;
+  const most = hasLimit ? parseAtLeast(0, args[3 + signs], "ERR The LIMIT argument must be >= 0.") : 0;
+  if (hasLimit && !isApproximate)
+    throw new ErrorReply("ERR syntax error, LIMIT cannot be used without the special ~ option");
   return {
     taken: 2 + signs + (hasLimit ? 2 : 0),
     trim(stream) {
-      if (kind === "MINID") return stream.keep(({ id }) => compareIds(id, parseStreamId(limit!, 0)) >= 0);
-      const over = stream.items.length - parseInteger(limit);
+      const { items } = stream;
+      const isOld = ({ id, block }: StreamEntry) => compareIds(isApproximate ? block!.last : id, first!) < 0;
+      let over = length !== null ? items.length - length : items.filter(isOld).length;
+      if (most > 0) over = Math.min(over, most);
+      while (isApproximate && over > 0 && items[over]?.block === items[over - 1]!.block) over--;
       return stream.keep((_, i) => i >= over);
     },
   };
@@ -39,6 +56,7 @@ function add(call: CommandCall): Reply {
   const [id, ...fields] = rest;
   if (id === undefined || fields.length === 0 || fields.length % 2 === 1)
     throw new ErrorReply("ERR wrong number of arguments for 'xadd' command");
+  if (/^0(-0)?$/.test(id)) throw new ErrorReply(ZERO_ID);
   if (!mayMake && readStreams(call, key) === undefined) return null;
   const stream = readStreams(call, key) ?? new Stream();
   const added = stream.add(id, fields, call.now);
@@ -52,9 +70,13 @@ function range(call: CommandCall, isReversed: boolean): Reply {
   const [key, a, b, ...rest] = call.args as [string, string, string, ...string[]];
   const count = parseOptions(rest, { COUNT: 1 }).get("COUNT")?.[0];
   const [from, to] = isReversed ? [b, a] : [a, b];
-  const items = [...(readStreams(call, key)?.between(parseRangeBound(from, true), parseRangeBound(to, false)) ?? [])];
+  const bounds = [parseRangeBound(from, true), parseRangeBound(to, false)] as const;
+  const most = count === undefined ? undefined : parseInteger(count);
+  const stream = readStreams(call, key);
+  if (stream !== undefined && most !== undefined && most <= 0) return NULL_ARRAY;
+  const items = [...(stream?.between(...bounds) ?? [])];
   if (isReversed) items.reverse();
-  return items.slice(0, count === undefined ? undefined : parseInteger(count)).map(entryReply);
+  return items.slice(0, most).map(entryReply);
 }
 
 /** XREAD and XREADGROUP: the new entries of several streams, or those that a consumer has not confirmed. */
@@ -70,12 +92,15 @@ function readMany(call: CommandCall, isGrouped: boolean): Reply | BlockedCommand
       `ERR Unbalanced '${isGrouped ? "xreadgroup" : "xread"}' list of streams: for each stream key an ID${isGrouped ? "" : ", '+',"} or '${isGrouped ? ">" : "$"}' must be specified.`,
     );
   const keys = named.slice(0, named.length / 2);
-  const count = given.has("COUNT") ? parseInteger(given.get("COUNT")![0]) : undefined;
+  const count = Math.max(0, parseInteger(given.get("COUNT")?.[0] ?? "0")) || undefined;
   // `$` is what is the last entry at this moment.
-  const starts = keys.map((key, i) => {
+  const starts = keys.map((key, i): StreamId | null => {
     const id = named[keys.length + i]!;
     if (isGrouped) groupOf(call, key, groupName, " in XREADGROUP with GROUP option");
-    if (id === "$") return readStreams(call, key)?.last ?? ([0, 0] as const);
+    const stream = readStreams(call, key);
+    if (id === "$" && !isGrouped) return stream?.last ?? ([0, 0] as const);
+    if (id === "+" && !isGrouped)
+      return stream?.items.length ? (stream.items.at(-2)?.id ?? [0, 0]) : (stream?.last ?? [0, 0]);
     return id === ">" && isGrouped ? null : parseStreamId(id, 0);
   });
   const attempt = () => {
@@ -93,7 +118,7 @@ function readMany(call: CommandCall, isGrouped: boolean): Reply | BlockedCommand
   if (!given.has("BLOCK")) return attempt() ?? NULL_ARRAY;
   return new BlockedCommand(
     keys,
-    parseInteger(given.get("BLOCK")![0], "ERR timeout is not an integer or out of range"),
+    parseAtLeast(0, given.get("BLOCK")![0], "ERR timeout is not an integer or out of range"),
     attempt,
     NULL_ARRAY,
   );
@@ -121,7 +146,7 @@ export const STREAM_COMMANDS: Commands = {
     (call) => {
       const trim = trimming(call.args.slice(1));
       const stream = readStreams(call, call.args[0]!);
-      if (trim === null) throw new ErrorReply(SYNTAX_ERROR);
+      if (trim?.taken !== call.args.length - 1) throw new ErrorReply(SYNTAX_ERROR);
       const count = stream === undefined ? 0 : trim.trim(stream);
       if (count > 0) call.store.changed(call.args[0]!);
       return count;

@@ -1,13 +1,15 @@
 import {
   type CommandCall,
   type Commands,
-  indexRange,
+  fitsLong,
   parseDouble,
   parseInteger,
+  parseLong,
   parseOptions,
   replyingOk,
   SYNTAX_ERROR,
 } from "../call.ts";
+import { addDecimals } from "../decimal.ts";
 import { ErrorReply, formatDouble, OK, type Reply } from "../reply.ts";
 
 /** When a key expires, from the options of SET and GETEX; undefined: they do not say. */
@@ -22,8 +24,9 @@ export function expiryOf(
   if (found.length > 1) throw new ErrorReply(SYNTAX_ERROR);
   const [name, factor] = found[0]!;
   const value = parseInteger(given.get(name)![0]);
-  if (value <= 0) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
-  return value * factor + (name.endsWith("AT") ? 0 : now);
+  const at = value * factor + (name.endsWith("AT") ? 0 : now);
+  if (value <= 0 || at >= 2 ** 63) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
+  return at;
 }
 
 function set({ args, store, now }: CommandCall): Reply {
@@ -47,13 +50,22 @@ function edit({ store }: CommandCall, key: string, change: (text: string) => str
   return text;
 }
 
-function add(call: CommandCall, by: number): number {
-  const text = edit(call, call.args[0]!, (before) => {
-    const sum = parseInteger(before === "" ? "0" : before) + by;
-    if (!Number.isSafeInteger(sum)) throw new ErrorReply("ERR increment or decrement would overflow");
-    return String(sum);
-  });
-  return Number(text);
+/** The sum for INCRBY and HINCRBY. */
+export function addLongs(before: bigint, by: bigint): bigint {
+  if (!fitsLong(before + by)) throw new ErrorReply("ERR increment or decrement would overflow");
+  return before + by;
+}
+
+/** The sum for INCRBYFLOAT and HINCRBYFLOAT. */
+export function addFloats(before: string, by: string, message?: string): string {
+  if (!Number.isFinite(parseDouble(before, message) + parseDouble(by)))
+    throw new ErrorReply("ERR increment would produce NaN or Infinity");
+  return addDecimals(before, by);
+}
+
+function add(call: CommandCall, by: bigint): bigint {
+  const before = parseLong(call.store.read(call.args[0]!, "string") ?? "0");
+  return BigInt(edit(call, call.args[0]!, () => String(addLongs(before, by))));
 }
 
 function setMany({ args, store }: CommandCall, command: string, onlyNew: boolean): boolean {
@@ -64,16 +76,24 @@ function setMany({ args, store }: CommandCall, command: string, onlyNew: boolean
   return true;
 }
 
-function setFor({ args, store, now }: CommandCall, command: string, factor: number): Reply {
+function setFor({ args, store, now }: CommandCall, command: string, unit: string): Reply {
   const [key, time, value] = args as [string, string, string];
-  const duration = parseInteger(time);
-  if (duration <= 0) throw new ErrorReply(`ERR invalid expire time in '${command}' command`);
-  store.put(key, "string", value, now + duration * factor);
+  store.put(key, "string", value, expiryOf(new Map([[unit, [time]]]), now, command));
   return OK;
 }
 
+/** The first and last place of a range in a string. Unlike in a list, an end before the start of the string is 0. */
+function boundsOf(length: number, start: number, end: number): readonly [number, number] {
+  if (start < 0 && end < 0 && start > end) return [0, -1];
+  const place = (at: number) => Math.max(0, at < 0 ? length + at : at);
+  return [place(start), Math.min(length - 1, place(end))];
+}
+
 function range({ args, store }: CommandCall): string {
-  return indexRange<string>(store.read(args[0]!, "string") ?? "", parseInteger(args[1]), parseInteger(args[2]));
+  const [start, end] = [parseInteger(args[1]), parseInteger(args[2])];
+  const text = store.read(args[0]!, "string") ?? "";
+  const [from, to] = boundsOf(text.length, start, end);
+  return text.slice(from, to + 1);
 }
 
 const bitAt = (text: string, at: number) => ((text.charCodeAt(at >> 3) || 0) >> (7 - (at & 7))) & 1;
@@ -89,8 +109,8 @@ export const STRING_COMMANDS: Commands = {
   GET: [1, ({ args, store }) => store.read(args[0]!, "string") ?? null],
   SET: [-2, set],
   SETNX: [2, (call) => Number(setMany(call, "setnx", true))],
-  SETEX: [3, (call) => setFor(call, "setex", 1000)],
-  PSETEX: [3, (call) => setFor(call, "psetex", 1)],
+  SETEX: [3, (call) => setFor(call, "setex", "EX")],
+  PSETEX: [3, (call) => setFor(call, "psetex", "PX")],
   GETSET: [
     2,
     ({ args, store }) => {
@@ -112,10 +132,12 @@ export const STRING_COMMANDS: Commands = {
     ({ args, store, now }) => {
       const [key, ...rest] = args as [string, ...string[]];
       const given = parseOptions(rest, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
-      const expiresAt = expiryOf(given, now, "getex");
+      if (given.size > 1) throw new ErrorReply(SYNTAX_ERROR);
       const text = store.read(key, "string");
       if (text === undefined) return null;
-      if (given.size > 0) store.put(key, "string", text, expiresAt ?? null);
+      const expiresAt = expiryOf(given, now, "getex");
+      if (given.size > 0 && (expiresAt ?? null) !== store.find(key)!.expiresAt)
+        store.put(key, "string", text, expiresAt ?? null);
       return text;
     },
   ],
@@ -131,19 +153,15 @@ export const STRING_COMMANDS: Commands = {
   MSETNX: [-2, (call) => Number(setMany(call, "msetnx", true))],
   APPEND: [2, (call) => edit(call, call.args[0]!, (text) => text + call.args[1]!).length],
   STRLEN: [1, ({ args, store }) => (store.read(args[0]!, "string") ?? "").length],
-  INCR: [1, (call) => add(call, 1)],
-  DECR: [1, (call) => add(call, -1)],
-  INCRBY: [2, (call) => add(call, parseInteger(call.args[1]))],
-  DECRBY: [2, (call) => add(call, -parseInteger(call.args[1]))],
+  INCR: [1, (call) => add(call, 1n)],
+  DECR: [1, (call) => add(call, -1n)],
+  INCRBY: [2, (call) => add(call, parseLong(call.args[1]))],
+  DECRBY: [2, (call) => add(call, -parseLong(call.args[1]))],
   INCRBYFLOAT: [
     2,
     (call) => {
-      const by = parseDouble(call.args[1]);
-      return edit(call, call.args[0]!, (text) => {
-        const sum = parseDouble(text === "" ? "0" : text) + by;
-        if (!Number.isFinite(sum)) throw new ErrorReply("ERR increment would produce NaN or Infinity");
-        return formatDecimal(sum);
-      });
+      const [key, by] = call.args as [string, string];
+      return edit(call, key, () => addFloats(call.store.read(key, "string") ?? "0", by));
     },
   ],
   GETRANGE: [3, range],
@@ -155,6 +173,8 @@ export const STRING_COMMANDS: Commands = {
       const [key, , value] = call.args as [string, string, string];
       if (at < 0) throw new ErrorReply("ERR offset is out of range");
       if (value === "") return (call.store.read(key, "string") ?? "").length;
+      if (at + value.length > 2 ** 29)
+        throw new ErrorReply("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       return edit(call, key, (text) => text.slice(0, at).padEnd(at, "\0") + value + text.slice(at + value.length))
         .length;
     },
@@ -165,9 +185,10 @@ export const STRING_COMMANDS: Commands = {
     (call) => {
       const at = offset(call.args[1]);
       if (!/^[01]$/.test(call.args[2]!)) throw new ErrorReply("ERR bit is not an integer or out of range");
-      let before = 0;
+      const old = call.store.read(call.args[0]!, "string") ?? "";
+      const before = bitAt(old, at);
+      if (at >> 3 < old.length && String(before) === call.args[2]) return before;
       edit(call, call.args[0]!, (text) => {
-        before = bitAt(text, at);
         const long = text.padEnd((at >> 3) + 1, "\0");
         const code = long.charCodeAt(at >> 3);
         const mask = 1 << (7 - (at & 7));
@@ -181,15 +202,12 @@ export const STRING_COMMANDS: Commands = {
     -1,
     (call) => {
       const [key, start = "0", end = "-1", unit = "BYTE"] = call.args as [string, ...string[]];
-      if (call.args.length === 2 || !/^(BYTE|BIT)$/i.test(unit)) throw new ErrorReply(SYNTAX_ERROR);
+      if (call.args.length === 2 || call.args.length > 4 || !/^(BYTE|BIT)$/i.test(unit))
+        throw new ErrorReply(SYNTAX_ERROR);
       const text = call.store.read(key, "string") ?? "";
       const isByte = unit.toUpperCase() === "BYTE";
       const length = isByte ? text.length : text.length * 8;
-      const bound = (value: string) => {
-        const at = parseInteger(value);
-        return at < 0 ? length + at : at;
-      };
-      const [from, to] = [Math.max(0, bound(start)), Math.min(length - 1, bound(end))];
+      const [from, to] = boundsOf(length, parseInteger(start), parseInteger(end));
       let count = 0;
       for (let at = isByte ? from * 8 : from; at <= (isByte ? to * 8 + 7 : to); at++) count += bitAt(text, at);
       return count;
