@@ -1,0 +1,125 @@
+import { expect, test } from "vitest";
+import { ConditionError } from "../../harness/condition-error.ts";
+import { type Simulation, simulate } from "../simulate.ts";
+import { atMostOnce, linearizable, type Model, noLostWrites, replicasConverge } from "./index.ts";
+import { campaign } from "./testdata/campaign.ts";
+import { type Bug, type Store, store } from "./testdata/store.ts";
+
+/** `items` is the answer, which is undefined if it is unknown. */
+const list: Model<readonly number[], { readonly add?: number; readonly items: readonly number[] | undefined }> = {
+  initial: [],
+  step(state, { add, items }) {
+    const next = add === undefined ? state : [...state, add];
+    return items === undefined || String(items) === String(next) ? next : undefined;
+  },
+};
+
+const PROPERTIES: Simulation<Store>["properties"] = [
+  linearizable(list, ({ request, answer, host }) => {
+    if (answer?.items === null || (host === "b" && request.kind === "add")) return null;
+    return { ...(request.kind === "add" && { add: request.item }), items: answer?.items };
+  }),
+  noLostWrites(
+    ({ request, answer }) => request.kind === "add" && answer.items !== null && request.item,
+    (nodes) => nodes[0]?.state.items,
+  ),
+  atMostOnce((nodes) => nodes.find(({ id }) => id === "b")?.state.items),
+  replicasConverge(({ state }) => state.items),
+];
+
+function run(properties: Simulation<Store>["properties"], runs: number, bug?: Bug, hasWrites = true) {
+  const suite = simulate<Store>("store", {
+    machine: store,
+    processes: { a: { isPrimary: true, bug }, b: { isPrimary: false, bug } },
+    request: (n) => (hasWrites && n % 2 === 0 ? { kind: "add", item: n } : { kind: "list" }),
+    faults: ["crash", "partition"],
+    chaosMs: 2000,
+    properties,
+  });
+  return campaign(suite, runs).problems;
+}
+
+test("a correct store holds, and each property has had something to check", () => {
+  expect(run(PROPERTIES, 40)).toEqual([]);
+});
+
+test.each<[number, Bug, RegExp]>([
+  [0, "reads at the backup", /^linearizable .*no order of the calls explains .* \(op\S+ at b\)/],
+  [1, "does not sync", /^no-lost-writes .* \d+ is lost, though a acknowledged it \(op/],
+  [2, "adds what it gets again", /^at-most-once .* \d+ has happened twice/],
+  [3, "sends only once", /^replicas-converge .* a has \[.*\], but b has \[/],
+])("property %i finds a store that %s", (i, bug, problem) => {
+  expect(run([PROPERTIES[i]!], 200, bug)).toEqual([expect.stringMatching(problem)]);
+});
+
+test("without writes, no property has had anything to check", () => {
+  const ids = ["linearizable", "no-lost-writes", "at-most-once", "replicas-converge"];
+  expect(run(PROPERTIES, 3, undefined, false)).toEqual(ids.map((id) => `unreached: ${id}`));
+});
+
+test("a search that gives up is undecided", () => {
+  const adds = linearizable<Store, readonly number[], Parameters<typeof list.step>[1]>(
+    list,
+    ({ request, host }) => host === "a" && request.kind === "add" && { add: request.item, items: undefined },
+    { stepsMax: 1 },
+  );
+  expect(run([adds], 10)[0]).toMatch(/linearizable is not decided: the search gave up/);
+});
+
+test("the order of fields, and that in sets and maps, does not matter", () => {
+  const content = replicasConverge<Store>(({ id }) =>
+    id === "a"
+      ? {
+          x: new Set([1, 2]),
+          y: new Map([
+            [1, 2n],
+            [2, 3n],
+          ]),
+        }
+      : {
+          y: new Map([
+            [2, 3n],
+            [1, 2n],
+          ]),
+          x: new Set([2, 1]),
+        },
+  );
+  expect(run([content], 1)).toEqual([]);
+  expect(run([replicasConverge(({ id }) => (id === "a" ? [1, 2] : [2, 1]))], 1)[0]).toContain("a has [1,2], but b");
+});
+
+test.each<[() => unknown, string]>([
+  [() => linearizable(undefined as never, () => null), "expected a model first"],
+  [() => linearizable(list, undefined as never), "expected a function that gives the operation"],
+  [() => linearizable(list, () => null, { stepMax: 1 } as never), "expected the options { name, isUnknown, stepsMax }"],
+  [() => linearizable(list, () => null, { stepsMax: 0 }), "stepsMax: expected an integer above 0"],
+  [() => noLostWrites(() => 1, undefined as never), "expected a second function"],
+  [() => atMostOnce("mails" as never), 'expected a function that lists what has happened, not "mails"'],
+  [() => replicasConverge(async () => 1), "is async"],
+])("wrong arguments are refused: %s", (make, message) => {
+  expect(make).toThrow(ConditionError);
+  expect(make).toThrow(message);
+});
+
+test.each<[Simulation<Store>["properties"][number], string]>([
+  [atMostOnce(() => "ab"), 'expected its function to return a list, not "ab"'],
+  [atMostOnce(() => [undefined]), "an item of its list is undefined"],
+  [
+    noLostWrites(
+      () => 1,
+      () => ({}) as never,
+    ),
+    "expected its function to return a list",
+  ],
+  [linearizable({ initial: [0], step: (state) => (state.push(1) ? state : undefined) }, () => 1), "changes the state"],
+  [replicasConverge(), "needs a function of one node, or a program with the option probe"],
+])("a function that cannot be used is refused: %#", (property, message) => {
+  const problems = () => {
+    try {
+      return run([property], 3)[0];
+    } catch (error) {
+      return String(error);
+    }
+  };
+  expect(problems()).toContain(message);
+});

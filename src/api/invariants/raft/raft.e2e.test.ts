@@ -1,0 +1,144 @@
+import { describe, expect, test } from "vitest";
+import { slice } from "../../../../models/kernel/index.ts";
+import { type ChainState, chain, type RaftTypes, raft, simpleConfiguration } from "../../../../models/raft/index.ts";
+import { sampleArbitrary } from "../../../harness/fast-check.ts";
+import { runScenario } from "../../../harness/run.ts";
+import { type RaftStatus, type RunningProcess, type Simulation, simulate } from "../../../index.ts";
+import { raftSuite } from "../../../suites/raft/suite.ts";
+import { campaign } from "../testdata/campaign.ts";
+import { type Bug, type SmallRaft, smallRaft } from "../testdata/small-raft.ts";
+import { raftInvariants } from "./index.ts";
+
+function small(bug?: Bug, ids = ["a", "b", "c"], more: Partial<Simulation<SmallRaft>> = {}) {
+  return simulate<SmallRaft>("small", {
+    machine: smallRaft,
+    processes: Object.fromEntries(ids.map((id) => [id, { id, peers: ids.filter((peer) => peer !== id), bug }])),
+    request: (n) => ({ n }),
+    raft: ({ state }) => state,
+    properties: [],
+    ...more,
+  });
+}
+
+function statusOfModel({ state }: RunningProcess<RaftTypes<ChainState>>): RaftStatus {
+  const { role, currentTerm: term, log, commitIndex } = state;
+  const entries = slice(log.entries, 0, log.entries.length).map(({ term, ...command }) => ({ term, command }));
+  const firstIndex = log.prevIndex + 1;
+  return { term, role: role === "preCandidate" ? "follower" : role, log: entries, firstIndex, commitIndex };
+}
+
+describe("a correct Raft holds", () => {
+  test("figure 2 as a machine", () => {
+    const { problems, reached } = campaign(small(), 100);
+    expect(problems).toEqual([]);
+    expect(reached).toHaveLength(5);
+  });
+
+  test("an only voter, which elects itself and commits before its write is on disk", () => {
+    expect(campaign(small(undefined, ["a"], { faults: ["crash"] }), 300).problems).toEqual([]);
+  });
+
+  test("a log that counts from 0", () => {
+    const raft: Simulation<SmallRaft>["raft"] = ({ state }) => ({
+      ...state,
+      firstIndex: 0,
+      commitIndex: state.commitIndex - 1,
+    });
+    expect(campaign(small(undefined, undefined, { raft }), 30).problems).toEqual([]);
+  });
+
+  test("the model, which compacts all that it has applied", () => {
+    const ids = ["a", "b", "c"];
+    const [example] = raftSuite.system(
+      sampleArbitrary(raftSuite.arbitrary(raftSuite.profiles["smoke"]!), 1, 0),
+    ).processes;
+    const shared = { ...example!.config, snapshotEntries: 2, snapshotCatchUpEntries: 0 };
+    const timers = { heartbeatIntervalUs: 100_000, electionTimeoutUs: 400_000, electionTimeoutMaxUs: 800_000 };
+    const initialConfiguration = simpleConfiguration(ids);
+    const suite = simulate<RaftTypes<ChainState>>("model", {
+      machine: raft(chain),
+      processes: Object.fromEntries(ids.map((id) => [id, { ...shared, ...timers, id, initialConfiguration }])),
+      request: (n) => ({ kind: "propose", command: `c${n}` }),
+      raft: statusOfModel,
+      properties: [],
+    });
+    expect(campaign(suite, 60).problems).toEqual([]);
+  });
+
+  test("the model in the scenarios of the raft suite, with snapshots and changes of membership", () => {
+    const properties = raftInvariants(statusOfModel, true).filter(({ kind }) => kind !== "eventually");
+    expect(campaign({ ...raftSuite, properties }, 100).problems).toEqual([]);
+  });
+
+  test("a program whose memory is ahead of its disk", () => {
+    expect(campaign(program(), 6).problems).toEqual([]);
+  });
+});
+
+function program(bug?: Bug) {
+  return simulate("program", {
+    program: new URL("../testdata/raft-program.ts", import.meta.url),
+    nodes: 3,
+    env: { BUG: bug },
+    raft: ({ state }) => state.exports?.node.state,
+    properties: [],
+  });
+}
+
+test.each<[Bug, RegExp]>([
+  ["votes twice", /^raft-election-safety .* both lead term/],
+  ["drops its uncommitted entries", /^raft-leader-append-only .* deletes index/],
+  ["ignores the previous term", /^raft-log-matching .* but after an entry of term/],
+  ["votes for any log", /^raft-leader-completeness .* without index/],
+  ["commits alone", /^raft-state-machine-safety .* applies command/],
+  ["adopts an older term", /^raft-monotonic-terms .* goes back from term/],
+  ["forgets its term", /^raft-monotonic-terms .* after a restart, but it has led term/],
+  ["campaigns only once", /^raft-leader-is-elected .* no member leads/],
+  ["never backs up", /^raft-logs-converge .* has the entries up to index/],
+])("a Raft that %s is found out", (bug, problem) => {
+  const suite = small(bug);
+  // Most bugs break several properties.
+  const properties = suite.properties.filter(({ id }) => problem.source.startsWith(`^${id.slice("small/".length)} `));
+  expect(campaign({ ...suite, properties }, 1000).problems).toEqual([expect.stringMatching(problem)]);
+});
+
+test("a broken program is found out", () => {
+  expect(campaign(program("commits alone"), 20).problems).toEqual([
+    expect.stringMatching(/^raft-(leader-completeness|state-machine-safety) /),
+  ]);
+});
+
+test("faults are aimed at the leader, and reach it", () => {
+  const suite = small(undefined, undefined, { faults: ["kill"] });
+  const scenarios = Array.from({ length: 20 }, (_, i) =>
+    sampleArbitrary(suite.arbitrary(suite.profiles["quick"]!), 1, i),
+  );
+  const aimed = scenarios
+    .flatMap(({ faults }) => faults)
+    .filter((fault) => "target" in fault && fault.target === "leader");
+  expect(aimed.length).toBeGreaterThan(5);
+  const killed: string[] = [];
+  const watcher = {
+    id: "killed",
+    kind: "always" as const,
+    source: "",
+    monitor: () => ({ onCrash: ({ state }: RunningProcess<SmallRaft>) => void killed.push(state.role) }),
+  };
+  const faults = [2000, 4000].map((atMs) => ({ kind: "kill" as const, target: "leader", atMs, downMs: 100 }));
+  runScenario({ ...suite, properties: [watcher] }, { ...scenarios[0]!, faults });
+  expect(killed).toEqual(["leader", "leader"]);
+});
+
+test("a campaign without a commit has not tested the log", () => {
+  const processes = { a: { id: "a", peers: ["b"] }, b: { id: "b", peers: ["a"] } };
+  const suite = simulate<SmallRaft>("idle", {
+    machine: smallRaft,
+    processes,
+    raft: ({ state }) => state,
+    properties: [],
+  });
+  expect(campaign(suite, 10).problems).toEqual([
+    "unreached: raft-sometimes-entry-committed",
+    "unreached: raft-sometimes-election-after-commit",
+  ]);
+});
