@@ -6,8 +6,10 @@ import { sliceProperties } from "./network/index.ts";
 import { nodeProperties } from "./node/index.ts";
 import { appsProperties } from "./workloads/apps/index.ts";
 import { batchProperties } from "./workloads/batch/index.ts";
-import { workloadProperties } from "./workloads/index.ts";
+import { rareSituations, workloadProperties } from "./workloads/index.ts";
 import { lifecycleProperties } from "./workloads/lifecycle/index.ts";
+
+reading(CLUSTER_STATE, rareSituations);
 
 /**
  * The safety and liveness properties of a control plane and its nodes. If one event violates several, the first in this

@@ -1,12 +1,12 @@
 import type { Entry, Index, Log, Term } from "../../models/raft/types.ts";
 import { IndexWindow } from "./index-window.ts";
-import { describeEntry, entryAt, firstChange, lastIndex, sameEntry, termAt } from "./log.ts";
+import { describeEntry, entryAt, firstChange, lastIndex, sameEntry, termAt, UNREPORTED_TERM } from "./log.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /** An entry that some log has or had at an index. There are several at an index on which leaders disagreed. */
 interface Seen {
   readonly entry: Entry;
-  /** The term of the entry before it; -1: unknown. */
+  /** The term of the entry before it. */
   readonly prevTerm: Term;
   readonly member: string;
   readonly next: Seen | undefined;
@@ -43,8 +43,7 @@ export const logMatching: RaftProperty = {
           `index ${index} of term ${entry.term} is ${describeEntry(entry)} at ${process.id}, but ${describeEntry(known.entry)} at ${known.member}`,
           { index, term: entry.term, members: [known.member, process.id], entries: [known.entry, entry] },
         );
-      // A user's Raft does not tell the term of its last compacted entry.
-      else if (known.prevTerm !== prevTerm && Math.min(known.prevTerm, prevTerm) >= 0)
+      else if (known.prevTerm !== prevTerm && known.prevTerm !== UNREPORTED_TERM && prevTerm !== UNREPORTED_TERM)
         context.violate(
           `${known.member} and ${process.id} both have index ${index} of term ${entry.term}, but after an entry of term ${known.prevTerm} and of term ${prevTerm}`,
           { index, term: entry.term, members: [known.member, process.id], prevTerms: [known.prevTerm, prevTerm] },

@@ -5,6 +5,9 @@
 import { at, firstDifference } from "../../models/kernel/index.ts";
 import type { Configuration, Entry, Index, Log, Snapshot, Term } from "../../models/raft/types.ts";
 
+/** The `prevTerm` of a log in a user's Raft, which does not report the term of its last compacted entry. */
+export const UNREPORTED_TERM: Term = -2;
+
 export function lastIndex(log: Log): Index {
   return log.prevIndex + log.entries.length;
 }

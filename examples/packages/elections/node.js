@@ -28,9 +28,14 @@ for (const peer of PEERS.split(",").filter((name) => name !== HOSTNAME))
     socket.send(JSON.stringify({ from: HOSTNAME, call: serial, packet }), 4000, peer);
   });
 
+const ROLES = { [LifeRaft.LEADER]: "leader", [LifeRaft.CANDIDATE]: "candidate" };
+
 /** What the simulation sees. */
 export const status = {
-  get leadsIn() {
-    return raft.state === LifeRaft.LEADER ? raft.term : null;
+  get term() {
+    return raft.term;
+  },
+  get role() {
+    return ROLES[raft.state] ?? "follower";
   },
 };

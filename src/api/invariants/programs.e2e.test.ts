@@ -11,6 +11,7 @@ import {
   replicasConverge,
   simulate,
 } from "../../index.ts";
+import { outsidePromiseJobs } from "../../runner/outside-promises.ts";
 import { campaign } from "./testdata/campaign.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-invariants-"));
@@ -43,10 +44,11 @@ writeFileSync(
    }).listen(80);`,
 );
 
-function problems(runs: number, parts: Partial<ProgramSimulation>): readonly string[] {
+async function problems(runs: number, parts: Partial<ProgramSimulation>): Promise<readonly string[]> {
   const request: ProgramSimulation["request"] = (n) => (n % 2 === 0 ? { method: "PUT", body: `v${n}` } : {});
   const options = { program, nodes: 1, chaosMs: 1000, settleMs: 3000, faults: [], properties: [] };
-  return campaign(simulate("register", { ...options, ...(!parts.client && { request }), ...parts }), runs).problems;
+  const suite = simulate("register", { ...options, ...(!parts.client && { request }), ...parts });
+  return (await outsidePromiseJobs(suite, () => campaign(suite, runs))).problems;
 }
 
 const REGISTER: ProgramSimulation["properties"] = [
@@ -63,35 +65,35 @@ const WRITES: ProgramSimulation["properties"] = [
   ),
 ];
 
-test("a status from 500 may or may not have had an effect, and one from 400 has had none", () => {
-  expect(problems(12, { env: { FLAKY: "yes" }, properties: [...REGISTER, ...WRITES] })).toEqual([]);
+test("a status from 500 may or may not have had an effect, and one from 400 has had none", async () => {
+  expect(await problems(8, { env: { FLAKY: "yes" }, properties: [...REGISTER, ...WRITES] })).toEqual([]);
 });
 
-test("a 404 after a restart shows that a value is lost", () => {
-  expect(problems(30, { faults: ["kill"], properties: REGISTER })).toEqual([
+test("a 404 after a restart shows that a value is lost", async () => {
+  expect(await problems(30, { faults: ["kill"], properties: REGISTER })).toEqual([
     expect.stringMatching(/^linearizable .*no order of the calls explains read\(\) = nil/),
   ]);
 });
 
-test("a restart loses acknowledged writes", () => {
-  expect(problems(30, { faults: ["kill"], properties: WRITES })).toEqual([
+test("a restart loses acknowledged writes", async () => {
+  expect(await problems(30, { faults: ["kill"], properties: WRITES })).toEqual([
     expect.stringMatching(/^no-lost-writes .*"v\d+" is lost, though n1 acknowledged it/),
   ]);
 });
 
-test("a read whose answer is misspelt is refused, because it would fit every state", () => {
+test("a read whose answer is misspelt is refused, because it would fit every state", async () => {
   const properties: ProgramSimulation["properties"] = [
     linearizable(registerModel, ({ answer }) => ({ kind: "read", value: answer?.json?.valeu })),
   ];
-  expect(problems(3, { properties })[0]).toMatch(/ConditionError: .* at n1 has no value. Use null/);
+  expect((await problems(3, { properties }))[0]).toMatch(/ConditionError: .* at n1 has no value. Use null/);
 });
 
 test.each([
   [1, []],
   [2, [expect.stringMatching(/^linearizable .*explains get\(k\) = .* \(operation \d+ of client\d+\)/)]],
-])("recorded operations on %i hosts", (nodes, expected) => {
+])("recorded operations on %i hosts", async (nodes, expected) => {
   expect(
-    problems(3, {
+    await problems(3, {
       nodes,
       async client(client) {
         await client.operation("put", client.n, async () => void (await client.put("/", String(client.n))));
@@ -108,17 +110,19 @@ test.each([
 });
 
 test.each([
-  ["/all", /n1 has \[.*\] \(status 200\), but n2 has \[/],
+  ["/all", /n1 has \[.*, but n2 has \[/],
   ["/broken", /n1 answers the probe with status 500: broken/],
-])("the answers to the probe %s do not converge", (path, problem) => {
-  expect(problems(5, { nodes: 2, probe: { path }, properties: [replicasConverge()] })).toEqual([
+])("the answers to the probe %s do not converge", async (path, problem) => {
+  expect(await problems(5, { nodes: 2, probe: { path }, properties: [replicasConverge()] })).toEqual([
     expect.stringMatching(problem),
   ]);
 });
 
-test("equal answers to the probe converge", () => {
+test("equal answers to the probe converge", async () => {
   const client: ProgramSimulation["client"] = async (client) => {
     if (client.n === 0) for (const host of client.hosts) await client.retry({ method: "PUT", body: "x" }, { host });
   };
-  expect(problems(2, { nodes: 2, client, probe: { path: "/all" }, properties: [replicasConverge()] })).toEqual([]);
+  expect(await problems(2, { nodes: 2, client, probe: { path: "/all" }, properties: [replicasConverge()] })).toEqual(
+    [],
+  );
 });

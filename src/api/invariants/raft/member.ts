@@ -1,15 +1,15 @@
 /** A member of a user's Raft, in the form in which the properties of the Raft model read one. */
 import { appendAll, emptyVector, type MachineTypes, take } from "../../../../models/kernel/index.ts";
 import type { Entry, Index, Log, Term } from "../../../../models/raft/types.ts";
-import { entryAt, lastIndex } from "../../../../properties/raft/log.ts";
+import { entryAt, lastIndex, UNREPORTED_TERM } from "../../../../properties/raft/log.ts";
 import type { Member, MemberState } from "../../../../properties/raft/raft-property.ts";
 import { samePlainData } from "../../../checkers/plain-data.ts";
 import type { ProcessView } from "../../../simulator/system.ts";
 import { identityOf } from "../functions.ts";
 import type { CheckedStatus, RaftLogEntry } from "./status.ts";
 
-/** The term before the first entry of a log is never known. */
-const EMPTY_LOG: Log = { prevIndex: -1, prevTerm: -1, entries: emptyVector() };
+/** A log may count from 0. */
+const EMPTY_LOG: Log = { prevIndex: -1, prevTerm: UNREPORTED_TERM, entries: emptyVector() };
 
 function stateOf(role: MemberState["role"], currentTerm: Term, log: Log, commitIndex: Index): MemberState {
   // Only properties that read no other field are used for users.
@@ -127,7 +127,7 @@ function logOf(previous: Log, firstIndex: Index, entries: readonly RaftLogEntry[
     if (kept === length && lastIndex(previous) === prevIndex + length) return previous;
   }
   const rest = entries.slice(kept, length).map((entry, i) => known(kept + i) ?? entryOf(entry));
-  return { prevIndex, prevTerm: -1, entries: appendAll(take(previous.entries, kept), rest) };
+  return { prevIndex, prevTerm: UNREPORTED_TERM, entries: appendAll(take(previous.entries, kept), rest) };
 }
 
 function entryOf({ term, command }: RaftLogEntry): ShownEntry {
