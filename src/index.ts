@@ -48,6 +48,7 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
+export type { DeploymentOptions, SetupProgram } from "./api/deployment/options.ts";
 // A simulation: a machine, a program or a cluster, and its properties.
 export {
   always,
@@ -75,6 +76,7 @@ export {
   linearizable,
   type Model,
   noLostWrites,
+  type OperationFor,
   type OperationOf,
   type RaftLogEntry,
   type RaftOption,

@@ -7,7 +7,7 @@ import { quoteValue } from "../../narration/text.ts";
 import { isProgramConfig } from "../../sandbox/node/machine.ts";
 import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
 import { guardFunction, type InvariantOptions, mistake, nameIn } from "./functions.ts";
-import { type Attempt, type Model, modelOfAttempts, normalizeOperation } from "./models.ts";
+import { type Attempt, type Model, modelOfAttempts, normalizeOperation, type OperationFor } from "./models.ts";
 
 /** The options of {@link linearizable}. */
 export interface LinearizableOptions<T extends MachineTypes> extends InvariantOptions {
@@ -32,20 +32,21 @@ const CALLS_SHOWN = 8;
  * gives every answer (Herlihy and Wing 1990). It is checked at the end of a run.
  *
  *     linearizable(registerModel, ({ request, answer }) =>
- *       request.method === "PUT" ? { kind: "write", value: String(request.body) } : { kind: "read", value: answer?.body })
+ *       request.method === "PUT" ? { kind: "write", value: request.body } : { kind: "read", value: answer?.body })
  *
  * A call without an answer, or with a status from 500, may take effect at any later time or never. Its `answer` is
  * undefined here, and the model must then allow every result. A call with the status 404, 409 or 412 must fit the state,
  * and changes nothing. Other failed calls are left out.
  *
+ * @typeParam Given inferred; it keeps the literal types of the operations, such as their `kind`
  * @param operationOf a function of a call, or `{ operation: FUNCTION }` for the operations that clients have recorded
  */
-export function linearizable<T extends MachineTypes, State, Op>(
+export function linearizable<T extends MachineTypes, State, Op, const Given extends OperationFor<Op>>(
   model: Model<State, Op>,
   operationOf:
-    | OperationOf<ClientCall<T>, NoInfer<Op>>
+    | OperationOf<ClientCall<T>, Given>
     // biome-ignore lint/suspicious/noExplicitAny: only the user knows what a client records under each name
-    | { readonly operation: OperationOf<RecordedOperation<any, any>, NoInfer<Op>> },
+    | { readonly operation: OperationOf<RecordedOperation<any, any>, Given> },
   options: LinearizableOptions<T> = {},
 ): Property<T> {
   const name = nameIn(options, "linearizable", ["isUnknown", "stepsMax"]);
@@ -56,15 +57,15 @@ export function linearizable<T extends MachineTypes, State, Op>(
   const expected = "a function that gives the operation of a call, or { operation: FUNCTION }";
   const entriesOf =
     typeof operationOf === "function"
-      ? callsOf<T, Op>(
+      ? callsOf<T, Given>(
           guardFunction(name, expected, operationOf),
           guardFunction(name, "a function as isUnknown", options.isUnknown ?? (() => false)),
         )
-      : operationsOf<T, Op>(guardFunction(name, expected, operationOf?.operation));
+      : operationsOf<T, Given>(guardFunction(name, expected, operationOf?.operation));
   if (typeof operationOf !== "function" && options.isUnknown !== undefined)
     throw mistake(name, "isUnknown is about calls: a recorded operation is unknown if its function throws");
 
-  function toCall({ entry, label, op }: Mapped<Op>): Call<Attempt<Op>>[] {
+  function toCall({ entry, label, op }: Mapped<Given>): Call<Attempt<Op>>[] {
     if (op === null || op === undefined || op === false) return [];
     const normal = normalizeOperation<Op>(model, op, entry.outcome !== "unknown");
     if ("error" in normal) throw mistake(name, `the operation for ${label} ${normal.error}`);

@@ -57,8 +57,26 @@ test("without writes, no property has had anything to check", () => {
   expect(run(PROPERTIES, 3, undefined, false)).toEqual(ids.map((id) => `unreached: ${id}`));
 });
 
+test("types follow from the simulation and the model", () => {
+  type Op = { type: "add"; items: number[] } | { type: "count"; count: number | undefined };
+  const model = { initial: 0, step: (count: number, op: Op) => (op.type === "add" ? count + op.items.length : count) };
+  const properties: Simulation<Store>["properties"] = [
+    linearizable(model, ({ request, answer }) =>
+      request.kind === "add" ? { type: "add", items: [request.item] } : { type: "count", count: answer?.items?.length },
+    ),
+    // @ts-expect-error: the model has no such operation
+    linearizable(model, () => ({ type: "remove" }), { name: "wrong operation" }),
+    // @ts-expect-error: the state has no such field
+    replicasConverge(({ state }) => state.itemz),
+  ];
+  // Neither a model that allows every answer nor a misspelt field can pass.
+  expect(run(properties, 2)).toEqual(
+    ["linearizable", "wrong-operation", "replicas-converge"].map((id) => `unreached: ${id}`),
+  );
+});
+
 test("a search that gives up is undecided", () => {
-  const adds = linearizable<Store, readonly number[], Parameters<typeof list.step>[1]>(
+  const adds: Simulation<Store>["properties"][number] = linearizable(
     list,
     ({ request, host }) => host === "a" && request.kind === "add" && { add: request.item, items: undefined },
     { stepsMax: 1 },

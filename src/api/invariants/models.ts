@@ -1,7 +1,7 @@
 /** The models with which `linearizable` compares a history: ours, or a user's. */
 import type { SequentialModel } from "../../checkers/history.ts";
-import { kvModel } from "../../checkers/models/kv.ts";
-import { casRegisterModel, registerModel } from "../../checkers/models/register.ts";
+import { type KvOp, kvModel } from "../../checkers/models/kv.ts";
+import { type CasRegisterOp, casRegisterModel, registerModel } from "../../checkers/models/register.ts";
 import { isObject } from "../../checkers/plain-data.ts";
 import { quoteValue, truncate } from "../../narration/text.ts";
 import { guardFunction, identityOf, mistake } from "./functions.ts";
@@ -13,6 +13,13 @@ import { guardFunction, identityOf, mistake } from "./functions.ts";
  */
 export type Model<State, Op> = Pick<SequentialModel<State, Op>, "initial" | "step"> &
   Partial<SequentialModel<State, Op>>;
+
+/** An operation as a user writes it for a model. Our models take any plain data as a key or a value. */
+export type OperationFor<Op> = Op extends CasRegisterOp | KvOp
+  ? { readonly [Field in keyof Op]: Field extends "kind" | "ok" ? Op[Field] : unknown }
+  : DeepReadonly<Op>;
+
+type DeepReadonly<T> = unknown extends T ? T : { readonly [Field in keyof T]: DeepReadonly<T[Field]> };
 
 /** An operation, and whether it was refused: then its answer must fit, but it has changed nothing. */
 export interface Attempt<Op> {
@@ -77,9 +84,13 @@ const FIELDS = new Map<unknown, OperationFields>([
  * An operation as one of our models needs it, or what is wrong with it. These models take an undefined answer for an
  * unknown one, which fits every state. They compare strings, so other values become JSON.
  */
-export function normalizeOperation<Op>(model: object, op: Op, isAnswered: boolean): { op: Op } | { error: string } {
+export function normalizeOperation<Op>(
+  model: object,
+  op: unknown,
+  isAnswered: boolean,
+): { op: Op } | { error: string } {
   const kinds = FIELDS.get(model);
-  if (kinds === undefined) return { op };
+  if (kinds === undefined) return { op: op as Op };
   const kind = isObject(op) ? String(op["kind"]) : "";
   if (!Object.hasOwn(kinds, kind))
     return { error: `is ${quoteValue(op)}: expected an object whose kind is one of ${Object.keys(kinds).join(", ")}` };

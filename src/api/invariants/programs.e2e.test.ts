@@ -54,7 +54,7 @@ async function problems(runs: number, parts: Partial<ProgramSimulation>): Promis
 const REGISTER: ProgramSimulation["properties"] = [
   linearizable(registerModel, ({ request, answer }) =>
     request.method === "PUT"
-      ? { kind: "write", value: String(request.body) }
+      ? { kind: "write", value: request.body }
       : { kind: "read", value: answer?.status === 404 ? null : answer?.body },
   ),
 ];

@@ -79,7 +79,7 @@ function program(bug?: Bug) {
   return simulate("program", {
     program: new URL("../testdata/raft-program.ts", import.meta.url),
     nodes: 3,
-    env: { BUG: bug },
+    env: { BUG: bug ?? "" },
     raft: ({ state }) => state.exports?.node.state,
     properties: [],
   });
