@@ -188,6 +188,14 @@ describe("the setup", () => {
     expect(Number.parseInt(own[2]!, 10) - Number.parseInt(own[0]!, 10)).toBe(100);
   });
 
+  test("names a service whose end has made it fail", () => {
+    const options = {
+      services: { db: { program: file(`throw new Error("bad config");`) } },
+      setup: [file("process.exit(1);")],
+    };
+    expect(run("", {}, options).verdict).toMatchObject({ reason: expect.stringMatching(/service db .* bad config/) });
+  });
+
   test.each([
     [`console.log("no such table"); process.exitCode = 1;`, "ended with exit code 1: no such table"],
     ["setInterval(() => {}, 10_000);", "has not ended after 120 s"],

@@ -18,7 +18,12 @@ export function setupOf(
   jobs: ReadonlyMap<ProcessId, SetupProgram>,
 ): Setup<ProgramTypes> {
   let output: string[] = [];
+  let failedService: string | null = null;
   const keep = ({ id, state }: ProcessView<ProgramTypes>) => {
+    if (!jobs.has(id) && state.exitCode !== null) {
+      const why = state.printed.find((line) => line.startsWith("Uncaught ")) ?? `exit code ${state.exitCode}`;
+      failedService ??= `the service ${id} ended during the setup: ${truncateMiddle(why, 600)}`;
+    }
     if (!jobs.has(id) || state.printed.length === 0) return;
     const lines = state.printed.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("at "));
     output = [...output, ...lines].slice(-LINES_MAX);
@@ -35,6 +40,7 @@ export function setupOf(
     onStep: keep,
     failureOf({ id, state: { exitCode }, config }) {
       if (exitCode === 0) return null;
+      if (failedService !== null) return failedService;
       const { program, args = [] } = jobs.get(id)!;
       const name = [String(program).split("/").at(-1), ...args].join(" ");
       const blocker = firstUnsupportedCallOrStall(config);

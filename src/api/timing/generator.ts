@@ -49,7 +49,7 @@ export function programRuns(
       };
       const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), one] as const);
       const rest = long.reduce((left, [parts]) => left - parts, PARTS);
-      return fc.noBias(weighted([rest, { gapMs: 0, observeMs: 0 }], ...long)).chain(run);
+      return fc.noBias(weighted<Omit<LongRun, "share">>([rest, { gapMs: 0, observeMs: 0 }], ...long)).chain(run);
     },
   };
 }
