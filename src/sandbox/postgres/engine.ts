@@ -110,7 +110,8 @@ class Engine {
     this.#files = new DataFiles(this.#module.FS, PGDATA);
     this.#files.unpack(template);
     this.#files.drawFrom(draw);
-    for (const name of LIBRARIES)
+    const ofSchema = new TextDecoder().decode(this.#module.FS.readFile("/pglite/libraries")).split(" ");
+    for (const name of [...LIBRARIES, ...ofSchema.filter(Boolean)])
       this.#module._dlopen(this.#module.stringToNewUTF8(`/pglite/lib/postgresql/${name}.so`), RTLD_NOW | RTLD_GLOBAL);
     this.#files.libraries.clear();
     this.#unstarted = this.#save();

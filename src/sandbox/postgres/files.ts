@@ -159,7 +159,12 @@ export class DataFiles {
       return readFile(path, options);
     };
     const operations = this.#fs.lookupPath(`${this.#root}/PG_VERSION`).node.stream_ops;
-    const { write } = operations;
+    const { read, write } = operations;
+    // That is how `dlopen` reads a library.
+    operations.read = (stream, ...rest) => {
+      if (stream.node.name.endsWith(".so")) this.libraries.add(stream.node.name);
+      return read(stream, ...rest);
+    };
     operations.write = (stream, from, offset, length, position, canOwn) => {
       const { node } = stream;
       if (this.journal !== null && SEGMENT.test(node.name))

@@ -1,13 +1,16 @@
 // What a simulated Postgres cannot do, in the words of a report. The server reports each as an unsupported call.
+import type { Fields, Rows } from "./protocol.ts";
 
 const PREFIX = "postgres.";
+
+export const INSTALL_HINT =
+  "Install Postgres 14 or later (apt install postgresql, dnf install postgresql-server, brew install postgresql)";
 
 const GAPS = {
   concurrentTransactions:
     "had to queue transactions, because PGlite has one session. Races between them cannot be found that way. " +
-    "Install Postgres 14 or later (apt install postgresql, dnf install postgresql-server, brew install postgresql), " +
-    'or accept this limit with postgres({ engine: "pglite" })',
-  session: "got a statement that needs a session of its own, and PGlite has only one. Install Postgres 14 or later",
+    `${INSTALL_HINT}, or accept this limit with postgres({ engine: "pglite" })`,
+  session: `got a statement that needs a session of its own, and PGlite has only one. ${INSTALL_HINT}`,
   superuser: "got a statement that needs a superuser, which could reach outside the simulation",
   extension: "was asked for an extension that is not installed",
   statistics: "was asked for its statistics or locks, whose times and process ids differ from run to run",
@@ -21,6 +24,16 @@ const GAPS = {
 /** The name of a gap, as `allowUnsupported` has it. */
 export function gapName(kind: keyof typeof GAPS, detail?: string): string {
   return `${PREFIX}${kind}${detail === undefined ? "" : `: ${detail}`}`;
+}
+
+const NEEDS_SUPERUSER = /superuser|_server_(files|program)|denied (to set parameter|for function (pg|lo)_)/i;
+
+/** The gap that has caused an error which a real deployment would not give; null for any other error. */
+export function gapBehind({ C: code, M: text = "", D: detail = "", H: hint = "" }: Fields): string | null {
+  if (code === "42501" && NEEDS_SUPERUSER.test(text + detail + hint)) return gapName("superuser", text);
+  const [, name, file] =
+    /^extension "(.*)" is not available|^could not open extension .*\/(.*)\.control/.exec(text) ?? [];
+  return (name ?? file) === undefined ? null : gapName("extension", name ?? file);
 }
 
 /** Why a run is undecided after an unsupported call; null if it is not one of Postgres. */
@@ -37,4 +50,10 @@ export function explainPostgresGap(host: string, name: string): string | null {
 export function explainProbeFailure(host: string, state: unknown): string | null {
   const failure = (state as { exports?: { postgresProbeError?: unknown } } | null)?.exports?.postgresProbeError;
   return typeof failure === "string" ? `the probe of ${host} fails, so properties see no rows: ${failure}` : null;
+}
+
+/** How either engine tells the simulated process what properties have to know. */
+export interface Observers {
+  onProbe(rows: Rows, error?: string): void;
+  onGap(name: string): void;
 }

@@ -1,76 +1,74 @@
-import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname, join, resolve } from "node:path";
-import process from "node:process";
-import { fileURLToPath } from "node:url";
-import { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "../node/bundle.ts";
-import type { ResidentProgram } from "../node/resident.ts";
+import { printable } from "../../narration/text.ts";
+import { SOURCE_EXTENSION } from "../node/bundle.ts";
+import type { Resident } from "../node/resident.ts";
 import type { Service } from "../service.ts";
+import { embeddedResident, findPglite, PGLITE_PACKAGE } from "./embedded.ts";
+import { INSTALL_HINT } from "./gaps.ts";
+import { findInstallation } from "./native/binaries.ts";
+import { nativeResident } from "./native/index.ts";
+import { PORT } from "./protocol.ts";
+import { readSchema } from "./schema.ts";
 import { formatPostgresMessage } from "./wording.ts";
 
 export interface PostgresOptions extends Pick<Service, "mayFail"> {
-  /** A file of SQL that makes the tables, and what is in them at the start of a run. */
-  readonly schema?: string | URL;
+  /** The SQL that makes the tables and rows with which each run starts: a file, a folder of migrations, or a list. */
+  readonly schema?: string | URL | readonly (string | URL)[];
   /** A query that is made after each commit. Properties find its rows in `state.exports.rows`. */
   readonly probe?: string;
   /** The earlier name of `probe`. */
   readonly look?: string;
+  /**
+   * `postgres` runs the installed Postgres, whose transactions overlap. `pglite` runs one transaction at a time. Left
+   * out: the first if it is installed. Otherwise the second, and runs in which transactions meet are undecided.
+   */
+  readonly engine?: "postgres" | "pglite";
 }
-
-const PACKAGE = "@electric-sql/pglite";
-const TEMPLATE = fileURLToPath(new URL("./template.mjs", import.meta.url));
 
 /**
  * A real Postgres for {@link simulate}, at port 5432 of its host:
  *
  *     services: { db: postgres({ schema: "./schema.sql" }) }
  *
- * It needs the package `@electric-sql/pglite`.
+ * It needs an installed Postgres, or the package `@electric-sql/pglite`.
+ *
+ * @throws Error that names file and line of a mistake in the schema
  */
-export function postgres({ schema, look, probe = look, mayFail = true }: PostgresOptions = {}): Service {
-  const library = libraryOf();
-  const file = schema === undefined ? null : schema instanceof URL ? fileURLToPath(schema) : resolve(schema);
-  if (file !== null && !existsSync(file)) throw new Error(`${file}: there is no such schema`);
-  let engine: ResidentProgram | null = null;
+export function postgres({ schema, look, probe = look, mayFail = true, engine }: PostgresOptions = {}): Service {
+  if (engine !== undefined && engine !== "postgres" && engine !== "pglite")
+    throw new Error(`postgres: engine: expected "postgres" or "pglite", not ${printable(JSON.stringify(engine))}`);
+  const files = readSchema(schema);
+  const installed = engine === "pglite" ? null : findInstallation();
+  const library = findPglite();
+  if (installed === null && engine === undefined && library === null)
+    throw new Error(`postgres() needs an engine. ${INSTALL_HINT}, or run: npm install --save-dev ${PGLITE_PACKAGE}`);
+  const own = installed === null ? (engine ?? "pglite") : `postgres ${installed.major}`;
+
+  /** @param recorded the engine that a scenario names. Those without one are from when there was only PGlite */
+  function prepare(recorded: string | undefined): Resident {
+    const name = recorded ?? (engine === undefined && library !== null ? "pglite" : own);
+    if (name === "pglite") {
+      if (library !== null) return embeddedResident(library, files, engine === "pglite" || recorded === undefined);
+      throw new Error(`postgres() needs a package that is not installed: npm install --save-dev ${PGLITE_PACKAGE}`);
+    }
+    const [isKnown, major] = /^postgres(?: (\d+))?$/.exec(name) ?? [];
+    if (!isKnown) throw new Error(`system.engines: expected "postgres" or "pglite", not "${printable(name)}"`);
+    const installation = (major === undefined ? null : findInstallation(Number(major))) ?? findInstallation();
+    if (installation === null) throw new Error(`the engine "${name}" is not installed. ${INSTALL_HINT}`);
+    return nativeResident(installation, files);
+  }
+
+  // Whoever defines a simulation learns at once of a mistake in the schema.
+  const residents = new Map<string | undefined, Resident>([[own, prepare(own)]]);
   return {
     program: new URL(`./server${SOURCE_EXTENSION}`, import.meta.url),
     env: probe === undefined ? {} : { LOOK: probe },
     mayFail,
+    port: PORT,
+    engine: own,
     wording: formatPostgresMessage,
-    resident() {
-      engine ??= {
-        program: new URL(`./engine${SOURCE_EXTENSION}`, import.meta.url),
-        env: { PGLITE: `/app${library}`, TEMPLATE: `/app${templateOf(library, file)}` },
-      };
-      return engine;
+    resident(recorded) {
+      if (!residents.has(recorded)) residents.set(recorded, prepare(recorded));
+      return residents.get(recorded)!;
     },
   };
-}
-
-/** The directory with the files of Postgres. */
-function libraryOf(): string {
-  try {
-    return dirname(createRequire(import.meta.url).resolve(PACKAGE));
-  } catch {
-    throw new Error(`postgres() needs a package that is not installed: npm install --save-dev ${PACKAGE}`);
-  }
-}
-
-/** The files of a database with this schema. They are made when the schema, or the version of Postgres, is new. */
-function templateOf(library: string, schema: string | null): string {
-  const hash = createHash("sha256")
-    .update(readFileSync(TEMPLATE))
-    .update(readFileSync(join(library, "pglite.wasm")));
-  const empty = join(BUNDLE_DIRECTORY, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
-  if (schema !== null) hash.update(readFileSync(schema));
-  const file = join(BUNDLE_DIRECTORY, `${hash.digest("hex").slice(0, 24)}.postgres`);
-  if (existsSync(file)) return file;
-  createAtomically(file, (draft) => {
-    const args = [TEMPLATE, draft, empty, ...(schema === null ? [] : [schema])];
-    const { status, stderr, error } = spawnSync(process.execPath, args, { encoding: "utf8" });
-    if (status !== 0) throw new Error(stderr || String(error));
-  });
-  return file;
 }

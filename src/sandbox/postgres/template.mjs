@@ -1,14 +1,21 @@
-// template.mjs OUTPUT EMPTY [SCHEMA]: the files of a new Postgres cluster with a schema, as one file. Every engine
-// starts from them. Creating a cluster takes five seconds, so an archive of an empty one is kept as the file EMPTY.
+// template.mjs OUTPUT EMPTY: the files of a new PGlite cluster with the schema on the standard input, as one file.
+// Every engine starts from them.
+// Creating a cluster takes five seconds, so an archive of an empty one is kept as the file EMPTY.
 // It is JavaScript because Node runs it as a process of its own, without a loader.
 //
 // The same schema gives the same bytes: a run must not depend on when and where its template was made.
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { readFile, rename, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import process from "node:process";
 
-const [output, empty, schema] = process.argv.slice(2);
+const [output, empty] = process.argv.slice(2);
+/** @type {{ path: string, sql: string, statements: [start: number, end: number][] }[]} */
+const schema = JSON.parse(readFileSync(0, "utf8"));
+
+/** Their files go into the template, so that programs can create them, too. */
+const EXTENSIONS =
+  "btree_gin btree_gist citext cube fuzzystrmatch hstore intarray ltree pg_trgm pgcrypto tablefunc unaccent uuid_ossp";
 
 globalThis.Date = new Proxy(Object.assign(Date, { now: () => 0 }), {
   construct: (RealDate, given) => Reflect.construct(RealDate, given.length > 0 ? given : [0]),
@@ -66,19 +73,45 @@ if (!existsSync(empty)) {
 }
 // The same random numbers, whether the archive was there or not.
 state = 1;
-const database = await PGlite.create({ loadDataDir: new Blob([await readFile(empty)]) });
+const extensions = Object.fromEntries(
+  await Promise.all(
+    EXTENSIONS.split(" ").map(async (name) => [name, (await import(`@electric-sql/pglite/contrib/${name}`))[name]]),
+  ),
+);
+const database = await PGlite.create({ loadDataDir: new Blob([await readFile(empty)]), extensions });
 const { FS } = database.Module;
-try {
-  if (schema !== undefined) await database.exec(await readFile(schema, "utf8"));
-} catch (error) {
-  const { position, message } = /** @type {Error & { position?: string }} */ (error);
-  const before = (await readFile(schema, "utf8")).slice(0, Number(position ?? 0));
-  const place = position === undefined ? schema : `${schema}:${before.split("\n").length}`;
-  process.stderr.write(`${place}: ${message}`);
-  process.exit(1);
+for (const { path, sql, statements } of schema) {
+  /** @type {(offset: number, message: string) => never} */
+  const fail = (offset, message) => {
+    process.stderr.write(`${path}:${sql.slice(0, offset).split("\n").length}: ${message}`);
+    process.exit(1);
+  };
+  for (const [start, end] of statements) {
+    const statement = sql.slice(start, end);
+    try {
+      if (/^copy\b[^;]*\bfrom\s+stdin\b/i.test(statement)) throw new Error("no data is read here: use INSERT");
+      await database.exec(statement);
+    } catch (error) {
+      const { position = "1", message } = /** @type {Error & { position?: string }} */ (error);
+      fail(start + [...statement].slice(0, Number(position) - 1).join("").length, message);
+    }
+  }
+  if (database.isInTransaction()) fail(sql.trimEnd().length, "the file ends inside a transaction");
+  await database.exec("RESET ALL");
 }
+const { rows } = await database.query(
+  "SELECT DISTINCT probin FROM pg_proc WHERE probin <> '' AND oid >= 16384 ORDER BY 1",
+);
+const libraries = rows.map((row) => /** @type {{ probin: string }} */ (row).probin.replace("$libdir/", ""));
 await database.close();
-const files = [...filesIn(PGlite.paths.PGDATA)];
+const isOfExtension = new RegExp(`/(${EXTENSIONS.replaceAll(" ", "|").replace("uuid_", "uuid-")}|_int)[.-][^/]*$`);
+const files = [
+  ...filesIn(PGlite.paths.PGDATA),
+  ...[...filesIn("/pglite/lib"), ...filesIn("/pglite/share")].filter(({ entry }) => isOfExtension.test(entry[0])),
+];
+// The engine loads these at its start.
+const list = Buffer.from(libraries.join(" "));
+files.push({ entry: ["/pglite/libraries", 0o644, list.length], bytes: list });
 const index = Buffer.from(JSON.stringify(files.map(({ entry }) => entry)));
 const length = Buffer.alloc(4);
 length.writeUInt32LE(index.length);

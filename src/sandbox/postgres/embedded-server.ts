@@ -1,0 +1,282 @@
+// PGlite for any client. Many connections share its one session: while one of them is in a transaction, the others
+// wait.
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
+import { createServer } from "node:net";
+import { Connection } from "./embedded-connection.ts";
+import type { engine as Engine, EngineHost } from "./engine.ts";
+import { gapBehind, gapName, type Observers } from "./gaps.ts";
+import {
+  buildMessage,
+  errorIn,
+  errorMessage,
+  errorWith,
+  fieldsOf,
+  joinMessages,
+  type Message,
+  PORT,
+  parseMessages,
+  prefixStatementNames,
+  REQUEST_CODE,
+  rowsOf,
+  SYNC,
+  statusOf,
+  withSql,
+} from "./protocol.ts";
+import { rewriteSql } from "./rewrite.ts";
+import { quoteName, quoteString } from "./sql.ts";
+import {
+  parseTimeout,
+  SHOW_TIMEOUTS,
+  TIMEOUT_ERRORS,
+  TIMEOUT_NAMES,
+  TIMEOUT_PREFIX,
+  timeoutsIn,
+  withoutTimeoutPrefix,
+} from "./timeouts.ts";
+
+/** The `$resident` of the process. */
+export interface EmbeddedResident {
+  readonly engine: NonNullable<typeof Engine>;
+  /** False: PGlite is only the fallback, and a run in which a transaction has to wait for another is undecided. */
+  readonly mayQueue: boolean;
+}
+
+const LOG = "/data/postgres.log";
+/** Statements that need a session of their own, or wait for more from the client in the middle of a query. */
+const CANNOT = /\bpg_(try_)?advisory_(un)?lock(_shared|_all)?\b|\bcopy\b[^;]*\bfrom\s+stdin\b/i;
+const MAY_SET = /(^|;)\s*(set|reset|discard)\s|\bset_config\b/i;
+const IDLE_TIMEOUT = "idle_in_transaction_session_timeout";
+const NO_SETTINGS: ReadonlyMap<string, string> = new Map();
+
+export function serveEmbedded(resident: EmbeddedResident, probe: string | null, observers: Observers): void {
+  const server = new EmbeddedServer(resident, probe, observers);
+  let serial = 0;
+  createServer((socket) => {
+    const connection = new Connection(socket, `${(++serial).toString(36)}:`, resident.engine.greeting);
+    server.connections.add(connection);
+    socket.on("data", (bytes) => server.receive(connection, bytes));
+    socket.on("error", () => {});
+    socket.on("close", () => server.leave(connection));
+  }).listen(PORT);
+}
+
+class EmbeddedServer {
+  readonly connections = new Set<Connection>();
+  readonly #resident: EmbeddedResident;
+  readonly #probe: string | null;
+  readonly #observers: Observers;
+  readonly #owner: EngineHost;
+  /** Whether something was written since the last probe. */
+  #hasChanged = true;
+  /** The connection that is in a transaction, or in the middle of a request. */
+  #holder: Connection | null = null;
+  /** Its transaction is open, or its statement sleeps. */
+  #isInTransaction = false;
+  /** The end of its `pg_sleep`, or of its time to be idle. */
+  #timer: NodeJS.Timeout | undefined;
+  #isAsleep = false;
+  /** Those that have asked something, in the order in which they did. */
+  readonly #waiting: Connection[] = [];
+  /** The settings that the session has now, as JSON. Null: they are unknown. */
+  #applied: string | null = null;
+  /** The holder may have changed them. */
+  #mayHaveSet = false;
+
+  constructor(resident: EmbeddedResident, probe: string | null, observers: Observers) {
+    this.#resident = resident;
+    this.#probe = probe;
+    this.#observers = observers;
+    const hadLog = existsSync(LOG);
+    const log = openSync(LOG, "a");
+    const append = (entry: Uint8Array) => {
+      this.#hasChanged = true;
+      writeSync(log, entry);
+    };
+    this.#owner = {
+      clock: { date: () => Date.now(), monotonic: () => performance.now() },
+      random: (bytes) => void crypto.getRandomValues(bytes),
+      log: hadLog ? readFileSync(LOG) : new Uint8Array(0),
+      journal: { append, sync: () => fsyncSync(log) },
+    };
+    if (!hadLog) {
+      // The file itself has to survive a power failure, too.
+      fsyncSync(log);
+      closeSync(openSync("/data", "r"));
+    }
+    resident.engine.open(this.#owner);
+    this.#runProbe();
+  }
+
+  receive(connection: Connection, bytes: Buffer): void {
+    const isNew = connection.asked.length === 0;
+    connection.take(bytes);
+    if (isNew && connection.asked.length > 0 && this.#holder !== connection) this.#waiting.push(connection);
+    this.#work();
+  }
+
+  leave(connection: Connection): void {
+    this.connections.delete(connection);
+    connection.asked.length = 0;
+    if (this.#waiting.includes(connection)) this.#waiting.splice(this.#waiting.indexOf(connection), 1);
+    if (this.#holder !== connection) return;
+    clearTimeout(this.#timer);
+    this.#holder = null;
+    this.#isInTransaction = this.#isAsleep = false;
+    this.#applied = null;
+    this.#send([SYNC]);
+    this.#query("ROLLBACK");
+    this.#work();
+  }
+
+  #work(): void {
+    for (;;) {
+      const next: Connection | undefined = this.#holder ?? this.#waiting.shift();
+      if (next === undefined || next.asked.length === 0 || this.#isAsleep) break;
+      this.#answer(next);
+    }
+    if (this.#isInTransaction && this.#waiting.length > 0 && !this.#resident.mayQueue)
+      this.#observers.onGap(gapName("concurrentTransactions"));
+  }
+
+  /** Answers what a connection has asked up to the end of a request. */
+  #answer(connection: Connection): void {
+    const { asked } = connection;
+    const end = asked.findIndex(({ kind }) => kind === "Q" || kind === "S");
+    const batch = asked.splice(0, end === -1 ? asked.length : end + 1);
+    clearTimeout(this.#timer);
+    if (this.#holder === null) this.#apply(connection.settings);
+    this.#holder = connection;
+    const texts = batch.flatMap(({ sql }) => sql ?? []);
+    for (const sql of texts) connection.noteListening(sql);
+    const refused = texts.find((sql) => CANNOT.test(sql));
+    const answers =
+      refused === undefined
+        ? this.#send(batch.map((one) => this.#prepare(one, connection)))
+        : this.#refuse(refused, end !== -1);
+    // A prepared statement may be run without its text.
+    connection.hasSet ||= texts.some((sql) => MAY_SET.test(sql));
+    this.#mayHaveSet ||= connection.hasSet && (texts.length === 0 || texts.some((sql) => MAY_SET.test(sql)));
+    const isSleep = (message: Message) => message.kind === "N" && fieldsOf(message).C === REQUEST_CODE;
+    const sleepMs = answers
+      .filter(isSleep)
+      .reduce((sum, one) => sum + 1000 * Number(fieldsOf(one).M!.split(" ")[1]), 0);
+    const finish = () =>
+      this.#finish(
+        connection,
+        answers.filter((message) => !isSleep(message)),
+      );
+    if (sleepMs === 0) finish();
+    else this.#sleep(sleepMs, finish);
+  }
+
+  #sleep(sleepMs: number, finish: () => void): void {
+    this.#isAsleep = this.#isInTransaction = true;
+    const wake = () => {
+      this.#isAsleep = false;
+      finish();
+      this.#work();
+    };
+    this.#timer = setTimeout(wake, Math.min(sleepMs, 2 ** 31 - 1));
+  }
+
+  #prepare(message: Message, { name }: Connection): Message {
+    const { sql, gaps } = /_timeout/i.test(message.sql ?? "")
+      ? rewriteSql(message.sql!, false)
+      : { sql: null, gaps: [] };
+    for (const gap of gaps) this.#observers.onGap(gap);
+    const rewritten = sql === null ? message : withSql(message, Buffer.from(sql));
+    return { kind: message.kind, bytes: prefixStatementNames(rewritten, name) };
+  }
+
+  #finish(connection: Connection, answers: readonly Message[]): void {
+    const own = answers
+      .filter(({ kind }) => kind !== "A")
+      .map((one) => (one.kind === "T" ? withoutTimeoutPrefix(one) : one));
+    connection.socket.write(joinMessages(own));
+    const error = errorIn(own);
+    const gap = error && gapBehind(error);
+    if (gap !== null) this.#observers.onGap(gap);
+    const status = statusOf(own);
+    if (status !== null) this.#isInTransaction = status !== "I";
+    if (status === "I") this.#release(connection, own);
+    // A notification goes to whoever listens, whichever connection has caused it.
+    for (const { bytes } of answers.filter(({ kind }) => kind === "A")) {
+      const channel = bytes.toString("utf8", 9, bytes.indexOf(0, 9));
+      for (const { channels, socket } of this.connections) if (channels.has(channel)) socket.write(bytes);
+    }
+    if (status === "I") this.#runProbe();
+    else if (status !== null) this.#limitIdleTime(connection, status);
+  }
+
+  /** Its transaction has ended. What it has set and listens to is kept for it, and the session is free again. */
+  #release(connection: Connection, answer: readonly Message[]): void {
+    if (connection.settleListening(answer)) {
+      const channels = new Set([...this.connections].flatMap((one) => [...one.channels]));
+      this.#query([...channels].map((channel) => `LISTEN ${quoteName(channel)};`).join(""));
+    }
+    if (this.#mayHaveSet) {
+      const set = this.#query("SELECT name, current_setting(name) AS value FROM pg_settings WHERE source = 'session'");
+      const timeouts = Object.entries(timeoutsIn(this.#send(SHOW_TIMEOUTS))).filter(([, value]) => value !== "0");
+      connection.keepSettings([
+        ...rowsOf(joinMessages(set)).map(({ name, value }) => [String(name), String(value)] as const),
+        ...timeouts.map(([name, value]) => [TIMEOUT_PREFIX + name, value] as const),
+      ]);
+      this.#applied = null;
+    }
+    this.#mayHaveSet = false;
+    this.#holder = null;
+    if (connection.asked.length > 0) this.#waiting.push(connection);
+  }
+
+  #limitIdleTime(connection: Connection, status: string): void {
+    const isKnown = !this.#mayHaveSet || status === "E";
+    const value = isKnown
+      ? connection.settings.get(TIMEOUT_PREFIX + IDLE_TIMEOUT)
+      : timeoutsIn(this.#send(SHOW_TIMEOUTS))[IDLE_TIMEOUT];
+    const limitMs = parseTimeout(value);
+    if (!Number.isFinite(limitMs)) return;
+    this.#timer = setTimeout(() => {
+      connection.socket.end(errorWith(TIMEOUT_ERRORS[IDLE_TIMEOUT]).bytes);
+      connection.hasEnded = true;
+      this.leave(connection);
+    }, limitMs);
+  }
+
+  /** Gives the session the settings of one connection. */
+  #apply(settings: ReadonlyMap<string, string>): void {
+    const wanted = JSON.stringify([...settings]);
+    if (wanted === this.#applied) return;
+    this.#applied = wanted;
+    this.#query(`RESET ALL; ${TIMEOUT_NAMES.map((name) => `SET ${TIMEOUT_PREFIX}${name} = 0;`).join("")}`);
+    for (const [name, value] of settings)
+      this.#query(`SELECT set_config(${quoteString(name)}, ${quoteString(value)}, false)`);
+  }
+
+  /** An error ends the transaction, too. */
+  #refuse(sql: string, isWhole: boolean): readonly Message[] {
+    const status = this.#query("SELECT 1 / 0").at(-1)!;
+    const what = CANNOT.exec(sql)![0].replace(/\s+/g, " ");
+    if (!this.#resident.mayQueue) this.#observers.onGap(gapName("session", what));
+    const error = errorMessage(`${what} cannot be simulated: all connections share one session of Postgres`);
+    return isWhole ? [error, status] : [error];
+  }
+
+  #runProbe(): void {
+    if (this.#probe === null || !this.#hasChanged) return;
+    this.#hasChanged = false;
+    this.#apply(NO_SETTINGS);
+    const answer = this.#query(this.#probe);
+    const error = errorIn(answer);
+    if (error === null) this.#observers.onProbe(rowsOf(joinMessages(answer)));
+    else this.#observers.onProbe([], error.M ?? "");
+  }
+
+  #query(sql: string): readonly Message[] {
+    return this.#send([buildMessage("Q", sql)]);
+  }
+
+  #send(messages: readonly Message[]): readonly Message[] {
+    const answer = this.#resident.engine.query(this.#owner, new Uint8Array(joinMessages(messages)));
+    return parseMessages(Buffer.from(answer), false).messages;
+  }
+}

@@ -1,0 +1,72 @@
+// The engine PGlite, as the thread of a simulation sees it.
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "../node/bundle.ts";
+import { loadResident, type Resident } from "../node/resident.ts";
+import type { EmbeddedResident } from "./embedded-server.ts";
+import { REQUEST_CODE } from "./protocol.ts";
+import type { SchemaFile } from "./schema.ts";
+import { splitStatements } from "./sql.ts";
+import { TIMEOUT_ERRORS, TIMEOUT_PREFIX } from "./timeouts.ts";
+
+export const PGLITE_PACKAGE = "@electric-sql/pglite";
+const TEMPLATE = fileURLToPath(new URL("./template.mjs", import.meta.url));
+
+/** The clock stands still during a query. So `pg_sleep` returns at once, and tells us to hold back the answer. */
+const SLEEP = `
+ALTER FUNCTION pg_catalog.pg_sleep(float8) RENAME TO seatrial_real_pg_sleep;
+CREATE FUNCTION pg_catalog.pg_sleep(seconds float8) RETURNS void LANGUAGE plpgsql STRICT AS $$
+DECLARE
+  setting text := current_setting('${TIMEOUT_PREFIX}statement_timeout', true);
+  seconds_max float8 := nullif(extract(epoch FROM regexp_replace(nullif(setting, ''), '\\d$', '\\& ms')::interval), 0);
+BEGIN
+  RAISE INFO USING ERRCODE = '${REQUEST_CODE}', MESSAGE = 'sleep ' || greatest(0, least(seconds, seconds_max));
+  IF seconds > seconds_max THEN RAISE query_canceled USING MESSAGE = '${TIMEOUT_ERRORS.statement_timeout.M}'; END IF;
+END $$;
+CREATE OR REPLACE FUNCTION pg_catalog.pg_sleep_for(interval) RETURNS void LANGUAGE sql STRICT
+  AS 'SELECT pg_sleep(extract(epoch FROM $1))';
+CREATE OR REPLACE FUNCTION pg_catalog.pg_sleep_until(timestamptz) RETURNS void LANGUAGE sql STRICT
+  AS 'SELECT pg_sleep_for($1 - clock_timestamp())';`;
+
+/** The directory with the files of PGlite; null if it is not installed. */
+export function findPglite(): string | null {
+  try {
+    return dirname(createRequire(import.meta.url).resolve(PGLITE_PACKAGE));
+  } catch {
+    return null;
+  }
+}
+
+/** Makes the template of a schema, unless an earlier command has. Throws if the schema has a mistake. */
+export function embeddedResident(library: string, schema: readonly SchemaFile[], mayQueue: boolean): Resident {
+  const program = new URL(`./engine${SOURCE_EXTENSION}`, import.meta.url);
+  const env = { PGLITE: `/app${library}`, TEMPLATE: `/app${templateOf(library, schema)}` };
+  return (host): EmbeddedResident => {
+    const { engine } = loadResident(host, { program, env }) as Pick<EmbeddedResident, "engine">;
+    return { engine, mayQueue };
+  };
+}
+
+function templateOf(library: string, schema: readonly SchemaFile[]): string {
+  const hash = createHash("sha256")
+    .update(readFileSync(TEMPLATE))
+    .update(readFileSync(join(library, "pglite.wasm")));
+  const empty = join(BUNDLE_DIRECTORY, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
+  hash.update(JSON.stringify([SLEEP, ...schema.map(({ sql }) => sql)]));
+  const file = join(BUNDLE_DIRECTORY, `${hash.digest("hex").slice(0, 24)}.postgres`);
+  if (existsSync(file)) return file;
+  const files = [...schema, { path: "pg_sleep", sql: SLEEP }].map(({ path, sql }) => {
+    return { path, sql, statements: splitStatements(sql).map(({ start, end }) => [start, end]) };
+  });
+  createAtomically(file, (draft) => {
+    const options = { encoding: "utf8", input: JSON.stringify(files) } as const;
+    const { status, stderr, error } = spawnSync(process.execPath, [TEMPLATE, draft, empty], options);
+    if (status !== 0) throw new Error(stderr || String(error));
+  });
+  return file;
+}

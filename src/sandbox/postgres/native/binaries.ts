@@ -1,0 +1,83 @@
+// Finds an installed Postgres. Only its programs are used: never its servers, data or configuration.
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { delimiter, dirname, isAbsolute, join } from "node:path";
+import process from "node:process";
+
+/** The first version that notifies listeners before it acknowledges the commit. */
+export const VERSION_MIN = 14;
+
+export interface Installation {
+  /** The directory with `postgres` and `initdb`. */
+  readonly directory: string;
+  /** As `postgres --version` prints it. */
+  readonly version: string;
+  readonly major: number;
+  /** Who runs it, if we are root: Postgres refuses root. Not `postgres`, who owns the machine's real databases. */
+  readonly account: { readonly uid: number; readonly gid: number } | null;
+}
+
+/** Debian and Ubuntu, the PGDG packages for Red Hat and SUSE, Alpine, Homebrew, MacPorts and Postgres.app. */
+const PLACES: readonly (readonly [parent: string, name: RegExp, below: string])[] = [
+  ["/usr/lib/postgresql", /^\d+$/, "bin"],
+  ["/usr", /^pgsql-\d+$/, "bin"],
+  ["/usr/lib", /^postgresql\d+$/, "bin"],
+  ["/usr/libexec", /^postgresql\d+$/, ""],
+  ["/opt/homebrew/opt", /^postgresql(@\d+)?$/, "bin"],
+  ["/usr/local/opt", /^postgresql(@\d+)?$/, "bin"],
+  ["/home/linuxbrew/.linuxbrew/opt", /^postgresql(@\d+)?$/, "bin"],
+  ["/opt/local/lib", /^postgresql\d+$/, "bin"],
+  ["/Applications/Postgres.app/Contents/Versions", /^\d+$/, "bin"],
+  ["/usr/local", /^pgsql$/, "bin"],
+];
+
+/** All that Postgres gets of our environment. So no `PG*` variable reaches it. */
+export function serverEnvironment(): NodeJS.ProcessEnv {
+  const { PATH = "", LD_LIBRARY_PATH } = process.env;
+  return { PATH: `/usr/bin:/bin:${PATH}`, LC_ALL: "C", TZ: "UTC", ...(LD_LIBRARY_PATH && { LD_LIBRARY_PATH }) };
+}
+
+/** Those of the environment first, then the newest of each place. */
+function candidates(): readonly string[] {
+  const { PATH = "", CONDA_PREFIX, SEATRIAL_POSTGRES_BIN: only } = process.env;
+  if (only !== undefined) return [only];
+  const newestFirst = (a: string, b: string) => b.localeCompare(a, "en", { numeric: true });
+  const placed = PLACES.flatMap(([parent, name, below]) =>
+    (existsSync(parent) ? readdirSync(parent) : [])
+      .filter((entry) => name.test(entry))
+      .sort(newestFirst)
+      .map((entry) => join(parent, entry, below)),
+  );
+  return [...PATH.split(delimiter), ...(CONDA_PREFIX ? [join(CONDA_PREFIX, "bin")] : []), ...placed];
+}
+
+function unprivilegedAccount(): Installation["account"] {
+  if (process.geteuid?.() !== 0) return null;
+  const idOf = (flag: string) => Number(spawnSync("id", [flag, "nobody"], { encoding: "utf8" }).stdout) | 0 || 65_534;
+  return { uid: idOf("-u"), gid: idOf("-g") };
+}
+
+const inspected = new Map<string, Installation | null>();
+
+/** Null if it has no server that we may run. */
+function inspect(candidate: string): Installation | null {
+  if (!isAbsolute(candidate) || !existsSync(join(candidate, "postgres"))) return null;
+  const directory = dirname(realpathSync(join(candidate, "postgres")));
+  if (!existsSync(join(directory, "initdb"))) return null;
+  const account = unprivilegedAccount();
+  const options = { ...account, cwd: "/", env: serverEnvironment(), encoding: "utf8" } as const;
+  const version = spawnSync(join(directory, "postgres"), ["--version"], options).stdout?.trim() ?? "";
+  const major = Number(/\(PostgreSQL\) (\d+)/.exec(version)?.[1]);
+  return major >= VERSION_MIN ? { directory, version, major, account } : null;
+}
+
+/** The first installation, or the first of a major version. The server needs Unix sockets and signals. */
+export function findInstallation(major?: number): Installation | null {
+  if (process.platform === "win32") return null;
+  for (const candidate of candidates()) {
+    if (!inspected.has(candidate)) inspected.set(candidate, inspect(candidate));
+    const found = inspected.get(candidate)!;
+    if (found !== null && (major === undefined || found.major === major)) return found;
+  }
+  return null;
+}

@@ -1,0 +1,228 @@
+// A real Postgres in lock step with a simulation. Only one session runs at a time, until it is idle, waits for a lock
+// or sleeps. So transactions overlap as the simulation decides, and the same run gives the same answers.
+import { createHash } from "node:crypto";
+import { gapName } from "../gaps.ts";
+import { buildMessage, errorIn, type Fields, joinMessages, rowsOf, SYNC, statusOf } from "../protocol.ts";
+import { presentGap, rewriteSql } from "../rewrite.ts";
+import { Backend } from "./backend.ts";
+import type { Clock, Event, Outcome } from "./calls.ts";
+import { OWNER } from "./catalog.ts";
+import { type Cluster, SUPERUSER } from "./cluster.ts";
+import { blockersOf, cycleThrough, lockWaits } from "./locks.ts";
+import type { Doubt } from "./requests.ts";
+import { CANCELED, Session, type Surroundings } from "./session.ts";
+
+const CANCEL_REQUEST = 80_877_102;
+const LOCK_NOT_AVAILABLE = "55P03";
+/** date, time, timestamp, timestamptz and timetz. */
+const TIME_TYPES = [1082, 1083, 1114, 1184, 1266];
+/** The process id of the first connection is one more. */
+const PID_BASE = 1000;
+
+/** One start of the simulated server. */
+export class LockStep implements Surroundings {
+  nowMs = 0;
+  readonly #cluster: Cluster;
+  /** A superuser's session, which asks the lock manager. It runs nothing that a program or the probe has written. */
+  readonly #monitor: Backend;
+  /** It reads as the owner, and gives up instead of waiting for a lock. */
+  #reader: Backend | null = null;
+  /** By their connections. */
+  readonly #sessions = new Map<number, Session>();
+  readonly #virtualPids = new Map<number, number>();
+  readonly #seed: number;
+  readonly #probe: string | null;
+  #isProbeDue = true;
+  #draws = 0;
+  #calendar = { ms: Number.NaN, reads: 0 };
+  #gaps: string[] = [];
+
+  private constructor(cluster: Cluster, monitor: Backend, seed: number, probe: string | null) {
+    this.#cluster = cluster;
+    this.#monitor = monitor;
+    this.#seed = seed;
+    const rewritten = probe === null ? null : rewriteSql(probe);
+    this.#probe = rewritten?.sql ?? null;
+    this.#gaps.push(...(rewritten?.gaps ?? []));
+  }
+
+  static async start(cluster: Cluster, seed: number, probe: string | null): Promise<LockStep> {
+    await cluster.start();
+    // A program may have changed the defaults of the database.
+    const settings = { search_path: "pg_catalog", default_transaction_isolation: "read committed" };
+    const monitor = await Backend.open(cluster, SUPERUSER, { ...settings, default_transaction_read_only: "off" });
+    return new LockStep(cluster, monitor, seed, probe);
+  }
+
+  /** @param isRecovered whether the server will start again from its log */
+  async crash(isRecovered: boolean): Promise<void> {
+    try {
+      // A commit writes out the whole log. Otherwise real time would decide how far sequences and ids have got.
+      if (isRecovered) await this.#monitor.query("SELECT pg_logical_emit_message(true, 'seatrial', '')");
+      await this.#cluster.stop("crash");
+    } finally {
+      for (const { backend } of this.#sessions.values()) backend.dispose();
+      this.#monitor.dispose();
+      this.#reader?.dispose();
+    }
+  }
+
+  async handle(event: Event, { nowMs, calendarMs }: Clock): Promise<Outcome> {
+    this.nowMs = nowMs;
+    if (calendarMs !== this.#calendar.ms) this.#calendar = { ms: calendarMs, reads: 0 };
+    if (event.kind === "open") this.#open(event.connection, Buffer.from(event.bytes, "latin1"));
+    else if (event.kind === "data") this.#sessions.get(event.connection)?.inbox.add(Buffer.from(event.bytes, "latin1"));
+    else if (event.kind === "close") this.#sessions.get(event.connection)?.inbox.close();
+    await this.#runSessions();
+    const probed = await this.#runProbe();
+    const output: Outcome["output"][number][] = [];
+    let dueMs = Number.POSITIVE_INFINITY;
+    for (const [connection, { output: messages, wait, backend }] of this.#sessions) {
+      const ends = wait === null;
+      if (ends || messages.length > 0)
+        output.push({ connection, bytes: joinMessages(messages.splice(0)).toString("latin1"), ends });
+      dueMs = Math.min(dueMs, wait?.dueMs ?? dueMs);
+      if (!ends) continue;
+      backend.dispose();
+      this.#sessions.delete(connection);
+    }
+    return { output, dueMs: Number.isFinite(dueMs) ? dueMs : null, probed, gaps: this.#gaps.splice(0) };
+  }
+
+  #open(connection: number, bytes: Buffer): void {
+    if (bytes.readInt32BE(4) === CANCEL_REQUEST) {
+      const session = bytes.length < 16 ? undefined : this.#sessions.get(bytes.readInt32BE(8) - PID_BASE);
+      if (session !== undefined && session.key === bytes.readInt32BE(12)) session.interrupt(CANCELED);
+      return;
+    }
+    const backend = new Backend(this.#cluster);
+    this.#sessions.set(connection, new Session(this, backend, PID_BASE + connection, { kind: "startup", bytes }));
+  }
+
+  /** Runs the sessions that can go on, in a random order, until all of them wait. */
+  async #runSessions(): Promise<void> {
+    const sessions = [...this.#sessions.values()];
+    for (let granted: readonly Session[] = []; ; granted = await this.#granted(sessions)) {
+      const ready = sessions.filter((session) => session.isReady || granted.includes(session));
+      if (ready.length === 0) return;
+      const next = ready[ready.length === 1 ? 0 : Math.floor(this.random() * ready.length)]!;
+      await next.resume();
+      this.#virtualPids.set(next.backend.pid, next.pid);
+      // One that waits may have committed earlier statements of its request.
+      if (!next.mayHaveCommitted && next.wait?.kind !== "lock" && next.wait?.kind !== "sleep") continue;
+      next.mayHaveCommitted = false;
+      this.#isProbeDue = true;
+      for (const session of sessions) await session.collectNotifications();
+    }
+  }
+
+  /** The suspended sessions that have got their locks. */
+  async #granted(sessions: readonly Session[]): Promise<readonly Session[]> {
+    const waiting = sessions.filter(({ wait }) => wait?.kind === "lock");
+    const blocked = await this.#blockedAmong(waiting);
+    return waiting.filter((session) => !blocked.includes(session));
+  }
+
+  async #blockedAmong(sessions: readonly Session[]): Promise<readonly Session[]> {
+    if (sessions.length === 0) return [];
+    const blockers = await blockersOf(
+      this.#monitor,
+      sessions.map(({ backend }) => backend.pid),
+    );
+    // `CREATE INDEX CONCURRENTLY` may wait for the very query that asks.
+    const isLasting = (pid: number) => pid !== this.#monitor.pid;
+    return sessions.filter(({ backend }) => blockers.get(backend.pid)!.some(isLasting));
+  }
+
+  async isBlocked(session: Session): Promise<boolean> {
+    return this.#sessions.size > 1 && (await this.#blockedAmong([session])).length > 0;
+  }
+
+  async findDeadlock(session: Session): Promise<Fields | null> {
+    const pidOf = (pid: number) => this.virtualPid(pid);
+    const waits = (await lockWaits(this.#monitor))
+      .map(({ pid, holder, lock }) => ({ pid: pidOf(pid), holder: pidOf(holder), lock }))
+      .sort((a, b) => a.holder - b.holder);
+    const cycle = cycleThrough(session.pid, waits);
+    if (cycle !== null) {
+      const lines = cycle.map((w) => `Process ${w.pid} waits for ${w.lock}; blocked by process ${w.holder}.`);
+      return { C: "40P01", M: "deadlock detected", D: lines.join("\n"), H: "See server log for query details." };
+    }
+    // The session that has closed another cycle will find that one.
+    if (waits.some(({ pid }) => cycleThrough(pid, waits) !== null)) return null;
+    const graph = await blockersOf(
+      this.#monitor,
+      [...this.#sessions.values()].map(({ backend }) => backend.pid),
+    );
+    const edges = [...graph].flatMap(([pid, holders]) => holders.map((holder) => ({ pid, holder })));
+    if (cycleThrough(session.backend.pid, edges) !== null) this.reportGap(gapName("lockQueue"));
+    return null;
+  }
+
+  /** The probe runs while all sessions stand still, so it blocks nobody. If it would wait, it is tried again later. */
+  async #runProbe(): Promise<Outcome["probed"]> {
+    if (this.#probe === null || !this.#isProbeDue) return null;
+    const reader = await this.#openReader();
+    const nowUs = this.#calendar.ms * 1000 + this.#calendar.reads;
+    reader.tell({ transactionUs: nowUs, statementUs: nowUs, clockUs: nowUs, pid: PID_BASE, nonce: 0 });
+    const answer = await reader.ask([buildMessage("Q", this.#probe)]);
+    if (statusOf(answer) !== "I") await reader.query("ROLLBACK");
+    const error = errorIn(answer);
+    if (error?.C === LOCK_NOT_AVAILABLE) return null;
+    this.#isProbeDue = false;
+    return error === null ? { rows: rowsOf(joinMessages(answer)) } : { rows: [], error: error.M ?? "" };
+  }
+
+  async #openReader(): Promise<Backend> {
+    if (this.#reader !== null) return this.#reader;
+    const settings = { default_transaction_isolation: "read committed", default_transaction_read_only: "on" };
+    this.#reader = await Backend.open(this.#cluster, OWNER, { ...settings, client_encoding: "UTF8" });
+    // The timer runs only during a wait, and no wait can end before it.
+    await this.#reader.query("SET seed = 0; SET lock_timeout = 1");
+    return this.#reader;
+  }
+
+  /** Asks Postgres for the type of a value such as 'now'. If it cannot tell, the value counts as a time. */
+  async resolveDoubt({ sql, parameter, value }: Doubt): Promise<void> {
+    const parse = buildMessage("P", "", Buffer.from(`${sql}\0\0\0`, "latin1"));
+    const answer = await (await this.#openReader()).ask([parse, buildMessage("D", "S"), SYNC]);
+    const types = answer.find(({ kind }) => kind === "t")?.bytes;
+    const at = 7 + 4 * parameter;
+    const error = errorIn(answer);
+    // "Could not determine data type of parameter": a literal is text there.
+    if (error?.C === "42P18") return;
+    if (types === undefined || at >= types.length || TIME_TYPES.includes(types.readInt32BE(at)))
+      this.reportGap(presentGap(value));
+  }
+
+  async roleOf(user: string): Promise<string> {
+    const roles = await this.#monitor.query("SELECT rolname FROM pg_roles WHERE rolcanlogin AND NOT rolsuper");
+    return roles.some(({ rolname }) => rolname === user) ? user : OWNER;
+  }
+
+  interrupt(pid: number, error: Fields): void {
+    this.#sessions.get(pid - PID_BASE)?.interrupt(error);
+  }
+
+  virtualPid(realPid: number): number {
+    return this.#virtualPids.get(realPid) ?? 0;
+  }
+
+  readCalendarUs(): number {
+    return this.#calendar.ms * 1000 + Math.min(this.#calendar.reads++, 999);
+  }
+
+  random(): number {
+    return (
+      createHash("sha1")
+        .update(`${this.#seed} ${this.#draws++}`)
+        .digest()
+        .readUIntBE(0, 6) /
+      2 ** 48
+    );
+  }
+
+  reportGap(name: string): void {
+    this.#gaps.push(name);
+  }
+}

@@ -1,0 +1,372 @@
+// One connection of a program. It runs only when `lockstep.ts` resumes it, and until it has to wait.
+import { gapBehind, gapName } from "../gaps.ts";
+import {
+  buildMessage,
+  errorWith,
+  type Fields,
+  FLUSH,
+  fieldsOf,
+  type Message,
+  parametersOf,
+  REQUEST_CODE,
+  SYNC,
+  statusOf,
+  stringsOf,
+} from "../protocol.ts";
+import {
+  parseTimeout,
+  SHOW_TIMEOUTS,
+  settingsIn,
+  TIMEOUT_ERRORS,
+  type TimeoutName,
+  type Timeouts,
+  timeoutsIn,
+  withoutTimeoutPrefix,
+} from "../timeouts.ts";
+import type { Backend } from "./backend.ts";
+import { REAL_LIMIT_MS } from "./cluster.ts";
+import { type Doubt, Inbox, type Request } from "./requests.ts";
+
+/** What a session needs of the server around it. */
+export interface Surroundings {
+  /** Virtual time: milliseconds since some moment. */
+  readonly nowMs: number;
+  /** Microseconds of the calendar. Each call gives a new value. */
+  readCalendarUs(): number;
+  random(): number;
+  /** The role as which a user is connected. */
+  roleOf(user: string): Promise<string>;
+  isBlocked(session: Session): Promise<boolean>;
+  /** The error for a session that has waited for `deadlock_timeout`, or null if it is in no deadlock. */
+  findDeadlock(session: Session): Promise<Fields | null>;
+  resolveDoubt(doubt: Doubt): Promise<void>;
+  /** `pg_cancel_backend` and `pg_terminate_backend`. */
+  interrupt(pid: number, error: Fields): void;
+  /** The process id that programs know for a real one. */
+  virtualPid(realPid: number): number;
+  reportGap(name: string): void;
+}
+
+/** `commit`: a statement outside a transaction block has run, and is not yet committed. */
+export interface Wait {
+  readonly kind: "client" | "lock" | "sleep" | "commit";
+  readonly dueMs: number;
+}
+
+export const CANCELED: Fields = { C: "57014", M: "canceling statement due to user request" };
+const TERMINATED: Fields = { S: "FATAL", C: "57P01", M: "terminating connection due to administrator command" };
+
+const NEVER = Number.POSITIVE_INFINITY;
+/** Postgres's default. Only a superuser may change it. */
+const DEADLOCK_TIMEOUT_MS = 1000;
+/** A commit waits for the disk for up to this long. Meanwhile, other statements do not see what it has written. */
+const COMMIT_MS_MAX = 5;
+/** Real time after which we ask whether a silent backend waits for a lock. It has no effect on a run. */
+const [POLL_MS_MIN, POLL_MS_MAX] = [3, 24];
+
+/** Parse, Bind, Close, Describe and Execute each get exactly one of the second messages, unless they fail. */
+const [ANSWERED, COMPLETIONS] = [new Set("PBCDE"), new Set("123TnCIs")];
+
+export class Session {
+  /** Null: it runs, or has ended. */
+  wait: Wait | null = { kind: "client", dueMs: Number.NEGATIVE_INFINITY };
+  /** For its client. */
+  readonly output: Message[] = [];
+  readonly inbox = new Inbox();
+  readonly backend: Backend;
+  /** What programs see as its process id, and the key for cancel requests. */
+  readonly pid: number;
+  readonly key: number;
+  /** Whether it may have committed something since this was last reset. */
+  mayHaveCommitted = false;
+  readonly #around: Surroundings;
+  /** Of the last ReadyForQuery: idle, in a transaction, or in a failed one. */
+  #status = "I";
+  /** The client has begun a request of the extended protocol, and has not yet sent its Sync. */
+  #isInRequest = false;
+  /** After an error, Postgres ignores messages up to that Sync. */
+  #isSkipping = false;
+  /** The kind of message that began a `COPY … FROM STDIN`, while the data is due. */
+  #copying: "Q" | "E" | null = null;
+  #listens = false;
+  #timeouts: Timeouts = {};
+  /** The current transaction has touched a timeout, which its end may undo. */
+  #hasTouchedTimeouts = false;
+  #request: Request | null = null;
+  #transaction = { us: 0, ms: 0 };
+  #statement = { us: 0, ms: 0 };
+  #interruption: Fields | null = null;
+  #proceed: () => void;
+  #yield: { resolve(): void; reject(error: unknown): void } | null = null;
+
+  constructor(around: Surroundings, backend: Backend, pid: number, startup: Message) {
+    this.#around = around;
+    this.backend = backend;
+    this.pid = pid;
+    this.key = Math.floor(around.random() * 2 ** 31);
+    this.#proceed = () =>
+      void this.#serve(startup).then(
+        () => this.#yield!.resolve(),
+        (error) => this.#yield!.reject(error),
+      );
+  }
+
+  /** Whether it can go on. For a lock that was granted, only Postgres knows. */
+  get isReady(): boolean {
+    if (this.wait === null) return false;
+    if (this.#interruption !== null || this.wait.dueMs <= this.#around.nowMs) return true;
+    return this.wait.kind === "client" && this.inbox.nextLength(this.#copying !== null) > 0;
+  }
+
+  /** Runs it until it waits again, or has ended. */
+  resume(): Promise<void> {
+    this.wait = null;
+    return new Promise((resolve, reject) => {
+      this.#yield = { resolve, reject };
+      this.#proceed();
+    });
+  }
+
+  /** Ends its statement if that waits, or with a FATAL error its connection. */
+  interrupt(error: Fields): void {
+    if (error.S === "FATAL" || this.wait?.kind === "lock" || this.wait?.kind === "sleep") this.#interruption = error;
+  }
+
+  /** Postgres signals listeners before it acknowledges a commit, and they send what they have before a ReadyForQuery. */
+  async collectNotifications(): Promise<void> {
+    if (!this.#listens || this.wait?.kind !== "client" || this.#status !== "I" || this.#isInRequest) return;
+    this.#deliver((await this.backend.ask([SYNC])).filter(({ kind }) => kind !== "Z"));
+  }
+
+  #pause(kind: Wait["kind"], dueMs: number): Promise<void> {
+    this.wait = { kind, dueMs };
+    return new Promise((resolve) => {
+      this.#proceed = resolve;
+      this.#yield!.resolve();
+    });
+  }
+
+  async #serve(startup: Message): Promise<void> {
+    await this.#logIn(startup);
+    while (!this.backend.isClosed) {
+      const idle = this.#status === "I" ? "idle_session_timeout" : "idle_in_transaction_session_timeout";
+      const limit = this.#firstLimit(this.#isInRequest ? {} : { [idle]: this.#around.nowMs });
+      await this.#pause("client", limit.dueMs);
+      const hasRequest = this.inbox.nextLength(this.#copying !== null) > 0;
+      if (this.#interruption === null && hasRequest) await this.#perform(this.inbox.take(this.#copying !== null));
+      else {
+        this.#interruption ??= limit.error;
+        this.#deliver(await this.#exchange([], () => false));
+      }
+    }
+  }
+
+  async #logIn(startup: Message): Promise<void> {
+    const parameters = parametersOf(startup);
+    if (parameters.has("replication")) this.#around.reportGap(gapName("superuser", "replication"));
+    const settings = settingsIn(parameters);
+    this.#deliver(await this.backend.logIn(await this.#around.roleOf(parameters.get("user") ?? ""), settings));
+    if (this.backend.isClosed) return;
+    await this.backend.query(`SET seed = ${this.#around.random().toFixed(15)}`);
+    await this.#readTimeouts();
+  }
+
+  async #readTimeouts(): Promise<void> {
+    const answer = await this.backend.ask(SHOW_TIMEOUTS);
+    this.#deliver(answer.filter(({ kind }) => kind === "A"));
+    this.#timeouts = timeoutsIn(answer);
+    for (const [name, value] of Object.entries(this.#timeouts))
+      if (Number.isNaN(parseTimeout(value))) this.#around.reportGap(gapName("timeout", `${name} = ${value}`));
+  }
+
+  async #perform(request: Request): Promise<void> {
+    const around = this.#around;
+    const end = request.messages.at(-1)!;
+    if (end.kind === "X") return this.#deliver(await this.#exchange([end], () => false));
+    if (this.#isSkipping && end.kind !== "S") return;
+    const messages = this.#isSkipping ? [end] : request.messages;
+    for (const gap of request.gaps) around.reportGap(gap);
+    for (const doubt of request.doubts) await around.resolveDoubt(doubt);
+    this.#request = request;
+    this.#listens ||= request.listens;
+    this.#timeouts = { ...this.#timeouts, ...request.leadingTimeouts };
+    this.#hasTouchedTimeouts ||= request.mentionsTimeout;
+    this.#statement = { us: around.readCalendarUs(), ms: around.nowMs };
+    if (this.#status === "I" && !this.#isInRequest) this.#transaction = this.#statement;
+    this.#isInRequest = true;
+
+    const answer = await this.#answer(messages, this.#status === "I" && request.writes && !this.#isSkipping);
+    this.#deliver(answer);
+    const last = answer.at(-1);
+    const tags = answer.filter(({ kind }) => kind === "C").map((message) => stringsOf(message, 1)[0]);
+    if (tags.includes("COMMIT")) this.#transaction = this.#statement;
+    this.#copying = last?.kind !== "G" ? null : (this.#copying ?? (end.kind === "Q" ? "Q" : "E"));
+    if (last?.kind === "Z") {
+      this.#status = statusOf(answer)!;
+      this.#isInRequest = this.#isSkipping = false;
+    }
+    const hasEnded = tags.includes("COMMIT") || (last?.kind === "Z" && this.#status === "I");
+    this.mayHaveCommitted ||= hasEnded;
+    if (last?.kind !== "Z" || this.#status === "E" || !this.#hasTouchedTimeouts) return;
+    if (hasEnded || request.mentionsTimeout || tags.includes("ROLLBACK")) await this.#readTimeouts();
+    this.#hasTouchedTimeouts = this.#status !== "I";
+  }
+
+  /** @param commits whether the request writes in a transaction of its own */
+  async #answer(messages: readonly Message[], commits: boolean): Promise<readonly Message[]> {
+    const end = messages.at(-1)!;
+    if (end.kind === "Q" && commits && messages.length === 1) return this.#queryAndCommit(end);
+    if (end.kind !== "H" && this.#copying !== "E" && !(end.kind === "S" && commits)) return this.#untilReady(messages);
+    // Without a Sync, the answer has no ReadyForQuery, and a transaction of its own stays open.
+    const body = end.kind === "S" ? messages.slice(0, -1) : messages;
+    let due = this.#copying === "E" ? 1 : body.filter(({ kind }) => ANSWERED.has(kind)).length;
+    if (due === 0) return [];
+    const answer = await this.#exchange(
+      [...body, FLUSH],
+      ({ kind }) => kind === "E" || (COMPLETIONS.has(kind) && --due === 0),
+    );
+    const last = answer.at(-1)?.kind;
+    if (this.backend.isClosed || last === "G" || (last !== "E" && end.kind !== "S")) return answer;
+    if (last !== "E") await this.#awaitCommit();
+    // Postgres sends an error before it releases the locks. The answer to a Sync comes after that.
+    const ready = await this.#untilReady([SYNC]);
+    if (end.kind === "S") return [...answer, ...ready];
+    this.#isSkipping = true;
+    return [...answer, ...ready.filter(({ kind }) => kind !== "Z")];
+  }
+
+  /** A simple query would commit at once. In a block, its commit can take time. */
+  async #queryAndCommit(query: Message): Promise<readonly Message[]> {
+    const begun = await this.#untilReady([buildMessage("Q", "BEGIN"), query], 2);
+    const answer = begun.slice(begun.findIndex(({ kind }) => kind === "Z") + 1).filter(({ kind }) => kind !== "Z");
+    if (this.backend.isClosed) return answer;
+    if (statusOf(begun) === "T") await this.#awaitCommit();
+    // In a transaction that has failed, this is a rollback.
+    const ended = (await this.#untilReady([buildMessage("Q", "COMMIT")])).filter(({ kind }) => kind !== "C");
+    // A statement whose commit fails is not reported as complete.
+    if (ended.some(({ kind }) => kind === "E") && answer.at(-1)?.kind === "C") answer.pop();
+    return [...answer, ...ended];
+  }
+
+  #awaitCommit(): Promise<void> {
+    return this.#pause("commit", this.#around.nowMs + 1 + Math.floor(this.#around.random() * COMMIT_MS_MAX));
+  }
+
+  #untilReady(messages: readonly Message[], count = 1): Promise<readonly Message[]> {
+    let due = count;
+    return this.#exchange(messages, ({ kind }) => kind === "Z" && --due === 0);
+  }
+
+  /**
+   * Sends messages, and returns the answer up to its last message, a request for the data of a `COPY`, or the end of
+   * the connection. In between, the session pauses whenever its backend waits for a lock or sleeps.
+   */
+  async #exchange(messages: readonly Message[], isLast: (message: Message) => boolean): Promise<readonly Message[]> {
+    const { backend } = this;
+    const answer: Message[] = [];
+    /** The error that the backend was signalled to send. Until then, it may still look blocked. */
+    let awaited = this.#proceedBackend();
+    if (awaited === null) backend.send(messages);
+    let isFatal = messages[0]?.kind === "X";
+    for (let [pollMs, silentMs] = [POLL_MS_MIN, 0]; ; ) {
+      for (const [i, arrived] of backend.received.entries()) {
+        const fields = arrived.kind === "E" || arrived.kind === "N" ? fieldsOf(arrived) : null;
+        if (fields?.C === REQUEST_CODE) {
+          awaited ??= await this.#grant(fields.M ?? "");
+          continue;
+        }
+        const isError = arrived.kind === "E";
+        isFatal ||= isError && fields!.V !== "ERROR";
+        answer.push(
+          isError && awaited !== null ? errorWith({ ...awaited, ...(fields!.W && { W: fields!.W }) }) : arrived,
+        );
+        if (isFatal || !(arrived.kind === "G" || isLast(arrived))) continue;
+        backend.received.splice(0, i + 1);
+        return answer;
+      }
+      backend.received.length = 0;
+      if (backend.isClosed && !isFatal) throw new Error("a process of Postgres has ended unexpectedly");
+      if (backend.isClosed) return answer;
+      if (await backend.change(pollMs)) continue;
+      if (awaited === null && (await this.#around.isBlocked(this))) {
+        awaited = await this.#awaitLock();
+        [pollMs, silentMs] = [POLL_MS_MIN, 0];
+      } else [pollMs, silentMs] = [Math.min(2 * pollMs, POLL_MS_MAX), silentMs + pollMs];
+      if (silentMs > REAL_LIMIT_MS)
+        throw new Error(`a statement takes more than ${REAL_LIMIT_MS / 1000} s of real time`);
+    }
+  }
+
+  /** Lets the backend go on at the present virtual time. Returns the error with which it was interrupted, or null. */
+  #proceedBackend(): Fields | null {
+    const error = this.#interruption;
+    this.#interruption = null;
+    if (error !== null) this.backend.signal(error.S === "FATAL" ? "SIGTERM" : "SIGINT");
+    else {
+      const times = { transactionUs: this.#transaction.us, statementUs: this.#statement.us };
+      const nonce = Math.floor(this.#around.random() * 2 ** 52);
+      this.backend.tell({ ...times, clockUs: this.#around.readCalendarUs(), pid: this.pid, nonce });
+    }
+    return error;
+  }
+
+  /** Does what a function of `catalog.ts` has asked for. */
+  async #grant(request: string): Promise<Fields | null> {
+    const [verb, argument] = request.split(" ");
+    if (verb !== "sleep") {
+      this.#around.interrupt(Number(argument), verb === "cancel" ? CANCELED : TERMINATED);
+      return null;
+    }
+    const endMs = this.#around.nowMs + Number(argument) * 1000;
+    const limit = this.#firstLimit({ statement_timeout: this.#statement.ms });
+    await this.#pause("sleep", Math.min(endMs, limit.dueMs));
+    if (limit.dueMs < endMs) this.#interruption ??= limit.error;
+    return this.#proceedBackend();
+  }
+
+  /** The backend is suspended meanwhile. Otherwise all that get their locks from one commit would run at once. */
+  async #awaitLock(): Promise<Fields | null> {
+    const around = this.#around;
+    if (this.#request?.hasLateTimeout) around.reportGap(gapName("timeout", "SET in the middle of a query that waits"));
+    this.backend.signal("SIGSTOP");
+    const limit = this.#firstLimit({ statement_timeout: this.#statement.ms, lock_timeout: around.nowMs });
+    // As in Postgres, each wait is checked once.
+    for (let checkMs = around.nowMs + DEADLOCK_TIMEOUT_MS; this.#interruption === null; ) {
+      await this.#pause("lock", Math.min(checkMs, limit.dueMs));
+      if (this.#interruption !== null || !(await around.isBlocked(this))) break;
+      if (checkMs < limit.dueMs) this.#interruption = await around.findDeadlock(this);
+      else this.#interruption = limit.error;
+      checkMs = NEVER;
+    }
+    const error = this.#proceedBackend();
+    this.backend.signal("SIGCONT");
+    return error;
+  }
+
+  /** The timeout that strikes first, of those that run since the given times and that of the transaction. */
+  #firstLimit(since: Partial<Record<TimeoutName, number>>): { readonly dueMs: number; readonly error: Fields } {
+    const isInTransaction = this.#status !== "I" || this.#isInRequest;
+    const running = { ...since, ...(isInTransaction && { transaction_timeout: this.#transaction.ms }) };
+    let first: { dueMs: number; error: Fields } = { dueMs: NEVER, error: TERMINATED };
+    for (const [name, startMs] of Object.entries(running) as [TimeoutName, number][]) {
+      const dueMs = startMs + parseTimeout(this.#timeouts[name]);
+      if (dueMs < first.dueMs) first = { dueMs, error: TIMEOUT_ERRORS[name] };
+    }
+    return first;
+  }
+
+  /** Gives the client an answer without real process ids, and reports what a real deployment would not refuse. */
+  #deliver(answer: readonly Message[]): void {
+    const around = this.#around;
+    for (const message of answer) {
+      const { kind, bytes } = message;
+      if (kind === "K") this.output.push(buildMessage("K", this.pid, this.key));
+      else if (kind === "A")
+        this.output.push(buildMessage("A", around.virtualPid(bytes.readInt32BE(5)), bytes.subarray(9)));
+      else this.output.push(kind === "T" ? withoutTimeoutPrefix(message) : message);
+      if (kind === "A" && !this.#listens) around.reportGap(gapName("failure", "a function has run LISTEN"));
+      const gap = kind === "E" ? gapBehind(fieldsOf(message)) : null;
+      if (gap !== null) around.reportGap(gap);
+    }
+  }
+}

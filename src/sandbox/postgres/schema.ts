@@ -1,0 +1,75 @@
+// The option `schema`: files of SQL, and folders of migrations.
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export type SchemaSource = string | URL;
+
+export interface SchemaFile {
+  readonly path: string;
+  /** The part to run. Its lines are those of the file. */
+  readonly sql: string;
+}
+
+/** Migrations that undo others: golang-migrate, Diesel, db-migrate, Postgrator and Flyway. */
+const DOWN_FILE = /(^|[._-])down\.sql$|\.undo\.|^U[\d._]+__/;
+/** The same as the second part of a file: node-pg-migrate, dbmate, goose and sql-migrate. */
+const DOWN_PART = /^\s*--[\s-]*(down migration|migrate:down|\+goose down|\+migrate down)\b/im;
+/** pg_dump writes these commands for psql. */
+const RESTRICTION = /^\\(un)?restrict \w+/gm;
+
+/** The files in the order in which they run. Throws if one is missing. */
+export function readSchema(schema: SchemaSource | readonly SchemaSource[] = []): readonly SchemaFile[] {
+  return [schema].flat().flatMap((source) => {
+    if (typeof source !== "string" && !(source instanceof URL))
+      throw new Error("postgres: schema: expected a path or a URL, or a list of them");
+    const path = source instanceof URL ? fileURLToPath(source) : resolve(source);
+    if (!existsSync(path)) throw new Error(`${path}: there is no such schema`);
+    return (statSync(path).isDirectory() ? migrationsIn(path) : [path]).map(readSchemaFile);
+  });
+}
+
+function readSchemaFile(path: string): SchemaFile {
+  const text = readFileSync(path, "utf8").replace(/^\ufeff/, "");
+  return { path, sql: text.slice(0, DOWN_PART.exec(text)?.index).replace(RESTRICTION, "") };
+}
+
+function migrationsIn(folder: string): readonly string[] {
+  const journal = join(folder, "meta", "_journal.json");
+  const files = existsSync(journal) ? journalEntries(journal, folder) : sqlFilesIn(folder, 1);
+  if (files.length === 0) throw new Error(`${folder}: this folder has no migrations in SQL`);
+  return files;
+}
+
+/** Drizzle lists its migrations. */
+function journalEntries(journal: string, folder: string): readonly string[] {
+  let files: string[];
+  try {
+    const { entries } = JSON.parse(readFileSync(journal, "utf8")) as { entries: readonly { tag: string }[] };
+    files = entries.map(({ tag }) => join(folder, `${tag}.sql`));
+  } catch (error) {
+    throw new Error(`${journal}: expected Drizzle's list of migrations (${(error as Error).message})`);
+  }
+  const missing = files.find((file) => !existsSync(file));
+  if (missing !== undefined) throw new Error(`${journal}: it lists ${missing}, and there is no such file`);
+  return files;
+}
+
+/** Prisma has a folder for each migration. Numbers in names count by their value. */
+function sqlFilesIn(folder: string, depth: number): readonly string[] {
+  const stem = (name: string) => name.replace(/__.*/, "");
+  const byNumber = new Intl.Collator("en", { numeric: true }).compare;
+  return readdirSync(folder)
+    .filter((name) => !name.startsWith("."))
+    .sort((a, b) => byNumber(stem(a), stem(b)) || byNumber(a, b))
+    .flatMap((name) => {
+      const path = join(folder, name);
+      if (statSync(path).isDirectory()) return depth > 0 ? sqlFilesIn(path, depth - 1) : [];
+      return name.endsWith(".sql") && !DOWN_FILE.test(name) ? [path] : [];
+    });
+}
+
+/** `file:line` of a place in a file's SQL, or of a line below it. */
+export function placeIn({ path, sql }: SchemaFile, offset: number, linesBelow = 0): string {
+  return `${path}:${sql.slice(0, offset).split("\n").length + linesBelow}`;
+}

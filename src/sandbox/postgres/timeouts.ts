@@ -1,0 +1,88 @@
+// Postgres would measure its timeouts in real time. So they are kept under other names, and we enforce them.
+import { buildMessage, type Fields, type Message, SYNC, valuesOf } from "./protocol.ts";
+import { keywordOf, type Statement } from "./sql.ts";
+
+/** Each timeout, and the error that Postgres sends when it strikes. */
+export const TIMEOUT_ERRORS = {
+  statement_timeout: { C: "57014", M: "canceling statement due to statement timeout" },
+  lock_timeout: { C: "55P03", M: "canceling statement due to lock timeout" },
+  idle_in_transaction_session_timeout: {
+    S: "FATAL",
+    C: "25P03",
+    M: "terminating connection due to idle-in-transaction timeout",
+  },
+  idle_session_timeout: { S: "FATAL", C: "57P05", M: "terminating connection due to idle-session timeout" },
+  transaction_timeout: { S: "FATAL", C: "25P04", M: "terminating connection due to transaction timeout" },
+} as const satisfies Record<string, Fields>;
+
+export type TimeoutName = keyof typeof TIMEOUT_ERRORS;
+export const TIMEOUT_NAMES = Object.keys(TIMEOUT_ERRORS) as readonly TimeoutName[];
+/** Postgres accepts any setting with a dot in its name, and treats it like others in `SET LOCAL` and `ROLLBACK`. */
+export const TIMEOUT_PREFIX = "seatrial.";
+
+/** The values of the timeouts that are set, as they were written. */
+export type Timeouts = Readonly<Partial<Record<TimeoutName, string>>>;
+
+export function isTimeoutName(name: string | undefined): name is TimeoutName {
+  return name !== undefined && Object.hasOwn(TIMEOUT_ERRORS, name);
+}
+
+const UNITS_MS = { "": 1, us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Milliseconds; infinite for a timeout that is off, and NaN for a value that Postgres would refuse. */
+export function parseTimeout(value = "0"): number {
+  const [, number, unit = ""] = /^\s*(\d*\.?\d+(?:e\+?\d+)?)\s*(us|ms|s|min|h|d)?\s*$/.exec(value) ?? [];
+  const ms = Math.round(Number(number) * UNITS_MS[unit as keyof typeof UNITS_MS]);
+  return ms === 0 ? Number.POSITIVE_INFINITY : ms;
+}
+
+/** The timeout that a `SET` statement sets; null for any other statement. */
+export function timeoutSetBy({ tokens }: Statement): Timeouts | null {
+  const at = ["local", "session"].includes(keywordOf(tokens[1])) ? 2 : 1;
+  const name = tokens[at]?.value;
+  if (keywordOf(tokens[0]) !== "set" || !isTimeoutName(name)) return null;
+  const value = tokens.slice(at + 2).map((token) => token.value);
+  return { [name]: value[0] === "default" ? "0" : value.join("") };
+}
+
+const NO_VALUES = new Uint8Array(6);
+const OWN = "seatrial";
+
+/** Asks a session for its timeouts. It takes no snapshot, and leaves the unnamed statement and portal alone. */
+export const SHOW_TIMEOUTS: readonly Message[] = [
+  ...TIMEOUT_NAMES.flatMap((name) => [
+    buildMessage("P", OWN, `SHOW ${TIMEOUT_PREFIX}${name}`, new Uint8Array(2)),
+    buildMessage("B", OWN, OWN, NO_VALUES),
+    buildMessage("E", OWN, 0),
+    buildMessage("C", `P${OWN}`),
+    buildMessage("C", `S${OWN}`),
+  ]),
+  SYNC,
+];
+
+/** The answer to {@link SHOW_TIMEOUTS}. */
+export function timeoutsIn(answer: readonly Message[]): Timeouts {
+  const values = answer.filter(({ kind }) => kind === "D").map((row) => valuesOf(row)[0]);
+  return Object.fromEntries(TIMEOUT_NAMES.map((name, i) => [name, values[i] || "0"]));
+}
+
+/** The settings in a startup message: its parameters, and those in `options`, such as `-c search_path=shop`. Timeouts get our names. */
+export function settingsIn(parameters: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const words = (parameters.get("options") ?? "").match(/(?:\\.|[^\s\\])+/g) ?? [];
+  const options = words.flatMap((word) => {
+    const [, name, value] = /^(?:--|-c)?([^=]+)=(.*)$/s.exec(word.replace(/\\(.)/g, "$1")) ?? [];
+    return name === undefined ? [] : [[name.replaceAll("-", "_"), value!] as const];
+  });
+  const others = [...parameters].filter(([name]) => !/^(user|database|options|replication|_pq_\..*)$/.test(name));
+  const ownName = (name: string) => (isTimeoutName(name) ? TIMEOUT_PREFIX + name : name);
+  return new Map([...options, ...others].map(([name, value]) => [ownName(name.toLowerCase()), value]));
+}
+
+/** The column of `SHOW statement_timeout` has the name of the setting. */
+export function withoutTimeoutPrefix(description: Message): Message {
+  const { bytes } = description;
+  const end = 7 + TIMEOUT_PREFIX.length;
+  if (bytes.toString("latin1", 7, end) !== TIMEOUT_PREFIX) return description;
+  const name = bytes.toString("latin1", end, bytes.indexOf(0, end));
+  return isTimeoutName(name) ? buildMessage("T", bytes.subarray(5, 7), bytes.subarray(end)) : description;
+}
