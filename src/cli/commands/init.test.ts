@@ -41,10 +41,9 @@ test("what a build makes is found by its source, with routes and variables of al
   expect(written).toBe("orders.simulation.mts");
   expect(text).toContain('import { eventually, simulate } from "seatrial";');
   expect(text).toContain('program: new URL("./src/main.ts", import.meta.url)');
-  expect(text).toContain("It reads REGION.");
-  expect(text).toMatch(
-    /request: \(n\) => \(\{ method: "PUT", path: `\/orders\/\$\{n % 3\}`, body: \{ value: n \} \}\)/,
-  );
+  expect(text).toContain('REGION: "example"');
+  expect(text).toContain('NODE_ENV: "production"');
+  expect(text).toMatch(/^ +\{ method: "PUT", path: `\/orders\/\$\{1 \+ \(n % 3\)\}`, body: \{ value: n \} \},$/m);
   expect(text).toContain('probe: { path: "/health" }');
 });
 
@@ -81,6 +80,37 @@ test("a program without a server can be named", async () => {
   expect(status).toBe(0);
   expect(text).toContain("properties: []");
   expect(text).not.toContain("request:");
+});
+
+test("a Compose file, an example and migrations give the services, and no secret is copied", async () => {
+  const { text, stdout } = await initIn({
+    "package.json": JSON.stringify({
+      scripts: { start: "cross-env API_KEY=leak-1 node server.js" },
+      dependencies: { pg: "8", ioredis: "5", mongoose: "8" },
+    }),
+    "server.js": `${LISTENS}const { DB_HOST, REDIS_URL, COOKIE_SECRET, REGION } = process.env; fetch("https://api.example.org/a");`,
+    ".env": "REGION=leak-2\nONLY_HERE=leak-3",
+    ".env.example":
+      "DATABASE_URL=postgresql://me:leak-4@localhost/shop\nSMTP=smtp://me:leak-5@mail\nJWT_SECRET=leak-6\nPAGE=20",
+    "docker-compose.yml":
+      "services:\n  store: { image: 'postgres:16' }\n  app: { build: ., environment: [TOKEN=leak-7] }",
+    "prisma/migrations/1_first/migration.sql": "CREATE TABLE a ();",
+  });
+  expect(text + stdout).not.toMatch(/leak|ONLY_HERE/);
+  for (const line of [
+    'store: postgres({ schema: new URL("./prisma/migrations", import.meta.url) }),',
+    "cache: redis(),",
+    'localhost: ["store", "cache"],',
+    'DATABASE_URL: "postgres://postgres:postgres@store:5432/postgres",',
+    'DB_HOST: "store",',
+    'REDIS_URL: "redis://cache:6379",',
+    'COOKIE_SECRET: "made-up',
+    'PAGE: "20",',
+    "// It also reads REGION.",
+  ])
+    expect(text).toContain(line);
+  expect(stdout).toMatch(/Cannot be simulated:\n +MongoDB \(mongoose\).*\n +Outside APIs \(api\.example\.org\)/);
+  expect(stdout).toContain("Install the project's packages: pg, ioredis, mongoose cannot be found.");
 });
 
 test("a file that exists stays as it is", async () => {

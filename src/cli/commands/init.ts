@@ -1,19 +1,54 @@
 import process from "node:process";
+import { printableLines } from "../../narration/text.ts";
+import { hostsFor } from "../../tools/init/render.ts";
+import type { DetectedService } from "../../tools/init/service.ts";
 import { writeFirstSimulation } from "../../tools/init/simulation.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a first simulation for the project in the current directory. */
 export async function initCommand(given: string | undefined): Promise<ExitStatus> {
-  const { file, isTest, program, others } = await writeFirstSimulation(given);
+  const { file, isTest, service, others } = await writeFirstSimulation(given);
+  const hosts =
+    hostsFor(service) === 1
+      ? "one host, which crashes and is cut off"
+      : "three hosts, which crash and are cut off from each other";
   const lines = [
-    `Wrote ${file}: ${program} on three hosts, which crash and are cut off from each other.`,
+    `Wrote ${file}: ${service.file} on ${hosts}.`,
+    ...describe(service).map((line) => `  ${line}`),
     ...(others.length === 0 ? [] : [`  Other programs: npx seatrial init ${others.join(" | ")}`]),
+    ...section("Cannot be simulated:", service.unsupported),
     "",
     "What next:",
+    ...service.missingSteps.map((step) => `  ${step}`),
     `  Run it: npx seatrial run ${file} --runs 100${isTest ? ", or npx vitest" : ""}`,
     "  Then change the clients' requests in it, and add the invariants of your service.",
     "  All options: node_modules/seatrial/docs/programs.md",
   ];
-  process.stdout.write(`${lines.join("\n")}\n`);
+  process.stdout.write(`${printableLines(lines.join("\n"))}\n`);
   return EXIT.holds;
+}
+
+const section = (heading: string, lines: readonly string[]) =>
+  lines.length === 0 ? [] : ["", heading, ...lines.map((line) => `  ${line}`)];
+
+function describe({ databases, migrations, routes, environment }: DetectedService): readonly string[] {
+  const tables =
+    migrations?.kind === "sql"
+      ? `, with the tables of ${migrations.paths.join(", ")}`
+      : migrations?.kind === "program"
+        ? `, migrated by ${migrations.needs ?? migrations.setup.program}`
+        : migrations?.kind === "self"
+          ? ", migrated by the program itself"
+          : "";
+  const guarded = routes.filter(({ needsLogin }) => needsLogin).length;
+  return [
+    ...(databases.postgres === null ? [] : [`Postgres: ${databases.postgres}:5432${tables}`]),
+    ...(databases.redis === null ? [] : [`Redis: ${databases.redis}:6379`]),
+    ...(environment.values.size === 0
+      ? []
+      : [`Environment variables: ${environment.values.size}, with made-up secrets`]),
+    ...(routes.length === 0
+      ? []
+      : [`Routes: ${routes.length}${guarded === 0 ? "" : `, ${guarded} of them behind a login`}`]),
+  ];
 }

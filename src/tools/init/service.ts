@@ -1,138 +1,163 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
-import { type BuildFailure, build } from "esbuild";
+import { basename, dirname, join, relative } from "node:path";
+import {
+  type Databases,
+  findDatabases,
+  findMigrations,
+  type Migrations,
+  prismaSchemaOf,
+  type SetupProgram,
+} from "./databases.ts";
+import { chooseEnvironment, type Environment } from "./environment.ts";
+import { findMissingSteps, findUnsupported } from "./obstacles.ts";
+import { type PackageJson, Project } from "./project.ts";
+import type { Route } from "./route.ts";
+import { type Autoloaded, findRoutes } from "./routes.ts";
+import { binOf, type Launch, launchesOf, sourceOf, startCommands } from "./scripts.ts";
+import { readSources, type Sources } from "./sources.ts";
+import { findVariables } from "./variables.ts";
 
-/** The parts of a package.json that tell how a project runs. */
-export interface PackageJson {
-  readonly name?: string;
-  readonly type?: string;
-  readonly main?: string;
-  readonly scripts?: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
-  readonly devDependencies?: Readonly<Record<string, string>>;
-}
+export type { PackageJson, Route };
 
-/** A program of a project, with what its own files show. */
+/** A program of a project, with what the project's files show. */
 export interface DetectedService {
   /** Its main file, relative to the project. */
   readonly file: string;
+  /** What runs it: the file itself, or a tool such as fastify-cli. */
+  readonly start: SetupProgram;
+  /** Its own files. */
+  readonly parts: readonly string[];
   /** Whether it waits for clients. */
   readonly listens: boolean;
-  /** Its routes, in the order of its files. */
+  /** Its routes, in the order in which it adds them. */
   readonly routes: readonly Route[];
   /** The names of the environment variables that it reads. */
   readonly variables: readonly string[];
+  readonly environment: Environment;
+  readonly databases: Databases;
+  /** Null without Postgres. */
+  readonly migrations: Migrations | null;
+  /** A sentence for each step that the project needs before it can start. */
+  readonly missingSteps: readonly string[];
+  /** A sentence for each part that cannot be simulated. */
+  readonly unsupported: readonly string[];
 }
 
-export interface Route {
-  readonly method: string;
-  /** With `:name` where something is to be filled in. */
-  readonly path: string;
-}
-
-/** The scripts that start a service, the best first. */
-const SCRIPTS = ["start", "serve", "dev", "start:dev", "start:prod"];
-const EXTENSIONS = [".ts", ".mts", ".cts", ".js", ".mjs", ".cjs"];
 const LISTENS =
-  /\.listen\s*\(|\bserve\s*\(|\bnew (?:WebSocketServer|WebSocket\.Server|Server)\s*\(\s*(?:\d|\{[^}]*\bport\b)/;
-const ROUTE = /\.(get|post|put|patch|delete)\(\s*(["'`])(\/[^"'`$]*)\2/g;
-const VARIABLE = /\bprocess\.env(?:\.(\w+)|\[(["'])(\w+)\2\])/g;
-/** Variables that every host has, or that a service can do without. */
-const USUAL_VARIABLES = new Set(["HOSTNAME", "PEERS", "PORT", "HOST", "NODE_ENV", "LOG_LEVEL", "DEBUG"]);
-/** Folders without programs of the project's own. */
-const SKIPPED =
-  /^(\..*|node_modules|dist|build|out|lib-cov|coverage|reports|public|tests?|__tests__|examples|fixtures)$/;
+  /\.listen\s*\(|\bserve\s*\(|\bnew (?:WebSocketServer|WebSocket\.Server|Server)\s*\(\s*(?:\d|\{[^}]*\bport\b)|\bHapi\.server\(/;
+const CODE = /\.[cm]?[jt]s$/;
 const NO_PROGRAM = /\.(d|test|spec|config|simulation)\.[cm]?[jt]s$/;
 const USUAL_NAMES = ["server", "index", "main", "app"];
+
+const launchesIn = (project: Project) => startCommands(project).flatMap((command) => launchesOf(project, command));
 
 /**
  * The programs of a project that listen, the best first: what its scripts start, its main file, and then all others. If
  * none does, what its scripts start.
  *
- * @param project its directory
+ * @param directory that of the project
+ * @throws Error with the file and line that cannot be parsed, if that is in what the scripts start
  */
-export async function detectServices(
-  project: string,
-  { scripts = {}, main }: PackageJson,
-): Promise<readonly DetectedService[]> {
-  const started = SCRIPTS.flatMap((name) =>
-    (scripts[name] ?? "").split(/\s+/).filter((word) => /^[\w./@-]+$/.test(word)),
-  );
-  const sourcesOf = (paths: readonly string[]) => paths.flatMap((path) => sourceOf(project, path) ?? []);
-  const named = sourcesOf([...started, main ?? "."]);
+export async function detectServices(directory: string, manifest: PackageJson): Promise<readonly DetectedService[]> {
+  const project = new Project(directory, manifest);
+  const launches = launchesIn(project);
+  const named = [
+    ...launches.map(({ file }) => file),
+    sourceOf(project, manifest.main ?? "."),
+    sourceOf(project, "bin/www"),
+  ];
   const found: DetectedService[] = [];
-  const seen = new Set<string>();
-  for (const file of [...named, ...filesThatListen(project)]) {
-    const service = seen.has(file) ? null : await inspectProgram(project, file).catch(() => null);
+  const seen = new Set<string | null>([null]);
+  for (const file of new Set([...named, ...filesThatListen(project)])) {
+    const service = seen.has(file) ? null : await inspect(project, file!, launches).catch(() => null);
     if (service?.listens !== true) continue;
     // The others are parts of this one, unless they start by themselves.
     for (const part of service.parts) seen.add(part);
     found.push(service);
   }
-  const [first] = sourcesOf(started);
-  return found.length > 0 || first === undefined ? found : [await inspectProgram(project, first)];
+  const [first] = launches;
+  return found.length > 0 || first === undefined ? found : [await inspect(project, first.file, launches)];
 }
 
 /**
- * Finds the routes and environment variables in the files of a program.
+ * Finds the routes, environment and databases of a program.
  *
  * @throws Error with the file and line that cannot be parsed
  */
-export async function inspectProgram(
-  project: string,
-  file: string,
-): Promise<DetectedService & { /** Its own files. */ readonly parts: readonly string[] }> {
-  const { metafile } = await build({
-    entryPoints: [resolve(project, file)],
-    absWorkingDir: resolve(project),
-    bundle: true,
-    write: false,
-    metafile: true,
-    packages: "external",
-    platform: "node",
-    format: "esm",
-    logLevel: "silent",
-  }).catch(({ errors: [first], message }: BuildFailure) => {
-    const { text = message, location } = first ?? {};
-    throw new Error(location ? `${location.file}:${location.line}:${location.column}: ${text}` : text);
-  });
-  const parts = Object.keys(metafile.inputs);
-  const text = parts.map((part) => readFileSync(join(project, part), "utf8")).join("\n");
-  const variables = [...text.matchAll(VARIABLE)].map(([, name, , quoted]) => (name ?? quoted)!);
+export function inspectProgram(directory: string, file: string): Promise<DetectedService> {
+  const project = new Project(directory);
+  return inspect(project, file, launchesIn(project));
+}
+
+async function inspect(project: Project, file: string, launches: readonly Launch[]): Promise<DetectedService> {
+  const imported = await readSources(project, [file]);
+  const autoloaded = autoloadedBy(project, imported);
+  const sources =
+    autoloaded.length === 0 ? imported : await readSources(project, [file, ...autoloaded.map((one) => one.file)]);
+  const texts = [...sources.files.values()].map(({ text }) => text);
+  const databases = findDatabases(project, sources);
+  const migrations = databases.postgres === null ? null : findMigrations(project, sources);
+
+  // Configuration is often loaded by a computed path.
+  const settings = [
+    ...(migrations?.kind === "program" ? migrations.config : []),
+    ...project.find(/^((src|server)\/)?config\/[^/]*\.[cm]?[jt]s$/),
+  ];
+  const more = await readSources(project, settings).catch(() => sources);
+  const variables = findVariables(new Map([...sources.files, ...more.files]).values());
+  for (const [, name] of project.text(prismaSchemaOf(project) ?? "").matchAll(/\benv\("(\w+)"\)/g))
+    variables.set(name!, { need: "required", schema: "" });
+  if (migrations?.kind === "program" && migrations.needs === "node-pg-migrate")
+    variables.set("DATABASE_URL", { need: "required", schema: "" });
+
+  const launch = launches.find((one) => one.file === file);
+  const fixed = new Map(launch?.command.env);
+  // A primary process would start workers, which cannot be simulated. With this variable, the program is a worker.
+  if (sources.packages.has("cluster")) fixed.set("NODE_UNIQUE_ID", "1");
+  const environment = chooseEnvironment(project, variables, databases, fixed);
+  const isPlugin = launch?.command.words.join(" ").includes("fastify start") === true;
   return {
     file,
-    parts,
-    listens: LISTENS.test(text),
-    routes: [...text.matchAll(ROUTE)].map(([, method, , path]) => ({ method: method!.toUpperCase(), path: path! })),
-    variables: [...new Set(variables)].filter((name) => !USUAL_VARIABLES.has(name)),
+    start: isPlugin
+      ? { program: binOf(project, "fastify-cli", "cli.js"), args: ["start", file] }
+      : { program: file, args: launch?.args ?? [] },
+    parts: [...sources.files.keys()],
+    listens: isPlugin || texts.some((text) => LISTENS.test(text)),
+    routes: findRoutes(sources, environment.values, autoloaded),
+    variables: [...variables.keys()],
+    environment,
+    databases,
+    migrations,
+    missingSteps: findMissingSteps(project, sources, migrations),
+    unsupported: findUnsupported(project, sources),
   };
 }
 
-/** The source of a file that a script or a manifest names, possibly by its compiled form or without an extension. */
-function sourceOf(project: string, path: string): string | null {
-  const plain = relative(project, resolve(project, path)).replace(/\.[cm]?js$/, "");
-  const [, ...below] = plain.split("/");
-  const places = [join("src", ...below), below.join("/"), plain, join(plain, "index"), join("src", plain)];
-  const isFile = (file: string) => statSync(join(project, file), { throwIfNoEntry: false })?.isFile() === true;
-  const compiled = /^(dist|build|out|lib)\//.test(plain);
-  for (const place of compiled ? places : places.slice(2))
-    for (const extension of ["", ...EXTENSIONS])
-      if (place !== "" && isFile(place + extension)) return place + extension;
-  return null;
+/** The files in the folders that @fastify/autoload is given. */
+function autoloadedBy(project: Project, { files }: Sources): readonly Autoloaded[] {
+  const calls =
+    /register\(\s*\w*autoload\w*\s*,\s*\{[^}]*?\bdir:(?:(?!\w:).)*["'`/]([\w-]+)\/?["'`]([\s\S]*?)\}\s*\)/gi;
+  return [...files.values()].flatMap(({ path, text }) =>
+    [...text.matchAll(calls)].flatMap(([, name, options]) => {
+      const inside = project.find(CODE).filter((one) => `/${one}`.includes(`/${name}/`) && !NO_PROGRAM.test(one));
+      const near = inside.filter((one) => one.startsWith(`${join(dirname(path), name!)}/`));
+      const base = /prefix:\s*["'`]([^"'`]*)/.exec(options!)?.[1] ?? "";
+      return (near.length > 0 ? near : inside).map((file) => {
+        const folders = relative(
+          `/${file}`.slice(0, `/${file}`.indexOf(`/${name}/`) + name!.length + 1),
+          dirname(`/${file}`),
+        );
+        return {
+          file,
+          prefix: `${base}/${/dirNameRoutePrefix:\s*false/.test(options!) ? "" : folders.replace(/(^|\/)_/g, "$1:")}`,
+        };
+      });
+    }),
+  );
 }
 
 /** Files that wait for clients: those nearest to the top and with the usual names come first. */
-function filesThatListen(project: string): readonly string[] {
-  const files: string[] = [];
-  const visit = (folder: string): void => {
-    for (const entry of readdirSync(join(project, folder), { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory() && !SKIPPED.test(entry.name)) visit(path);
-      if (!entry.isFile() || !/\.[cm]?[jt]s$/.test(path) || NO_PROGRAM.test(path)) continue;
-      if (LISTENS.test(readFileSync(join(project, path), "utf8"))) files.push(path);
-    }
-  };
-  if (existsSync(project)) visit("");
+function filesThatListen(project: Project): readonly string[] {
+  const files = project.find(CODE).filter((path) => !NO_PROGRAM.test(path) && LISTENS.test(project.text(path)));
   const rank = (path: string) => {
     const usual = USUAL_NAMES.indexOf(basename(path).replace(/\..*/, ""));
     return [dirname(path).split("/").length, usual < 0 ? USUAL_NAMES.length : usual] as const;

@@ -1,0 +1,146 @@
+// A body that a route is likely to accept: from its schema (Zod, Joi, Yup, TypeBox, JSON Schema), its DTO, or its handler.
+import type { Class, Node } from "@babel/types";
+import { nameIn, type Source, textOf, walk } from "./sources.ts";
+import { fieldOf, isThing, itemsOf, lookUp, type Scope, type Thing, type Value } from "./values.ts";
+
+/** By field, JavaScript that gives its value in the n-th request. */
+export type Body = ReadonlyMap<string, string>;
+
+const DEPTH_MAX = 4;
+
+export function renderBody(body: Body): string {
+  const fields = [...body].map(
+    ([name, value]) => `${/^[a-z_$][\w$]*$/i.test(name) ? name : JSON.stringify(name)}: ${value}`,
+  );
+  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
+}
+
+/** A template literal with the number of the request between two texts. */
+const numbered = (before: string, after = "") => `\`${before}\${n}${after}\``;
+
+/** @param hints the words of its type and its validators, such as `string email` */
+function sampleOf(field: string, hints = ""): string {
+  const name = field.replace(/([a-z])([A-Z])/g, "$1_$2").toLowerCase();
+  const isText = /string/i.test(hints);
+  if (/array|\[\]/i.test(hints) || (hints === "" && /(^tags|_ids|_list)$/.test(name))) return "[]";
+  if (/email/i.test(hints + name)) return numbered("user", "@example.com");
+  if (/password/.test(name)) return '"Secret-pass-1"';
+  if (/uuid/i.test(hints)) return '"00000000-0000-4000-8000-000000000001"';
+  if (/ur[li]\b/i.test(`${hints} ${name}`)) return numbered("https://example.com/");
+  if (/date/i.test(hints) || /(^|_)(date|at)$/.test(name)) return '"2030-01-01T00:00:00.000Z"';
+  if (/bool/i.test(hints) || (!isText && /^(is_|has_|completed$|done$|active$|published$)/.test(name))) return "true";
+  if (/(^|_)id$/.test(name)) return isText ? '"1"' : "1";
+  if (/number|integer|float|decimal|double|\b(is)?int\b/i.test(hints)) return "n + 1";
+  if (!isText && /(^|_)(price|amount|quantity|count|age|stock|total|order|year|rating)$/.test(name)) return "n + 1";
+  return numbered(name.replace(/[^a-z]/g, "").padEnd(4, "x"));
+}
+
+/** A schema and those that it was made from: `string().min(1)`, then `string()`. */
+function chainOf(schema: Value): readonly Thing[] {
+  return isThing(schema, "external") ? [schema, ...chainOf(schema.receiver)] : [];
+}
+
+function valueFor(name: string, schema: Value, depth: number): string | null {
+  const chain = chainOf(schema);
+  const hints = chain[0]?.name ?? `${String(fieldOf(schema, "type"))} ${String(fieldOf(schema, "format"))}`;
+  if (/\.(optional|nullish|default)\b/i.test(hints)) return null;
+  const options =
+    fieldOf(schema, "enum") ?? chain.findLast((one) => /\.(enum|valid|oneOf|literal)$/i.test(one.name))?.items[0];
+  const [first] = isThing(options, "object") ? options.fields.values() : itemsOf(options);
+  if (typeof first === "string") return JSON.stringify(first);
+  const nested = /array/i.test(hints) ? null : bodyOfSchema(schema, depth + 1);
+  return nested === null ? sampleOf(name, hints) : renderBody(nested);
+}
+
+/** The columns that a row needs, if the value is a model of Sequelize, or a table of Drizzle or its schema. */
+function bodyOfTable(value: Value): Body | null {
+  const made = chainOf(value).find(({ name }) => /\.(define|\w+Table|createInsertSchema)$/.test(name));
+  if (made?.name.endsWith("Schema")) return bodyOfTable(made.items[0]);
+  const columns = made?.items[1];
+  if (!isThing(columns, "object")) return null;
+  const body = new Map<string, string>();
+  for (const [name, column] of columns.fields) {
+    const type = fieldOf(column, "type") ?? column;
+    const hints = isThing(type) ? type.name.replace(/\b(text|varchar)\b/i, "string") : "";
+    const isGenerated = /default|serial|generated/i.test(hints) || fieldOf(column, "defaultValue") !== undefined;
+    if (name !== "id" && !isGenerated) body.set(name, sampleOf(name, hints));
+  }
+  return body;
+}
+
+/** Finds the schema of the body in a value: the schema itself, options of a route, or a middleware that got it. */
+export function bodyOfSchema(value: Value, depth = 0): Body | null {
+  if (!isThing(value) || depth > DEPTH_MAX * 2) return null;
+  const table = bodyOfTable(value);
+  if (table !== null) return table;
+  const made = chainOf(value).find(
+    ({ name, items }) => /\.(\w*object|keys|shape)$/i.test(name) && isThing(items[0], "object"),
+  );
+  const shape = made?.items[0] ?? (value.kind === "object" ? value.fields.get("properties") : undefined);
+  const holder = isThing(shape) ? shape : value;
+  // A schema for a whole request has `body` beside `params` and `query`.
+  const isWhole = !isThing(shape) || [...shape.fields.keys()].every((key) => /^(body|params|query|headers)$/.test(key));
+  if (!isWhole)
+    return new Map(
+      [...holder.fields].flatMap(([name, schema]) => {
+        const sample = valueFor(name, schema, depth);
+        return sample === null ? [] : [[name, sample] as const];
+      }),
+    );
+  const keys = holder.kind === "object" ? ["body", "schema", "request", "content", "application/json"] : [];
+  for (const inner of [...keys.map((key) => holder.fields.get(key)), ...holder.items]) {
+    const body = bodyOfSchema(inner, depth + 1);
+    if (body !== null) return body;
+  }
+  return null;
+}
+
+const IS_BODY = /^\(?(await )?(\w+\.)*(body|req\.json\(\)|req\.valid\(.json.\))( as [^)]*)?\)?$/s;
+
+/** The fields of the body that a handler reads, or the schema or model to which it gives the body. */
+export function bodyOfHandler(handler: Value, evaluate: (node: Node, scope: Scope) => Value, depth = 0): Body | null {
+  if (!isThing(handler) || depth > DEPTH_MAX) return null;
+  const names = new Set<string>();
+  let parsed: Body | null = null;
+  if (handler.code !== undefined) {
+    const { node: code, scope } = handler.code;
+    const isBody = (node: Node | null | undefined) => IS_BODY.test(textOf(scope.source, node));
+    walk(code, (node, [parent]) => {
+      if (node.type === "MemberExpression" && !node.computed && isBody(node.object) && parent?.type !== "SpreadElement")
+        names.add(nameIn(node.property));
+      else if (node.type === "ObjectPattern" && parent?.type === "VariableDeclarator" && isBody(parent.init))
+        for (const one of node.properties) "key" in one && names.add(nameIn(one.key));
+      else if (node.type === "CallExpression" && node.callee.type === "MemberExpression" && isBody(node.arguments[0]))
+        if (/parse|validate|^create$/i.test(nameIn(node.callee.property)))
+          parsed ??= bodyOfSchema(evaluate(node.callee.object, scope));
+    });
+  }
+  if (parsed !== null || names.size > 0) return parsed ?? new Map([...names].map((name) => [name, sampleOf(name)]));
+  // A wrapper such as `catchAsync(handler)`.
+  return handler.items.map((inner) => bodyOfHandler(inner, evaluate, depth + 1)).find((body) => body !== null) ?? null;
+}
+
+export const decoratorsOf = (source: Source, node: Node): string =>
+  ("decorators" in node ? (node.decorators ?? []) : []).map((one) => textOf(source, one)).join(" ");
+
+/** The required fields of a class with the decorators of class-validator. */
+export function bodyOfClass(dto: Value, depth = 0): Body | null {
+  if (!isThing(dto, "class") || depth > DEPTH_MAX) return null;
+  const { node, scope } = dto.code as { node: Class; scope: Scope };
+  const body = new Map(bodyOfClass(lookUp(scope, nameIn(node.superClass)), depth + 1));
+  for (const field of node.body.body) {
+    if (field.type !== "ClassProperty" || field.optional) continue;
+    const validators: readonly string[] = decoratorsOf(scope.source, field).match(/(?<=@)Is\w+/g) ?? [];
+    if (validators.includes("IsOptional")) continue;
+    const [name, type] = [nameIn(field.key), textOf(scope.source, field.typeAnnotation).replace(/^:\s*/, "")];
+    const named = lookUp(scope, type);
+    const [member] = isThing(named, "object") ? named.fields.values() : [];
+    const nested = bodyOfClass(named, depth + 1);
+    const plain =
+      member === undefined || isThing(member)
+        ? sampleOf(name, [type, ...validators].join(" "))
+        : JSON.stringify(member);
+    body.set(name, nested === null ? plain : renderBody(nested));
+  }
+  return body;
+}

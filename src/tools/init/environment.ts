@@ -1,0 +1,118 @@
+// The environment for a first simulation. No value comes from a real `.env`, and every secret is made up.
+import { basename } from "node:path";
+import { parseEnv } from "node:util";
+import type { Databases } from "./databases.ts";
+import type { Project } from "./project.ts";
+import type { Variable } from "./variables.ts";
+
+/** Only files whose name says that they are templates. */
+const EXAMPLE =
+  /^(\.?env[\w.-]*[._-](example|sample|template|dist|defaults?)([._-][\w.-]+)?|\.?(example|sample|template)[._-]env)$/i;
+const SECRET = /SECRET|PASS(WORD|PHRASE)?(_|$)|PWD|PRIVATE|CREDENTIAL|(TOKEN|KEYS?|SALT|DSN|PEPPER|WEBHOOK(_URL)?)$/;
+const DURATION = /EXPIR|_TTL|LIFETIME|MAX_AGE|TIMEOUT/;
+/** 32 characters, which is what most checks of a key ask for. */
+const MADE_UP = "made-up-secret-for-simulation-00";
+/** Every host has these. */
+const PROVIDED = /^(HOSTNAME|PEERS|HOME|PATH|PWD)$/;
+
+/** The variables of the project's example file. Of several, the one for Postgres is taken. */
+export function readExample(project: Project): ReadonlyMap<string, string> {
+  const files = project.files.filter(
+    (path) => EXAMPLE.test(basename(path)) && !/(^|\/)(client|frontend|web)\//.test(path),
+  );
+  const file = files.find((path) => /=\s*["']?postgres/.test(project.text(path))) ?? files[0] ?? "";
+  return new Map(Object.entries(parseEnv(project.text(file))) as [string, string][]);
+}
+
+const POSTGRES =
+  /(^|_)(DB|DATABASE|POSTGRES(QL)?|PG|PSQL|SQL|TYPEORM|RDS)(_|$)|^(PG|DB)(HOST|PORT|USER|PASS|DATABASE|NAME|SSL)|^(DIRECT_URL|CONNECTION_STRING)$/;
+const ADDRESS = /(URL|URI|DSN|CONNECTION(_?STRING)?)(_[A-Z]+)?$/;
+
+/** The value that leads a variable to a simulated database; null: it is not about one; "": it must not be set. */
+function databaseValue(name: string, given: string, { postgres, redis }: Databases): string | null {
+  const part = (values: Readonly<Record<string, string>>) =>
+    Object.entries(values).find(([pattern]) =>
+      new RegExp(`(${pattern})(_(DEV|DEVELOPMENT|PROD|PRODUCTION|LOCAL))?$`).test(name),
+    )?.[1] ?? null;
+  if (/MONGO|MYSQL|MARIA/.test(name) || /^(mongodb|mysql|file|amqp|https?)\b/.test(given)) return null;
+  if (redis !== null && (/^rediss?:/.test(given) || /REDIS|VALKEY|^(CACHE|QUEUE|BULL)_(HOST|PORT|URL)$/.test(name))) {
+    if (given.includes("://") || ADDRESS.test(name)) return `redis://${redis}:6379`;
+    return part({ "HOST(NAME)?|SERVER": redis, PORT: "6379", "(TLS|SSL)(_ENABLED?)?": "" });
+  }
+  if (postgres === null || !(/^postgres(ql)?:/.test(given) || POSTGRES.test(name))) return null;
+  if (given.includes("://") || ADDRESS.test(name)) {
+    const schema = /[?&](schema=\w+)/.exec(given)?.[1];
+    return `postgres://postgres:postgres@${postgres}:5432/postgres${schema === undefined ? "" : `?${schema}`}`;
+  }
+  return part({
+    "HOST(NAME)?|SERVER": postgres,
+    PORT: "5432",
+    "USER(_?NAME)?|PASS(WORD)?|PWD|NAME|DATABASE|DB|DIALECT|TYPE": "postgres",
+    CLIENT: given || "pg",
+    "SSL(_?MODE|_ENABLED?)?": /^(false|disable)$/.test(given) ? given : "",
+  });
+}
+
+/** A value for a variable that has none; null: the program is better off without one. */
+function inventValue(name: string, { need, schema }: Variable): string | null {
+  if (need === "optional") return null;
+  const isNumber = /number|\bnum\(|port\(|IsInt/i.test(schema);
+  if (/PORT$/.test(name)) return "3000";
+  if (/ROUNDS$/.test(name)) return "4";
+  if (/EXPIR/.test(name)) return isNumber || /SECONDS|MINUTES|DAYS|_MS$/.test(name) ? "3600" : "1h";
+  if (/SECRET|(JWT|TOKEN|SESSION|COOKIE|ENCRYPTION|APP)_KEY$/.test(name)) return MADE_UP;
+  if (need !== "required") return null;
+  const option = /(?:enum|valid|oneOf|choices)\W+["']([\w-]+)/.exec(schema)?.[1];
+  if (option !== undefined) return option;
+  if (isNumber) return "10";
+  if (/bool/i.test(schema)) return "false";
+  if (/email/i.test(schema) || /EMAIL|_FROM$/.test(name)) return "service@example.com";
+  if (/ur[li]\(/i.test(schema) || /UR[LI]$|ORIGINS?$/.test(name)) return "http://localhost:3000";
+  if (/HOST$/.test(name)) return "localhost";
+  return name === "LOG_LEVEL" ? "info" : SECRET.test(name) ? MADE_UP : "example";
+}
+
+/** A given value without secrets: a secret itself is replaced, and a URL loses its user, password and query. */
+function withoutSecrets(name: string, value: string): string {
+  const isSetting = /^(true|false|\d{1,5})$/.test(value) && !/PASS|PWD|SECRET$/.test(name);
+  if (SECRET.test(name) && !DURATION.test(name) && !isSetting)
+    return value.includes("://") ? "" : /^[\da-f]{32,}$/i.test(value) ? "0".repeat(value.length) : MADE_UP;
+  return value.includes("://") ? value.replace(/(?<=:\/\/)[^/\s]*@|\?.*/g, "") : value;
+}
+
+export interface Environment {
+  readonly values: ReadonlyMap<string, string>;
+  /** Variables that the program reads without a default, and that got no value. */
+  readonly unset: readonly string[];
+}
+
+/** @param fixed what the start script sets, and what else takes precedence over the example file */
+export function chooseEnvironment(
+  project: Project,
+  read: ReadonlyMap<string, Variable>,
+  databases: Databases,
+  fixed: ReadonlyMap<string, string>,
+): Environment {
+  const ofContainers = project.compose.flatMap(({ image, environment }) =>
+    [...environment].filter(([name]) => image === "" || read.has(name)),
+  );
+  const given = new Map([...ofContainers, ...readExample(project), ...fixed]);
+  const values = new Map<string, string>();
+  const unset: string[] = [];
+  for (const name of new Set([...given.keys(), ...read.keys()])) {
+    if (PROVIDED.test(name) || name === "NODE_OPTIONS") continue;
+    const expanded = (given.get(name) ?? "").replace(
+      /\$\{(\w+)(?::?-([^}]*))?\}/g,
+      (_, other, fallback = "") => values.get(other) ?? fallback,
+    );
+    const variable = read.get(name) ?? { need: "optional", schema: "" };
+    const usable = /^(<.*>)?$/.test(expanded) ? "" : withoutSecrets(name, expanded);
+    let value = databaseValue(name, expanded, databases) ?? (usable || inventValue(name, variable));
+    if (value === "" && variable.need === "required") value = "false";
+    // Under "test", many programs do not listen.
+    if (name === "NODE_ENV" && (fixed.get(name) ?? "test") === "test") value = "development";
+    if (value) values.set(name, value);
+    else if (value === null && variable.need === "unsure") unset.push(name);
+  }
+  return { values, unset };
+}

@@ -1,0 +1,110 @@
+// The files of the project that `init` looks at. It never reads a real `.env`.
+import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { parse } from "yaml";
+
+/** The parts of a package.json that tell how a project runs. */
+export interface PackageJson {
+  readonly name?: string;
+  readonly type?: string;
+  readonly main?: string;
+  readonly bin?: string | Readonly<Record<string, string>>;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+}
+
+/** A service of a Compose file. */
+export interface ComposeService {
+  readonly name: string;
+  /** Empty for one that is built from the project. */
+  readonly image: string;
+  readonly environment: ReadonlyMap<string, string>;
+}
+
+/** Folders without files of the running service. */
+const SKIPPED =
+  /(^|\/)(\..*|node_modules|dist|tests?|__tests__|__mocks__|e2e|fixtures)$|^(build|out|lib-cov|coverage|reports|public|examples)$/;
+
+export class Project {
+  readonly root: string;
+  readonly manifest: PackageJson;
+  /** Relative to the root; those nearest to it come first. */
+  readonly files: readonly string[];
+
+  constructor(root: string, manifest?: PackageJson) {
+    this.root = resolve(root);
+    this.manifest = manifest ?? this.data("package.json");
+    const depthOf = (path: string) => path.split("/").length;
+    this.files = this.#filesIn("").sort((a, b) => depthOf(a) - depthOf(b) || (a < b ? -1 : 1));
+  }
+
+  #filesIn(folder: string): string[] {
+    return readdirSync(join(this.root, folder), { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isFile()) return [path];
+      try {
+        return entry.isDirectory() && !SKIPPED.test(path) ? this.#filesIn(path) : [];
+      } catch {
+        // The volume of a database container often belongs to another user.
+        return [];
+      }
+    });
+  }
+
+  /** Whether a path is a regular file. A link is not: it may lead to a real `.env`. */
+  has(path: string): boolean {
+    const file = resolve(this.root, path);
+    return existsSync(file) && lstatSync(file).isFile();
+  }
+
+  /** Empty if there is no such file. */
+  text(path: string): string {
+    return this.has(path) ? readFileSync(resolve(this.root, path), "utf8") : "";
+  }
+
+  /** The object in a file of JSON or YAML. Empty if there is none: these files only give hints. */
+  data<T extends object>(path: string): Partial<T> {
+    try {
+      return Object(parse(this.text(path), { merge: true, uniqueKeys: false, logLevel: "silent" }));
+    } catch {
+      return {};
+    }
+  }
+
+  find(pattern: RegExp): readonly string[] {
+    return this.files.filter((path) => pattern.test(path));
+  }
+
+  declares(name: string): boolean {
+    return Object.hasOwn({ ...this.manifest.dependencies, ...this.manifest.devDependencies }, name);
+  }
+
+  /** The folder of an installed package, relative to the root; null: it is not installed. */
+  folderOf(name: string): string | null {
+    for (let at = this.root; ; at = dirname(at)) {
+      const folder = join(at, "node_modules", name);
+      if (existsSync(folder)) return relative(this.root, folder);
+      if (dirname(at) === at) return null;
+    }
+  }
+
+  /** The same behind links, as pnpm makes them. */
+  realFolderOf(name: string): string {
+    const folder = this.folderOf(name);
+    return folder === null ? join("node_modules", name) : realpathSync(join(this.root, folder));
+  }
+
+  /** The services of the Compose file that is nearest to the root and has the plainest name. */
+  get compose(): readonly ComposeService[] {
+    type Entry = { readonly image?: unknown; readonly environment?: object } | null;
+    const [file = ""] = this.find(/(^|\/)(docker-)?compose[\w.-]*\.ya?ml$/).toSorted((a, b) => a.length - b.length);
+    const { services } = this.data<{ services: Readonly<Record<string, Entry>> }>(file);
+    return Object.entries(services ?? {}).map(([name, service]) => {
+      const given = service?.environment ?? {};
+      const pairs = Array.isArray(given) ? given.map((line) => String(line).split(/=(.*)/s)) : Object.entries(given);
+      const environment = new Map(pairs.map(([key, value]) => [key!, String(value ?? "")]));
+      return { name, image: String(service?.image ?? ""), environment };
+    });
+  }
+}

@@ -1,0 +1,221 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { renderBody } from "./bodies.ts";
+import { detectServices, type PackageJson } from "./service.ts";
+
+type Files = Readonly<Record<string, string>>;
+
+async function detect(files: Files, manifest: PackageJson = {}) {
+  const project = mkdtempSync(join(tmpdir(), "seatrial-init-"));
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(project, path)), { recursive: true });
+    writeFileSync(join(project, path), text);
+  }
+  return (await detectServices(project, manifest))[0]!;
+}
+
+/** Each route as a line, with the fields of its body. */
+async function routesOf(files: Files, manifest?: PackageJson) {
+  return (await detect(files, manifest)).routes.map(({ method, path, needsLogin, body }) =>
+    [method, path, needsLogin && "(login)", body && `{${[...body.keys()]}}`].filter(Boolean).join(" "),
+  );
+}
+
+const LISTENS = 'require("http").createServer().listen(80);';
+
+test.each([
+  ["nest start", "src/main.ts"],
+  ["node dist/src/main", "src/main.ts"],
+  ["npm run build && npm run go", "src/main.ts"],
+  ["dotenv -e .env -- nodemon --watch lib --exec 'ts-node -r ./lib/index.js src/main.ts'", "src/main.ts"],
+  ["cd src && tsx watch main.ts", "src/main.ts"],
+  ["node ./bin/www", "bin/www"],
+])("the script %j starts %s", async (start, file) => {
+  const files = { "index.js": LISTENS, "lib/index.js": LISTENS, "src/main.ts": LISTENS, "bin/www": LISTENS };
+  expect((await detect(files, { scripts: { start, build: "tsc", go: "node build/main.js" } })).file).toBe(file);
+});
+
+test("Express: routers with prefixes, guards and schemas", async () => {
+  const routes = await routesOf({
+    "server.js": `const app = require("express")();
+      app.use(process.env.BASE || "/api", require("./routes"));
+      require("./late")(app);
+      app.get("env");
+      app.listen(80);`,
+    "routes/index.js": `const router = require("express").Router();
+      [{ path: "/authors", route: require("./authors") }].forEach(({ path, route }) => router.use(path, route));
+      router.use(requireAuth);
+      router.get("/me", show);
+      module.exports = router;`,
+    "routes/authors.js": `const Joi = require("joi");
+      const validate = (schema) => (request, response, next) => next();
+      const authorSchema = { body: Joi.object().keys({ name: Joi.string(), born: Joi.date().optional() }) };
+      const router = (module.exports = require("express").Router());
+      router.route("/").get(list).post(validate(authorSchema), create);
+      router.put("/:id", passport.authenticate("jwt"), (request) => { const { title } = request.body; });`,
+    "late.js": 'module.exports = (app) => { app.get("/health", () => require("axios").get("/other", {})); };',
+  });
+  expect(routes).toEqual([
+    "GET /api/authors",
+    "POST /api/authors {name}",
+    "PUT /api/authors/:id (login) {title}",
+    "GET /api/me (login)",
+    "GET /health",
+  ]);
+});
+
+test("Express: routers in classes, found through the paths of tsconfig.json", async () => {
+  const routes = await routesOf({
+    "tsconfig.json": '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+    "src/server.ts": `import express from "express";
+      import { Users } from "@/users";
+      class App {
+        app = express();
+        constructor(private parts: Users[]) { for (const part of this.parts) this.app.use("/v1", part.router); }
+      }
+      new App([new Users()]).app.listen(80);`,
+    "src/users.ts": `import { Router } from "express";
+      export class Users {
+        path = "/users";
+        router = Router();
+        constructor() { this.add(); }
+        private add() { this.router.get(this.path + "/:id", () => {}); }
+      }`,
+  });
+  expect(routes).toEqual(["GET /v1/users/:id"]);
+});
+
+test("Fastify: plugins, hooks, JSON Schema and autoload", async () => {
+  const files = {
+    "app.js": `export default async function (app) {
+        app.register(import("./orders.js"), { prefix: "/orders" });
+        app.register(AutoLoad, { dir: join(import.meta.dirname, "routes"), options: { prefix: "/api" } });
+      }`,
+    "orders.js": `export default async (app) => {
+        app.post("/", { schema: { body: { type: "object", properties: { count: { type: "integer" } } } } }, add);
+        app.route({ method: "GET", url: "/all", onRequest: [app.authenticate], handler });
+      };`,
+    "routes/cars/_id/index.js": `export default async (app) => {
+        app.addHook("onRequest", (request) => request.jwtVerify());
+        app.get("/", show);
+      };`,
+  };
+  const manifest = { scripts: { start: "fastify start -l info app.js" } };
+  expect(await routesOf(files, manifest)).toEqual([
+    "POST /orders {count}",
+    "GET /orders/all (login)",
+    "GET /api/cars/:id (login)",
+  ]);
+  expect((await detect(files, manifest)).start).toEqual({
+    program: "node_modules/fastify-cli/cli.js",
+    args: ["start", "app.js"],
+  });
+});
+
+test("Koa and Hono", async () => {
+  const koa = `import Koa from "koa"; import Router from "@koa/router";
+    const router = new Router({ prefix: "/v2" });
+    router.post("/notes", (context) => save(context.request.body.text));
+    new Koa().use(router.routes()).use(router.allowedMethods()).listen(80);`;
+  expect(await routesOf({ "app.js": koa })).toEqual(["POST /v2/notes {text}"]);
+  const hono = `import { Hono } from "hono"; import { zValidator } from "@hono/zod-validator"; import { z } from "zod";
+    const books = new Hono().post("/", zValidator("json", z.object({ title: z.string() })), add);
+    const app = new Hono().basePath("/api");
+    app.use("/admin/*", jwt({}));
+    serve(app.route("/books", books).get("/admin/logs", show));`;
+  expect(await routesOf({ "app.js": hono })).toEqual(["POST /api/books {title}", "GET /api/admin/logs (login)"]);
+});
+
+test("Nest: the global prefix, versions, guards and DTOs", async () => {
+  const { routes } = await detect({
+    ".env.example": "API_PREFIX=rest",
+    "main.ts": `import { NestFactory } from "@nestjs/core"; import "./cats";
+      async function start() {
+        const app = await NestFactory.create(Main);
+        app.setGlobalPrefix(app.get(Config).get("app.apiPrefix"), { exclude: ["cats/health"] });
+        app.enableVersioning({ type: VersioningType.URI, defaultVersion: "1" });
+        await app.listen(80);
+      }
+      void start();`,
+    "cats.ts": `enum Colour { Grey = "grey" }
+      class Cat { @IsInt() lives: number; colour: Colour; @IsOptional() name: string; }
+      @Controller("cats") export class Cats {
+        @Post() add(@Body() cat: Cat) {}
+        @Get("health") health() {}
+        @UseGuards(JwtGuard) @Version("2") @Get(":id") show() {}
+      }`,
+  });
+  expect(routes.map(({ path, needsLogin, body }) => [path, needsLogin, body && renderBody(body)])).toEqual([
+    ["/rest/v1/cats", false, '{ lives: n + 1, colour: "grey" }'],
+    ["/v1/cats/health", false, null],
+    ["/rest/v2/cats/:id", true, null],
+  ]);
+});
+
+test("a schema of the environment gives values to what it requires", async () => {
+  const schema = `z.object({ MODE: z.enum(["fast", "safe"]), SIZE: z.coerce.number(), SENTRY_DSN: z.string().optional(),
+    PGHOST: z.string().default("localhost"), DB_SSL: z.string().optional() }); config.getOrThrow("SITE_URL");`;
+  const { environment } = await detect({ "app.js": LISTENS + schema }, { dependencies: { pg: "8" } });
+  expect(Object.fromEntries(environment.values)).toEqual({
+    MODE: "fast",
+    SIZE: "10",
+    PGHOST: "db",
+    SITE_URL: "http://localhost:3000",
+  });
+});
+
+const TABLE = "create table a ();";
+const running = (program: string, ...args: string[]) => ({ kind: "program", setup: { program, args } });
+
+test.each<[string, Files, object]>([
+  [
+    "drizzle-orm",
+    { "db/out/0000_a.sql": TABLE, "db/out/meta/_journal.json": "{}" },
+    { kind: "sql", paths: ["db/out"] },
+  ],
+  ["pg", { "sql/schema.sql": TABLE, "sql/report.sql": "select 1" }, { kind: "sql", paths: ["sql/schema.sql"] }],
+  [
+    "knex",
+    { "knexfile.js": "", "migrations/1.js": "" },
+    running("node_modules/knex/bin/cli.js", "migrate:latest", "--knexfile", "knexfile.js"),
+  ],
+  [
+    "typeorm",
+    { "db.ts": "export default new DataSource({})", "migrations/1.ts": "" },
+    running("node_modules/typeorm/cli.js", "migration:run", "--dataSource", "db.ts"),
+  ],
+  ["sequelize", { "migrations/1.js": "" }, running("node_modules/sequelize-cli/lib/sequelize", "db:migrate")],
+  [
+    "node-pg-migrate",
+    { "migrations/1.js": "" },
+    running("node_modules/node-pg-migrate/bin/node-pg-migrate.js", "up", "--migrations-dir", "migrations"),
+  ],
+  ["kysely", { "migrate.ts": "" }, running("migrate.ts", "up")],
+  ["sequelize", { "app.js": `db.sequelize.sync(); ${LISTENS}`, "migrations/1.js": "" }, { kind: "self" }],
+  ["drizzle-orm", {}, { kind: "none" }],
+])("migrations with %s in %j", async (name, files, migrations) => {
+  const scripts = name === "kysely" ? { "db:migrate": "tsx migrate.ts up" } : {};
+  const service = await detect({ "app.js": LISTENS, ...files }, { scripts, dependencies: { pg: "8", [name]: "1" } });
+  expect(service.migrations).toMatchObject(migrations);
+});
+
+test("missing build steps and native addons are named", async () => {
+  const { missingSteps, unsupported } = await detect({
+    "app.js": `require("./generated/prisma"); require("./version"); require("fast-hash"); ${LISTENS}`,
+    "node_modules/fast-hash/binding.gyp": "",
+    "prisma/schema.prisma":
+      'generator a {\nprovider = "prisma-client"\noutput = "../generated/prisma"\n}\ndatasource b {\nprovider = "mysql"\n}',
+  });
+  expect(missingSteps).toEqual([
+    expect.stringContaining("npx prisma generate"),
+    "Build or create ./version, which app.js imports.",
+  ]);
+  expect(unsupported.map((line) => line.split(":")[0])).toEqual([
+    "MySQL (mysql)",
+    "Native addons (fast-hash)",
+    "Prisma's native query engine (@prisma/client)",
+  ]);
+});

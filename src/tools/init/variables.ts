@@ -1,0 +1,106 @@
+// The environment variables that a program reads.
+import type { Node } from "@babel/types";
+import { decoratorsOf } from "./bodies.ts";
+import { nameIn, type Source, textOf, walk } from "./sources.ts";
+
+/** `required`: the program does not start without it. `unsure`: it is read without a default. */
+export type Need = "required" | "unsure" | "optional";
+
+export interface Variable {
+  readonly need: Need;
+  /** The source text of its schema, or empty. */
+  readonly schema: string;
+}
+
+const NAME = /^[A-Z][A-Z\d_]+$/;
+const ENVIRONMENT = /^\(?(process\.env|env|ENV|Bun\.env)( as .*)?\)?$/;
+const SCHEMA = /^(z|zod|joi|yup|Type|v|S)\s*\.|^(str|num|port|bool|url|host|email|json)\(|^\{\s*type:/i;
+const RANKS: readonly Need[] = ["optional", "unsure", "required"];
+
+function needOfSchema(schema: string): Need {
+  if (/default|optional|nullish|allow\(/i.test(schema)) return "optional";
+  // In Joi, Yup and JSON Schema, a field is optional unless it is marked.
+  return /^(joi|yup|S\b|\{)/i.test(schema) && !/required|exist\(/.test(schema) ? "unsure" : "required";
+}
+
+function needOfRead(source: Source, above: readonly Node[]): Need {
+  const check = above.find(({ type }) => type === "IfStatement");
+  const isRefused =
+    check?.type === "IfStatement" &&
+    /^!/.test(textOf(source, check.test)) &&
+    /throw|exit\(/.test(textOf(source, check.consequent));
+  if (isRefused) return "required";
+  return above.some(({ type }) => /^(Logical|Conditional|Binary)Expression|IfStatement/.test(type))
+    ? "optional"
+    : "unsure";
+}
+
+/** The variable that a node reads or describes, if any. */
+function variableAt(
+  source: Source,
+  node: Node,
+  above: readonly Node[],
+): readonly [string, Need, schema?: string] | null {
+  const text = (part: Node | null | undefined) => textOf(source, part);
+  switch (node.type) {
+    case "MemberExpression":
+    case "OptionalMemberExpression": {
+      const isNamed = !node.computed || node.property.type === "StringLiteral";
+      return isNamed && ENVIRONMENT.test(text(node.object)) ? [nameIn(node.property), needOfRead(source, above)] : null;
+    }
+    case "CallExpression": {
+      const [key, fallback] = node.arguments;
+      const callee = text(node.callee);
+      if (key?.type !== "StringLiteral" || !/env\w*(\.\w+)?$|config\w*\.get\w*$/i.test(callee)) return null;
+      if (/OrThrow|require/i.test(callee) || text(above[1]).includes(".required(")) return [key.value, "required"];
+      return [
+        key.value,
+        fallback === undefined || fallback.type === "ObjectExpression" ? needOfRead(source, above) : "optional",
+      ];
+    }
+    case "ObjectProperty": {
+      const [parent, declaration] = above;
+      if (
+        parent?.type === "ObjectPattern" &&
+        declaration?.type === "VariableDeclarator" &&
+        ENVIRONMENT.test(text(declaration.init))
+      )
+        return [nameIn(node.key), node.value.type === "AssignmentPattern" ? "optional" : "unsure"];
+      // convict names the variable of a setting.
+      if (nameIn(node.key) === "env" && node.value.type === "StringLiteral") return [node.value.value, "optional"];
+      const schema = text(node.value);
+      const isListed = new RegExp(`required:\\s*\\[[^\\]]*["']${nameIn(node.key).replace(/\W/g, "")}["']`).test(
+        source.text,
+      );
+      return SCHEMA.test(schema)
+        ? [nameIn(node.key), isListed && !/default/.test(schema) ? "required" : needOfSchema(schema), schema]
+        : null;
+    }
+    case "ClassProperty": {
+      const schema = decoratorsOf(source, node);
+      return /@Is/.test(schema)
+        ? [nameIn(node.key), /@(IsOptional|ValidateIf)/.test(schema) || node.value ? "optional" : "required", schema]
+        : null;
+    }
+    default:
+      return null;
+  }
+}
+
+/** By name, from `process.env`, from getters such as Nest's `ConfigService`, and from schemas of the environment. */
+export function findVariables(sources: Iterable<Source>): Map<string, Variable> {
+  const found = new Map<string, Variable>();
+  for (const source of sources)
+    walk(source.tree, (node, above) => {
+      const [name = "", need = "optional", schema = ""] = variableAt(source, node, above) ?? [];
+      if (!NAME.test(name)) return;
+      const known = found.get(name);
+      // A schema knows better than a single read.
+      const isBetter =
+        known === undefined ||
+        schema !== "" ||
+        (known.schema === "" && RANKS.indexOf(need) > RANKS.indexOf(known.need));
+      if (isBetter) found.set(name, { need, schema });
+    });
+  return found;
+}
