@@ -113,6 +113,10 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       return besidePeers();
     },
   },
+  "program-start": {
+    flags: [],
+    measure: async () => (await import("./program-start.ts")).programStarts(),
+  },
   queue: {
     flags: [],
     async measure() {

@@ -8,7 +8,9 @@ import { runStandalone } from "../../src/sandbox/node/standalone.ts";
 
 const folder = fileURLToPath(new URL("./programs/", import.meta.url));
 const wanted = process.argv.slice(2);
-const programs = readdirSync(folder).filter((file) => wanted.length === 0 || wanted.includes(basename(file, ".mjs")));
+const programs = readdirSync(folder)
+  .filter((file) => file.endsWith(".mjs"))
+  .filter((file) => wanted.length === 0 || wanted.includes(basename(file, ".mjs")));
 let differing = 0;
 for (const file of programs) {
   const inNode = spawnSync(process.execPath, [folder + file], { encoding: "utf8", timeout: 20_000 });

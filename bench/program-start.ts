@@ -1,0 +1,61 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { bundleProgram } from "../src/sandbox/node/bundle.ts";
+import { runUntilIdle } from "../src/sandbox/node/standalone.ts";
+
+const CHECKOUT = fileURLToPath(new URL("..", import.meta.url));
+const SERVER = `require("node:http").createServer((_, response) => response.end()).listen(80);`;
+
+/** By name: the folder that has its packages, the extension of its file, and its source. */
+const PROGRAMS: Readonly<Record<string, readonly [packages: string, extension: string, source: string]>> = {
+  empty: [".", "cjs", ""],
+  http: [".", "cjs", SERVER],
+  "pg and ioredis": [".", "cjs", `require("pg"); require("ioredis"); ${SERVER}`],
+  kubernetes: [".", "mjs", `import { KubeConfig } from "@kubernetes/client-node"; new KubeConfig();`],
+  express: ["examples/packages", "cjs", `require("express")().listen(80);`],
+  fastify: ["examples/packages", "mjs", `import fastify from "fastify"; fastify().listen({ port: 80 });`],
+  drizzle: [
+    "examples/packages",
+    "mjs",
+    `import { drizzle } from "drizzle-orm/node-postgres"; drizzle("postgres://db");`,
+  ],
+  nest: ["examples/packages", "mjs", `import "@nestjs/core"; import "@nestjs/platform-express";`],
+};
+
+const WARM_UP_STARTS = 10;
+const STARTS = 30;
+
+/** The CPU time of a process start, for programs whose packages are installed. It includes collecting the garbage. */
+export function programStarts() {
+  const directory = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
+  const installed = Object.entries(PROGRAMS).filter(([, [from]]) => existsSync(join(CHECKOUT, from, "node_modules")));
+  try {
+    return installed.map(([name, [from, extension, source]]) => {
+      const main = join(directory, name, `main.${extension}`);
+      mkdirSync(join(directory, name));
+      symlinkSync(join(CHECKOUT, from, "node_modules"), join(directory, name, "node_modules"));
+      writeFileSync(main, source);
+      const { file, root } = bundleProgram(main, join(directory, name));
+      const start = () => {
+        const { printed, obstacle } = runUntilIdle({ program: file, root, env: {} }, 1);
+        if (printed !== "" || obstacle !== null) throw new Error(`${name}: ${printed}${JSON.stringify(obstacle)}`);
+      };
+      const note = `the first start takes ${cpuMsOf(1, start).toFixed(0)} ms`;
+      cpuMsOf(WARM_UP_STARTS, start);
+      return { name: `start ${name}`, value: cpuMsOf(STARTS, start), unit: "ms", note };
+    });
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+/** The mean of some calls. */
+function cpuMsOf(times: number, call: () => void): number {
+  const before = process.cpuUsage();
+  for (let i = 0; i < times; i++) call();
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1000 / times;
+}

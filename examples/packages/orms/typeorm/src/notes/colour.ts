@@ -1,0 +1,3 @@
+export enum Colour {
+  Yellow = "yellow",
+}

@@ -1,0 +1,2 @@
+module.exports = async (app) => void app.decorate("names", ["ada"]);
+module.exports[Symbol.for("skip-override")] = true;
