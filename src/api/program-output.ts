@@ -23,8 +23,12 @@ export class OutputLog {
     }
   }
 
+  get isEmpty(): boolean {
+    return this.#lines.length === 0;
+  }
+
   lines(): readonly string[] {
-    if (this.#lines.length === 0) return ["The program printed nothing."];
+    if (this.isEmpty) return ["The program printed nothing."];
     return this.#leftOut === 0 ? this.#lines : this.#lines.toSpliced(FIRST_LINES, 0, `… ${this.#leftOut} more …`);
   }
 }

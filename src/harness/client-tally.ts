@@ -14,6 +14,7 @@ export const ClientTallySchema = Schema.Struct({
   sample: optional(
     Schema.Struct({
       faults: described(Schema.Int, "How many faults its scenario has."),
+      detail: described(Schema.Int, "2 if it has a response, plus 1 if it has output."),
       lines: Schema.Array(Schema.String),
     }),
     "Some answers and the program's output, from a run in which no request, probe or client succeeded.",
@@ -29,7 +30,7 @@ function isSuccess(label: string): boolean {
 
 const TABLES = ["answers", "probes", "clients"] as const;
 
-/** The sum of two tallies, the same in any order. It keeps the sample of the run with the fewest faults. */
+/** The sum of two tallies, the same in any order. It keeps the sample with most detail, then fewest faults. */
 export function addTallies(one: ClientTally | undefined, other: ClientTally | undefined): ClientTally | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const sums = TABLES.filter((table) => (one[table] ?? other[table]) !== undefined).map((table) => {
@@ -39,7 +40,7 @@ export function addTallies(one: ClientTally | undefined, other: ClientTally | un
   });
   const [sample] = [one.sample, other.sample]
     .filter((given) => given !== undefined)
-    .sort((a, b) => a.faults - b.faults || b.lines.length - a.lines.length || compareText(`${a.lines}`, `${b.lines}`));
+    .sort((a, b) => b.detail - a.detail || a.faults - b.faults || compareText(`${a.lines}`, `${b.lines}`));
   return { ...Object.fromEntries(sums), ...(sample !== undefined && { sample }) };
 }
 

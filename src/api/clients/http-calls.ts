@@ -68,7 +68,9 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
     if (Object.keys(tally).length === 0) return undefined;
     if (!lacksSuccess(tally)) return tally;
     const probe = hasOnlyFailures(tally.probes) ? [this.#lastProbe!] : [];
-    return { ...tally, sample: { faults, lines: [...this.#failedCalls(), ...probe, ...this.#output.lines()] } };
+    const hasResponse = Object.keys({ ...answers, ...this.#probes }).some((label) => Number(label) >= 400);
+    const detail = 2 * Number(hasResponse) + Number(!this.#output.isEmpty);
+    return { ...tally, sample: { faults, detail, lines: [...this.#failedCalls(), ...probe, ...this.#output.lines()] } };
   }
 
   /** The last call with each result. */

@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { SAMPLE_HOLDS } from "../reporters/sample.ts";
+import type { ClientTally } from "./client-tally.ts";
+import type { CampaignResult } from "./result.ts";
+import { mergeShards } from "./shards.ts";
+import { caveatsOf, decideVerdict } from "./verdict.ts";
+
+const part = (index: number, clients: ClientTally): CampaignResult => ({
+  ...SAMPLE_HOLDS,
+  shard: { index, of: 2 },
+  suites: [{ ...SAMPLE_HOLDS.suites[0]!, clients, remarks: { "a lock outlasts all faults": 2 } }],
+});
+const down = { answers: { "process down": 3 }, sample: { faults: 1, detail: 0, lines: ["down"] } };
+const broken = { answers: { 503: 2, "process down": 1 }, sample: { faults: 4, detail: 3, lines: ["no database"] } };
+
+test("only all parts of a campaign together say whether a request has succeeded", () => {
+  expect(decideVerdict(part(0, down)).verdict).toBe("holds");
+  const merged = mergeShards([part(0, down), part(1, { answers: { 200: 1 } })]);
+  expect([merged.verdict, merged.suites[0]!.clients]).toEqual(["holds", { answers: { 200: 1, "process down": 3 } }]);
+  expect(caveatsOf(merged)).toContainEqual(expect.stringContaining("a lock outlasts all faults (4 runs)"));
+});
+
+test.each([
+  [down, broken],
+  [broken, down],
+])("without a success, the sample that shows most is kept", (first, second) => {
+  const merged = mergeShards([part(0, first), part(1, second)]);
+  expect(merged.reasons).toEqual([expect.stringContaining("no request succeeded (process down × 4, 503 × 2)")]);
+  expect(merged.suites[0]!.clients?.sample).toEqual(broken.sample);
+});
+
+test("probes that only get 404 are named beside the verdict", () => {
+  const merged = mergeShards([part(0, { probes: { 404: 1 } }), part(1, {})]);
+  expect(merged.verdict).toBe("holds");
+  expect(caveatsOf(merged)).toContainEqual(expect.stringContaining("no probe got a status below 400 (404 × 1)"));
+});
