@@ -1,0 +1,46 @@
+import { type Arbitrary, fc } from "../harness/fast-check.ts";
+import type { Fault } from "../simulator/faults.ts";
+
+/** The kinds of fault after which the others must replace a process. */
+const KINDS = ["partition", "pause", "kill", "crash"] as const;
+const FAILOVERS_MAX = 4;
+/** Other faults beside them. More would seldom leave a majority that can elect anybody. */
+const OTHERS_MAX = 2;
+
+/**
+ * In half of the runs, the holders of a role such as `leader` fail one after the other, each for long enough to be
+ * replaced. Faults at random times are mostly too short for that, or come before anybody has the role.
+ *
+ * @param others the faults of any run
+ */
+export function withFailovers(
+  others: Arbitrary<readonly Fault[]>,
+  { roles = [], kinds }: { readonly roles?: readonly string[]; readonly kinds: readonly Fault["kind"][] },
+  chaosMs: number,
+): Arbitrary<readonly Fault[]> {
+  const allowed = KINDS.filter((kind) => kinds.includes(kind));
+  if (roles.length === 0 || allowed.length === 0) return others;
+  const percent = (min: number, max: number) =>
+    fc.integer({ min, max }).map((part) => Math.ceil((chaosMs * part) / 100));
+  const failover = fc.record({
+    // Only a leader that is cut off goes on taking requests, and so gets a log that differs from its successor's.
+    kind: fc.constantFrom(...allowed, ...allowed.filter((kind) => kind === "partition")),
+    target: fc.constantFrom(...roles),
+    afterMs: percent(10, 35),
+    durationMs: percent(10, 45),
+  });
+  const failovers = fc.array(failover, { minLength: 1, maxLength: FAILOVERS_MAX, size: "max" }).map((drawn) => {
+    let atMs = 0;
+    return drawn.flatMap(({ kind, target, afterMs, durationMs }): Fault[] => {
+      atMs += afterMs;
+      if (atMs >= chaosMs) return [];
+      if (kind === "partition") return [{ kind, atMs, durationMs, direction: "both", side: [target] }];
+      if (kind === "pause") return [{ kind, atMs, durationMs, target }];
+      const restart = { atMs, downMs: durationMs, target };
+      return [kind === "kill" ? { kind, ...restart } : { kind, ...restart, torn: false }];
+    });
+  });
+  return fc
+    .tuple(others, fc.noBias(fc.option(failovers, { freq: 2 })))
+    .map(([faults, aimed]) => (aimed === null ? faults : [...aimed, ...faults.slice(0, OTHERS_MAX)]));
+}
