@@ -155,7 +155,11 @@ function mismatchIn({ loaded, known }: ReplayedRun, result: RunResult) {
 }
 
 /** Whether the run is still the recorded one, and if not, which event differs first. */
-function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint, width }: ReplayedRun): string[] {
+function compare(
+  failure: Failure,
+  { verdict, hash }: RunResult,
+  { suite, retold, paint, width }: ReplayedRun,
+): string[] {
   const text: string[] = [];
   const now = verdict.kind === "violated" ? verdict.violation.property : null;
   if (now === null)
@@ -178,6 +182,10 @@ function compare(failure: Failure, { verdict, hash }: RunResult, { retold, paint
     text.push(`  The file was written by seatrial ${printable(failure.seatrial)}; this is ${VERSION}.`);
   if (failure.node !== NODE_VERSION)
     text.push(`  The file was written with Node.js ${printable(failure.node)}; this is ${NODE_VERSION}.`);
+  const { engines = {} } = failure.scenario.system as Pick<typeof suite, "engines">;
+  for (const [host, engine] of Object.entries(engines))
+    if (engine !== suite.engines?.[host])
+      text.push(`  The file was written with ${printable(`${engine} as ${host}`)}, which is used if it is installed.`);
   return text;
 }
 

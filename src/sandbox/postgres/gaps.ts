@@ -18,6 +18,7 @@ const GAPS = {
   realTime: "got a value that Postgres takes from the real clock. Use now() or CURRENT_DATE",
   timeout: "got a timeout that cannot be kept in virtual time",
   lockQueue: "has a cycle of waits that Postgres would resolve by reordering a lock's queue, which cannot be simulated",
+  handler: "had a deadlock or a lock timeout in a function that catches it, which cannot be simulated",
   failure: "cannot go on",
 } as const;
 

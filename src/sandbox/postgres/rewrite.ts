@@ -16,7 +16,8 @@ export const TIME_KEYWORDS: Readonly<Record<string, string>> = {
 export const PRESENT = /^\s*(now(\(\))?|(today|tomorrow|yesterday)( [\d:]+)?)\s*$/i;
 
 const TIME_TYPE = /^(date|time|timetz|timestamp|timestamptz|zone)$/;
-const STATISTICS = /^(pg_locks|pg_blocking_pids|pg_stat_\w+|pg_statio_\w+|pg_current_wal_\w+|pg_control_\w+)$/;
+/** Not `pg_statio_all_tables`, in which Sequelize looks up the names of tables. */
+const STATISTICS = /^(pg_locks|pg_blocking_pids|pg_stat_\w+|pg_current_wal_\w+|pg_control_\w+)$/;
 const UNSEEDED = /^(pgp_(sym|pub)_encrypt(_bytea)?|array_shuffle|array_sample)$/;
 /** Up to version 15, whoever may create roles may also grant these. */
 const SERVER_ROLE = /^pg_(execute_server_program|(read|write)_server_files)$/;

@@ -1,42 +1,25 @@
 // The engine that drives an installed Postgres, as the thread of a simulation sees it.
-import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { existsSync } from "node:fs";
+import process from "node:process";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { BUNDLE_DIRECTORY, compileScript, SOURCE_EXTENSION } from "../../node/bundle.ts";
+import { compileScript } from "../../node/bundle.ts";
+import { cacheFor } from "../../node/modules/cache.ts";
 import type { Resident } from "../../node/resident.ts";
 import type { SchemaFile } from "../schema.ts";
 import type { Installation } from "./binaries.ts";
 import type { NativeResident } from "./calls.ts";
 import type { Call, Reply } from "./thread.ts";
 
-const FOLDER = fileURLToPath(new URL("..", import.meta.url));
+const cachePathOf = cacheFor(new URL("..", import.meta.url));
 /** The thread gives up much earlier, unless it has died. */
 const CALL_LIMIT_MS = 600_000;
-
-function hashOf(value: unknown): string {
-  return createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 24);
-}
-
-let sourceHash: string | undefined;
-
-function hashOfSources(): string {
-  sourceHash ??= hashOf(
-    readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith(SOURCE_EXTENSION) && !file.includes(".test."))
-      .sort()
-      .map((file) => readFileSync(FOLDER + file, "utf8")),
-  );
-  return sourceHash;
-}
 
 let thread: { readonly port: MessagePort; readonly replies: Int32Array } | null = null;
 
 function startThread(): NonNullable<typeof thread> {
   const { port1, port2: port } = new MessageChannel();
   const replies = new Int32Array(new SharedArrayBuffer(4));
-  const script = compileScript("../postgres/native/thread", [`// ${hashOfSources()}`, ""]);
+  const script = compileScript("../postgres/native/thread", ["", ""]);
   new Worker(script, { execArgv: [], workerData: { port, replies }, transferList: [port] }).unref();
   return { port: port1, replies };
 }
@@ -59,7 +42,7 @@ function callThread(call: Call): string {
 /** Makes the template of a schema, unless an earlier command has. Throws if the schema has a mistake. */
 export function nativeResident(installation: Installation, schema: readonly SchemaFile[]): Resident {
   const fileOf = (texts: readonly string[]) =>
-    join(BUNDLE_DIRECTORY, `${hashOf([hashOfSources(), installation, texts])}.cluster`);
+    `${cachePathOf(process.version, installation.directory, installation.version, ...texts)}.cluster`;
   const template = fileOf(schema.map(({ sql }) => sql));
   if (!existsSync(template))
     callThread({ kind: "build", order: { installation, schema, file: template, emptyFile: fileOf([]) } });

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { gapName } from "../gaps.ts";
 import { buildMessage, errorIn, type Fields, joinMessages, rowsOf, SYNC, statusOf } from "../protocol.ts";
 import { presentGap, rewriteSql } from "../rewrite.ts";
+import { quoteString } from "../sql.ts";
 import { Backend } from "./backend.ts";
 import type { Clock, Event, Outcome } from "./calls.ts";
 import { OWNER } from "./catalog.ts";
@@ -16,6 +17,9 @@ const CANCEL_REQUEST = 80_877_102;
 const LOCK_NOT_AVAILABLE = "55P03";
 /** date, time, timestamp, timestamptz and timetz. */
 const TIME_TYPES = [1082, 1083, 1114, 1184, 1266];
+/** We end a wait by canceling it, and these handlers of PL/pgSQL do not catch that. */
+const HANDLER =
+  /\b(when|or)\s+(others|deadlock_detected|lock_not_available|transaction_rollback|sqlstate\s*'(40P01|55P03)')/i;
 /** The process id of the first connection is one more. */
 const PID_BASE = 1000;
 
@@ -193,6 +197,14 @@ export class LockStep implements Surroundings {
     if (error?.C === "42P18") return;
     if (types === undefined || at >= types.length || TIME_TYPES.includes(types.readInt32BE(at)))
       this.reportGap(presentGap(value));
+  }
+
+  async checkHandlers(context: string, request: string): Promise<void> {
+    for (const [, name = ""] of context.matchAll(/^PL\/pgSQL function (?:[^\s(]+\.)?"?([^\s("]+)/gm)) {
+      const bodies = await this.#monitor.query(`SELECT prosrc FROM pg_proc WHERE proname = ${quoteString(name)}`);
+      const texts = name === "inline_code_block" ? [request] : bodies.map(({ prosrc }) => String(prosrc));
+      if (texts.some((text) => HANDLER.test(text))) this.reportGap(gapName("handler", name));
+    }
   }
 
   async roleOf(user: string): Promise<string> {

@@ -91,6 +91,15 @@ describe.skipIf(!hasPostgres)("a real Postgres", () => {
     ]);
   });
 
+  test("reports a gap when a function would have caught a lock timeout", () => {
+    const lines = run(`
+      await a.query(\`CREATE FUNCTION take() RETURNS void LANGUAGE plpgsql AS $$
+        BEGIN LOCK stock; EXCEPTION WHEN lock_not_available THEN NULL; END $$\`);
+      await a.query("BEGIN; LOCK stock");
+      await fails(b.query("SET lock_timeout = 100; SELECT take()"));`);
+    expect(lines.at(-1)).toBe("gap: postgres.handler: take");
+  });
+
   test("reads virtual time in every way", () => {
     const lines = run(`
       await a.query(\`CREATE TABLE leases (at timestamptz DEFAULT CURRENT_TIMESTAMP(3));

@@ -6,6 +6,7 @@ import {
   type Fields,
   FLUSH,
   fieldsOf,
+  joinMessages,
   type Message,
   parametersOf,
   REQUEST_CODE,
@@ -40,6 +41,8 @@ export interface Surroundings {
   /** The error for a session that has waited for `deadlock_timeout`, or null if it is in no deadlock. */
   findDeadlock(session: Session): Promise<Fields | null>;
   resolveDoubt(doubt: Doubt): Promise<void>;
+  /** Reports a gap if a function in the context of an error, or a `DO` in the request, would have caught it. */
+  checkHandlers(context: string, request: string): Promise<void>;
   /** `pg_cancel_backend` and `pg_terminate_backend`. */
   interrupt(pid: number, error: Fields): void;
   /** The process id that programs know for a real one. */
@@ -277,9 +280,7 @@ export class Session {
         }
         const isError = arrived.kind === "E";
         isFatal ||= isError && fields!.V !== "ERROR";
-        answer.push(
-          isError && awaited !== null ? errorWith({ ...awaited, ...(fields!.W && { W: fields!.W }) }) : arrived,
-        );
+        answer.push(isError && awaited !== null ? await this.#replaceError(fields!, awaited) : arrived);
         if (isFatal || !(arrived.kind === "G" || isLast(arrived))) continue;
         backend.received.splice(0, i + 1);
         return answer;
@@ -295,6 +296,15 @@ export class Session {
       if (silentMs > REAL_LIMIT_MS)
         throw new Error(`a statement takes more than ${REAL_LIMIT_MS / 1000} s of real time`);
     }
+  }
+
+  /** A signal makes a backend say that it was canceled or terminated. The client gets the reason instead. */
+  async #replaceError({ W: context }: Fields, reason: Fields): Promise<Message> {
+    // Where our `pg_sleep` is when the signal arrives depends on real time.
+    if (context === undefined || context.includes("function pg_sleep(")) return errorWith(reason);
+    if (reason.S !== "FATAL" && reason.C !== CANCELED.C)
+      await this.#around.checkHandlers(context, joinMessages(this.#request?.messages ?? []).toString());
+    return errorWith({ ...reason, W: context });
   }
 
   /** Lets the backend go on at the present virtual time. Returns the error with which it was interrupted, or null. */
