@@ -19,6 +19,8 @@ export interface CodeModule {
   /** It is an ES module for Node too, so its default import of CommonJS is always `module.exports`. */
   readonly isNative: boolean;
   readonly isTyped: boolean;
+  /** The paths of the ES modules that its requests lead to, as far as a process has found them. */
+  readonly imported: (string | undefined)[];
   readonly compiled: CompiledModule;
   readonly scriptName: string;
   readonly script: vm.Script;
@@ -110,7 +112,16 @@ export class Program {
     }
     this.#byScript.set(scriptName, { path, script: compiled.script });
     const [isNative, isTyped] = [source.declared === "module", TYPESCRIPT_FILE.test(file)];
-    return { kind: "code", shape: compiled.shape, isNative, isTyped, compiled, scriptName, script: scripts.get(key)! };
+    return {
+      kind: "code",
+      shape: compiled.shape,
+      isNative,
+      isTyped,
+      imported: [],
+      compiled,
+      scriptName,
+      script: scripts.get(key)!,
+    };
   }
 
   #sourceOf(file: string, isOwn: boolean, text: string): ModuleSource {

@@ -25,7 +25,8 @@ export interface EsRecord {
   pending?: Promise<void> | undefined;
   dependencies: readonly ModuleRecord[];
   getters: readonly Getter[];
-  run: () => unknown;
+  /** The function of a linked module, unless it has top-level `await`. */
+  steps: Generator | null;
   table?: ExportTable;
   namespace?: Members;
 }
@@ -36,8 +37,9 @@ export interface EsSource {
   readonly isNative: boolean;
   /** Its compiler cannot know which of the imported names are only types. */
   readonly isTyped: boolean;
-  call(module: object): unknown;
-  find(request: string): ModuleRecord;
+  call(handle: object): unknown;
+  /** The module of one of its requests. */
+  find(request: string, index: number): ModuleRecord;
   meta(): object;
 }
 
@@ -52,7 +54,7 @@ export function foreignRecord(load: () => unknown): ModuleRecord {
 }
 
 export function esRecord(shape: ModuleShape, source: EsSource): EsRecord {
-  return { shape, source, state: "new", dependencies: [], getters: [], run: () => {} };
+  return { shape, source, state: "new", dependencies: [], getters: [], steps: null };
 }
 
 function tableOf(record: EsRecord): ExportTable {
@@ -83,6 +85,9 @@ function getterOf(importer: EsRecord, request: number, name: string | null): Get
   if (name === null) return () => namespaceOf(record, isNative);
   if (record.shape === null)
     return name === "default" ? () => defaultOf(record.exports, isNative) : () => record.exports?.[name];
+  // Most modules never need a table.
+  const index = record.shape.own.indexOf(name);
+  if (index >= 0) return exportAt(record, index);
   const { names, foreign } = tableOf(record);
   const found = names.get(name);
   if (found !== undefined) return exportAt(found[0], found[1]);
@@ -172,37 +177,39 @@ export function link(top: ModuleRecord): void {
   if (top.shape === null || top.state !== "new") return;
   const records = new Set([top]);
   for (const record of records) {
-    record.dependencies = record.shape.requests.map((request) => record.source.find(request));
+    record.dependencies = record.shape.requests.map((request, i) => record.source.find(request, i));
     for (const one of record.dependencies) if (one.shape !== null && one.state === "new") records.add(one);
   }
-  const steps = [...records].map(instantiate);
-  for (const takeImports of steps) takeImports();
+  for (const record of records) {
+    if (record.shape.isAsync) continue;
+    record.steps = record.source.call(new Handle(record)) as Generator;
+    record.steps.next();
+  }
+  for (const record of records) record.steps?.next();
   for (const record of records) record.state = "linked";
 }
 
-/** Returns the function that takes its imports. */
-function instantiate(record: EsRecord): () => void {
-  const { source, shape } = record;
-  let meta: object | undefined;
-  const module = {
-    give(getters: readonly Getter[]) {
-      record.getters = getters;
-    },
-    take: (request: number, name: string | null) => getterOf(record, request, name),
-    nameDefault: (fn: Callback) => Object.defineProperty(fn, "name", { value: "default" }),
-    get $() {
-      meta ??= source.meta();
-      return meta;
-    },
-  };
-  if (shape.isAsync) {
-    record.run = () => source.call(module);
-    return () => {};
+/** What compiled code knows as `$$module`. */
+class Handle {
+  readonly #record: EsRecord;
+  #meta: object | undefined;
+  constructor(record: EsRecord) {
+    this.#record = record;
   }
-  const steps = source.call(module) as Generator;
-  steps.next();
-  record.run = steps.next.bind(steps);
-  return record.run;
+  give(getters: readonly Getter[]): void {
+    this.#record.getters = getters;
+  }
+  take(request: number, name: string | null): Getter {
+    return getterOf(this.#record, request, name);
+  }
+  nameDefault(fn: Callback): void {
+    Object.defineProperty(fn, "name", { value: "default" });
+  }
+  /** `import.meta`. */
+  get $(): object {
+    this.#meta ??= this.#record.source.meta();
+    return this.#meta;
+  }
 }
 
 /** Whether a linked module, or one that it imports, has top-level `await`. */
@@ -231,7 +238,7 @@ export function evaluate(record: ModuleRecord): Promise<void> | undefined {
       const pending = evaluate(dependency);
       if (pending !== undefined) waits.push(pending);
     }
-    if (waits.length === 0 && !record.shape.isAsync) record.run();
+    if (waits.length === 0 && record.steps !== null) record.steps.next();
     else record.pending = finish(record, waits);
   } catch (error) {
     Object.assign(record, { state: "failed", error });
@@ -242,6 +249,6 @@ export function evaluate(record: ModuleRecord): Promise<void> | undefined {
 
 async function finish(record: EsRecord, waits: readonly Promise<void>[]): Promise<void> {
   if (waits.length > 0) await Promise.all(waits);
-  await record.run();
+  await (record.steps?.next() ?? record.source.call(new Handle(record)));
   record.pending = undefined;
 }

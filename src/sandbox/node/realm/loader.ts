@@ -203,7 +203,13 @@ export function createLoader(
       path,
       isNative,
       isTyped,
-      find: (request) => recordFor(request, path),
+      find(request, index) {
+        const known = loaded.imported[index];
+        if (known !== undefined) return recordAt(known);
+        const record = recordFor(request, path);
+        if (record.shape !== null) loaded.imported[index] = record.source.path;
+        return record;
+      },
       call(handle) {
         const outer = host.functionOf(loaded);
         // Only code that was written for a compiler takes these.
