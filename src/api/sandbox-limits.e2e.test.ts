@@ -118,7 +118,7 @@ describe("a gap of the simulator", () => {
     ["require('fs').statfsSync('/');", /Node's binding fs.statfs/],
     ["require('dgram').createSocket('udp4').addSourceSpecificMembership('1.1.1.1', '232.1.1.1');", /addSourceSpec/],
     ["crypto.subtle.importKey();", /crypto.subtle.importKey/],
-    ["process.chdir('/data');", /process.chdir/],
+    ["process.dlopen({}, 'engine.node');", /process.dlopen/],
     ["import('data:text/javascript,');", /import of a URL/],
   ])("is named, and no violation: %s", (source, reason) => {
     expect(run(define(source)).verdict).toMatchObject(undecided(reason));
@@ -150,7 +150,7 @@ describe("a gap of the simulator", () => {
   });
 
   test("does not hide a violation that comes before it", () => {
-    const suite = define("setTimeout(() => process.chdir('/'), 9);", { properties: [always("a", () => false)] });
+    const suite = define("setTimeout(() => process.dlopen(), 9);", { properties: [always("a", () => false)] });
     expect(run(suite).verdict).toMatchObject(violation("a", /does not hold/));
   });
 

@@ -148,6 +148,10 @@ test.each<[string, Files]>([
         fs.rmSync("moved", { recursive: true });
         fs.mkdirSync("config");
         show();
+        process.chdir("config");
+        fs.writeFileSync("new.txt", "");
+        console.log(process.cwd(), require("path").resolve("a"), fs.readdirSync(__dirname + "/config"));
+        failure(() => process.chdir("new.txt"));
         fs.writeSync(1, "by its descriptor\\n");`,
       "config/a.txt": "first",
       "config/b.txt": "second",

@@ -35,7 +35,7 @@ const GLOBALS = [
 
 /** The same for `process`, whose members also differ between a main thread, a worker and a child process. */
 const OF_PROCESS = [
-  ..."addUncaughtExceptionCaptureCallback chdir dlopen execve finalization kill openStdin report".split(" "),
+  ..."addUncaughtExceptionCaptureCallback dlopen execve finalization kill openStdin report".split(" "),
   "setUncaughtExceptionCaptureCallback",
 ];
 

@@ -72,6 +72,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
   const outputs = new Map<number, (bytes: Buffer) => unknown>();
   /** Whether the program has changed any file. */
   let hasFiles = false;
+  let workingDirectory = "/app";
   let nextNode = 1;
   let nextFile = 3;
   const fail = (code: string, syscall: string, path?: Path, dest?: Path): never => {
@@ -184,7 +185,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
 
   const partsOf = (path: string) => {
     const parts: string[] = [];
-    for (const part of (path[0] === "/" ? path : `/app/${path}`).split("/")) {
+    for (const part of (path[0] === "/" ? path : `${workingDirectory}/${path}`).split("/")) {
       if (part === "..") parts.pop();
       else if (part !== "" && part !== ".") parts.push(part);
     }
@@ -466,6 +467,16 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
       void withOpen(path, flags, mode, (fd) => write(fd, Buffer.from(text), null)),
   };
 
+  /** Gives a process its working directory, and descriptors for its standard streams. */
+  function connect(to: NodeJS.Process): void {
+    for (const { fd, write } of [to.stdout, to.stderr]) outputs.set(fd, write);
+    to.cwd = () => workingDirectory;
+    to.chdir = (path) => {
+      const found = existing(path, "chdir");
+      workingDirectory = found.node.entries ? found.path : fail("ENOTDIR", "chdir", path);
+    };
+  }
+
   return {
     binding,
     operation,
@@ -484,7 +495,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
       for (const [k, op] of records.entries()) if (op.op === "sync") synced.set(op.node, k);
       apply({ op: "node", node: ROOT, type: S_IFDIR });
       inode(ROOT).origin = "";
-      for (const { fd, write } of [process.stdout, process.stderr]) outputs.set(fd, write);
+      connect(process);
       for (const [k, op] of records.entries()) {
         const mayBeLost =
           lostPower && (op.op === "write" || op.op === "size") && k > Math.max(synced.get(op.node) ?? -1, settled);
