@@ -5,6 +5,7 @@ import type { Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../suites/shared/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
+import { withFailovers } from "./failovers.ts";
 import { type FaultFreeRun, faultPointsIn } from "./fault-points.ts";
 import { type ClientOperation, requestsTo } from "./workload.ts";
 
@@ -51,7 +52,7 @@ export function requestsAndFaults(
   return fc
     .record({
       workload,
-      faults: kinds.length === 0 ? fc.constant([]) : faultsOf(scope, chaosMs, faultsMax),
+      faults: kinds.length === 0 ? fc.constant([]) : withFailovers(faultsOf(scope, chaosMs, faultsMax), scope, chaosMs),
       // Storms are what loses messages. Without them, only delays differ.
       network: network.map(({ latencyMinUs, latencyJitterUs, tailDoublingsMax }) => ({
         latencyMinUs,

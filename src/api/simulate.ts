@@ -11,7 +11,7 @@ import type { Supervision, System } from "../simulator/system.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./cluster/suite.ts";
 import type { OperatorTypes } from "./cluster/system.ts";
-import { deployedProgram } from "./deployment/definition.ts";
+import { deployedProgram } from "./deployed-program.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";

@@ -1,15 +1,15 @@
-import { bundleProgram } from "../../sandbox/node/bundle.ts";
-import { type ProgramTypes, realmOfState } from "../../sandbox/node/machine.ts";
-import type { Fault } from "../../simulator/faults.ts";
-import type { Supervision } from "../../simulator/system.ts";
-import { type ProgramSimulation, programSuiteDefinition } from "../program.ts";
-import { applySettings, stringifyValues } from "../program-settings.ts";
-import type { SuiteDefinition } from "../simulate.ts";
-import { programRuns } from "../timing/generator.ts";
-import { waitingForAnswers } from "../timing/open-requests.ts";
-import { noCrashLoop } from "./crash-loops.ts";
-import type { SetupProgram } from "./options.ts";
-import { setupOf } from "./setup.ts";
+import { bundleProgram } from "../sandbox/node/bundle.ts";
+import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
+import type { Fault } from "../simulator/faults.ts";
+import type { Supervision } from "../simulator/system.ts";
+import { noCrashLoop } from "./deployment/crash-loops.ts";
+import type { SetupProgram } from "./deployment/options.ts";
+import { setupOf } from "./deployment/setup.ts";
+import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
+import { applySettings, stringifyValues } from "./program-settings.ts";
+import type { SuiteDefinition } from "./simulate.ts";
+import { programRuns } from "./timing/generator.ts";
+import { waitingForAnswers } from "./timing/open-requests.ts";
 
 const FAULTS: readonly Fault["kind"][] = [
   "crash",
