@@ -99,7 +99,7 @@ describe("a run that holds", () => {
     );
     expect(result.reached).toEqual(["toy/a", "toy/b"]);
     expect(result.struck).toEqual({ kill: 2, storm: 1 });
-    expect(result.coverage.beat!.length).toBe(18);
+    expect(result.coverage.beat!.length).toBe(20);
   });
 });
 
