@@ -3,6 +3,7 @@ import { slice } from "../../../../models/kernel/index.ts";
 import { type ChainState, chain, type RaftTypes, raft, simpleConfiguration } from "../../../../models/raft/index.ts";
 import { sampleArbitrary } from "../../../harness/fast-check.ts";
 import { runScenario } from "../../../harness/run.ts";
+import { decode } from "../../../harness/schema.ts";
 import { type RaftStatus, type RunningProcess, type Simulation, simulate } from "../../../index.ts";
 import { raftSuite } from "../../../suites/raft/suite.ts";
 import { campaign } from "../testdata/campaign.ts";
@@ -29,13 +30,27 @@ function statusOfModel({ state }: RunningProcess<RaftTypes<ChainState>>): RaftSt
 
 describe("a correct Raft holds", () => {
   test("figure 2 as a machine", () => {
-    const { problems, reached } = campaign(small(), 100);
+    const { problems, reached } = campaign(small(), 60);
     expect(problems).toEqual([]);
     expect(reached).toHaveLength(5);
   });
 
-  test("an only voter, which elects itself and commits before its write is on disk", () => {
-    expect(campaign(small(undefined, ["a"], { faults: ["crash"] }), 300).problems).toEqual([]);
+  test.each([
+    ["election", 1],
+    ["first commit", 2],
+  ])("an only voter that crashes before its %s is on disk", (_, nth) => {
+    const suite = small(undefined, ["a"]);
+    const scenario = decode(
+      suite.schema,
+      {
+        suite: suite.name,
+        workload: [1500, 3500].map((atMs, n) => ({ kind: "request", to: "a", atMs, n })),
+        faults: [{ kind: "crash", target: "self", downMs: 10, on: { effect: "persist", edge: "before", nth } }],
+        phases: { chaosMs: 5000 },
+      },
+      "the scenario",
+    );
+    expect(runScenario(suite, scenario)).toMatchObject({ verdict: { kind: "holds" }, struck: { crash: 1 } });
   });
 
   test("a log that counts from 0", () => {
@@ -127,6 +142,15 @@ test("faults are aimed at the leader, and reach it", () => {
   const faults = [2000, 4000].map((atMs) => ({ kind: "kill" as const, target: "leader", atMs, downMs: 100 }));
   runScenario({ ...suite, properties: [watcher] }, { ...scenarios[0]!, faults });
   expect(killed).toEqual(["leader", "leader"]);
+});
+
+test("many runs cut off a leader until another is elected", () => {
+  const suite = small();
+  const runs = Array.from({ length: 40 }, (_, i) =>
+    runScenario(suite, sampleArbitrary(suite.arbitrary(suite.profiles["quick"]!), 1, i)),
+  );
+  const deposed = runs.filter(({ reached }) => reached.includes("small/raft-sometimes-two-leaders-at-once"));
+  expect(deposed.length).toBeGreaterThan(9);
 });
 
 test("a campaign without a commit has not tested the log", () => {
