@@ -126,3 +126,22 @@ test("equal answers to the probe converge", async () => {
     [],
   );
 });
+
+test("a program that has exited is neither a replica nor a leader", () => {
+  const leaving = join(directory, "leaving.mjs");
+  writeFileSync(
+    leaving,
+    `const id = process.env.HOSTNAME;
+     export const status = id === "n1" ? { term: 1, role: "leader" } : { term: 2, role: id === "n2" ? "leader" : "follower" };
+     if (id === "n1") setTimeout(() => process.exit(0), 100);`,
+  );
+  const suite = simulate("leaving", {
+    program: leaving,
+    nodes: 3,
+    faults: [],
+    restart: "never",
+    raft: { withoutLog: ({ state }) => state.exports.status },
+    properties: [replicasConverge(({ state }) => state.exports.status.term)],
+  });
+  expect(campaign(suite, 1).problems).toEqual([]);
+});

@@ -3,6 +3,7 @@ import type { Property } from "../../checkers/property.ts";
 import { truncate } from "../../narration/text.ts";
 import { isProgramConfig, type ProgramTypes } from "../../sandbox/node/machine.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";
+import { hasExited } from "./exited.ts";
 import { guardFunction, type InvariantOptions, identityOf, mistake, nameIn } from "./functions.ts";
 
 /** The properties that compare the answers to the option `probe`, by their monitors. */
@@ -38,7 +39,7 @@ export function replicasConverge<T extends MachineTypes>(
     required: true,
     monitor: (context) => ({
       pending() {
-        const nodes = runningProcesses(context.processes);
+        const nodes = runningProcesses(context.processes).filter((node) => !hasExited(node));
         let first: { readonly id: string; readonly identity: string } | undefined;
         for (const node of nodes) {
           const content = read === undefined ? probedContent(name, node) : contentFrom(read(node));

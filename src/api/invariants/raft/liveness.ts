@@ -8,6 +8,7 @@ import { leaderIsElected } from "../../../../properties/raft/leader-is-elected.t
 import { membersConverge } from "../../../../properties/raft/members-converge.ts";
 import { currentLeader, describeMembers, takesPart } from "../../../../properties/raft/quorum.ts";
 import type { MonitorContext } from "../../../checkers/property.ts";
+import { hasExited } from "../exited.ts";
 import { mistake } from "../functions.ts";
 import type { MemberMonitor, MemberProperty } from "./cluster.ts";
 import type { ObservedMember } from "./member.ts";
@@ -86,7 +87,7 @@ function withLeader<T extends MachineTypes>(
 ): MemberMonitor<T> {
   let firstPollUs: Micros | undefined;
   const counted = () => members.filter(({ reported }) => reported !== null);
-  const running = () => counted().filter(({ process }) => takesPart(process));
+  const running = () => counted().filter(({ process }) => takesPart(process) && !hasExited(process));
   const hasNoMajority = () => counted().length > 0 && running().length * 2 <= counted().length;
   return {
     pending() {

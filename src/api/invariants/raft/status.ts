@@ -3,6 +3,7 @@ import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { isObject } from "../../../checkers/plain-data.ts";
 import { quoteValue } from "../../../narration/text.ts";
 import type { RunningProcess } from "../../properties.ts";
+import { hasExited } from "../exited.ts";
 import { guardFunction, mistake } from "../functions.ts";
 
 /** What a member of a Raft cluster knows about elections. */
@@ -61,7 +62,7 @@ export function raftReader<T extends MachineTypes>(option: RaftOption<T>): RaftR
   return {
     hasLog,
     read(node) {
-      const status = read(node);
+      const status = hasExited(node) ? undefined : read(node);
       if (status === null || status === undefined) return status;
       const checked = checkStatus(status, hasLog);
       if (typeof checked === "string") throw mistake("raft", `in the status of ${node.id}, ${checked}`);
