@@ -61,6 +61,11 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof value === "object" && typeof (value as PromiseLike<unknown> | null)?.then === "function";
 }
 
+/** A mistake whose stack would only show seatrial's own code. */
+export function mistake(message: string): ConditionError {
+  return Object.assign(new ConditionError(message), { stack: `ConditionError: ${message}` });
+}
+
 /** Keeps the stack of the original error, which leads to the line in the condition. */
 export function conditionError(message: string, cause: unknown): ConditionError {
   const error = new ConditionError(message, { cause });

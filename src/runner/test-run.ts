@@ -51,7 +51,8 @@ export function runTest(suite: AnySuite, test: TestRun): Promise<CampaignResult>
 
 export function planTest(suite: AnySuite, { runs, seed, reports }: TestRun): SuitePlan {
   // The default profile of `seatrial run`, so that a seed gives the same runs in both.
-  const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: TEST_RUNS };
+  // Nobody reads the notes of a test that passes, so even a short one must reach every required property.
+  const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: Math.min(runs, TEST_RUNS) };
   const { entries, unreadable } = savedFailures([suite], suite, reports);
   const corpus = [...entries, ...namedScenarios([suite], suite).map(withoutExpectedFinding)];
   return { suite, plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } }, corpus, unreadable };

@@ -91,6 +91,7 @@ describe("a test", () => {
     await expect(trial([sometimes("three commit", (nodes) => committed(nodes) > 2)])).rejects.toThrow(
       "none of 100 runs reached trial/three-commit",
     );
+    await expect(trial([sometimes("never", () => false)], 5)).rejects.toThrow("none of 5 runs reached trial/never");
     await trial([sometimes("two commit", (nodes) => committed(nodes) === 2)]);
   });
 

@@ -175,11 +175,16 @@ test("commands are shrunk to those that break the model", async () => {
 });
 
 test("default runs exceed a rate limit that each host keeps for itself", async () => {
-  const limit = always<ProgramTypes>(
-    "ten tries",
-    (_nodes, _services, { calls }) => calls.filter(({ outcome }) => outcome === "ok").length <= 10,
-  );
-  const suite = define({ nodes: 2, request: () => ({ path: "/try" }), properties: [limit] });
+  const suite = define({
+    nodes: 2,
+    request: () => ({ path: "/try" }),
+    properties: [
+      always(
+        "ten tries",
+        (_nodes, _services, { calls }) => calls.filter(({ answer }) => answer?.status === 200).length <= 10,
+      ),
+    ],
+  });
   const plan = { seed: 1, profile: suite.profiles["quick"]! };
   const runs = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
   expect(runs.some((n) => runScenario(suite, scenarioOf(suite, plan, n)).verdict.kind === "violated")).toBe(true);
@@ -252,4 +257,15 @@ describe("a process that ends", () => {
       reason: expect.stringContaining("the simulated service cache has ended"),
     });
   });
+});
+
+test("a program finds a service on localhost only if the simulation says so", async () => {
+  const program = write(`require("node:http").createServer((_, response) => {
+    const fail = (error) => response.writeHead(503).end(error.message);
+    require("node:http").get("http://127.0.0.1:8080/", () => response.end()).on("error", fail);
+  }).listen(80);`);
+  const options = { program, services: { api: { program: SERVER, port: 8080 } }, request: () => ({}), faults: [] };
+  expect(renderText(await campaign(define(options), 1))).toMatch(/ECONNREFUSED[\s\S]*option localhost[\s\S]*UNDECIDED/);
+  expect((await campaign(define({ ...options, localhost: ["api"] }), 1)).verdict).toBe("holds");
+  expect(() => define({ ...options, localhost: ["db"] })).toThrow('localhost: "db" is no service with a port');
 });

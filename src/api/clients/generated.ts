@@ -1,10 +1,10 @@
 /** Values of a user's arbitrary, as a scenario stores them. */
 import * as Schema from "effect/Schema";
 import { samePlainData } from "../../checkers/plain-data.ts";
-import { ConditionError } from "../../harness/condition-error.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { truncate } from "../../narration/text.ts";
 import { described, optional } from "../../simulator/schema.ts";
+import { conditionError, mistake } from "../conditions.ts";
 
 /** A run needs only `value`. The seed and the path lead fast-check back to it, because `map` cannot be undone. */
 export const GeneratedSchema = Schema.Struct({
@@ -43,11 +43,11 @@ export class ValueSource {
     try {
       [value] = fc.sample(this.#arbitrary, { seed, numRuns: 1 });
     } catch (error) {
-      throw new ConditionError(`${this.#option}: the arbitrary throws ${String(error)}`, { cause: error });
+      throw conditionError(`${this.#option}: the arbitrary throws ${String(error)}`, error);
     }
     const stored = this.#store(value);
     if (stored !== undefined) return { value: stored, seed, path: "0" };
-    throw new ConditionError(
+    throw mistake(
       `${this.#option}: the arbitrary gives ${truncate(fc.stringify(value), 200)}, which a failure file cannot hold. Generate only what JSON keeps; in place of fc.commands, use seatrial's commands`,
     );
   }

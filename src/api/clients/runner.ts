@@ -12,7 +12,7 @@ import { settlePromises } from "../../sandbox/node/settle-promises.ts";
 import { hashData } from "../../simulator/hash.ts";
 import { randomInt, randomUniform, type StreamKey, streamKey } from "../../simulator/random.ts";
 import type { World } from "../../simulator/world.ts";
-import { conditionError, FailedAssertion, isAssertionError } from "../conditions.ts";
+import { conditionError, FailedAssertion, isAssertionError, mistake } from "../conditions.ts";
 import { type Client, NoAnswerError } from "./client.ts";
 import { type ClientPort, createClient, GiveUp } from "./handle.ts";
 import { type ClientCall, type HistoryContext, historyOf } from "./history.ts";
@@ -168,7 +168,7 @@ export class ClientRunner {
       );
     for (const reason of rejections) if (!isGivingUp(reason)) this.#fail(client, reason);
     const stuck = this.#waiting === 0 ? this.#clients.find(({ state }) => state === "running") : undefined;
-    if (stuck !== undefined) this.#fail(stuck, new ConditionError(`${stuck.name} ${WAITS_OUTSIDE}`));
+    if (stuck !== undefined) this.#fail(stuck, mistake(`${stuck.name} ${WAITS_OUTSIDE}`));
     for (const [{ name, ended }, error] of this.#failures.splice(0)) this.onFailure?.(name, error, ended);
   }
 

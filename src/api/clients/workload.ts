@@ -1,13 +1,13 @@
 /** The workload of the options `request` and `client`. */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
-import { ConditionError } from "../../harness/condition-error.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import { requestId } from "../../harness/run.ts";
 import type { Operation } from "../../harness/scenario.ts";
 import type { HttpRequest, ProgramTypes } from "../../sandbox/node/machine.ts";
 import { optional } from "../../simulator/schema.ts";
 import type { World } from "../../simulator/world.ts";
+import { mistake } from "../conditions.ts";
 import { requestSchema } from "../requests.ts";
 import type { Workload } from "../workload.ts";
 import { type Arrival, arrivals } from "./arrivals.ts";
@@ -99,7 +99,7 @@ export function programWorkload(
       }
       const asked = requestOf(start, request, sources);
       const flaw = sources.request === undefined ? null : requestFlawOf(asked);
-      if (flaw !== null) throw new ConditionError(`request: ${flaw}`);
+      if (flaw !== null) throw mistake(`request: ${flaw}`);
       const id = requestId(index, 0);
       calls.send(id, id, start.to, asked as HttpRequest);
     },
