@@ -16,7 +16,7 @@ const MADE_UP = "made-up-secret-for-simulation-00";
 const PROVIDED = /^(HOSTNAME|PEERS|HOME|PATH|PWD)$/;
 
 /** The variables of the project's example file. Of several, the one for Postgres is taken. */
-export function readExample(project: Project): ReadonlyMap<string, string> {
+function readExample(project: Project): ReadonlyMap<string, string> {
   const files = project.files.filter(
     (path) => EXAMPLE.test(basename(path)) && !/(^|\/)(client|frontend|web)\//.test(path),
   );

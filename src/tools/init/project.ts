@@ -66,7 +66,10 @@ export class Project {
   /** The object in a file of JSON or YAML. Empty if there is none: these files only give hints. */
   data<T extends object>(path: string): Partial<T> {
     try {
-      return Object(parse(this.text(path), { merge: true, uniqueKeys: false, logLevel: "silent" }));
+      const text = this.text(path);
+      return Object(
+        path.endsWith(".json") ? JSON.parse(text) : parse(text, { merge: true, uniqueKeys: false, logLevel: "silent" }),
+      );
     } catch {
       return {};
     }
