@@ -8,6 +8,7 @@ import type { Scenario } from "../../harness/scenario.ts";
 import { decode } from "../../harness/schema.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { redis } from "./index.ts";
+import { LocalRedis } from "./testdata/local.ts";
 
 test("ioredis and redis talk with it as with any Redis", () => {
   const { world, printed } = startBeside(
@@ -54,6 +55,14 @@ test("a command that it lacks leaves the run undecided, although the program end
     kind: "unknown",
     reason: expect.stringContaining("cache uses PFADD"),
   });
+});
+
+test("a script that does not end is a gap, even if it catches errors", () => {
+  const local = new LocalRedis();
+  const ask = local.connect();
+  expect(ask(["EVAL", "while true do pcall(function() while true do end end) end", "0"])).toMatch(/^-ERR/);
+  expect(local.gaps[0]).toBe("a Lua script of more than 20 million instructions");
+  expect(ask(["EVAL", "return 1", "0"])).toBe(":1\r\n");
 });
 
 test.each([

@@ -43,7 +43,7 @@ function general(value: number, significant: number): string {
 }
 
 /** `%e`, `%f` or `%g` with a precision. */
-export function formatFloat(value: number, style: string, precision: number): string {
+function formatFloat(value: number, style: string, precision: number): string {
   if (Number.isNaN(value)) return "nan";
   const sign = value < 0 || Object.is(value, -0) ? "-" : "";
   if (!Number.isFinite(value)) return `${sign}inf`;

@@ -10,7 +10,7 @@ import {
   SYNTAX_ERROR,
 } from "../call.ts";
 import { addDecimals } from "../decimal.ts";
-import { ErrorReply, formatDouble, OK, type Reply } from "../reply.ts";
+import { ErrorReply, OK, type Reply } from "../reply.ts";
 
 /** When a key expires, from the options of SET and GETEX; undefined: they do not say. */
 export function expiryOf(
@@ -214,9 +214,3 @@ export const STRING_COMMANDS: Commands = {
     },
   ],
 };
-
-/** Without an exponent, and without the digits in which binary numbers are not exact. */
-export function formatDecimal(value: number): string {
-  const text = formatDouble(value);
-  return text.includes("e") ? value.toFixed(17).replace(/\.?0+$/, "") : String(Number(value.toPrecision(17)));
-}
