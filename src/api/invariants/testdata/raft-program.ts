@@ -10,7 +10,9 @@ const config = { id, peers: PEERS.split(",").filter((peer) => peer !== id), bug:
 const clock = { now: 0, wall: 0 };
 
 /** It shows term 0 and an empty log until it has read its file. */
-export const node = { state: smallRaft.boot(smallRaft.disk.empty, config, { ...clock, hostBoots: 1 }).state };
+export const node: { state: SmallRaft["state"] } = {
+  state: smallRaft.boot(smallRaft.disk.empty, config, { ...clock, hostBoots: 1 }).state,
+};
 
 const socket = createSocket("udp4");
 let timer: NodeJS.Timeout | undefined;
