@@ -20,6 +20,8 @@ export default {
     "src/**/*.mjs",
     "src/runner/coverage/hooks.ts",
     "src/sandbox/*/server.ts",
+    "src/sandbox/postgres/native/thread.ts",
+    "test/fixtures/postgres/server.mjs",
     "src/sandbox/node/{addon-thread.ts,realm/*}",
     "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
     "bench/{bench.mjs,main.ts}",

@@ -114,7 +114,7 @@ describe("a gap of the simulator", () => {
     ["import * as all from 'node:child_process'; all.fork('a');", /child_process.fork/],
     ["new (require('worker_threads').Worker)('a');", /worker_threads.Worker/],
     ["require('dns').resolveSrv('a', () => {});", /dns.resolveSrv/],
-    ["require('fs').watch('/data');", /Node's binding fs_event_wrap.FSEvent/],
+    ["require('fs').watchFile('/data', () => {});", /Node's binding fs.StatWatcher/],
     ["require('fs').statfsSync('/');", /Node's binding fs.statfs/],
     ["require('dgram').createSocket('udp4').addSourceSpecificMembership('1.1.1.1', '232.1.1.1');", /addSourceSpec/],
     ["crypto.subtle.importKey();", /crypto.subtle.importKey/],

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { instrumentedSource } from "./counters.ts";
 import { cacheFor, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
@@ -59,10 +59,17 @@ export function bundleProgram(entry: string | URL, within?: string): ProgramBund
   const file = typeof entry === "string" ? resolve(entry) : fileURLToPath(entry);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw new Error(`${file}: there is no such program`);
   mainFiles.add(file);
-  const root = within ?? packageRootOf(dirname(file));
+  const root = within ?? projectOf(file);
   programs.delete(`${root}\0${file}`);
   programOf(file, root).listOwnFiles();
   return { file, root };
+}
+
+/** An installed tool runs in the project that has installed it. seatrial's own services need nothing from there. */
+function projectOf(file: string): string {
+  const root = packageRootOf(dirname(file));
+  const installed = file.indexOf(`${sep}node_modules${sep}`);
+  return installed <= 0 || root === packageRootOf(fileURLToPath(FOLDER)) ? root : file.slice(0, installed);
 }
 
 /** The modules and files of a program, which all of its processes in this thread share. */

@@ -158,6 +158,20 @@ test.each<[string, Files]>([
       "config/deep/c.txt": "third",
     },
   ],
+  [
+    "watching a folder",
+    {
+      "main.js": `const fs = require("fs");
+        const events = new Set();
+        const watcher = fs.watch("config", (...event) => events.add(event.join(" ")));
+        try { fs.watch("none"); } catch (error) { console.log(error.code); }
+        fs.appendFileSync("config/a.txt", "more");
+        fs.mkdirSync("config/new");
+        fs.writeFileSync("elsewhere.txt", "text");
+        setTimeout(() => { watcher.close(); console.log([...events]); }, 200);`,
+      "config/a.txt": "",
+    },
+  ],
 ])("as in Node: %s", (_name, files) => {
   const main = write(files);
   const root = dirname(main);
@@ -239,6 +253,16 @@ describe("the project's files", () => {
     const addon = 'module.exports = require("node-gyp-build")(__dirname);';
     const main = write({ "main.js": `try { ${source} } catch {}`, "a.js": "", "node_modules/addon/index.js": addon });
     expect(runStandalone(main).obstacle).toMatchObject({ kind: "gap", name });
+  });
+
+  test("are also those of a tool that it has installed", () => {
+    const tool = {
+      "node_modules/tool/cli.js": 'require(process.cwd() + "/app.js");',
+      "node_modules/tool/package.json": "{}",
+    };
+    expect(linesOf({ ...tool, "app.js": "console.log(require.main.filename);" })).toEqual([
+      "/app/node_modules/tool/cli.js",
+    ]);
   });
 
   test("that an import names have to exist", () => {

@@ -227,11 +227,16 @@ export function createBindings(host: Host, runtime: Runtime, later: Later, isLoa
         /^(Zlib|Brotli|Zstd)/.test(name) ? atOnce(value) : value,
       ]),
     ),
+    fs_event_wrap: {
+      get FSEvent(): unknown {
+        return internalBinding("fs").FSEvent;
+      },
+    },
     pipe_wrap: { constants: { SOCKET: 0, SERVER: 1, IPC: 2 } },
   };
 
   const byName: Record<string, Binding> = bindings;
-  function internalBinding(name: string) {
+  function internalBinding(name: string): Binding {
     const known = byName[name] ?? {};
     if (!known[LENIENT]) byName[name] = Object.assign(lenient(name, known), { [LENIENT]: true });
     return byName[name];

@@ -1,5 +1,6 @@
 import type { Gaps } from "./gaps.ts";
 import { bytesOf, type Callback, type Host, type Library, nothing } from "./host.ts";
+import { createWatchers } from "./watchers.ts";
 
 export type Path = string | Buffer;
 /** A position in a file. Without one, or with a negative one, a call uses that of the open file. */
@@ -167,15 +168,22 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
       node.atMs = atMs;
     } else if (change.op === "size") resize(inode(change.node), change.size);
   }
+  const watchers: ReturnType<typeof createWatchers<Inode>> = createWatchers<Inode>(
+    (fn) => after(0, fn),
+    (path) => (binding.existsSync(path) ? existing(path, "watch").node : host.uv.UV_ENOENT),
+    (file, { entries }) => [...(entries ?? [])].flatMap(([name, i]) => (i === file.i ? [name] : [])),
+  );
   const change = (op: DiskRecord) => {
     apply(op);
     record(op);
+    if (op.op === "write" || op.op === "size") watchers.contentChanged(inode(op.node));
   };
   function setEntry({ parent, name, node: before, path }: Lookup, node: number | null) {
     const directory = writable(parent ?? fail("EBUSY", "open", path));
     // An open file can still be written when it has lost its name.
     if (before !== undefined && [...files.values()].some((file) => file.node === before)) writable(before);
     change({ op: "entry", directory, name, node });
+    watchers.entryChanged(parent!, name, before);
   }
   const make = (type: number, to?: string) => {
     const node = nextNode;
@@ -443,6 +451,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     bigintStatValues: new BigInt64Array(36),
     FSReqCallback: class FSReqCallback {},
     FileHandle,
+    FSEvent: watchers.FSEvent,
     existsSync: (path: Path): boolean => {
       try {
         return Boolean(find(path, "access").node);

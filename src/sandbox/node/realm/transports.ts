@@ -3,7 +3,7 @@ import { type Callback, type Members, nothing } from "./host.ts";
 import type { Runtime } from "./process.ts";
 
 /** pino runs each transport in a worker thread, through the package thread-stream. Here it runs in the process itself. */
-export function createTransports({ requireModule }: Runtime, importFile: (url: string) => Promise<object>) {
+export function createTransports({ requireModule }: Runtime, importFile: (url: string) => Promise<object>): Members {
   const EventEmitter = requireModule("events");
   /** The last message of pino to a transport: its levels and keys. */
   let config: unknown;

@@ -1,0 +1,49 @@
+import type { Callback, Later } from "./host.ts";
+
+/**
+ * Node's binding for `fs.watch`. As with inotify, a watcher of a directory hears of its entries, not of those below them.
+ *
+ * @param find returns the file at a path, or the number of an error
+ * @param namesOf the names that a file has in a directory
+ */
+export function createWatchers<File extends object>(
+  later: Later,
+  find: (path: string) => File | number,
+  namesOf: (file: File, directory: File) => readonly string[],
+) {
+  const watched = new Map<FSEvent, { readonly file: File; readonly name: string }>();
+
+  class FSEvent {
+    declare onchange: Callback;
+    get initialized(): boolean {
+      return watched.has(this);
+    }
+    start(path: string): number {
+      const file = find(String(path));
+      if (typeof file === "number") return file;
+      watched.set(this, { file, name: String(path).split("/").at(-1)! });
+      return 0;
+    }
+    close(): void {
+      watched.delete(this);
+    }
+    ref() {}
+    unref() {}
+  }
+
+  const tell = (watcher: FSEvent, event: string, name: string) =>
+    later(() => watcher.initialized && watcher.onchange(0, event, name));
+
+  return {
+    FSEvent,
+    contentChanged(changed: File): void {
+      for (const [watcher, { file, name }] of watched)
+        for (const one of file === changed ? [name] : namesOf(changed, file)) tell(watcher, "change", one);
+    },
+    /** @param before the file that had this name */
+    entryChanged(directory: File, name: string, before: File | undefined): void {
+      for (const [watcher, { file }] of watched)
+        if (file === directory || file === before) tell(watcher, "rename", name);
+    },
+  };
+}
