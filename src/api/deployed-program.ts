@@ -1,5 +1,5 @@
 import { bundleProgram } from "../sandbox/node/bundle.ts";
-import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
+import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
 import type { Supervision } from "../simulator/system.ts";
 import { noCrashLoop } from "./deployment/crash-loops.ts";
@@ -54,7 +54,8 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
   for (const { program } of jobs.values()) bundleProgram(program, root);
   const supervision = (): Supervision<ProgramTypes> => ({
     sigterm: { kind: "sigterm" },
-    restarts: ({ state }) => isRestarted(state.exitCode!),
+    // After an unsupported call the run is undecided, and more starts would only cost time.
+    restarts: ({ state, config }) => isRestarted(state.exitCode!) && firstUnsupportedCallOrStall(config) === null,
     isReady: ({ state }) => realmOfState(state).status.isListening,
     ...(jobs.size > 0 && { setup: setupOf(Object.keys(services), jobs) }),
   });

@@ -147,6 +147,13 @@ describe("with mayExit", () => {
     });
   });
 
+  test("a program that an unsupported call has ended does not start again", () => {
+    const source = `import { spawn } from "node:child_process"; spawn("ls");`;
+    const { verdict, events } = run(source, {}, { mayExit: true });
+    expect(verdict.kind).toBe("unknown");
+    expect(events.filter((event) => event.includes("ends with"))).toEqual([]);
+  });
+
   test("restart says which exits are followed by a start", () => {
     const count = (code: number, options: Partial<ProgramSimulation>) =>
       starts(run(`if (Date.now() < 50) process.exit(${code});`, {}, options).events).length;

@@ -18,6 +18,9 @@ import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation
 import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
 
+/** To a process that cannot handle SIGTERM, a deployment is the same as `kill`. */
+const KINDS = FAULT_KINDS.filter((kind) => kind !== "terminate" && kind !== "rollingRestart");
+
 /** The features that a run has (swarm testing). So runs differ in kind, not only in detail. */
 interface Swarm extends RaftSwarm<StoreSystemSpec> {
   readonly operations: readonly OperationKind[];
@@ -48,7 +51,7 @@ export function storeScenario(profile: Profile): Arbitrary<StoreScenario> {
 function swarm(profile: Profile): Arbitrary<Swarm> {
   return fc.noBias(
     fc.record({
-      faults: fc.subarray([...FAULT_KINDS], { minLength: 0 }),
+      faults: fc.subarray(KINDS, { minLength: 0 }),
       operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
       episodes: fc.subarray([...EPISODE_KINDS], { minLength: 1 }),
       chaosMs: chaosDuration(3000, profile),

@@ -19,11 +19,13 @@ export function assignAddresses({ peers, services }: Host): Pick<Network<never>,
   return { addresses: Object.fromEntries(all), names: new Map(all.map(([name, address]) => [address, name])) };
 }
 
+/** Not a field, because a program that logs a socket prints those. */
+const unreferenced = new WeakSet<object>();
+
 /** The methods that Node's handles for TCP and UDP have in common. Options are accepted, and change nothing. */
 export abstract class SocketHandle {
   declare address?: string;
   declare port: number;
-  #hasRef = true;
 
   static {
     const options = "setNoDelay setTypeOfService setKeepAlive setBroadcast setTTL setMulticastTTL setMulticastLoopback";
@@ -43,12 +45,12 @@ export abstract class SocketHandle {
     return 1;
   }
   ref() {
-    this.#hasRef = true;
+    unreferenced.delete(this);
   }
   unref() {
-    this.#hasRef = false;
+    unreferenced.add(this);
   }
   hasRef() {
-    return this.#hasRef;
+    return !unreferenced.has(this);
   }
 }
