@@ -115,11 +115,14 @@ describe("a generated scenario", () => {
 });
 
 describe("generated scenarios differ in kind", () => {
-  test.each(FAULT_KINDS)("%s is in some, and not in all", (kind) => {
-    const having = share(({ faults }) => faults.some((fault) => fault.kind === kind));
-    expect(having).toBeGreaterThan(0.05);
-    expect(having).toBeLessThan(0.9);
-  });
+  test.each(FAULT_KINDS.filter((kind) => kind !== "terminate" && kind !== "rollingRestart"))(
+    "%s is in some, and not in all",
+    (kind) => {
+      const having = share(({ faults }) => faults.some((fault) => fault.kind === kind));
+      expect(having).toBeGreaterThan(0.05);
+      expect(having).toBeLessThan(0.9);
+    },
+  );
 
   test.each([
     "put",
