@@ -1,4 +1,5 @@
 // What a project has that cannot be simulated, and what it lacks to start.
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Migrations, prismaProviderOf, prismaSchemaOf } from "./databases.ts";
 import type { Project } from "./project.ts";
@@ -47,12 +48,23 @@ export function findMissingSteps(
     steps.push(
       `Give postgres() a schema, if the service needs tables: no migrations were found (${migrations.advice}).`,
     );
+  for (const name of SIMULATED_ADDONS)
+    if (packages.has(name) && lacksBinary(project, name))
+      steps.push(`Run npm rebuild ${name}: its native addon has not been built.`);
   const lacksClient = prismaSchemaOf(project) !== undefined && !hasPrismaClient(project);
   if (lacksClient) steps.push("Run npx prisma generate: the Prisma client has not been generated.");
   for (const [specifier, file] of missing)
     if (!(lacksClient && /prisma|generated/.test(specifier)))
       steps.push(`Build or create ${specifier}, which ${file} imports.`);
   return steps;
+}
+
+function lacksBinary(project: Project, name: string): boolean {
+  const folder = project.folderOf(name);
+  if (folder === null) return false;
+  return !readdirSync(join(project.root, folder), { recursive: true, encoding: "utf8" }).some((path) =>
+    path.endsWith(".node"),
+  );
 }
 
 function hasPrismaClient(project: Project): boolean {

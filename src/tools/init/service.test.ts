@@ -204,12 +204,14 @@ test.each<[string, Files, object]>([
 
 test("missing build steps and native addons are named", async () => {
   const { missingSteps, unsupported } = await detect({
-    "app.js": `require("./generated/prisma"); require("./version"); require("fast-hash"); ${LISTENS}`,
+    "app.js": `require("./generated/prisma"); require("./version"); require("fast-hash"); require("bcrypt"); ${LISTENS}`,
     "node_modules/fast-hash/binding.gyp": "",
+    "node_modules/bcrypt/binding.gyp": "",
     "prisma/schema.prisma":
       'generator a {\nprovider = "prisma-client"\noutput = "../generated/prisma"\n}\ndatasource b {\nprovider = "mysql"\n}',
   });
   expect(missingSteps).toEqual([
+    expect.stringContaining("npm rebuild bcrypt"),
     expect.stringContaining("npx prisma generate"),
     "Build or create ./version, which app.js imports.",
   ]);
