@@ -48,7 +48,7 @@ export const BUDGET_FEATURES: FeatureTable = {
     groups: ["budget"],
     forWorkload(plan, context) {
       if (plan.budget !== null) return null;
-      return fc.tuple(limit, unhealthyPolicy, contestedDrains(plan, context)).map(([limit, policy, episode]) => ({
+      return fc.tuple(limit, unhealthyPolicy, contestedDrains([plan], context)).map(([limit, policy, episode]) => ({
         objects: [budgetOf(plan, { ...limit, unhealthyPodEvictionPolicy: policy, selector: selectorOf([plan]) })],
         ...episode,
       }));
@@ -58,8 +58,8 @@ export const BUDGET_FEATURES: FeatureTable = {
   budgetEdits: {
     weight: 16,
     forCluster(context) {
-      const plan = anyOf(context.plans.filter(({ budget, kind }) => budget !== null && SCALED_KINDS.includes(kind)));
-      return plan?.chain((one) => contestedDrains(one, context)) ?? null;
+      const plans = context.plans.filter(({ budget, kind }) => budget !== null && SCALED_KINDS.includes(kind));
+      return plans.length === 0 ? null : contestedDrains(plans, context);
     },
   },
   // A pod is replaced shortly before the drains, so that they meet one that runs but is not ready.
@@ -167,10 +167,10 @@ function budgetRef({ name, namespace }: WorkloadPlan) {
 }
 
 /**
- * The limit of a budget changes several times. Then its controller falls behind, and the limit changes twice more, with
- * drains right after that. The last limit is lenient, so that later drains can end.
+ * The limit of these budgets changes several times. Then their controller falls behind, and the limit changes
+ * twice more, with drains right after that. The last limit is lenient, so that later drains can end.
  */
-function contestedDrains(plan: WorkloadPlan, context: FeatureContext): Arbitrary<ClusterEpisode> {
+function contestedDrains(plans: readonly WorkloadPlan[], context: FeatureContext): Arbitrary<ClusterEpisode> {
   return fc
     .record({
       drains: drains(context, 7000, 2),
@@ -181,16 +181,18 @@ function contestedDrains(plan: WorkloadPlan, context: FeatureContext): Arbitrary
       durationMs: fc.constantFrom(300, 2000),
     })
     .map(({ drains, before, during, after, lag, durationMs }) => {
-      const { atMs, session } = drains[0]!;
+      const { atMs, session } = drains.toSorted((one, two) => one.atMs - two.atMs)[0]!;
       const change = (byMs: number, spec: ManifestSpec) =>
-        kubectl.patch(Math.min(Math.max(0, atMs + byMs), context.chaosMs), session, budgetRef(plan), { spec });
+        plans.map((plan) =>
+          kubectl.patch(Math.min(Math.max(0, atMs + byMs), context.chaosMs), session, budgetRef(plan), { spec }),
+        );
       const start = { atMs: Math.max(0, atMs - 100) };
       return {
         workload: [
-          ...before.map((spec, i) => change(300 * i - 1300, spec)),
-          ...during.map((spec, i) => change(40 * i - 80, spec)),
+          ...before.flatMap((spec, i) => change(300 * i - 1300, spec)),
+          ...during.flatMap((spec, i) => change(40 * i - 80, spec)),
           ...drains,
-          change(1600, after),
+          ...change(1600, after),
         ],
         faults:
           lag === "writes"
