@@ -74,6 +74,13 @@ export class Exemptions {
     return this.#placement.obstacleOf(pod) ?? this.ofPreemption(pod);
   }
 
+  /** Why the next pod of a workload would be exempt. This ignores what admission and its controller add to it. */
+  ofTemplate({ object }: Stored): Reason | null {
+    const { metadata, spec } = (object as ReplicaSet).spec.template;
+    const { name, namespace } = object.metadata;
+    return this.ofPod({ apiVersion: "v1", kind: "Pod", metadata: { ...metadata, name, namespace }, spec } as Pod);
+  }
+
   /** Why a workload, or a pod of it, never comes to rest: its pods are deleted and created again and again. */
   ofPreemption(object: KubeObject): Reason | null {
     return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : null;

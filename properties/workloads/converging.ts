@@ -13,7 +13,6 @@ import type { Monitor } from "../../src/checkers/property.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { conditionOf, isDeleting, isReady, isTerminal, phaseOf } from "../cluster/objects.ts";
-import { programsOf } from "../cluster/programs.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 
 type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
@@ -21,7 +20,7 @@ type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
 /**
  * The monitor of a property that demands convergence of each workload of a resource.
  *
- * A pending workload whose template never gets ready is named as exempt even if it has no such pod yet. It stays
+ * A pending workload whose next pod would be exempt is named as exempt even if it has no such pod yet. It stays
  * pending. But the fix of a known finding lets it create that pod, and the exemption must not look new then.
  */
 export function watchConvergence<O extends Workload>(
@@ -29,14 +28,13 @@ export function watchConvergence<O extends Workload>(
   resource: ResourceName,
   whyPending: (exemptions: Exemptions, stored: Stored<O>) => string | null,
 ): Monitor<ClusterTypes> {
-  const [exemptions, programs] = [exemptionsOf(context), programsOf(context)];
+  const exemptions = exemptionsOf(context);
   const why = (stored: Stored<O>) => whyPending(exemptions, stored);
-  const willBeExempt = (stored: Stored<O>) =>
-    programs.neverReady(stored.object.spec.template.spec) && why(stored) !== null;
   return exemptions.with(
     [resource],
     { pending: () => firstPending(exemptions.ledger.all<O>(resource), why) },
-    (stored) => exemptions.ofWorkload(stored) ?? (willBeExempt(stored as Stored<O>) ? "program" : null),
+    (stored) =>
+      exemptions.ofWorkload(stored) ?? (why(stored as Stored<O>) === null ? null : exemptions.ofTemplate(stored)),
   );
 }
 

@@ -66,5 +66,10 @@ test("a rollout to a program that never gets ready is named as exempt before its
   expect(stuck({ template: gated }).pending).toMatch(/has no ReplicaSet of its template/);
   expect(stuck({ template: gated }).exemptions).toMatchObject([{ reason: "a program never gets ready" }]);
   expect(stuck({ template: gated, paused: true }).exemptions).toEqual([]);
-  expect(stuck({}).exemptions).toEqual([]);
+  expect(stuck({}).exemptions).toMatchObject([{ reason: "a pod fits on no node" }]);
+  const node = objectOf("Node", "node-1", {
+    spec: {},
+    status: { allocatable: { cpu: "1", memory: "1Gi", pods: "9" } },
+  });
+  expect(stuck({}).put(node).exemptions).toEqual([]);
 });

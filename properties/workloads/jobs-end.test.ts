@@ -59,3 +59,9 @@ test("nothing is pending while the backoff depends on a clock that is far ahead 
   expect(at(run, "controller-manager-1", -61, { slots: [] }).pending).toBeNull();
   expect(run.put(job("job:1")).pending, "it has not failed").toMatch(/0 failures/);
 });
+
+test("a Job without pods whose template fits on no node is named as exempt, and stays pending", () => {
+  const stuck = drill().put(job("job:1"));
+  expect(stuck.pending).toMatch(/0 pods/);
+  expect(stuck.exemptions).toMatchObject([{ reason: "a pod fits on no node" }]);
+});

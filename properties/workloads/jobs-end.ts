@@ -68,6 +68,7 @@ export const jobsEnd: ClusterProperty = {
       if (programs.neverEnds(job.spec.template.spec, job.spec.template.metadata ?? {})) return "endless";
       return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
     };
+    const mustEnd = (job: Job) => !isDeleting(job) && !isNew(job) && !isOnHold(job) && !hasEnded(job);
     return exemptions.with(
       ["jobs"],
       {
@@ -83,8 +84,7 @@ export const jobsEnd: ClusterProperty = {
           for (const stored of ledger.all<Job>("jobs").values()) {
             const { key, object: job } = stored;
             const { spec, status } = job;
-            if (isDeleting(job) || isNew(job) || isOnHold(job) || hasEnded(job)) continue;
-            if (reasonOf(stored) !== null) continue;
+            if (!mustEnd(job) || reasonOf(stored) !== null) continue;
             const pods = podsOf(ledger, job.metadata.uid ?? "");
             const counted = `Job ${key} has ${status?.succeeded ?? 0} of ${spec.completions ?? 1} completions, ${status?.failed ?? 0} failures and ${pods.length} pods`;
             return pods.length === 0 ? counted : `${counted}: ${whyNotReady(pods[0]!)}`;
@@ -92,7 +92,8 @@ export const jobsEnd: ClusterProperty = {
           return null;
         },
       },
-      reasonOf,
+      // A stuck Job stays pending, but is named if its next pod would be exempt; see `watchConvergence`.
+      (stored) => reasonOf(stored) ?? (mustEnd(stored.object as Job) ? exemptions.ofTemplate(stored) : null),
     );
   },
 };
