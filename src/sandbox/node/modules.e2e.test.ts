@@ -49,6 +49,7 @@ test.each<[string, Files]>([
         console.log(require("./lib/" + name) === shared, (await import("./lib/" + name)).default === shared);
         console.log((await import(new URL("lib/state.mjs", import.meta.url))) === state, require("./lib/state.mjs").list === state.list);
         console.log((await new Function("url", "return import(url)")(import.meta.resolve("./lib/state.mjs"))) === state);
+        console.log((await import("./lib/state.mjs?again")).list === state.list);
         delete require.cache[require.resolve("./lib/shared.cjs")];
         console.log(require("./lib/shared.cjs") === shared);`,
       "lib/shared.cjs": `console.log("loads"); module.exports = {};`,
@@ -80,7 +81,7 @@ test.each<[string, Files]>([
         export function early() { return "hoisted"; }
         export let late = 1;
         add();
-        console.log(Object.keys(all), count, all.counter.count, unnamed.name, Class.name, spaced, all.old);`,
+        console.log(Object.keys(all).filter((name) => name !== "module.exports"), count, all.counter.count, unnamed.name, Class.name, spaced, all.old);`,
       "all.mjs": `import { early, late } from "./main.mjs";
         export * from "./counter.mjs"; export * as counter from "./counter.mjs"; export * from "./old.cjs";
         export { count as "a b" } from "./counter.mjs";
@@ -263,6 +264,12 @@ describe("the project's files", () => {
     expect(linesOf({ ...tool, "app.js": "console.log(require.main.filename);" })).toEqual([
       "/app/node_modules/tool/cli.js",
     ]);
+  });
+
+  test("may have a tsconfig.json that is broken, unless TypeScript needs it", () => {
+    const files = { "tsconfig.json": '{ "extends": "none" }', "node_modules/a.js": "console.log(1);" };
+    expect(linesOf({ "main.js": 'require("a");', ...files })).toEqual(["1"]);
+    expect(() => bundleProgram(write({ "main.ts": "", ...files }))).toThrow(/tsconfig\.json: .*'none' not found/);
   });
 
   test("that an import names have to exist", () => {

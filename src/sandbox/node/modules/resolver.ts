@@ -54,13 +54,23 @@ export class Resolver {
     const isRelative = /^\.\.?(\/|$)/.test(request);
     const find = (name: string, as: RequestKind) =>
       this.#resolvers[as][Number(isTyped && (isRelative || name !== request))]!.sync(dirname(from), name).path;
-    const mapped = isRelative ? [] : (this.tsconfigOf(from)?.paths?.(request) ?? []);
-    for (const name of [...mapped, request]) {
+    const mapped = isRelative ? [] : this.#pathsFor(request, from);
+    // Node knows no tsconfig.json, so JavaScript gets from there only what Node would not find.
+    for (const name of isTyped ? [...mapped, request] : [request, ...mapped]) {
       // TypeScript's `import` may have become `require`.
       const found = find(name, kind) ?? (isTyped && kind === "require" ? find(name, "import") : undefined);
       if (found !== undefined) return found;
     }
     return null;
+  }
+
+  #pathsFor(request: string, from: string): readonly string[] {
+    try {
+      return this.tsconfigOf(from)?.paths?.(request) ?? [];
+    } catch {
+      // Compiling a TypeScript file reports it. JavaScript runs without it.
+      return [];
+    }
   }
 
   /**

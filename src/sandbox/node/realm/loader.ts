@@ -172,7 +172,11 @@ export function createLoader(
   function recordFor(request: string, from: string): es.ModuleRecord {
     const substitute = substitutes(request, from);
     if (substitute !== undefined) return es.foreignRecord(substitute);
-    if (!host.isBuiltin(request)) return recordAt(resolveImport(request, from));
+    if (!host.isBuiltin(request)) {
+      // Each query of a URL makes an instance of its own.
+      const query = /^(?:[./]|file:)[^?]*(\?.*)$/.exec(request)?.[1] ?? "";
+      return recordAt(resolveImport(request.slice(0, request.length - query.length), from), query);
+    }
     const name = `node:${request.replace(/^node:/, "")}`;
     return (
       records.get(name) ??
@@ -185,15 +189,15 @@ export function createLoader(
     );
   }
 
-  function recordAt(path: string): es.ModuleRecord {
-    const known = records.get(path);
+  function recordAt(path: string, query = ""): es.ModuleRecord {
+    const known = records.get(path + query);
     if (known !== undefined) return known;
     const loaded = read(path);
     const record =
       loaded.kind === "code" && loaded.shape !== null
         ? es.esRecord(loaded.shape, sourceOf(path, loaded))
         : es.foreignRecord(() => loader._load(path, null));
-    records.set(path, record);
+    records.set(path + query, record);
     return record;
   }
 
@@ -207,7 +211,7 @@ export function createLoader(
         const known = loaded.imported[index];
         if (known !== undefined) return recordAt(known);
         const record = recordFor(request, path);
-        if (record.shape !== null) loaded.imported[index] = record.source.path;
+        if (record.shape !== null && !request.includes("?")) loaded.imported[index] = record.source.path;
         return record;
       },
       call(handle) {
