@@ -100,7 +100,7 @@ function addInit(root: Command): Command {
     .command("init")
     .summary("write a first simulation for the project in this directory")
     .description(
-      "Finds the program that your project starts, and writes a simulation in which three hosts run it. Changes no file that exists.",
+      "Finds the program that your project starts, with its databases, environment, migrations and routes, and writes a simulation of it. Changes no file that exists.",
     )
     .argument("[file]", "the main file of your program (default: what package.json starts)");
 }
