@@ -18,7 +18,7 @@ interface CachedMap {
   readonly data: object;
 }
 
-/** The part of a bundle that was made of one file. */
+/** The part of a script that was made of one file. A module that the user has bundled has several. */
 interface Part extends CachedMap {
   /** The URL of the file. */
   readonly source: string;
@@ -27,7 +27,7 @@ interface Part extends CachedMap {
 }
 
 /**
- * Rewrites the coverage that worker threads have left: what it says about a bundle, it then says about the user's own
+ * Rewrites the coverage that worker threads have left: what it says about a compiled module, it then says about the user's own
  * files. c8 and all others that read such reports take them for files that were compiled when they were loaded.
  *
  * @param directory that of `NODE_V8_COVERAGE`
@@ -113,7 +113,9 @@ function functionsIn(
     return whole!.startOffset <= startOffset && whole!.endOffset >= endOffset;
   });
   const inside = functions.filter(({ ranges: [whole] }) => {
-    return whole !== around?.ranges[0] && whole!.startOffset >= startOffset && whole!.endOffset <= endOffset;
+    if (whole!.startOffset <= startOffset && whole!.endOffset >= endOffset) return false;
+    // The function that is wrapped around a module ends after its last line.
+    return whole!.endOffset > startOffset && whole!.startOffset < endOffset;
   });
   return [...(around === undefined ? [] : [{ ...around, functionName: "" }]), ...inside].map((one) => ({
     ...one,

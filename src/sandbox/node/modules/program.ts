@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
-import process from "node:process";
+import { pathToFileURL } from "node:url";
 import vm from "node:vm";
 import type { ModuleShape } from "../instrument/es-module.ts";
 import { splitAtSourceMap } from "../instrument/insertions.ts";
@@ -22,7 +22,8 @@ export interface CodeModule {
   /** The paths of the ES modules that its requests lead to, as far as a process has found them. */
   readonly imported: (string | undefined)[];
   readonly compiled: CompiledModule;
-  readonly scriptName: string;
+  readonly path: string;
+  readonly code: string;
   readonly script: vm.Script;
 }
 
@@ -39,13 +40,13 @@ const scripts = new Map<string, vm.Script>();
 export class Program {
   readonly project: Project;
   readonly main: string;
-  /** Every module that a process of this program has loaded in this thread. */
+  /** Its own modules, and all others that one of its processes has loaded in this thread. */
   readonly used = new Set<CodeModule>();
   readonly #resolver = new Resolver();
   readonly #instrument: (file: string) => string | null;
   readonly #resolved = { require: new Map<string, Resolutions>(), import: new Map<string, Resolutions>() };
   readonly #modules = new Map<string, LoadedModule>();
-  readonly #byScript = new Map<string, { path: string; script: string; locate?: ReturnType<typeof locatorOf> }>();
+  readonly #byPath = new Map<string, { script: string; locate?: ReturnType<typeof locatorOf> }>();
 
   /**
    * @param main the real path of its main file
@@ -102,15 +103,15 @@ export class Program {
       if (!(error instanceof SourceError)) throw error;
       return { kind: "invalid", place: `${error.line}:${error.column}`, message: error.message };
     }
-    // V8's coverage names a script, and `coverSources` needs the map in it.
-    const scriptName = source.isOwn && process.env.NODE_V8_COVERAGE ? compiled.cacheFile : path;
-    const key = `${compiled.cacheFile} ${scriptName}`;
+    // Tools for V8's coverage need a real file with the source map. The script's name stays the program's own path.
+    const code = compiled.script + (source.isOwn ? `//# sourceURL=${pathToFileURL(compiled.cacheFile)}\n` : "");
+    const key = `${compiled.cacheFile} ${path}`;
     try {
-      if (!scripts.has(key)) scripts.set(key, new vm.Script(compiled.script, { filename: scriptName }));
+      if (!scripts.has(key)) scripts.set(key, new vm.Script(code, { filename: path }));
     } catch (error) {
       return { kind: "unsupported", place: "1:0", message: (error as Error).message };
     }
-    this.#byScript.set(scriptName, { path, script: compiled.script });
+    this.#byPath.set(path, { script: compiled.script });
     const [isNative, isTyped] = [source.declared === "module", TYPESCRIPT_FILE.test(file)];
     return {
       kind: "code",
@@ -119,7 +120,8 @@ export class Program {
       isTyped,
       imported: [],
       compiled,
-      scriptName,
+      path,
+      code,
       script: scripts.get(key)!,
     };
   }
@@ -150,11 +152,13 @@ export class Program {
       const module = this.load(path);
       if (module.kind === "invalid") throw new Error(`${this.realFile(path)}:${module.place}: ${module.message}`);
       if (module.kind !== "code") continue;
+      // V8's coverage then has it, even if no process loads it.
+      this.used.add(module);
       for (const { request, kind, at } of module.compiled.requests) {
         if (isBuiltin(request)) continue;
         const found = this.resolve(request, path, kind === "require" ? kind : "import");
         if (found === null && kind === "static" && request.startsWith(".")) {
-          const { line } = this.#locate(module.scriptName, ...at) ?? { line: at[0] };
+          const { line } = this.#locate(module.path, ...at) ?? { line: at[0] };
           throw new Error(`${this.realFile(path)}:${line}: there is no module ${JSON.stringify(request)}`);
         }
         if (found !== null && !found.includes("/node_modules/") && /\.[cm]?[jt]sx?$/.test(found)) paths.add(found);
@@ -163,17 +167,17 @@ export class Program {
     return [...paths].map((path) => this.realFile(path));
   }
 
-  #locate(scriptName: string, line: number, column: number) {
-    const known = this.#byScript.get(scriptName);
+  #locate(path: string, line: number, column: number) {
+    const known = this.#byPath.get(path);
     if (known === undefined) return null;
     known.locate ??= locatorOf(splitAtSourceMap(known.script)!.map);
     const place = known.locate(line, column);
-    return place && { ...place, file: place.file === null ? known.path : this.project.seenPath(place.file) };
+    return place && { ...place, file: place.file === null ? path : this.project.seenPath(place.file) };
   }
 
   /** A place in a script as `file:line:column` of its source; null if it is not in a module of the program. */
-  locate(scriptName: string, line: number, column: number): string | null {
-    const place = this.#locate(scriptName, line, column);
+  locate(path: string, line: number, column: number): string | null {
+    const place = this.#locate(path, line, column);
     return place && `${place.file}:${place.line}:${place.column}`;
   }
 }
@@ -202,7 +206,7 @@ export class ModuleFunctions {
     if (known !== undefined) return known;
     this.#program.used.add(module);
     // This settles no promises, but shares nothing with other realms. All positions are those of the script.
-    const body = "return".padEnd(SCRIPT_START.length) + module.compiled.script.slice(SCRIPT_START.length);
-    return vm.compileFunction(body, [], { filename: module.scriptName, parsingContext: this.#context })();
+    const body = "return".padEnd(SCRIPT_START.length) + module.code.slice(SCRIPT_START.length);
+    return vm.compileFunction(body, [], { filename: module.path, parsingContext: this.#context })();
   }
 }

@@ -126,7 +126,8 @@ export function installClock(host: Host) {
     const frames = sites.flatMap((site) => {
       const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber(), site.getColumnNumber()];
       const place = host.locateFrame(file, line ?? 0, column ?? 0);
-      return place === null ? [] : [`\n    at ${String(site).replace(`${file}:${line}:${column}`, () => place)}`];
+      const shown = `${site.getScriptNameOrSourceURL()}:${line}:${column}`;
+      return place === null ? [] : [`\n    at ${String(site).replace(shown, () => place)}`];
     });
     return `${Error.prototype.toString.call(error)}${frames.join("")}`;
   };
