@@ -1,3 +1,4 @@
+import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Eviction, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import { type CallLedger, callLedgerOf, keyOfRequest } from "./calls.ts";
@@ -36,6 +37,7 @@ export class Abandoned {
       },
     });
     this.#watchLateEnds(calls);
+    this.#watchLateNodes(calls);
     ledger.on<Node>("nodes", ({ key, after }) => {
       if (after === null || after.spec?.taints?.some((taint) => taint.key === OUT_OF_SERVICE_TAINT))
         this.#nodes.add(key);
@@ -55,15 +57,30 @@ export class Abandoned {
     return this.#nodes.has(node);
   }
 
+  /** The pod garbage collector also gives up the pods of a node that registers late (podgc, gcOrphaned). */
+  #watchLateNodes(calls: CallLedger): void {
+    const nodeless = new Set<Uid>();
+    calls.ledger.on<Pod>("pods", ({ after }) => {
+      const node = after?.spec.nodeName;
+      if (node && calls.ledger.get("nodes", node) === undefined) nodeless.add(uidOf(after));
+    });
+    calls.listen({
+      resources: ["pods"],
+      called: ({ request }, { config }) => {
+        const uid = config.kind === "controllerManager" ? endedBy(request) : null;
+        if (uid !== null && nodeless.has(uid)) this.#uids.add(uid);
+      },
+    });
+  }
+
   #watchLateEnds(calls: CallLedger): void {
     /** By pod: the kubelet that has last asked for a terminal phase. */
     const senders = new Map<Uid, { readonly process: ClusterProcess; readonly incarnation: number }>();
     calls.listen({
       resources: ["pods"],
       called({ request }, process) {
-        if (request.verb !== "patch" || request.subresource !== "status" || process.config.kind !== "kubelet") return;
-        const patch = request.patch as unknown as Pod;
-        if (isTerminal(patch)) senders.set(uidOf(patch), { process, incarnation: process.incarnation });
+        const uid = process.config.kind === "kubelet" ? endedBy(request) : null;
+        if (uid !== null) senders.set(uid, { process, incarnation: process.incarnation });
       },
     });
     calls.ledger.on<Pod>("pods", ({ before, after }) => {
@@ -79,6 +96,13 @@ export class Abandoned {
     const uid = stored?.object.metadata.uid;
     if (uid !== undefined) this.#uids.add(uid);
   }
+}
+
+/** The pod to which a request gives a terminal phase, or null. */
+function endedBy(request: ApiRequest): Uid | null {
+  if (request.verb !== "patch" || request.subresource !== "status") return null;
+  const patch = request.patch as unknown as Partial<Pod>;
+  return isTerminal(patch as Pod) ? (patch.metadata?.uid ?? null) : null;
 }
 
 /** The abandoned pods of the run that a monitor watches. That monitor must feed the ledger of calls. */

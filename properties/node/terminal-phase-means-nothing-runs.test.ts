@@ -35,3 +35,16 @@ test("holds when the phase comes from a kubelet that has restarted since", () =>
   expect(asked().crash("kubelet-1").put(pod("Failed")).violated).not.toBeNull();
   expect(asked(asked().restart("kubelet-1")).put(pod("Failed")).violated).not.toBeNull();
 });
+
+test("holds when the pod garbage collector has missed a node that registers late", () => {
+  const collected = (run: ClusterDrill) => {
+    const patch = { metadata: { uid: "Pod-a" }, status: { phase: "Failed" } };
+    run.call("controller-manager-1", { verb: "patch", resource: "pods", subresource: "status", patch });
+    return run.put(pod("Failed")).violated;
+  };
+  const late = () =>
+    runs(new ClusterDrill(terminalPhaseMeansNothingRuns).put(pod("Running")).put(node), "runtime-1", containerOf("a"));
+  expect(collected(late())).toBeNull();
+  expect(collected(drill())).not.toBeNull();
+  expect(late().put(pod("Failed")).violated).not.toBeNull();
+});
