@@ -18,6 +18,24 @@ export {
   type RunningProcess as Running,
   sometimes,
 } from "../api/properties.ts";
+export {
+  atMostOnce,
+  type Client,
+  casRegisterModel,
+  commands,
+  fc,
+  historyOf,
+  kvModel,
+  linearizable,
+  NoAnswerError,
+  noLostWrites,
+  postgres,
+  redis,
+  registerModel,
+  replicasConverge,
+  watchHistory,
+  withInput,
+} from "../index.ts";
 export { mustHold } from "./must-hold.ts";
 
 /** Vitest, if it runs this file; null if the command line does. */
