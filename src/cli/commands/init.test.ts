@@ -58,6 +58,37 @@ test("a project with vitest gets a test, beside its other tests", async () => {
   expect(text).toContain('new URL("../server.js", import.meta.url)');
 });
 
+test("init says so if it finds no route", async () => {
+  expect((await initIn({ "package.json": "{}", "server.js": LISTENS })).stdout).toContain("Routes: none found");
+});
+
+test("a client registers, logs in, and uses its token and the id of what it has created", async () => {
+  const { text } = await initIn({
+    "package.json": "{}",
+    "server.js": `const app = require("express")();
+      app.post("/register", (request) => { const { email, password } = request.body; });
+      app.post("/login", passport.authenticate("local"), reply);
+      app.use(requireAuth);
+      app.post("/notes", (request) => request.body.text);
+      app.get("/notes/:id", show);
+      app.listen(80);`,
+  });
+  const sent: string[] = [];
+  const headers: Record<string, string> = {};
+  const send = async ({ path, body }: { path: string; body?: object }) => {
+    sent.push([path, headers["authorization"], ...Object.values(body ?? {})].filter(Boolean).join(" "));
+    return { ok: true, body: '{"data":{"refreshToken":"no","accessToken":"yes","id":7}}' };
+  };
+  const client = new Function(`return ${/^ {2}client: (.*?^ {2}\}),/ms.exec(text)![1]}`)();
+  await client({ n: 1, headers, send, retry: send });
+  expect(sent).toEqual([
+    "/register user1001@example.com Secret1@pass",
+    "/login user1001@example.com Secret1@pass",
+    "/notes Bearer yes text1001",
+    "/notes/7 Bearer yes",
+  ]);
+});
+
 test("without a script or a main file, the program nearest to the top is taken, and others are named", async () => {
   const { stdout, text } = await initIn({ "package.json": "{}", "a/deep/server.js": LISTENS, "b/api.js": LISTENS });
   expect(text).toContain('new URL("./b/api.js", import.meta.url)');

@@ -31,7 +31,7 @@ export async function initCommand(given: string | undefined): Promise<ExitStatus
 const section = (heading: string, lines: readonly string[]) =>
   lines.length === 0 ? [] : ["", heading, ...lines.map((line) => `  ${line}`)];
 
-function describe({ databases, migrations, routes, environment }: DetectedService): readonly string[] {
+function describe({ databases, migrations, routes, environment, listens, login }: DetectedService): readonly string[] {
   const tables =
     migrations?.kind === "sql"
       ? `, with the tables of ${migrations.paths.join(", ")}`
@@ -47,8 +47,11 @@ function describe({ databases, migrations, routes, environment }: DetectedServic
     ...(environment.values.size === 0
       ? []
       : [`Environment variables: ${environment.values.size}, with made-up secrets`]),
-    ...(routes.length === 0
-      ? []
-      : [`Routes: ${routes.length}${guarded === 0 ? "" : `, ${guarded} of them behind a login`}`]),
+    ...(routes.length > 0
+      ? [`Routes: ${routes.length}${guarded === 0 ? "" : `, ${guarded} of them behind a login`}`]
+      : listens
+        ? ["Routes: none found. Clients only ask for /, until you put your own into `request`"]
+        : []),
+    ...(login === null ? [] : [`Clients register at ${login.register.path}, and log in`]),
   ];
 }

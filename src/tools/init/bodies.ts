@@ -1,6 +1,6 @@
-// A body that a route is likely to accept: from its schema (Zod, Joi, Yup, TypeBox, JSON Schema), its DTO, or its handler.
-import type { Class, Node } from "@babel/types";
-import { nameIn, type Source, textOf, walk } from "./sources.ts";
+// A body that a route is likely to accept: from its schema (Zod, Joi, Yup, TypeBox, JSON Schema) or its DTO.
+import type { CallExpression, Class, Node } from "@babel/types";
+import { nameIn, type Source, textOf } from "./sources.ts";
 import { fieldOf, isThing, itemsOf, lookUp, type Scope, type Thing, type Value } from "./values.ts";
 
 /** By field, JavaScript that gives its value in the n-th request. */
@@ -19,19 +19,22 @@ export function renderBody(body: Body): string {
 const numbered = (before: string, after = "") => `\`${before}\${n}${after}\``;
 
 /** @param hints the words of its type and its validators, such as `string email` */
-function sampleOf(field: string, hints = ""): string {
+export function sampleOf(field: string, hints = ""): string {
   const name = field.replace(/([a-z])([A-Z])/g, "$1_$2").toLowerCase();
   const isText = /string/i.test(hints);
   if (/array|\[\]/i.test(hints) || (hints === "" && /(^tags|_ids|_list)$/.test(name))) return "[]";
   if (/email/i.test(hints + name)) return numbered("user", "@example.com");
-  if (/password/.test(name)) return '"Secret-pass-1"';
+  if (/password/.test(name)) return '"Secret1@pass"';
+  if (/phone|mobile/.test(name)) return numbered("+1202555").replace("{n}", "{1000 + n}");
+  if (name === "role") return '"user"';
   if (/uuid/i.test(hints)) return '"00000000-0000-4000-8000-000000000001"';
-  if (/ur[li]\b/i.test(`${hints} ${name}`)) return numbered("https://example.com/");
+  if (/ur[li]\b|\b(link|website)$/i.test(`${hints} ${name}`)) return numbered("https://example.com/");
   if (/date/i.test(hints) || /(^|_)(date|at)$/.test(name)) return '"2030-01-01T00:00:00.000Z"';
   if (/bool/i.test(hints) || (!isText && /^(is_|has_|completed$|done$|active$|published$)/.test(name))) return "true";
   if (/(^|_)id$/.test(name)) return isText ? '"1"' : "1";
-  if (/number|integer|float|decimal|double|\b(is)?int\b/i.test(hints)) return "n + 1";
-  if (!isText && /(^|_)(price|amount|quantity|count|age|stock|total|order|year|rating)$/.test(name)) return "n + 1";
+  if (!isText && /year$/.test(name)) return "2000";
+  if (/number|numeric|integer|float|decimal|double|\b(is)?int\b/i.test(hints)) return "n + 1";
+  if (!isText && /(^|_)(price|amount|quantity|count|age|stock|total|order|rating)$/.test(name)) return "n + 1";
   return numbered(name.replace(/[^a-z]/g, "").padEnd(4, "x"));
 }
 
@@ -95,39 +98,31 @@ export function bodyOfSchema(value: Value, depth = 0): Body | null {
   return null;
 }
 
-const IS_BODY = /^\(?(await )?(\w+\.)*(body|req\.json\(\)|req\.valid\(.json.\))( as [^)]*)?\)?$/s;
-
-/** The fields of the body that a handler reads, or the schema or model to which it gives the body. */
-export function bodyOfHandler(handler: Value, evaluate: (node: Node, scope: Scope) => Value, depth = 0): Body | null {
-  if (!isThing(handler) || depth > DEPTH_MAX) return null;
-  const names = new Set<string>();
-  let parsed: Body | null = null;
-  if (handler.code !== undefined) {
-    const { node: code, scope } = handler.code;
-    const isBody = (node: Node | null | undefined) => IS_BODY.test(textOf(scope.source, node));
-    walk(code, (node, [parent]) => {
-      if (node.type === "MemberExpression" && !node.computed && isBody(node.object) && parent?.type !== "SpreadElement")
-        names.add(nameIn(node.property));
-      else if (node.type === "ObjectPattern" && parent?.type === "VariableDeclarator" && isBody(parent.init))
-        for (const one of node.properties) "key" in one && names.add(nameIn(one.key));
-      else if (node.type === "CallExpression" && node.callee.type === "MemberExpression" && isBody(node.arguments[0]))
-        if (/parse|validate|^create$/i.test(nameIn(node.callee.property)))
-          parsed ??= bodyOfSchema(evaluate(node.callee.object, scope));
-    });
+/** The fields that the chains of express-validator require, such as `body("email").isEmail()`. */
+export function bodyOfChecks(middlewares: readonly Value[]): Body | null {
+  const body = new Map<string, string>();
+  // A wrapper such as `validate([…])` keeps the chains as its arguments.
+  const wrapped = middlewares.flatMap((one) => (isThing(one, "function") ? one.items.flatMap(itemsOf) : [one]));
+  for (const chain of wrapped.map(chainOf)) {
+    const [name] = chain.find((one) => /^express-validator\.(body|check)$/.test(one.name))?.items ?? [];
+    const hints = chain[0]?.name.replace(/^express-validator/, "").replaceAll(".is", " ") ?? "";
+    if (typeof name === "string" && !hints.includes(".optional")) body.set(name, sampleOf(name, hints));
   }
-  if (parsed !== null || names.size > 0) return parsed ?? new Map([...names].map((name) => [name, sampleOf(name)]));
-  // A wrapper such as `catchAsync(handler)`.
-  return handler.items.map((inner) => bodyOfHandler(inner, evaluate, depth + 1)).find((body) => body !== null) ?? null;
+  return body.size === 0 ? null : body;
 }
 
 export const decoratorsOf = (source: Source, node: Node): string =>
   ("decorators" in node ? (node.decorators ?? []) : []).map((one) => textOf(source, one)).join(" ");
 
-/** The required fields of a class with the decorators of class-validator. */
+/** The required fields of a class with the decorators of class-validator, or those of a type or a schema. */
 export function bodyOfClass(dto: Value, depth = 0): Body | null {
-  if (!isThing(dto, "class") || depth > DEPTH_MAX) return null;
+  if (depth > DEPTH_MAX) return null;
+  if (!isThing(dto, "class")) return bodyOfSchema(dto);
   const { node, scope } = dto.code as { node: Class; scope: Scope };
-  const body = new Map(bodyOfClass(lookUp(scope, nameIn(node.superClass)), depth + 1));
+  // `extends createZodDto(schema)`
+  const isZod = node.superClass?.type === "CallExpression" && /zod/i.test(nameIn(node.superClass.callee));
+  const base = isZod ? (node.superClass as CallExpression).arguments[0] : node.superClass;
+  const body = new Map(bodyOfClass(lookUp(scope, nameIn(base)), depth + 1));
   for (const field of node.body.body) {
     if (field.type !== "ClassProperty" || field.optional) continue;
     const validators: readonly string[] = decoratorsOf(scope.source, field).match(/(?<=@)Is\w+/g) ?? [];

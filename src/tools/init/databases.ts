@@ -59,6 +59,8 @@ export type Migrations =
       readonly kind: "program";
       readonly setup: SetupProgram;
       readonly needs?: string;
+      /** The arguments with which the same program adds the project's first rows. */
+      readonly seeds?: readonly string[];
       readonly config: readonly string[];
     }
   /** The service creates them when it starts. */
@@ -66,7 +68,11 @@ export type Migrations =
   | { readonly kind: "none"; readonly advice: string };
 
 const MIGRATES_ITSELF =
-  /drizzle-orm\/[\w-]+\/migrator|\.migrate\.latest\(|\b(migrationsRun|synchronize):\s*true|\.runMigrations\(|\b(sequelize|db)\w*\s*\.sync\(|\.migrateToLatest\(|\bumzug\.up\(|\bCREATE TABLE IF NOT EXISTS\b/i;
+  /drizzle-orm\/[\w-]+\/migrator|\.migrate\.latest\(|\b(migrationsRun|synchronize):\s*true|\.runMigrations\(|\bautoLoadModels:\s*true|\.sync\(\s*\{\s*(force|alter):\s*true|\.(update|create|refresh)Schema\(\)|\.schema\.(update|create)\(\)|migrator(\(\))?\.up\(|\.migrateToLatest\(|\bumzug\.up\(|\bCREATE TABLE IF NOT EXISTS\b/i;
+/** These create tables only under some condition, or only those that are missing: migrations take precedence. */
+const MAY_SYNCHRONIZE =
+  /\b(sequelize|db|connection|database)\w*\s*\.sync\(|\bsynchronize:(?!\s*false)|\.schema\s*\.createTable\(/i;
+const SEED_COMMANDS: Readonly<Record<string, string>> = { knex: "seed:run", "sequelize-cli": "db:seed:all" };
 const CODE = /\.[cm]?[jt]s$/;
 
 function ofTool(
@@ -76,7 +82,9 @@ function ofTool(
   args: readonly string[],
   config: readonly string[],
 ): Migrations {
-  return { kind: "program", setup: { program: binOf(project, needs, usual), args }, needs, config };
+  const command = project.find(/(^|\/)seed(er)?s\/.*\.[cm]?[jt]s$/).length > 0 ? SEED_COMMANDS[needs] : undefined;
+  const seeds = command === undefined ? {} : { seeds: [command, ...args.slice(1)] };
+  return { kind: "program", setup: { program: binOf(project, needs, usual), args }, needs, config, ...seeds };
 }
 
 /** The command of a migration tool, if the project has migrations for it. */
@@ -148,9 +156,13 @@ function sqlOf(project: Project): Migrations | null {
 }
 
 export function findMigrations(project: Project, { files }: Sources): Migrations {
-  const withoutComments = (text: string) => text.replace(/^\s*\/\/.*/gm, "");
-  if ([...files.values()].some(({ text }) => MIGRATES_ITSELF.test(withoutComments(text)))) return { kind: "self" };
+  const texts = [...files.values()].map(({ text }) => text);
+  const settings = project.find(/^ormconfig\.\w+$/).map((path) => project.text(path).replaceAll('"', ""));
+  const code = [...texts, ...settings].join("\n").replace(/^\s*\/\/.*/gm, "");
+  if (MIGRATES_ITSELF.test(code)) return { kind: "self" };
   const found = toolOf(project) ?? sqlOf(project) ?? ownScriptOf(project);
+  const lacksTool = found?.kind === "program" && found.needs !== undefined && !project.declares(found.needs);
+  if ((found === null || lacksTool) && MAY_SYNCHRONIZE.test(code)) return { kind: "self" };
   if (found !== null) return found;
   const advice =
     prismaSchemaOf(project) !== undefined

@@ -28,12 +28,25 @@ const POSTGRES =
   /(^|_)(DB|DATABASE|POSTGRES(QL)?|PG|PSQL|SQL|TYPEORM|RDS)(_|$)|^(PG|DB)(HOST|PORT|USER|PASS|DATABASE|NAME|SSL)|^(DIRECT_URL|CONNECTION_STRING)$/;
 const ADDRESS = /(URL|URI|DSN|CONNECTION(_?STRING)?)(_[A-Z]+)?$/;
 
+const DRIVER = /^(pg|postgres(ql)?|mysql2?|mariadb|(better-)?sqlite3?|mssql)$/i;
+const REDIS_SWITCH = /^((USE|ENABLE)_REDIS(_CACHE)?|REDIS_(CACHE_)?ENABLED?)$/;
+/** Switches that keep new clients out. */
+const ACCESS_SWITCH = /^(DISALLOW|DISABLE|ALLOW|ENABLE)_(USER_)?(REGISTRATIONS?|SIGN_?UPS?|ANONYMOUS\w*)$/;
+/** Keys that the service makes itself. Another secret, such as that of an OAuth client, may turn a feature on. */
+const OWN_SECRET = /^(SECRET(_KEY)?|\w*(JWT|TOKEN|SESSION|COOKIE|ENCRYPTION|APP|AUTH)_(\w+_)?SECRET(_KEY)?)$/;
+/** Variables that let an ORM create the tables. */
+export const SYNCHRONIZE = /^(DB|DATABASE|POSTGRES|TYPEORM|ORM)_SYNC(HRONIZE)?$/;
+
 /** The value that leads a variable to a simulated database; null: it is not about one; "": it must not be set. */
 function databaseValue(name: string, given: string, { postgres, redis }: Databases): string | null {
   const part = (values: Readonly<Record<string, string>>) =>
     Object.entries(values).find(([pattern]) =>
       new RegExp(`(${pattern})(_(DEV|DEVELOPMENT|PROD|PRODUCTION|LOCAL))?$`).test(name),
     )?.[1] ?? null;
+  if (redis !== null && REDIS_SWITCH.test(name)) return given === "0" ? "1" : "true";
+  const namesDriver = /(CLIENT|DIALECT|TYPE|DRIVER|CONNECTION|PROVIDER|ENGINE|ADAPTER)(_[A-Z]+)?$/.test(name);
+  if (postgres !== null && ((namesDriver && DRIVER.test(given)) || name === "TYPEORM_CONNECTION"))
+    return /^p/i.test(given) && DRIVER.test(given) ? given : name.includes("CLIENT") ? "pg" : "postgres";
   if (/MONGO|MYSQL|MARIA/.test(name) || /^(mongodb|mysql|file|amqp|https?)\b/.test(given)) return null;
   if (redis !== null && (/^rediss?:/.test(given) || /REDIS|VALKEY|^(CACHE|QUEUE|BULL)_(HOST|PORT|URL)$/.test(name))) {
     if (given.includes("://") || ADDRESS.test(name)) return `redis://${redis}:6379`;
@@ -47,7 +60,7 @@ function databaseValue(name: string, given: string, { postgres, redis }: Databas
   return part({
     "HOST(NAME)?|SERVER": postgres,
     PORT: "5432",
-    "USER(_?NAME)?|PASS(WORD)?|PWD|NAME|DATABASE|DB|DIALECT|TYPE": "postgres",
+    "USER(_?NAME)?|PASS(WORD)?|PWD|NAME|DATABASE|DB|DIALECT|TYPE|DRIVER": "postgres",
     CLIENT: given || "pg",
     "SSL(_?MODE|_ENABLED?)?": /^(false|disable)$/.test(given) ? given : "",
   });
@@ -55,6 +68,7 @@ function databaseValue(name: string, given: string, { postgres, redis }: Databas
 
 /** A value for a variable that has none; null: the program is better off without one. */
 function inventValue(name: string, { need, schema }: Variable): string | null {
+  if (OWN_SECRET.test(name) && !/OAUTH|CLIENT|GOOGLE|FACEBOOK|GITHUB/.test(name)) return MADE_UP;
   if (need === "optional") return null;
   const isNumber = /number|\bnum\(|port\(|IsInt/i.test(schema);
   if (/PORT$/.test(name)) return "3000";
@@ -78,6 +92,12 @@ function withoutSecrets(name: string, value: string): string {
   if (SECRET.test(name) && !DURATION.test(name) && !isSetting)
     return value.includes("://") ? "" : /^[\da-f]{32,}$/i.test(value) ? "0".repeat(value.length) : MADE_UP;
   return value.includes("://") ? value.replace(/(?<=:\/\/)[^/\s]*@|\?.*/g, "") : value;
+}
+
+/** A pattern such as `dist/*.entity.js`, for the sources, which run in place of the built files. */
+function forSources(project: Project, value: string): string {
+  if (!/^(\.\/)?(dist|build)\/.*js\}?$/.test(value) || project.find(/^src\/.*\.ts$/).length === 0) return value;
+  return value.replace(/(?<=^|,|\.\/)(dist|build)\/(src\/)?/g, "src/").replace(/\.js(?=$|,(?![^{]*\}))/g, ".ts");
 }
 
 export interface Environment {
@@ -106,9 +126,10 @@ export function chooseEnvironment(
       (_, other, fallback = "") => values.get(other) ?? fallback,
     );
     const variable = read.get(name) ?? { need: "optional", schema: "" };
-    const usable = /^(<.*>)?$/.test(expanded) ? "" : withoutSecrets(name, expanded);
+    const usable = /^(<.*>)?$/.test(expanded) ? "" : forSources(project, withoutSecrets(name, expanded));
     let value = databaseValue(name, expanded, databases) ?? (usable || inventValue(name, variable));
     if (value === "" && variable.need === "required") value = "false";
+    if (ACCESS_SWITCH.test(name) && /^(true|false)$/.test(usable)) value = String(!name.startsWith("DIS"));
     // Under "test", many programs do not listen.
     if (name === "NODE_ENV" && (fixed.get(name) ?? "test") === "test") value = "development";
     if (value) values.set(name, value);

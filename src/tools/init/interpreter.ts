@@ -2,6 +2,7 @@
 // both branches of each condition, and packages are black boxes whose calls an observer sees.
 import type { CallExpression, Class, Node } from "@babel/types";
 import { childNodes, nameIn, type Source, type Sources, textOf } from "./sources.ts";
+import { schemaOfType } from "./types.ts";
 import { isThing, itemsOf, listOf, lookUp, type Scope, Thing, type Value } from "./values.ts";
 
 /** A call of a method of an external. */
@@ -20,6 +21,7 @@ export interface Observer {
 }
 
 const STEPS_MAX = 500_000;
+const NESTING_MAX = 4;
 /** Calls that return their first argument. */
 const WRAPPERS = /^(fastify-plugin(\.\w+)?|Object\.(freeze|assign)|Promise\.resolve)$/;
 
@@ -30,8 +32,8 @@ export class Interpreter {
   /** `module` of each file, by its path. */
   readonly #modules = new Map<string, Thing>();
   readonly #globals = new Map<string, Thing>();
-  /** Functions that are being followed: a recursion ends at once. */
-  readonly #active = new Set<Node>();
+  /** The functions and classes that are being followed, each with its `this`. */
+  readonly #active: (readonly [Node, Value])[] = [];
   #steps = 0;
 
   constructor(sources: Sources, env: ReadonlyMap<string, string>, observer: Observer) {
@@ -83,16 +85,28 @@ export class Interpreter {
     return object.fields.get(key);
   }
 
+  /** A recursion ends at once, unless it is for another object: routers with one base class mount each other. */
+  #isRecursion(node: Node, self: Value): boolean {
+    const calls = this.#active.filter(([active]) => active === node);
+    return calls.length >= NESTING_MAX || calls.some(([, other]) => other === self);
+  }
+
+  construct(made: Thing, args: readonly Value[]): Thing {
+    const instance = new Thing("object");
+    this.#fill(instance, made, args);
+    return instance;
+  }
+
   call(callee: Value, args: readonly Value[], self?: Value): Value {
     const code = isThing(callee, "function") ? callee.code : undefined;
-    if (code === undefined || !("params" in code.node) || this.#active.has(code.node)) return undefined;
+    if (code === undefined || !("params" in code.node) || this.#isRecursion(code.node, self)) return undefined;
     const { node } = code;
     const scope: Scope = { source: code.scope.source, names: new Map([["return", undefined]]), outer: code.scope };
     if (node.type !== "ArrowFunctionExpression") scope.names.set("this", self);
     for (const [i, parameter] of node.params.entries()) this.#bind(parameter, args[i], scope);
-    this.#active.add(node);
+    this.#active.push([node, self]);
     const result = this.evaluate(node.body, scope);
-    this.#active.delete(node);
+    this.#active.pop();
     return node.body.type === "BlockStatement" ? scope.names.get("return") : result;
   }
 
@@ -140,8 +154,8 @@ export class Interpreter {
   /** Gives an object the members of a class and of its bases, and follows their constructors. */
   #fill(object: Thing, made: Thing, args: readonly Value[] | "static"): void {
     const { node, scope: outer } = made.code as { node: Class; scope: Scope };
-    if (this.#active.has(node)) return;
-    this.#active.add(node);
+    if (this.#isRecursion(node, object)) return;
+    this.#active.push([node, object]);
     const scope: Scope = { source: outer.source, names: new Map([["this", object]]), outer };
     const members = node.body.body.filter((one) => "static" in one && Boolean(one.static) === (args === "static"));
     const methods = members.filter((one) => one.type === "ClassMethod");
@@ -155,7 +169,7 @@ export class Interpreter {
         object.fields.set(nameIn(one.key), this.evaluate(one.value, scope));
     const own = methods.find(({ kind }) => kind === "constructor");
     if (own !== undefined && args !== "static") this.call(this.#closure(own, scope), args, object);
-    this.#active.delete(node);
+    this.#active.pop();
   }
 
   #invoke(node: Pick<CallExpression, "callee" | "arguments">, scope: Scope): Value {
@@ -167,11 +181,8 @@ export class Interpreter {
     const method = isMethod ? this.#keyOf(callee.property, callee.computed, scope) : "";
     const target = isMethod ? this.#member(receiver, method) : this.evaluate(callee, scope);
     const args = this.#all(node.arguments, scope);
-    if (isThing(target, "class")) {
-      const instance = new Thing("object");
-      this.#fill(instance, target, args);
-      return instance;
-    }
+    if (isThing(target, "class")) return this.construct(target, args);
+    if (/^Symbol(\.for)?$/.test(textOf(scope.source, callee))) return args[0];
     if (isThing(target, "function")) {
       const result = this.call(target, args, receiver);
       // A middleware such as `validate(schema)` keeps its arguments.
@@ -179,14 +190,19 @@ export class Interpreter {
         ? Object.assign(new Thing("function"), { code: result.code, items: args })
         : result;
     }
-    if (method === "bind") return receiver;
+    if (method === "bind" && !(isThing(receiver) && receiver.name.startsWith("inversify"))) return receiver;
     if (method === "then") return this.call(args[0], [receiver]);
     if (isThing(receiver, "list") && /^(forEach|map)$/.test(method))
       return listOf(receiver.items.map((item) => this.call(args[0], [item])));
     if (isThing(receiver, "list") && method === "push") receiver.items = [...receiver.items, ...args];
+    if (isThing(receiver, "list") && method === "concat") return listOf([...receiver.items, ...args.flatMap(itemsOf)]);
+    if (isThing(receiver, "list") && /^flat(Map)?$/.test(method))
+      return listOf(receiver.items.flatMap((item) => itemsOf(method === "flat" ? item : this.call(args[0], [item]))));
     if (!isThing(target, "external")) return undefined;
     if (WRAPPERS.test(target.name)) return args[0];
     if (target.name === "Object.values" && isThing(args[0])) return listOf([...args[0].fields.values()]);
+    if (target.name === "Object.keys" && isThing(args[0])) return listOf([...args[0].fields.keys()]);
+    if (target.name === "Object.entries" && isThing(args[0])) return listOf([...args[0].fields].map(listOf));
     const texts = node.arguments.map((one) => textOf(scope.source, one));
     const known = isThing(receiver) ? this.#observer.onCall({ receiver, method, args, texts }) : null;
     if (known !== null) return known;
@@ -289,6 +305,9 @@ export class Interpreter {
         return this.#object(node.properties, scope);
       case "TSEnumDeclaration":
         return declare(node.id.name, this.#object(node.members, scope));
+      case "TSInterfaceDeclaration":
+      case "TSTypeAliasDeclaration":
+        return scope.names.get(node.id.name) ?? declare(node.id.name, schemaOfType(node, scope));
       case "FunctionDeclaration":
       case "FunctionExpression":
       case "ArrowFunctionExpression":

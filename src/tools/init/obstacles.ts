@@ -29,7 +29,7 @@ const NODE_MODULES = ["child_process", "worker_threads", "http2"];
 /** Steps that the project needs before it can start. */
 export function findMissingSteps(
   project: Project,
-  { packages, missing }: Sources,
+  { files, packages, missing }: Sources,
   migrations: Migrations | null,
 ): readonly string[] {
   const needed = [...packages.keys(), ...Object.keys(project.manifest.dependencies ?? {})].filter((name) =>
@@ -56,6 +56,11 @@ export function findMissingSteps(
   for (const [specifier, file] of missing)
     if (!(lacksClient && /prisma|generated/.test(specifier)))
       steps.push(`Build or create ${specifier}, which ${file} imports.`);
+  const loadsBuilt = [...files.values()].find(
+    ({ path, text }) => path.endsWith(".ts") && /\bentities:\s*\[\s*["'`](\.\/)?(dist|build)\//.test(text),
+  );
+  if (loadsBuilt !== undefined)
+    steps.push(`Build the project, and set \`program\` to the built file: ${loadsBuilt.path} loads built entities.`);
   return steps;
 }
 

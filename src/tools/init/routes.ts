@@ -1,5 +1,7 @@
 // The routes of Express, Fastify, Koa, Hono and hapi, with the prefixes of their routers.
-import { bodyOfHandler, bodyOfSchema } from "./bodies.ts";
+import { bodyOfChecks, bodyOfSchema } from "./bodies.ts";
+import { bodyOfHandler } from "./handlers.ts";
+import { Injector } from "./injection.ts";
 import { type ExternalCall, Interpreter } from "./interpreter.ts";
 import { NestRoutes } from "./nest.ts";
 import type { Route } from "./route.ts";
@@ -27,7 +29,9 @@ function isGuard(text: string): boolean {
     return /jwtVerify|authenticate\(|isAuthenticated|\b401\b|Unauthorized/.test(text) && !/^[^)]*\berr/.test(text);
   const names = text
     .replace(/(["'`]).*?\1/gs, "")
-    .replace(/\w*(schema|validation|validator|limiter|controller|author(?!i))[\w.]*/gi, "");
+    // Options, as in `session({ secret: JWT_SECRET })`, say nothing.
+    .replace(/\{.*\}|\b[A-Z]+_[A-Z_]+\b/gs, "")
+    .replace(/\w*(schema|validation|validator|limiter|controller|router|routes|author(?!i))[\w.]*/gi, "");
   return (
     /auth|jwt|token|protect|logged|(require|ensure|check)s?(login|user)|guard|admin|permission|role/i.test(names) &&
     !/optional|initialize/i.test(names)
@@ -45,6 +49,9 @@ const joinPaths = (...parts: readonly string[]): string =>
 class Routers {
   readonly #entries = new Map<Thing, Entry[]>();
   readonly #prefixes = new Map<Thing, string>();
+  readonly #injector: Injector;
+  /** Whether hapi has a default strategy, which every route has unless it says otherwise. */
+  #hasDefaultAuth = false;
   readonly nest: NestRoutes;
   readonly interpreter: Interpreter;
 
@@ -53,6 +60,7 @@ class Routers {
       onCall: (call) => this.#onCall(call),
       onClass: (node, scope) => this.nest.onClass(node, scope),
     });
+    this.#injector = new Injector(this.interpreter);
     this.nest = new NestRoutes(this.interpreter, sources);
   }
 
@@ -72,7 +80,11 @@ class Routers {
     const evaluate = this.interpreter.evaluate.bind(this.interpreter);
     const bodies = /^(get|delete)$/i.test(method)
       ? []
-      : [...handlers.map((one) => bodyOfSchema(one)), bodyOfHandler(handlers.at(-1), evaluate)];
+      : [
+          ...handlers.map((one) => bodyOfSchema(one)),
+          bodyOfChecks(handlers),
+          ...handlers.toReversed().map((one) => bodyOfHandler(one, evaluate)),
+        ];
     const route = {
       method: method.toUpperCase(),
       path,
@@ -87,9 +99,18 @@ class Routers {
     const options = isThing(given, "external") ? given.items[0] : given;
     const path = this.interpreter.stringOf(fieldOf(options, "url") ?? fieldOf(options, "path"));
     const [method] = itemsOf(fieldOf(options, "method"));
-    const needsLogin = hooksIn(text).some(isGuard) || fieldOf(options, "security") !== undefined;
+    const settings = fieldOf(options, "options") ?? fieldOf(options, "config");
+    const auth = fieldOf(settings, "auth") ?? this.#hasDefaultAuth;
+    const needsLogin = auth !== false || hooksIn(text).some(isGuard) || fieldOf(options, "security") !== undefined;
+    const handler = fieldOf(options, "handler") ?? fieldOf(settings, "handler");
     if (path !== undefined && typeof method === "string" && METHODS.test(method))
-      this.#addRoute(router, method, path, [options, fieldOf(options, "handler")], needsLogin);
+      this.#addRoute(
+        router,
+        method,
+        path,
+        [options, fieldOf(fieldOf(settings, "validate"), "payload"), handler],
+        needsLogin,
+      );
   }
 
   /** `use` of Express, Koa and Hono. */
@@ -112,9 +133,25 @@ class Routers {
       : receiver;
   }
 
+  /** `register` of Fastify and hapi. */
+  #register({ receiver, args: [plugins, options] }: ExternalCall): Thing {
+    const { interpreter } = this;
+    for (const given of itemsOf(plugins)) {
+      let plugin = interpreter.defaultOf(given);
+      // `{ plugin: require("./a") }`, where the module may export `plugin`, too.
+      for (let depth = 0; depth < 2; depth++) plugin = interpreter.defaultOf(fieldOf(plugin, "plugin") ?? plugin);
+      const prefix = fieldOf(fieldOf(given, "routes") ?? fieldOf(options, "routes") ?? options, "prefix");
+      const router = this.child(receiver, interpreter.stringOf(prefix) ?? "");
+      interpreter.call(fieldOf(plugin, "register") ?? plugin, [router, fieldOf(given, "options") ?? options]);
+    }
+    return receiver;
+  }
+
   #onCall(call: ExternalCall): Thing | null {
     const { receiver, method, args, texts } = call;
     const { interpreter } = this;
+    const injected = this.#injector.onCall(call);
+    if (injected !== null) return injected;
     const path = interpreter.stringOf(itemsOf(args[0])[0]);
     if (METHODS.test(method)) {
       // `router.route("/a").get(handler)` has no path of its own.
@@ -139,11 +176,11 @@ class Routers {
         if (path !== undefined) return args.length === 1 ? this.child(receiver, path, "route") : this.#use(call);
         for (const one of itemsOf(args[0])) this.#addDescribed(receiver, one, args.length === 1 ? texts[0]! : "");
         return receiver;
-      case "register": {
-        const prefix = interpreter.stringOf(fieldOf(args[1], "prefix")) ?? "";
-        interpreter.call(interpreter.defaultOf(args[0]), [this.child(receiver, prefix), args[1]]);
-        return receiver;
-      }
+      case "register":
+        return this.#register(call);
+      case "default":
+        this.#hasDefaultAuth ||= receiver.name.endsWith(".auth");
+        return null;
       case "addHook":
         return /^(onRequest|pre)/.test(path ?? "") && isGuard(texts[1] ?? "")
           ? this.#add(receiver, { kind: "guard", path: "" })

@@ -155,6 +155,82 @@ test("Nest: the global prefix, versions, guards and DTOs", async () => {
   ]);
 });
 
+test("Express: routers with one base class, which a container creates", async () => {
+  const routes = await routesOf({
+    "server.ts": `import express from "express"; import { Container, inject } from "inversify";
+      const USERS = Symbol.for("users");
+      abstract class Base { router = express.Router(); build() { this.add(); return this.router; } }
+      class Users extends Base { add() { this.router.route("/").get(list); } }
+      class Api extends Base {
+        constructor(@inject(USERS) private users: Base) { super(); }
+        add() { this.router.use("/users", this.users.build()); }
+      }
+      const container = new Container();
+      container.bind(USERS).to(Users);
+      express().use(session({ keys: [JWT_SECRET] })).use(container.get(Api).build()).listen(80);`,
+  });
+  expect(routes).toEqual(["GET /users"]);
+});
+
+test("hapi: plugins with options, prefixes and strategies", async () => {
+  const routes = await routesOf({
+    "server.js": `const server = require("@hapi/hapi").server();
+      const routes = (handler) => [
+        { method: "POST", path: "/songs", handler },
+        { method: "GET", path: "/songs/{id}", options: { auth: "jwt" } },
+      ];
+      const plugin = { register: (server, { add }) => server.route(routes(add)) };
+      server.register([{ plugin, options: { add: (request) => request.payload.title }, routes: { prefix: "/v1" } }]);
+      Hapi.server();`,
+  });
+  expect(routes).toEqual(["POST /v1/songs {title}", "GET /v1/songs/:id (login)"]);
+});
+
+test("a body comes from checks, types, and the functions that get it", async () => {
+  const routes = await routesOf({
+    "server.ts": `import express from "express"; import { body } from "express-validator";
+      interface Note { text: string; colour?: string }
+      const save = (context, { name, size }) => {};
+      const app = express();
+      app.post("/a", [body("email").isEmail(), body("age").optional()], add);
+      app.post("/b", (request) => { const note: Note = request.body; });
+      app.post("/c", (request) => save(null, request.body));
+      app.listen(80);`,
+  });
+  expect(routes).toEqual(["POST /a {email}", "POST /b {text}", "POST /c {name,size}"]);
+});
+
+test("variables choose the simulated databases, the sources, and an ORM that creates the tables", async () => {
+  const example = `TYPEORM_CONNECTION=postgres\nDB_CLIENT=better-sqlite3\nREDIS_ENABLED=false\nJWT_SECRET=
+    GITHUB_CLIENT_SECRET=\nDISABLE_SIGNUP=true\nTYPEORM_ENTITIES=dist/**/*.entity.js\nTYPEORM_SYNCHRONIZE=false`;
+  const { environment, migrations } = await detect(
+    { "src/main.ts": LISTENS, ".env.example": example, "static/chart.js": LISTENS },
+    { dependencies: { pg: "8", ioredis: "5" } },
+  );
+  expect(Object.fromEntries(environment.values)).toEqual({
+    TYPEORM_CONNECTION: "postgres",
+    DB_CLIENT: "pg",
+    REDIS_ENABLED: "true",
+    JWT_SECRET: expect.stringContaining("made-up"),
+    DISABLE_SIGNUP: "false",
+    TYPEORM_ENTITIES: "src/**/*.entity.ts",
+    TYPEORM_SYNCHRONIZE: "true",
+  });
+  expect(migrations).toEqual({ kind: "self" });
+});
+
+test("a file for browsers is no program", async () => {
+  expect(await detect({ "static/chart.js": LISTENS, "chart.min.js": LISTENS })).toBeUndefined();
+});
+
+test("migrations take precedence over Sequelize's sync()", async () => {
+  const { migrations } = await detect(
+    { "app.js": `sequelize.sync(); ${LISTENS}`, "migrations/1.js": "", "seeders/1.js": "" },
+    { dependencies: { pg: "8", sequelize: "6", "sequelize-cli": "6" } },
+  );
+  expect(migrations).toMatchObject({ setup: { args: ["db:migrate"] }, seeds: ["db:seed:all"] });
+});
+
 test("a schema of the environment gives values to what it requires", async () => {
   const schema = `z.object({ MODE: z.enum(["fast", "safe"]), SIZE: z.coerce.number(), SENTRY_DSN: z.string().optional(),
     PGHOST: z.string().default("localhost"), DB_SSL: z.string().optional() }); config.getOrThrow("SITE_URL");`;

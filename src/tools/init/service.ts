@@ -7,7 +7,8 @@ import {
   prismaSchemaOf,
   type SetupProgram,
 } from "./databases.ts";
-import { chooseEnvironment, type Environment } from "./environment.ts";
+import { chooseEnvironment, type Environment, SYNCHRONIZE } from "./environment.ts";
+import { findLogin, type Login } from "./login.ts";
 import { findMissingSteps, findUnsupported } from "./obstacles.ts";
 import { type PackageJson, Project } from "./project.ts";
 import type { Route } from "./route.ts";
@@ -30,6 +31,8 @@ export interface DetectedService {
   readonly listens: boolean;
   /** Its routes, in the order in which it adds them. */
   readonly routes: readonly Route[];
+  /** Null: it has no routes to register and log in. */
+  readonly login: Login | null;
   /** The names of the environment variables that it reads. */
   readonly variables: readonly string[];
   readonly environment: Environment;
@@ -45,7 +48,8 @@ export interface DetectedService {
 const LISTENS =
   /\.listen\s*\(|\bserve\s*\(|\bnew (?:WebSocketServer|WebSocket\.Server|Server)\s*\(\s*(?:\d|\{[^}]*\bport\b)|\bHapi\.server\(/;
 const CODE = /\.[cm]?[jt]s$/;
-const NO_PROGRAM = /\.(d|test|spec|config|simulation)\.[cm]?[jt]s$/;
+const NO_PROGRAM = /\.(d|test|spec|config|simulation|min|bundle)\.[cm]?[jt]s$/;
+const FOR_BROWSERS = /(^|\/)(static|public|assets|vendor|wwwroot|bower_components)\//;
 const USUAL_NAMES = ["server", "index", "main", "app"];
 
 const launchesIn = (project: Project) => startCommands(project).flatMap((command) => launchesOf(project, command));
@@ -95,7 +99,7 @@ async function inspect(project: Project, file: string, launches: readonly Launch
     autoloaded.length === 0 ? imported : await readSources(project, [file, ...autoloaded.map((one) => one.file)]);
   const texts = [...sources.files.values()].map(({ text }) => text);
   const databases = findDatabases(project, sources);
-  const migrations = databases.postgres === null ? null : findMigrations(project, sources);
+  let migrations = databases.postgres === null ? null : findMigrations(project, sources);
 
   // Configuration is often loaded by a computed path.
   const settings = [
@@ -113,8 +117,18 @@ async function inspect(project: Project, file: string, launches: readonly Launch
   const fixed = new Map(launch?.command.env);
   // A primary process would start workers, which cannot be simulated. With this variable, the program is a worker.
   if (sources.packages.has("cluster")) fixed.set("NODE_UNIQUE_ID", "1");
-  const environment = chooseEnvironment(project, variables, databases, fixed);
+  let environment = chooseEnvironment(project, variables, databases, fixed);
+  const synchronize = [...environment.values.keys(), ...variables.keys()].find((name) => SYNCHRONIZE.test(name));
+  if (synchronize !== undefined && migrations !== null) {
+    // Either the ORM or the migrations create the tables: the second one would find them there.
+    const isOn = environment.values.get(synchronize) === "true" || /self|none/.test(migrations.kind);
+    if (isOn) {
+      migrations = { kind: "self" };
+      environment = { ...environment, values: new Map(environment.values).set(synchronize, "true") };
+    }
+  }
   const isPlugin = launch?.command.words.join(" ").includes("fastify start") === true;
+  const routes = findRoutes(sources, environment.values, autoloaded);
   return {
     file,
     start: isPlugin
@@ -122,7 +136,8 @@ async function inspect(project: Project, file: string, launches: readonly Launch
       : { program: file, args: launch?.args ?? [] },
     parts: [...sources.files.keys()],
     listens: isPlugin || texts.some((text) => LISTENS.test(text)),
-    routes: findRoutes(sources, environment.values, autoloaded),
+    routes,
+    login: findLogin(routes, texts.join("\n")),
     variables: [...variables.keys()],
     environment,
     databases,
@@ -157,7 +172,9 @@ function autoloadedBy(project: Project, { files }: Sources): readonly Autoloaded
 
 /** Files that wait for clients: those nearest to the top and with the usual names come first. */
 function filesThatListen(project: Project): readonly string[] {
-  const files = project.find(CODE).filter((path) => !NO_PROGRAM.test(path) && LISTENS.test(project.text(path)));
+  const files = project
+    .find(CODE)
+    .filter((path) => !NO_PROGRAM.test(path) && !FOR_BROWSERS.test(path) && LISTENS.test(project.text(path)));
   const rank = (path: string) => {
     const usual = USUAL_NAMES.indexOf(basename(path).replace(/\..*/, ""));
     return [dirname(path).split("/").length, usual < 0 ? USUAL_NAMES.length : usual] as const;

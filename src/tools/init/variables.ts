@@ -18,7 +18,9 @@ const SCHEMA = /^(z|zod|joi|yup|Type|v|S)\s*\.|^(str|num|port|bool|url|host|emai
 const RANKS: readonly Need[] = ["optional", "unsure", "required"];
 
 function needOfSchema(schema: string): Need {
-  if (/default|optional|nullish|allow\(/i.test(schema)) return "optional";
+  // The `devDefault` of envalid does not count in production.
+  if (/(?<!dev)default|optional|nullish|allow\(/i.test(schema)) return "optional";
+  if (/devDefault/.test(schema)) return "unsure";
   // In Joi, Yup and JSON Schema, a field is optional unless it is marked.
   return /^(joi|yup|S\b|\{)/i.test(schema) && !/required|exist\(/.test(schema) ? "unsure" : "required";
 }

@@ -1,0 +1,57 @@
+// How a new client of a service gets an account and logs in.
+import { type Body, sampleOf } from "./bodies.ts";
+import type { Route } from "./route.ts";
+
+export interface Login {
+  readonly register: Route;
+  /** With the credentials of `register`. Null: the response to `register` has the token. */
+  readonly logIn: Route | null;
+  /** The header for the token, and the word before the token in it, if any. */
+  readonly header: string;
+  readonly scheme: string;
+}
+
+/** The paths of each kind, the surest first. */
+const REGISTER = [/\/(register|sign-?up|registration)(\/(local|email))?$/i, /\/(users?|accounts?)(\/create)?$/i];
+const LOG_IN = [
+  /\/(log-?in|sign-?in)(\/(local|email))?$/i,
+  /\/(sessions?|auth|authenticate|authentications?|tokens?)$/i,
+];
+const IDENTITY = /^(e-?mail|user_?name|login|identifier|user_?name_?or_?email|email_?or_?user_?name)$/i;
+
+const hasPassword = (body: Body | null | undefined) => [...(body ?? [])].some((field) => /password/i.test(`${field}`));
+const samplesOf = (...names: readonly string[]): Body => new Map(names.map((name) => [name, sampleOf(name)]));
+
+/** The body of a login, with the values that the account was registered with. */
+function credentialsOf(account: Body, asked: Body | null | undefined): Body {
+  const known = [...account].filter(([name]) => IDENTITY.test(name));
+  // Passport reads the fields itself. A nested body, such as `{ user: { … } }`, has the same samples in both routes.
+  if (!hasPassword(asked)) return new Map([...known, ...samplesOf("password")]);
+  const identity = account.get("email") ?? known[0]?.[1];
+  return new Map(
+    [...asked!].map(([name, sample]) => [
+      name,
+      IDENTITY.test(name) ? (account.get(name) ?? identity ?? sample) : sample,
+    ]),
+  );
+}
+
+/** @param code the text of the program's files */
+export function findLogin(routes: readonly Route[], code: string): Login | null {
+  const posts = routes.filter(({ method, path }) => method === "POST" && !/:|admin/.test(path));
+  const matching = (pattern: RegExp) => posts.filter(({ path }) => pattern.test(path));
+  const [logIn] = LOG_IN.flatMap(matching);
+  const register = matching(REGISTER[0]!)[0] ?? matching(REGISTER[1]!).find(({ needsLogin }) => logIn && !needsLogin);
+  if (register === undefined || (logIn === undefined && !routes.some(({ needsLogin }) => needsLogin))) return null;
+  const account = hasPassword(register.body)
+    ? register.body!
+    : new Map([...(register.body ?? logIn?.body ?? samplesOf("name", "email")), ...samplesOf("password")]);
+  const header = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(code)?.[1]?.toLowerCase();
+  const scheme = /(?:fromAuthHeaderWithScheme\(|===? )["'](Token|JWT|jwt)["']/.exec(code)?.[1] ?? "Bearer";
+  return {
+    register: { ...register, body: account },
+    logIn: logIn === undefined ? null : { ...logIn, body: credentialsOf(account, logIn.body) },
+    header: header ?? "authorization",
+    scheme: header === undefined ? scheme : "",
+  };
+}
