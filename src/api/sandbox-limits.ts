@@ -7,6 +7,7 @@ import {
   type ProgramTypes,
   type UnsupportedCallOrStall,
 } from "../sandbox/node/machine.ts";
+import { explainWithheld } from "../sandbox/node/modules/withheld.ts";
 import { explainPostgresGap, explainProbeFailure } from "../sandbox/postgres/gaps.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
 import { lastWordsOf } from "./program-output.ts";
@@ -141,6 +142,7 @@ function explain(blocker: Blocker): string {
     case "gap":
       return (
         explainPostgresGap(host, blocker.name) ??
+        explainWithheld(host, blocker.name) ??
         `${host} uses ${blocker.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`
       );
   }

@@ -48,6 +48,9 @@ function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
   const runs = suites.flatMap(({ suite, plannedRuns }) =>
     plannedRuns === undefined ? [] : [[`the runs of ${suite}`, String(plannedRuns ?? "unlimited")]],
   );
+  const engines = suites.flatMap(({ suite, engines = {} }) =>
+    Object.entries(engines).map(([host, engine]) => [`the engine of ${host} in ${suite}`, engine]),
+  );
   return {
     "the version": seatrial,
     profile,
@@ -57,6 +60,6 @@ function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
     schedule,
     manifests,
     ...(suites.length > 0 && { "--coverage": hasCodeCoverage(result) ? "on" : "off" }),
-    ...Object.fromEntries(runs),
+    ...Object.fromEntries([...runs, ...engines]),
   };
 }

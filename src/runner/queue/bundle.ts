@@ -23,7 +23,9 @@ import { followImports } from "../../loader/imports.ts";
 import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { pluralize } from "../../narration/numbers.ts";
-import { packageRootOf } from "../../sandbox/node/bundle.ts";
+import { packageRootOf, preparedPrograms } from "../../sandbox/node/bundle.ts";
+import { packageNameOf, WITHHELD_FILE, type WithheldList } from "../../sandbox/node/modules/withheld.ts";
+import { listLeftBehind } from "./left-behind.ts";
 
 /** The user's own files, for other machines: those of their projects, and the packages that they import. */
 export interface Bundle {
@@ -67,11 +69,19 @@ export async function packBundle(
   const own = entries.filter((file) => !isSeatrialFile(file));
   if (own.length + others.length === 0) return null;
   const { files, imports } = await importsOf(own);
+  const programs = preparedPrograms().filter((program) => own.includes(program.file));
   const roots = [...new Set([...files, ...others].map((file) => packageRootOf(dirname(file))))];
   const isResult = (file: string) => results.some((path) => file === path || file.startsWith(path + sep));
   const ofProjects = roots.flatMap(filesOfProject).filter((file) => !isResult(file));
   const packages = new Packages();
   for (const [name, from] of imports) packages.add(name, from);
+  // The run without faults has shown which packages computed imports reach.
+  for (const [name, from] of programs.flatMap((program) => program.usedPackages())) packages.add(name, from);
+  // A tool that runs as a program reads the other files of its package, too.
+  for (const file of own) {
+    const [, from, name] = /^(.*)[\\/]node_modules[\\/](.*)$/.exec(file) ?? [];
+    if (from !== undefined) packages.add(packageNameOf(name!.replaceAll(sep, "/"))!, from);
+  }
   const all = [...new Set([...files, ...others, ...ofProjects, ...packages.files()])].sort();
   const base = commonFolder([...all, ...packages.links.keys()]);
   const path = (file: string) => relative(base, file).replaceAll("\\", "/");
@@ -85,10 +95,15 @@ export async function packBundle(
       );
     return [path(file), bytes];
   });
+  const withheld: WithheldList = {
+    ...listLeftBehind(base, [...all, ...packages.links.keys()], [...roots, ...packages.folders], results),
+    above: [...new Set(programs.flatMap(({ project }) => project.namesAbove()))].sort(),
+  };
+  contents.push([WITHHELD_FILE, Buffer.from(JSON.stringify(withheld))]);
   const links = [...packages.links].map(([link, target]): [string, string] => [path(link), path(target)]).sort();
   const bytes = serialize({ files: contents, links } satisfies Content);
   const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 24);
-  const summary = `the files of ${roots.join(", ")} and ${pluralize(packages.count, "package")}: ${(size / 1e6).toFixed(1)} MB`;
+  const summary = `the files of ${roots.join(", ")} and ${pluralize(packages.folders.size, "package")}: ${(size / 1e6).toFixed(1)} MB`;
   return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
 }
 
@@ -129,7 +144,7 @@ async function importsOf(entries: readonly string[]): Promise<{
   const inputs = Object.entries(found).map(([path, input]) => ({ file: resolve(path), ...input }));
   const imports = inputs.flatMap(({ file, imports }) =>
     imports.flatMap(({ path, external }): [string, string][] => {
-      const name = /^(@[^/]+\/)?[^/#.:]+/.exec(path)?.[0];
+      const name = packageNameOf(path);
       return external === true && name !== undefined && !isBuiltin(path) ? [[name, dirname(file)]] : [];
     }),
   );
@@ -139,11 +154,7 @@ async function importsOf(entries: readonly string[]): Promise<{
 /** Installed packages with everything that they depend on. */
 class Packages {
   readonly links = new Map<string, string>();
-  readonly #folders = new Set<string>();
-
-  get count(): number {
-    return this.#folders.size;
-  }
+  readonly folders = new Set<string>();
 
   /** @param from the folder of the importing file */
   add(name: string, from: string): void {
@@ -151,15 +162,15 @@ class Packages {
     if (link === null || name === "seatrial") return;
     const folder = realpathSync(link);
     if (folder !== link) this.links.set(link, folder);
-    if (this.#folders.has(folder)) return;
-    this.#folders.add(folder);
+    if (this.folders.has(folder)) return;
+    this.folders.add(folder);
     const known = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Record<string, object | undefined>;
     for (const kind of ["dependencies", "optionalDependencies", "peerDependencies"])
       for (const needed of Object.keys(known[kind] ?? {})) this.add(needed, folder);
   }
 
   files(): readonly string[] {
-    return [...this.#folders].flatMap((folder) => [...filesBelow(folder)]);
+    return [...this.folders].flatMap((folder) => [...filesBelow(folder)]);
   }
 }
 

@@ -12,6 +12,8 @@ export interface CampaignSpec {
   readonly plan: CampaignPlan;
   readonly making: BatchOptions;
   readonly own: PackedUserCode;
+  /** The implementation of each service that has several, by host. */
+  readonly engines?: Readonly<Record<string, string>>;
   /** Every batch has this many runs, so that a command that starts again finds those that are done. */
   readonly batchRuns: number;
   /** Left out: coverage is not measured. */

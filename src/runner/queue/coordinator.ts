@@ -94,7 +94,8 @@ export class Coordinator implements CampaignBackend {
     const coverage = options.coverage === true ? this.#coverageSpec() : undefined;
     const restoreLayouts = coverage && prepareLayouts();
     const making = { bail, selfCheck, runSecondsMax, ...(coverage && { coverage: true }) };
-    const draft = { plan, making, own, ...(coverage && { coverage }) };
+    const engines = this.#options.suites?.find(({ name }) => name === plan.suite)?.engines;
+    const draft = { plan, making, own, ...(engines && { engines }), ...(coverage && { coverage }) };
     const campaign = contentHash({ ...draft, needs: this.#needs });
     const spec = await this.#publish(campaign, draft, options, giveUp);
     if (spec === null) return { tally: new BatchCollector(), stoppedBy: "interrupt" };

@@ -1,22 +1,24 @@
-import type { ChildProcess } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
+import { gunzipSync } from "node:zlib";
 import { Redis } from "ioredis";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { FIXTURES, inProcess, Reports, seatrial } from "../../../test/cli.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { loadSuites, suiteNamed, suitesIn } from "../../loader/suites.ts";
+import { runUntilIdle } from "../../sandbox/node/standalone.ts";
 import { LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage } from "../campaign/coverage.ts";
 import { WorkerPool } from "../workers/pool.ts";
-import { unpackBundle } from "./bundle.ts";
+import { packBundle, unpackBundle } from "./bundle.ts";
 import { Channel } from "./channel.ts";
 import { connectQueue, KEY_PREFIX, redactAddress } from "./connection.ts";
 import { openCoordinator } from "./coordinator.ts";
 import { packUserCode, resolveUserCodePaths } from "./own-code.ts";
-import { requirementsOf, unmetRequirement } from "./requirements.ts";
+import { requirementsOf, unmetEngine, unmetRequirement } from "./requirements.ts";
 import { HAS_REDIS, TestRedis } from "./testing.ts";
 import { QueueWorker } from "./worker.ts";
 
@@ -274,6 +276,55 @@ test("own simulations travel with the packages that they import", async () => {
   // The same files have the same name, so that a command that starts again finds its campaign.
   expect((await packUserCode(own)).parcel!.hash).toBe(parcel!.hash);
   rmSync(folder, { recursive: true });
+});
+
+test("a program's copy has the packages that it has loaded, and what stays behind is a gap", async () => {
+  const project = reports.at("above/service");
+  const files = {
+    "package.json": "{}",
+    ".gitignore": "node_modules\n.env\nlocal\n",
+    ".env": "KEY=secret",
+    "../shared.txt": "secret",
+    "local/settings.js": "// secret",
+    "node_modules/driver/package.json": "{}",
+    "node_modules/driver/index.js": "module.exports = 'loaded';",
+    "node_modules/rare/package.json": "{}",
+    "node_modules/rare/index.js": "",
+    "main.js": `const [, , kind, name] = process.argv;
+      try { console.log(kind === "read" ? require("fs").readFileSync(name, "utf8") : require(name)); } catch {}`,
+  };
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(project, file)), { recursive: true });
+    writeFileSync(join(project, file), text);
+  }
+  spawnSync("git", ["init", "--quiet"], { cwd: project });
+  const run = (root: string, ...args: string[]) => {
+    const { printed, obstacle } = runUntilIdle({ program: join(root, "main.js"), root, env: {}, args }, 1000);
+    return obstacle?.kind === "gap" ? obstacle.name : printed;
+  };
+  expect([run(project, "load", "driver"), run(project, "read", "../shared.txt")]).toEqual(["loaded\n", "secret\n"]);
+  const { hash, bytes } = (await packBundle([join(project, "main.js")], [], []))!;
+  expect(gunzipSync(bytes).includes("secret")).toBe(false);
+  const copy = unpackBundle(hash, bytes);
+  onTestFinished(() => rmSync(copy, { recursive: true }));
+  expect(["driver", "rare", "./local/settings", "absent"].map((name) => run(copy, "load", name))).toEqual([
+    "loaded\n",
+    "withheld: rare",
+    "withheld: /app/local/settings",
+    "",
+  ]);
+  expect([".env", "../shared.txt", ".env.local"].map((name) => run(copy, "read", name))).toEqual([
+    "withheld: /app/.env",
+    "withheld: /shared.txt",
+    "",
+  ]);
+});
+
+test("a worker needs the same engines", () => {
+  expect(unmetEngine({ db: "postgres 15" }, { db: "postgres 15" })).toBeNull();
+  expect(unmetEngine({ db: "postgres 15" }, { db: "pglite" })).toContain(
+    "db with postgres 15, and this machine has pglite",
+  );
 });
 
 test("a worker needs the same sources, and for programs the same Node", () => {

@@ -29,6 +29,14 @@ export function unmetRequirement(needs: WorkerRequirements): string | null {
   return null;
 }
 
+type Engines = Readonly<Record<string, string>>;
+
+/** The same for the engines of a suite's services, which a worker knows only when it has loaded the suite. */
+export function unmetEngine(needs: Engines, own: Engines): string | null {
+  const host = Object.keys(needs).find((name) => needs[name] !== own[name]);
+  return host === undefined ? null : `the campaign runs ${host} with ${needs[host]}, and this machine has ${own[host]}`;
+}
+
 /** Files that only a checkout has, or that no run depends on. */
 export const UNHASHED_FILES =
   /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|schedule[\\/]tables|node_modules)[\\/]|^packages[\\/]/;

@@ -24,7 +24,7 @@ import {
 import { Channel } from "./channel.ts";
 import { KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
 import { resolveUserCodePaths } from "./own-code.ts";
-import { unmetRequirement } from "./requirements.ts";
+import { unmetEngine, unmetRequirement } from "./requirements.ts";
 
 /** How long to look for another campaign after one that this worker cannot help. */
 const SECONDS_TO_FIND_ANOTHER = 3;
@@ -139,7 +139,7 @@ export class QueueWorker {
   }
 
   /** Threads that have loaded the suite of a campaign. */
-  async #poolFor({ own, plan, coverage }: CampaignSpec): Promise<WorkerPool> {
+  async #poolFor({ own, plan, coverage, engines = {} }: CampaignSpec): Promise<WorkerPool> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
     const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
     const pool = new WorkerPool({
@@ -149,6 +149,8 @@ export class QueueWorker {
     });
     try {
       await pool.load(plan.suite);
+      const unmet = unmetEngine(engines, (await pool.run("load", { suite: plan.suite })) ?? {});
+      if (unmet !== null) throw new Error(unmet);
       return pool;
     } catch (error) {
       await pool.close();

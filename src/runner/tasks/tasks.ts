@@ -64,7 +64,7 @@ export interface FinishedViolation {
 
 /** Each task that needs a suite. No output has a value of a Secret: it goes into logs, reports and pages. */
 const PERFORMERS = {
-  load: (_suite: AnySuite, _task: SuiteTask) => null,
+  load: (suite: AnySuite, _task: SuiteTask) => suite.engines ?? null,
   batch: async (suite: AnySuite, task: BatchTask, attributor: ViolationAttributor) =>
     redactBatch(suite, task.plan, await runBatchTask(suite, task, attributor)),
   /** With `selfCheck`, runs the scenario twice, and throws an error that names the first difference. */

@@ -47,6 +47,11 @@ export function bundledPrograms(): readonly string[] {
   return [...mainFiles];
 }
 
+/** The modules and files of those programs. */
+export function preparedPrograms(): readonly Program[] {
+  return [...programs.values()];
+}
+
 /**
  * Prepares a program: compiles those of its own files that the main file imports, directly or not. Other modules are
  * compiled when a process first asks for them. This thread reads each file once, until the next call for the program.

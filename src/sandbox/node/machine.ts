@@ -8,6 +8,7 @@ import { shareCounters } from "./counters.ts";
 import type { HttpAnswer, HttpRequest } from "./http.ts";
 import { ModuleFunctions } from "./modules/program.ts";
 import { findAmong } from "./modules/project.ts";
+import { withheldGap } from "./modules/withheld.ts";
 import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
 import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
@@ -151,8 +152,17 @@ export class Realm {
       ...{ id, seed, peers, services, env, library, args, main: program.main },
       timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
-      shippedFile: (path) => findAmong(files, path) ?? program.project.find(path),
-      resolveModule: (request, from, kind) => program.resolve(request, from, kind),
+      shippedFile(path) {
+        const file = findAmong(files, path) ?? program.project.find(path);
+        if (file === undefined && program.project.isWithheld(path)) host.reportGap(withheldGap(path));
+        return file;
+      },
+      resolveModule(request, from, kind) {
+        const found = program.resolve(request, from, kind);
+        const withheld = found === null ? program.project.withheldModule(request, from) : null;
+        if (withheld !== null) host.reportGap(withheldGap(withheld));
+        return found;
+      },
       loadModule: (path) => (program.isLoaded(path) ? program.load(path) : watchdog.without(() => program.load(path))),
       functionOf: (module) => functions.functionOf(module) as Callback,
       callAddon: (from, ...call) => watchdog.without(() => callAddon(program.realFile(from), ...call)),

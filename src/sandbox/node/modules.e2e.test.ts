@@ -233,6 +233,26 @@ describe("the project's files", () => {
     );
   });
 
+  test("include those above the project, in its parent or its repository", () => {
+    const top = mkdtempSync(join(directory, "above-"));
+    const main = write(
+      {
+        "repo/apps/api/main.js": `const { existsSync, readFileSync } = require("fs");
+          console.log(readFileSync("../near.txt", "utf8"), readFileSync(__dirname + "/../../.env", "utf8"));
+          console.log(require(require("path").join(__dirname, "../shared")), existsSync("../../../far.txt"), existsSync("/etc"));`,
+        "repo/apps/api/package.json": "{}",
+        "repo/apps/near.txt": "near",
+        "repo/apps/shared.js": "module.exports = 1;",
+        "repo/apps/etc/a": "",
+        "repo/.env": "A=1",
+        "repo/.git/HEAD": "",
+        "far.txt": "",
+      },
+      top,
+    );
+    expect(runStandalone(main).printed).toBe("near A=1\n1 false false\n");
+  });
+
   test("have `.env`, whose variables yield to those of the simulation; a program gets its arguments", () => {
     const main = write({
       "main.js": "process.loadEnvFile(); console.log(process.env.A, process.env.B, process.argv.slice(2).join());",

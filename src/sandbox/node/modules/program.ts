@@ -40,6 +40,8 @@ const scripts = new Map<string, vm.Script>();
 export class Program {
   readonly project: Project;
   readonly main: string;
+  /** The real path of its main file, as it was given. */
+  readonly file: string;
   /** Its own modules, and all others that one of its processes has loaded in this thread. */
   readonly used = new Set<CodeModule>();
   readonly #resolver = new Resolver();
@@ -55,6 +57,7 @@ export class Program {
   constructor(main: string, root: string, instrument: (file: string) => string | null) {
     this.project = new Project(root);
     this.main = this.project.seenPath(realpathSync(main));
+    this.file = main;
     this.#instrument = instrument;
   }
 
@@ -80,6 +83,11 @@ export class Program {
     } catch {
       return real;
     }
+  }
+
+  /** The installed packages that it has used in this thread, each with the real folder of an importer. */
+  usedPackages(): readonly (readonly [name: string, from: string])[] {
+    return [...this.#resolver.packages].flatMap(([name, folders]) => [...folders].map((from) => [name, from] as const));
   }
 
   isLoaded(path: string): boolean {

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, posix, relative, sep } from "node:path";
+import { foldersUpFrom, packageNameOf, readWithheld, WITHHELD_FILE, type Withheld } from "./withheld.ts";
 
 /** A file or folder that is on a host from its start. Its content is read when somebody asks for it. */
 export type ShippedFile =
@@ -8,6 +9,11 @@ export type ShippedFile =
 
 /** A real folder, and where programs see it. */
 type Mount = readonly [real: string, seen: string];
+
+/** A host's own folders, which are never those above the project. */
+const SYSTEM_FOLDER = /^(app|data|dev|etc|home|proc|run|sys|tmp|usr|var|parent(-\d+)?|)$/;
+/** What an import may leave out. */
+const EXTENSIONS = ["", ".js", ".json", ".ts", ".tsx", ".jsx"];
 
 /** Returns `undefined` if a file is missing or cannot be read. */
 function attempt<T>(read: () => T): T | undefined {
@@ -21,12 +27,19 @@ function attempt<T>(read: () => T): T | undefined {
 /**
  * A project as its programs see it: under `/app`, wherever it really is. Modules above it, such as the packages of a
  * workspace, are under `/parent`, `/parent-2` and so on. Symbolic links look like their targets.
+ *
+ * Both `../.env` and `../../.env` are `/.env` for a program. So a name at the top leads to the nearest folder above the
+ * project that has it: the parent, or another one in the same Git repository.
  */
 export class Project {
   readonly root: string;
   /** The longest real path comes first. */
   readonly #mounts: readonly Mount[];
   readonly #files = new Map<string, ShippedFile | undefined>();
+  readonly #withheld: Withheld | null;
+  /** The folders above it that are in its repository, the nearest first. */
+  readonly #inRepository: readonly string[];
+  readonly #foundAbove = new Set<string>();
 
   constructor(root: string) {
     this.root = realpathSync(root);
@@ -34,6 +47,10 @@ export class Project {
     for (let at = this.root, up = 1; dirname(at) !== at; at = dirname(at), up++)
       mounts.push([dirname(at), up === 1 ? "/parent" : `/parent-${up}`]);
     this.#mounts = mounts.sort(([a], [b]) => b.length - a.length);
+    this.#withheld = readWithheld(this.root);
+    const folders = foldersUpFrom(this.root);
+    const top = this.#withheld?.top ?? folders.find((folder) => existsSync(join(folder, ".git"))) ?? this.root;
+    this.#inRepository = folders.slice(1, folders.indexOf(top) + 1);
   }
 
   /** Packages that are linked into the project keep their places in it. */
@@ -58,9 +75,46 @@ export class Project {
 
   /** The real path of what programs see at an absolute path; null if that is outside the project and its parents. */
   realPath(seen: string): string | null {
-    const [, top, rest = ""] = /^(\/[^/]*)(.*)$/s.exec(posix.normalize(seen)) ?? [];
+    const [, top = "", rest = ""] = /^(\/[^/]*)(.*)$/s.exec(posix.normalize(seen)) ?? [];
     const mount = this.#mounts.find(([, to]) => to === top);
-    return mount === undefined ? null : join(mount[0], rest);
+    if (mount !== undefined) return join(mount[0], rest);
+    const folder = this.#folderAboveWith(top.slice(1));
+    return folder === undefined ? null : join(folder, top, rest);
+  }
+
+  #folderAboveWith(name: string): string | undefined {
+    if (SYSTEM_FOLDER.test(name)) return undefined;
+    const folders = [...(this.#withheld === null ? [dirname(this.root)] : []), ...this.#inRepository];
+    const has = (folder: string) => EXTENSIONS.some((extension) => existsSync(join(folder, name + extension)));
+    const found = folders.find((folder) => dirname(folder) !== folder && has(folder));
+    if (found !== undefined) this.#foundAbove.add(name);
+    return found;
+  }
+
+  /** The names at the top that lead above the project: those in its repository, and others that a program has used. */
+  namesAbove(): readonly string[] {
+    const paths = this.#inRepository.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
+    const names = paths.filter((path) => !isHidden(path, this.#inRepository)).map((path) => basename(path));
+    return [...names, ...this.#foundAbove].filter((name) => !SYSTEM_FOLDER.test(name));
+  }
+
+  /** Whether a path that is missing here exists in the project of which this is a copy. */
+  isWithheld(seen: string): boolean {
+    const withheld = this.#withheld;
+    if (withheld === null) return false;
+    const real = this.realPath(seen);
+    if (real === null) return withheld.above.has(seen.split("/")[1]!);
+    return foldersUpFrom(real).some((path) => withheld.paths.has(path));
+  }
+
+  /** The same for a module that was not found. Returns its path or its package, or null. */
+  withheldModule(request: string, from: string): string | null {
+    if (this.#withheld === null) return null;
+    const name = packageNameOf(request);
+    if (name !== undefined) return this.#withheld.packages.has(name) ? name : null;
+    const path = posix.resolve(posix.dirname(from), request);
+    const paths = [path, `${path}/index`].flatMap((stem) => EXTENSIONS.map((extension) => stem + extension));
+    return paths.find((one) => this.isWithheld(one)) ?? null;
   }
 
   /** The file or folder at a normalized path. */
@@ -72,28 +126,35 @@ export class Project {
   #look(seen: string): ShippedFile | undefined {
     const real = this.realPath(seen);
     const stats = real === null ? undefined : attempt(() => statSync(real, { throwIfNoEntry: false }));
-    if (real === null || stats === undefined || this.#isHidden(real)) return undefined;
+    if (real === null || stats === undefined || isHidden(real, [this.root])) return undefined;
     if (stats.isFile())
       return { kind: "file", size: stats.size, read: once(() => readFileSync(real), Buffer.alloc(0)) };
     if (!stats.isDirectory()) return undefined;
-    const list = () => readdirSync(real).filter((name) => this.find(`${seen}/${name}`) !== undefined);
+    const list = () => [
+      ...readdirSync(real).filter((name) => this.find(`${seen}/${name}`) !== undefined),
+      ...[...(this.#withheld?.paths ?? [])].filter((path) => dirname(path) === real).map((path) => basename(path)),
+    ];
     return { kind: "folder", list: once(list, []) };
-  }
-
-  /** These change from one campaign to the next: Git's files, the caches of tools, and seatrial's reports. */
-  #isHidden(real: string): boolean {
-    const name = basename(real);
-    if (name === ".git") return true;
-    if (basename(dirname(real)) === "node_modules") return /^\.(cache|vite|vite-temp|vitest)$/.test(name);
-    if (name !== "reports") return false;
-    const hasResults = ["last-run.json", "failures"].some((file) => existsSync(join(real, file)));
-    if (dirname(real) !== this.root && !hasResults) return false;
-    // A project may have code in a folder of this name.
-    return !attempt(() => readdirSync(real))?.some((file) => /\.[cm]?[jt]sx?$/.test(file));
   }
 }
 
-function isWithin(folder: string, path: string): boolean {
+/**
+ * These change from one campaign to the next: Git's files, the caches of tools, and seatrial's reports.
+ *
+ * @param roots the folders of projects
+ */
+export function isHidden(real: string, roots: readonly string[]): boolean {
+  const name = basename(real);
+  if (name === ".git" || name === WITHHELD_FILE) return true;
+  if (basename(dirname(real)) === "node_modules") return /^\.(cache|vite|vite-temp|vitest)$/.test(name);
+  if (name !== "reports") return false;
+  const hasResults = ["last-run.json", "failures"].some((file) => existsSync(join(real, file)));
+  if (!roots.includes(dirname(real)) && !hasResults) return false;
+  // A project may have code in a folder of this name.
+  return !attempt(() => readdirSync(real))?.some((file) => /\.[cm]?[jt]sx?$/.test(file));
+}
+
+export function isWithin(folder: string, path: string): boolean {
   return (
     path.startsWith(folder) && (path.length === folder.length || folder.endsWith(sep) || path[folder.length] === sep)
   );

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import type { PathsMatcher, TsConfigJson } from "get-tsconfig";
 import type { ResolverFactory } from "oxc-resolver";
+import { packageNameOf } from "./withheld.ts";
 
 // Suites without programs do not pay for loading these libraries.
 const require = createRequire(import.meta.url);
@@ -23,6 +24,8 @@ export const TYPESCRIPT_FILE = /\.([cm]?ts|[jt]sx)$/;
  * lack its extension, name a folder, name `a.js` for `a.ts`, or use `paths` and `baseUrl`.
  */
 export class Resolver {
+  /** The requests for packages that it has answered: each name, with the folders that have asked for it. */
+  readonly packages = new Map<string, Set<string>>();
   readonly #resolvers: Readonly<Record<RequestKind, readonly [ResolverFactory, ResolverFactory]>>;
   readonly #tsconfigs = new Map<string, Tsconfig | null>();
   readonly #types = new Map<string, unknown>();
@@ -59,7 +62,11 @@ export class Resolver {
     for (const name of isTyped ? [...mapped, request] : [request, ...mapped]) {
       // TypeScript's `import` may have become `require`.
       const found = find(name, kind) ?? (isTyped && kind === "require" ? find(name, "import") : undefined);
-      if (found !== undefined) return found;
+      if (found === undefined) continue;
+      const used = /[\\/]node_modules[\\/]/.test(found) ? packageNameOf(name) : undefined;
+      if (used !== undefined)
+        this.packages.set(used, (this.packages.get(used) ?? new Set<string>()).add(dirname(from)));
+      return found;
     }
     return null;
   }

@@ -307,7 +307,7 @@ export function createDisk(host: Host, { errors, clock, random, after, record, s
     const { node } = existing(path, "scandir");
     const sorted = node.entries ? namesIn(node) : fail("ENOTDIR", "scandir", path);
     const names = encoding === "buffer" ? sorted.map((entry) => Buffer.from(entry)) : sorted;
-    return withTypes ? [names, sorted.map((entry) => ENTRY_TYPES[childOf(node, entry)!.type])] : names;
+    return withTypes ? [names, sorted.map((entry) => ENTRY_TYPES[childOf(node, entry)?.type ?? S_IFREG])] : names;
   }
   const withOpen = <T>(path: Path | number, flags: number, mode: number, use: (fd: number) => T) => {
     const fd = typeof path === "number" ? path : open(path, flags, mode);
