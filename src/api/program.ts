@@ -123,6 +123,11 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     requestTo: hasClients ? requestTo : [],
     workload: programWorkload({ ids: [...beside, ...ids], asked: requestTo }, request, client),
     engines: Object.fromEntries(engines),
+    remarks: (named) =>
+      beside.flatMap((name) => {
+        const remark = services[name]!.remarkWithoutEngine;
+        return remark === undefined || Object.hasOwn(named, name) ? [] : [`${name} ${remark}`];
+      }),
     configOf(id, seed, engine) {
       const service = services[id];
       const { file, root } = bundles.get(id) ?? own;

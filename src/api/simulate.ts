@@ -142,6 +142,8 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly roles?: readonly string[];
   /** The implementation of each service that has several. Generated scenarios record it. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
+  /** Limits of a run whose scenario names these engines. */
+  remarks?(engines: Readonly<Record<ProcessId, string>>): readonly string[];
   /** The seed and the engine are those of the scenario. */
   configOf(id: ProcessId, seed: number, engine?: string): T["config"];
   /** Overrides the simulator's defaults. */
@@ -217,7 +219,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     perform: (world, operation, index) => workload.perform(world, operation, index),
     probe() {},
     excuse: () => null,
-    ...(generator && { remarks: () => generator.remarks() }),
+    remarks: ({ system }) => [...(generator?.remarks() ?? []), ...(simulation.remarks?.(system?.engines ?? {}) ?? [])],
     *simplify(scenario) {
       const { phases } = scenario;
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };

@@ -359,8 +359,8 @@ class Run<T extends MachineTypes> {
   #result(exemption: string | null): RunResult {
     const world = this.#world;
     const clients = this.#clients?.tally();
-    const sources = [this.#suite, ...this.#monitors.map(({ monitor }) => monitor)];
-    const remarks = [...new Set(sources.flatMap((source) => source.remarks?.() ?? []))];
+    const ofMonitors = this.#monitors.flatMap(({ monitor }) => monitor.remarks?.() ?? []);
+    const remarks = [...new Set([...(this.#suite.remarks?.(this.#scenario) ?? []), ...ofMonitors])];
     return {
       verdict: this.#verdict(),
       hash: world.hash.digest(),

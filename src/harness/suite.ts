@@ -115,8 +115,8 @@ export interface Suite<
    * in a callback of `setImmediate`: only there can a synchronous run settle promises.
    */
   readonly hasAsyncClients?: boolean;
-  /** Sentences to be shown beside the verdict, about what the generated runs cannot cover. */
-  remarks?(): readonly string[];
+  /** Sentences to be shown beside the verdict, about what a run, or all generated runs, cannot cover. */
+  remarks?(scenario: S): readonly string[];
   /** Left out: {@link DEFAULT_SETTLE}. */
   readonly settle?: Settle;
   /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */

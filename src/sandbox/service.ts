@@ -13,6 +13,8 @@ export interface Service {
   readonly port?: number;
   /** The implementation that runs it, if there are several. Scenarios and results record it. */
   readonly engine?: string;
+  /** A limit of its runs in scenarios that name no engine. It is shown beside the verdict. */
+  readonly remarkWithoutEngine?: string;
   /** Formats a message to or from it, for `replay`. Left out: it talks http. */
   readonly wording?: MessageFormatter;
   /**

@@ -133,6 +133,7 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
     text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
   for (const { object, reason } of distinctExemptions(result))
     text.push(`  Liveness was checked only in part for ${printable(object)}: ${printable(reason)}.`);
+  for (const remark of result.remarks ?? []) text.push(wrapText(`Note: ${printable(remark)}.`, width, "  "));
   if (failure !== null) text.push(...compare(failure, result, replayed));
   const mismatch = mismatchIn(replayed, result);
   if (loaded?.scenario.expect !== undefined)

@@ -180,7 +180,7 @@ class EmbeddedServer {
   }
 
   #prepare(message: Message, { name }: Connection): Message {
-    const { sql, gaps } = /_timeout/i.test(message.sql ?? "")
+    const { sql, gaps } = /_timeout|database|information_schema/i.test(message.sql ?? "")
       ? rewriteSql(message.sql!, false)
       : { sql: null, gaps: [] };
     for (const gap of gaps) this.#observers.onGap(gap);
@@ -256,7 +256,7 @@ class EmbeddedServer {
   #refuse(sql: string, isWhole: boolean): readonly Message[] {
     const status = this.#query("SELECT 1 / 0").at(-1)!;
     const what = CANNOT.exec(sql)![0].replace(/\s+/g, " ");
-    if (!this.#resident.mayQueue) this.#observers.onGap(gapName("session", what));
+    this.#observers.onGap(gapName("session", what));
     const error = errorMessage(`${what} cannot be simulated: all connections share one session of Postgres`);
     return isWhole ? [error, status] : [error];
   }

@@ -65,6 +65,10 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     mayFail,
     port: PORT,
     engine: own,
+    ...(engine === undefined &&
+      library !== null && {
+        remarkWithoutEngine: "ran on PGlite, one transaction at a time, because the scenario has no system.engines",
+      }),
     wording: formatPostgresMessage,
     resident(recorded) {
       if (!residents.has(recorded)) residents.set(recorded, prepare(recorded));

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { suite } from "../../../examples/stock/simulation.ts";
 import { hasPostgres, runClient, STOCK, startClient } from "../../../test/postgres.ts";
-import { runBatch, runNumbersOf } from "../../harness/campaign.ts";
+import { runBatch, runNumbersOf, scenarioOf } from "../../harness/campaign.ts";
+import { runScenario } from "../../harness/run.ts";
 import { postgres } from "./index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-schemas-"));
@@ -33,6 +34,19 @@ for (const engine of ["postgres", "pglite"] as const)
         "{ n: 42, words: \"'dog':2 'run':1\" }",
       ]);
       expect(world.process("db").state.exports).toEqual({ rows: [{ item: "chair", count: 2 }] });
+    });
+
+    test("finds its tables and its database under the name that it has configured", () => {
+      const lines = runClient(
+        db(),
+        `const a = await connect();
+        await a.query('GRANT CONNECT ON DATABASE "shop" TO PUBLIC');
+        const tables = "SELECT count(*) FROM information_schema.tables t WHERE table_name = 'stock' AND t.table_catalog";
+        console.log(await one(a, tables + " = 'shop'"), await one(a, tables + " = $1", ["shop"]));
+        console.log(await one(a, "SELECT count(*) FROM pg_database WHERE datname=$1", ["shop"]));
+        console.log(await one(a, "SELECT count(*) FROM (SELECT 'shop' AS datname) own WHERE datname = 'shop'"));`,
+      );
+      expect(lines).toEqual(["1 1", "1", "1"]);
     });
 
     test("hears notifications on the channels that it listens to", () => {
@@ -144,6 +158,7 @@ describe("PGlite", () => {
       `0A000 COPY stock FROM STDIN ${why}`,
       "25P02 current transaction is aborted, commands ignored until end of transaction block",
       "1",
+      "gap: postgres.session: pg_try_advisory_lock",
     ]);
   });
 
@@ -170,6 +185,14 @@ describe("PGlite", () => {
     expect(runClient(fallback, QUEUE).at(-1)).toBe("gap: postgres.concurrentTransactions");
     expect(runClient(service, QUEUE)).toEqual(["a commits", "b reads 7", "b reads 7"]);
   });
+});
+
+test("a scenario that names no engine has a remark", () => {
+  const scenario = scenarioOf(suite, { profile: suite.profiles["smoke"]!, seed: 1 }, 0);
+  const remarksWith = (system: object) =>
+    runScenario(suite, { ...scenario, workload: [], faults: [], system }).remarks ?? [];
+  expect(remarksWith({})).toContainEqual(expect.stringContaining("db ran on PGlite, one transaction at a time"));
+  expect(remarksWith(scenario.system as object).join()).not.toContain("PGlite");
 });
 
 test("the example sells a chair twice", () => {

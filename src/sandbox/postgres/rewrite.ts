@@ -1,4 +1,5 @@
 // Prepares a program's SQL for a simulated Postgres: what would read real time is replaced, or reported.
+import { replaceDatabaseName } from "./database-name.ts";
 import { gapName } from "./gaps.ts";
 import { keywordOf, type Statement, splitStatements, type Token } from "./sql.ts";
 import { isTimeoutName, TIMEOUT_PREFIX } from "./timeouts.ts";
@@ -29,7 +30,7 @@ export interface Rewritten {
 
 interface Scope {
   readonly sql: string;
-  /** False: the engine has virtual time and seeded randomness of its own, and only timeouts are replaced. */
+  /** False: the engine has virtual time and seeded randomness of its own, and only timeouts and the database are replaced. */
   readonly isNative: boolean;
   /** In the body of a function or a `DO`. */
   readonly isBody: boolean;
@@ -46,7 +47,7 @@ function rewrite(scope: Scope, statements: readonly Statement[]): string {
   for (const { tokens } of statements)
     for (const [i, { start, end }] of tokens.entries()) {
       if (scope.isNative) findGap(scope, tokens, i);
-      const replacement = replacementOf(scope, tokens, i);
+      const replacement = replaceDatabaseName(tokens, i) ?? replacementOf(scope, tokens, i);
       if (replacement === null) continue;
       text += scope.sql.slice(copied, start) + replacement;
       copied = end;

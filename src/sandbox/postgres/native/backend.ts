@@ -1,8 +1,9 @@
 import { writeSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import process from "node:process";
+import { DATABASE } from "../database-name.ts";
 import { buildMessage, errorIn, joinMessages, type Message, parseMessages, type Rows, rowsOf } from "../protocol.ts";
-import { DATABASE, formatSessionFile, type SessionFacts } from "./catalog.ts";
+import { formatSessionFile, type SessionFacts } from "./catalog.ts";
 import { type Cluster, REAL_LIMIT_MS } from "./cluster.ts";
 
 const PROTOCOL_VERSION = 3 << 16;

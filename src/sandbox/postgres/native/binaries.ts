@@ -5,7 +5,7 @@ import { delimiter, dirname, isAbsolute, join } from "node:path";
 import process from "node:process";
 
 /** The first version that notifies listeners before it acknowledges the commit. */
-export const VERSION_MIN = 14;
+const VERSION_MIN = 14;
 
 export interface Installation {
   /** The directory with `postgres` and `initdb`. */

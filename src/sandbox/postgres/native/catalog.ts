@@ -1,12 +1,11 @@
 // Replaces the functions of our server that would give real time, real randomness or real process ids. The new ones
 // read the file of their session, which we write before the session runs: that takes no snapshot and no lock.
+import { DATABASE } from "../database-name.ts";
 import { REQUEST_CODE } from "../protocol.ts";
 import { TIME_KEYWORDS } from "../rewrite.ts";
 import { TIMEOUT_NAMES, TIMEOUT_PREFIX } from "../timeouts.ts";
 import { SESSIONS_FOLDER } from "./cluster.ts";
 
-/** Every program gets this database, whichever it names. */
-export const DATABASE = "postgres";
 /** It owns the database. It is no superuser, and so cannot read files, run programs or connect to other servers. */
 export const OWNER = "postgres";
 
