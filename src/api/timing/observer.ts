@@ -2,7 +2,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import { type ProgramTypes, realmOfState } from "../../sandbox/node/machine.ts";
 import type { Duration } from "../../sandbox/node/realm/durations.ts";
 import type { TraceEntry } from "../../simulator/trace.ts";
-import { durationsInSql } from "./sql-durations.ts";
+import { DatabaseTraffic } from "./database-traffic.ts";
 
 /** The work of a host from a request to its answer. */
 export interface RequestSpan {
@@ -33,6 +33,9 @@ export class TimingObserver {
   readonly #open = new Map<string, { readonly host: ProcessId; readonly atUs: number; writes: number }>();
   readonly #requests: RequestSpan[] = [];
   readonly #stepsUs: number[] = [];
+  readonly #traffic = new DatabaseTraffic();
+  /** How far the calendar of each process is ahead. */
+  readonly #skewsUs = new Map<ProcessId, number>();
   #starts = 0;
   #idleSteps = 0;
 
@@ -43,7 +46,7 @@ export class TimingObserver {
 
   get timing(): Timing {
     return {
-      durations: [...this.#durations.values()].sort((a, b) => a.ms - b.ms),
+      durations: [...this.#durations.values(), ...this.#traffic.deadlines].sort((a, b) => a.ms - b.ms),
       requests: this.#requests,
       runCost: this.#stepsUs.length + START_COST * this.#starts,
       idleCost: this.#idleSteps / (IDLE_US / 1e6),
@@ -58,6 +61,7 @@ export class TimingObserver {
     if (what.kind === "step") {
       this.#stepsUs.push(atUs);
       const { input } = what;
+      this.#skewsUs.set(process.id, input.wall - atUs);
       if (input.kind === "request" && !("look" in input.body))
         this.#open.set(input.id, { host: process.id, atUs, writes: 0 });
     }
@@ -67,7 +71,16 @@ export class TimingObserver {
     const { effect } = what;
     if (effect.kind === "send" && effect.message.kind === "data") {
       for (const request of this.#open.values()) if (request.host === process.id) request.writes++;
-      this.#add(durationsInSql(effect.message.text ?? ""));
+      const { connection, text: bytes = "" } = effect.message;
+      // `side` is the receiver's. A database's answers only repeat what it was told.
+      if (effect.message.side === "server")
+        this.#add(
+          this.#traffic.read(
+            `${process.id} ${connection}`,
+            bytes,
+            (atUs + (this.#skewsUs.get(process.id) ?? 0)) / 1000,
+          ),
+        );
     }
     const answered = effect.kind === "reply" && this.#open.get(effect.id);
     if (!answered) return;

@@ -63,6 +63,12 @@ test("a fault outlasts a lock in Redis while its holder is at work", () => {
   expect(firstViolation(suite, 60)?.violation.atUs).toBeGreaterThan(20_000_000);
 });
 
+test("a fault outlasts a deadline that is stored as a score", () => {
+  const source = `${REDIS} const handle = () => redis.zadd("leases", Date.now() + 40_000, "job");`;
+  const scenarios = scenariosOf(suiteOf(source, { services: { cache: redis() } }));
+  expect(scenarios.some(({ faults }) => faults.some((fault) => (durationMsOf(fault) ?? 0) > 40_000))).toBe(true);
+});
+
 test("a run lasts until a sweep has found the job of a process that was killed", () => {
   const suite = suiteOf(
     `import fs from "node:fs";
