@@ -38,7 +38,8 @@ export function withoutColors(text: string): string {
   return text.replace(/\u001b\[[\d;]*m/g, "");
 }
 
-function meaningfulLines(printed: readonly string[]): readonly string[] {
+/** Without colours, stacks and closing brackets. */
+export function meaningfulLines(printed: readonly string[]): readonly string[] {
   return printed.map(withoutColors).flatMap((line) => (FILLER.test(line) ? [] : line.trim()));
 }
 

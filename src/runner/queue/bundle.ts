@@ -24,7 +24,7 @@ import { PROJECT_ROOT } from "../../loader/project.ts";
 import { UsageError } from "../../loader/usage-error.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { packageRootOf, preparedPrograms } from "../../sandbox/node/bundle.ts";
-import { packageNameOf, WITHHELD_FILE, type WithheldList } from "../../sandbox/node/modules/withheld.ts";
+import { foldersUpFrom, packageNameOf, WITHHELD_FILE, type WithheldList } from "../../sandbox/node/modules/withheld.ts";
 import { listLeftBehind } from "./left-behind.ts";
 
 /** The user's own files, for other machines: those of their projects, and the packages that they import. */
@@ -176,11 +176,8 @@ class Packages {
 
 /** Where Node finds a package. */
 function installed(name: string, from: string): string | null {
-  for (let at = from; ; at = dirname(at)) {
-    const folder = join(at, "node_modules", name);
-    if (existsSync(join(folder, "package.json"))) return folder;
-    if (dirname(at) === at) return null;
-  }
+  const folders = foldersUpFrom(from).map((folder) => join(folder, "node_modules", name));
+  return folders.find((folder) => existsSync(join(folder, "package.json"))) ?? null;
 }
 
 /** The files of a project that Git does not ignore. Without Git: all but hidden ones and packages. */

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { instrumentedSource } from "./counters.ts";
 import { cacheFor, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
 import { Program } from "./modules/program.ts";
+import { foldersUpFrom } from "./modules/withheld.ts";
 
 export { BUNDLE_DIRECTORY, createAtomically, SOURCE_EXTENSION } from "./modules/cache.ts";
 
@@ -86,8 +87,5 @@ export function programOf(file: string, root: string): Program {
 
 /** The nearest directory upwards that has a package.json, or the directory itself. */
 export function packageRootOf(directory: string): string {
-  for (let at = directory; ; at = dirname(at)) {
-    if (existsSync(join(at, "package.json"))) return at;
-    if (dirname(at) === at) return directory;
-  }
+  return foldersUpFrom(directory).find((folder) => existsSync(join(folder, "package.json"))) ?? directory;
 }

@@ -1,10 +1,10 @@
-import type { ProcessId } from "../../models/kernel/index.ts";
-import type { Property } from "../checkers/property.ts";
-import { truncate } from "../narration/text.ts";
-import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import type { ProcessView } from "../simulator/system.ts";
-import { hasEndedByItself } from "./deployment/ending.ts";
-import { lastWordsOf } from "./program-output.ts";
+import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { Property } from "../../checkers/property.ts";
+import { truncate } from "../../narration/text.ts";
+import type { ProgramTypes } from "../../sandbox/node/machine.ts";
+import type { ProcessView } from "../../simulator/system.ts";
+import { lastWordsOf } from "../program-output.ts";
+import { hasEndedByItself } from "./ending.ts";
 
 const LAST_WORDS_MAX = 500;
 
