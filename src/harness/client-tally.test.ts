@@ -34,3 +34,10 @@ test("probes that only get 404 are named beside the verdict", () => {
   expect(merged.verdict).toBe("holds");
   expect(caveatsOf(merged)).toContainEqual(expect.stringContaining("no probe got a status below 400 (404 × 1)"));
 });
+
+test("server errors are named beside the verdict, unless the faults explain them", () => {
+  const caveats = (beforeFaults: Record<string, number>) =>
+    caveatsOf(mergeShards([part(0, { answers: { 200: 3, 500: 9 }, beforeFaults }), part(1, {})])).join("\n");
+  expect(caveats({ 200: 1, 500: 2 })).toContain("500 or above even before any fault (500 × 2, 200 × 1)");
+  expect(caveats({ 200: 2, 500: 1 })).not.toContain("500 or above");
+});

@@ -9,6 +9,7 @@ const Counts = Schema.Record(Schema.String, Schema.Int);
 
 export const ClientTallySchema = Schema.Struct({
   answers: optional(Counts, "How many requests got each HTTP status, or why they got none. Left out: none is planned."),
+  beforeFaults: optional(Counts, "The statuses among `answers` that came before the first fault of their run."),
   probes: optional(Counts, "The same for probes."),
   clients: optional(Counts, "How many client functions `finished`, `gave up` without an answer, or were `stopped`."),
   sample: optional(
@@ -33,11 +34,13 @@ const TABLES = ["answers", "probes", "clients"] as const;
 /** The sum of two tallies, the same in any order. It keeps the sample with most detail, then fewest faults. */
 export function addTallies(one: ClientTally | undefined, other: ClientTally | undefined): ClientTally | undefined {
   if (one === undefined || other === undefined) return one ?? other;
-  const sums = TABLES.filter((table) => (one[table] ?? other[table]) !== undefined).map((table) => {
-    const sum = { ...one[table] };
-    for (const [label, count] of Object.entries(other[table] ?? {})) sum[label] = (sum[label] ?? 0) + count;
-    return [table, sortedByKey(sum)];
-  });
+  const sums = [...TABLES, "beforeFaults" as const]
+    .filter((table) => (one[table] ?? other[table]) !== undefined)
+    .map((table) => {
+      const sum = { ...one[table] };
+      for (const [label, count] of Object.entries(other[table] ?? {})) sum[label] = (sum[label] ?? 0) + count;
+      return [table, sortedByKey(sum)];
+    });
   const [sample] = [one.sample, other.sample]
     .filter((given) => given !== undefined)
     .sort((a, b) => b.detail - a.detail || a.faults - b.faults || compareText(`${a.lines}`, `${b.lines}`));
@@ -63,6 +66,16 @@ export function withoutIdleSample({ sample, ...counts }: ClientTally): ClientTal
 export function describeCounts(counts: Readonly<Record<string, number>>): string {
   const sorted = Object.entries(counts).sort((a, b) => b[1] - a[1] || compareText(a[0], b[0]));
   return sorted.map(([label, count]) => `${label} × ${formatCount(count)}`).join(", ") || "none";
+}
+
+/** Says so if most responses are server errors that no fault explains: such runs reach little of the program. */
+export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): string | null {
+  const counts = beforeFaults ?? answers;
+  const countFrom = (least: number) =>
+    Object.entries(counts).reduce((sum, [label, count]) => sum + (Number(label) >= least ? count : 0), 0);
+  if (2 * countFrom(500) <= countFrom(0)) return null;
+  const when = beforeFaults === undefined ? "" : " even before any fault";
+  return `most responses had a status of 500 or above${when} (${describeCounts(counts)})`;
 }
 
 /** Why runs with this tally have tested nothing. */

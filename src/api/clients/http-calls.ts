@@ -55,13 +55,20 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
   /**
    * @param planned whether the simulation has requests or clients
    * @param clients how the client functions ended, if it has one
+   * @param faultsMs the time of each fault, on the clock of the history
    */
-  tally(planned: boolean, clients: ClientTally["clients"], faults: number): ClientTally | undefined {
+  tally(planned: boolean, clients: ClientTally["clients"], faultsMs: readonly number[]): ClientTally | undefined {
     const answers: Record<string, number> = {};
-    for (const call of this.ledger.history.calls) count(answers, labelOf(call));
+    const beforeFaults: Record<string, number> = {};
+    const [faults, firstFaultMs] = [faultsMs.length, Math.min(...faultsMs)];
+    for (const call of this.ledger.history.calls) {
+      count(answers, labelOf(call));
+      if (call.answer !== undefined && call.endMs! < firstFaultMs) count(beforeFaults, labelOf(call));
+    }
     const hasAnswers = planned || Object.keys(answers).length > 0;
     const tally = {
       ...(hasAnswers && { answers }),
+      ...(Object.keys(beforeFaults).length > 0 && { beforeFaults }),
       ...(this.#lastProbe !== null && { probes: this.#probes }),
       ...(clients !== undefined && { clients }),
     };

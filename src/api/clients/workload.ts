@@ -85,7 +85,12 @@ export function programWorkload(
         onReply: calls.onReply.bind(calls),
         onCrash: calls.onCrash.bind(calls),
         isBusy: () => runner.isBusy(),
-        tally: () => calls.tally(isPlanned, client && runner.counts(), scenario.faults.length),
+        tally: () =>
+          calls.tally(
+            isPlanned,
+            client && runner.counts(),
+            scenario.faults.map(({ atMs }) => world.originUs / 1000 + atMs),
+          ),
       };
     },
     perform(world, start, index) {
