@@ -9,6 +9,7 @@ import { scenarioOf } from "../harness/campaign.ts";
 import type { Failure } from "../harness/failure.ts";
 import type { AnySuite } from "../harness/suite.ts";
 import { assertHolds, runTest, type TestRun } from "./test-run.ts";
+import * as entry from "./vitest.ts";
 import { always, eventually, mustHold, type RunningProcess, simulate, sometimes } from "./vitest.ts";
 
 const processes = {
@@ -139,4 +140,9 @@ test.each([
 ])("mustHold throws at once if a run is undecided: %s", (message, property) => {
   const suite = define<TwoPhaseCommit>("sync", { ...definition, properties: [property] });
   expect(() => mustHold(suite, { runs: 2, seed: 1, module: "my.test.ts", reports: "nowhere" })).toThrow(message);
+});
+
+test("it exports all that init imports from it, and what clients need", () => {
+  const names = ["eventually", "postgres", "redis", "simulate", "fc", "withInput", "commands"];
+  expect(Object.keys(entry)).toEqual(expect.arrayContaining(names));
 });

@@ -166,7 +166,7 @@ export function findMigrations(project: Project, { files }: Sources): Migrations
   if (found !== null) return found;
   const advice =
     prismaSchemaOf(project) !== undefined
-      ? "npx prisma migrate dev --create-only writes them"
+      ? `npx prisma migrate diff --from-empty --to-schema ${prismaSchemaOf(project)} --script prints the SQL`
       : project.declares("drizzle-orm")
         ? "npx drizzle-kit generate writes them"
         : "pg_dump --schema-only writes such a file";

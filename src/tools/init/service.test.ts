@@ -200,6 +200,15 @@ test("a body comes from checks, types, and the functions that get it", async () 
   expect(routes).toEqual(["POST /a {email}", "POST /b {text}", "POST /c {name,size}"]);
 });
 
+test("if the code shows no body, it comes from the table that the path names", async () => {
+  const { routes } = await detect({
+    "app.js": 'require("express")().post("/categories", add).listen(80);',
+    "schema.sql": `CREATE TABLE "Category" ("id" TEXT NOT NULL, "title" VARCHAR(80) NOT NULL, note TEXT,
+      fee DECIMAL(8,2) NOT NULL, shown BOOLEAN NOT NULL DEFAULT true, CONSTRAINT "key" PRIMARY KEY ("id"));`,
+  });
+  expect(renderBody(routes[0]!.body!)).toMatch(/^\{ title: `title.\{n\}`, fee: n \+ 1 \}$/);
+});
+
 test("variables choose the simulated databases, the sources, and an ORM that creates the tables", async () => {
   const example = `TYPEORM_CONNECTION=postgres\nDB_CLIENT=better-sqlite3\nREDIS_ENABLED=false\nJWT_SECRET=
     GITHUB_CLIENT_SECRET=\nDISABLE_SIGNUP=true\nTYPEORM_ENTITIES=dist/**/*.entity.js\nTYPEORM_SYNCHRONIZE=false`;

@@ -15,6 +15,7 @@ import type { Route } from "./route.ts";
 import { type Autoloaded, findRoutes } from "./routes.ts";
 import { binOf, type Launch, launchesOf, sourceOf, startCommands } from "./scripts.ts";
 import { readSources, type Sources } from "./sources.ts";
+import { withTableBodies } from "./tables.ts";
 import { findVariables } from "./variables.ts";
 
 export type { PackageJson, Route };
@@ -128,7 +129,7 @@ async function inspect(project: Project, file: string, launches: readonly Launch
     }
   }
   const isPlugin = launch?.command.words.join(" ").includes("fastify start") === true;
-  const routes = findRoutes(sources, environment.values, autoloaded);
+  const routes = withTableBodies(project, findRoutes(sources, environment.values, autoloaded));
   return {
     file,
     start: isPlugin
