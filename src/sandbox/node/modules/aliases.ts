@@ -1,0 +1,36 @@
+// The aliases of babel-plugin-module-resolver and module-alias. Their settings are read as text, and never run.
+import { readFileSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { foldersUpFrom } from "./withheld.ts";
+
+const SETTINGS = [
+  ...[".json", ".js", ".cjs", ".mjs"].flatMap((extension) => [`.babelrc${extension}`, `babel.config${extension}`]),
+  ".babelrc",
+  "package.json",
+];
+/** A key, and the last string of its value, as in `"@db": path.resolve(__dirname, "db")`. */
+const ENTRY = /(?:["']([^"']+)["']|([\w$]+))\s*:\s*(?:[\w.]+\([^)]*?)?["']([^"']*)["']\s*\)?\s*(?=,|$)/g;
+
+const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+function pathsIn(text: string, request: string): readonly string[] {
+  const ofBabel = /["'](?:babel-plugin-)?module-resolver["']\s*,\s*\{(.*)/s.exec(text)?.[1] ?? "";
+  const table = /\balias["']?\s*:\s*\{([^}]*)/.exec(ofBabel) ?? /"_moduleAliases"\s*:\s*\{([^}]*)/.exec(text);
+  const aliased = [...(table?.[1] ?? "").matchAll(ENTRY)].flatMap(([, quoted, plain, target]) => {
+    const alias = (quoted ?? plain)!;
+    return `${request}/`.startsWith(`${alias}/`) ? target + request.slice(alias.length) : [];
+  });
+  const roots = /\broot["']?\s*:\s*(\[[^\]]*|["'][^"']*["'])/.exec(ofBabel)?.[1] ?? "";
+  return [...aliased, ...[...roots.matchAll(/["']([^"']*)["']/g)].map(([, root]) => join(root!, request))];
+}
+
+/** The absolute paths that an import of a project's own file may stand for. */
+export function aliasedPaths(request: string, from: string): readonly string[] {
+  if (/^[./]/.test(request) || /[\\/]node_modules[\\/]/.test(from)) return [];
+  const root = foldersUpFrom(dirname(from)).find((folder) => isFile(join(folder, "package.json")));
+  if (root === undefined) return [];
+  return SETTINGS.map((name) => join(root, name))
+    .filter(isFile)
+    .flatMap((file) => pathsIn(readFileSync(file, "utf8"), request))
+    .map((path) => resolve(root, path));
+}
