@@ -1,5 +1,6 @@
 // What a project has that cannot be simulated, and what it lacks to start.
 import { readdirSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { type Migrations, prismaProviderOf, prismaSchemaOf } from "./databases.ts";
 import type { Project } from "./project.ts";
@@ -41,6 +42,17 @@ export function findMissingSteps(
     const more = absent.length > 4 ? ` and ${absent.length - 4} more` : "";
     steps.push(`Install the project's packages: ${absent.slice(0, 4).join(", ")}${more} cannot be found.`);
   }
+  for (const [name, file] of packages)
+    if (
+      !isBuiltin(`node:${name}`) &&
+      !project.declares(name) &&
+      project.folderOf(name) === null &&
+      absent.length === 0 &&
+      !/prisma/.test(name)
+    )
+      steps.push(
+        `Install ${name}, which ${file} imports. If it is an alias, add it to \`paths\` in tsconfig.json or jsconfig.json.`,
+      );
   const tool = migrations?.kind === "program" ? migrations.needs : undefined;
   if (tool !== undefined && !absent.includes(tool) && project.folderOf(tool) === null)
     steps.push(`Install ${tool}, which runs the migrations.`);

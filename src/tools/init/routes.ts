@@ -129,7 +129,7 @@ class Routers {
       needsLogin ||= routers.length === 0 && (i > 0 || path === undefined) && isGuard(texts[i] ?? "");
     }
     return needsLogin && !hasMounted
-      ? this.#add(receiver, { kind: "guard", path: path?.replace("*", "") ?? "" })
+      ? this.#add(receiver, { kind: "guard", path: path?.replace(/[{(]?\/?[.]?\*.*/, "") ?? "" })
       : receiver;
   }
 
@@ -170,6 +170,7 @@ class Routers {
     }
     switch (method) {
       case "use":
+      case "all":
         return this.#use(call);
       case "route":
       case "openapi":

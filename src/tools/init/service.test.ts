@@ -172,6 +172,17 @@ test("Express: routers with one base class, which a container creates", async ()
   expect(routes).toEqual(["GET /users"]);
 });
 
+test("Express: a guard for all methods, and routers behind an alias of Babel", async () => {
+  const files = {
+    "package.json": "{}",
+    ".babelrc": '{ "plugins": [["module-resolver", { "alias": { "@routes": "./routes" } }]] }',
+    "server.js": `require("@computed/db"); require("express")().all("/admin/*", authenticate).use(require("@routes")).listen(80);`,
+    "routes/index.js": 'module.exports = require("express").Router().get("/admin/me", show).get("/news", show);',
+  };
+  expect(await routesOf(files)).toEqual(["GET /admin/me (login)", "GET /news"]);
+  expect((await detect(files)).missingSteps).toContainEqual(expect.stringMatching(/@computed\/db.*If it is an alias/));
+});
+
 test("hapi: plugins with options, prefixes and strategies", async () => {
   const routes = await routesOf({
     "server.js": `const server = require("@hapi/hapi").server();

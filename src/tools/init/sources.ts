@@ -6,6 +6,7 @@ import { type ParserPlugin, parse } from "@babel/parser";
 import type { Node, Program } from "@babel/types";
 import { build, type PluginBuild } from "esbuild";
 import { childrenOf, type SyntaxNode } from "../../sandbox/node/instrument/syntax.ts";
+import { aliasedPaths } from "../../sandbox/node/modules/aliases.ts";
 import type { Project } from "./project.ts";
 
 export interface Source {
@@ -89,13 +90,15 @@ async function collect(project: Project, entries: readonly string[], resolver: P
     files.set(path, { path, text, tree, imports });
     for (const [specifier, isNeeded] of specifiersIn(tree)) {
       const from = { kind: "import-statement", resolveDir: dirname(resolve(root, path)) } as const;
-      const found = isBuiltin(specifier) ? "" : (await resolver.resolve(specifier, from)).path;
+      let found = "";
+      for (const name of isBuiltin(specifier) ? [] : [specifier, ...aliasedPaths(specifier, resolve(root, path))])
+        found ||= (await resolver.resolve(name, from)).path;
       // What `prisma generate` writes is large, and has nothing of the service.
       if (found !== "" && !/\/(node_modules|generated)\//.test(`/${relative(root, found)}`)) {
         if (!isCode(found)) continue;
         imports.set(specifier, relative(root, found));
         waiting.add(relative(root, found));
-      } else if (!isNeeded) continue;
+      } else if (!isNeeded || (found !== "" && !found.includes("/node_modules/"))) continue;
       else if (!specifier.startsWith("."))
         packages.set(packageOf(specifier), packages.get(packageOf(specifier)) ?? path);
       else if (found === "" && !project.has(`${resolve(root, dirname(path), specifier.replace(/\.js$/, ""))}.d.ts`))
