@@ -41,3 +41,11 @@ test("server errors are named beside the verdict, unless the faults explain them
   expect(caveats({ 200: 1, 500: 2 })).toContain("500 or above even before any fault (500 × 2, 200 × 1)");
   expect(caveats({ 200: 2, 500: 1 })).not.toContain("500 or above");
 });
+
+test("a route that has succeeded in no part of a campaign is named beside the verdict", () => {
+  const merged = mergeShards([
+    part(0, { answers: { 400: 5 }, routes: { "POST /a": { 400: 2 }, "POST /b": { 400: 3 } } }),
+    part(1, { answers: { 200: 1, 400: 1 }, routes: { "POST /a": { 400: 1 }, "POST /b": { 200: 1 } } }),
+  ]);
+  expect(caveatsOf(merged)).toContainEqual(expect.stringMatching(/: POST \/a \(400 × 3\) never succeeded\.$/));
+});

@@ -10,6 +10,10 @@ const Counts = Schema.Record(Schema.String, Schema.Int);
 export const ClientTallySchema = Schema.Struct({
   answers: optional(Counts, "How many requests got each HTTP status, or why they got none. Left out: none is planned."),
   beforeFaults: optional(Counts, "The statuses among `answers` that came before the first fault of their run."),
+  routes: optional(
+    Schema.Record(Schema.String, Counts),
+    "The statuses among `answers` by method and path, for up to 200 routes. `*` stands for a segment with digits.",
+  ),
   probes: optional(Counts, "The same for probes."),
   clients: optional(Counts, "How many client functions `finished`, `gave up` without an answer, or were `stopped`."),
   sample: optional(
@@ -31,20 +35,40 @@ function isSuccess(label: string): boolean {
 
 const TABLES = ["answers", "probes", "clients"] as const;
 
+const ROUTES_MAX = 200;
+const ROUTES_NAMED = 3;
+/** With fewer responses, a route may just have been unlucky. */
+const RESPONSES_MIN = 3;
+
+type CountsOf = typeof Counts.Type;
+
+function addCounts(one: CountsOf = {}, other: CountsOf = {}): CountsOf {
+  const sum = { ...one };
+  for (const [label, count] of Object.entries(other)) sum[label] = (sum[label] ?? 0) + count;
+  return sortedByKey(sum);
+}
+
+/** Generated paths may all differ. Keeping the first names gives exact counts for those, in any order of the sums. */
+function addRoutes(one: ClientTally["routes"] = {}, other: ClientTally["routes"] = {}): Record<string, CountsOf> {
+  const names = Object.keys({ ...one, ...other }).sort(compareText);
+  return Object.fromEntries(names.slice(0, ROUTES_MAX).map((name) => [name, addCounts(one[name], other[name])]));
+}
+
 /** The sum of two tallies, the same in any order. It keeps the sample with most detail, then fewest faults. */
 export function addTallies(one: ClientTally | undefined, other: ClientTally | undefined): ClientTally | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const sums = [...TABLES, "beforeFaults" as const]
     .filter((table) => (one[table] ?? other[table]) !== undefined)
-    .map((table) => {
-      const sum = { ...one[table] };
-      for (const [label, count] of Object.entries(other[table] ?? {})) sum[label] = (sum[label] ?? 0) + count;
-      return [table, sortedByKey(sum)];
-    });
+    .map((table) => [table, addCounts(one[table], other[table])]);
+  const routes = (one.routes ?? other.routes) && addRoutes(one.routes, other.routes);
   const [sample] = [one.sample, other.sample]
     .filter((given) => given !== undefined)
     .sort((a, b) => b.detail - a.detail || a.faults - b.faults || compareText(`${a.lines}`, `${b.lines}`));
-  return { ...Object.fromEntries(sums), ...(sample !== undefined && { sample }) };
+  return {
+    ...Object.fromEntries(sums),
+    ...(routes !== undefined && { routes }),
+    ...(sample !== undefined && { sample }),
+  };
 }
 
 /** Whether some requests, probes or clients were counted, and none of that kind has succeeded. */
@@ -66,6 +90,18 @@ export function withoutIdleSample({ sample, ...counts }: ClientTally): ClientTal
 export function describeCounts(counts: Readonly<Record<string, number>>): string {
   const sorted = Object.entries(counts).sort((a, b) => b[1] - a[1] || compareText(a[0], b[0]));
   return sorted.map(([label, count]) => `${label} × ${formatCount(count)}`).join(", ") || "none";
+}
+
+/** Names the routes that have only failed: the code behind them may never have run. */
+export function failedRoutesCaveat({ routes = {} }: ClientTally): string | null {
+  const totalOf = (counts: CountsOf) => Object.values(counts).reduce((sum, count) => sum + count, 0);
+  const failed = Object.entries(routes)
+    .filter(([, counts]) => hasOnlyFailures(counts) && totalOf(counts) >= RESPONSES_MIN)
+    .sort((a, b) => totalOf(b[1]) - totalOf(a[1]) || compareText(a[0], b[0]));
+  if (failed.length === 0) return null;
+  const named = failed.slice(0, ROUTES_NAMED).map(([route, counts]) => `${route} (${describeCounts(counts)})`);
+  const more = failed.length > ROUTES_NAMED ? ` and ${failed.length - ROUTES_NAMED} more` : "";
+  return `${named.join(", ")}${more} never succeeded`;
 }
 
 /** Says so if most responses are server errors that no fault explains: such runs reach little of the program. */

@@ -2,7 +2,13 @@
 
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
-import { describeCounts, hasOnlyFailures, serverErrorCaveat, untestedReasons } from "./client-tally.ts";
+import {
+  describeCounts,
+  failedRoutesCaveat,
+  hasOnlyFailures,
+  serverErrorCaveat,
+  untestedReasons,
+} from "./client-tally.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
 
 /** A reason, other than a violation, why a campaign does not pass. */
@@ -108,9 +114,10 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     const { probes = {} } = suite.clients ?? {};
     if (hasOnlyFailures(probes) && untestedReasons({ probes }).length === 0)
       caveats.push(`${suite.suite}: no probe got a status below 400 (${describeCounts(probes)}).`);
-    const serverErrors = serverErrorCaveat(suite.clients ?? {});
-    if (serverErrors !== null && !hasOnlyFailures(suite.clients?.answers))
-      caveats.push(`${suite.suite}: ${serverErrors}.`);
+    // If no request has succeeded, the verdict itself says so.
+    if (suite.clients !== undefined && !hasOnlyFailures(suite.clients.answers))
+      for (const caveat of [serverErrorCaveat(suite.clients), failedRoutesCaveat(suite.clients)])
+        if (caveat !== null) caveats.push(`${suite.suite}: ${caveat}.`);
     const remarks = Object.entries(suite.remarks ?? {}).sort((a, b) => b[1] - a[1]);
     for (const [remark, runs] of remarks.slice(0, REMARKS_MAX))
       caveats.push(`${suite.suite}: ${remark} (${pluralize(runs, "run")}).`);

@@ -81,7 +81,12 @@ describe("a client function", () => {
       { clients: 3 },
     );
     expect(verdict).toEqual({ kind: "holds" });
-    expect(clients).toEqual({ answers: { 200: 9 }, beforeFaults: { 200: 9 }, clients: { finished: 3 } });
+    expect(clients).toEqual({
+      answers: { 200: 9 },
+      beforeFaults: { 200: 9 },
+      routes: { "POST /login/*": { 200: 3 }, "GET /login/again": { 200: 3 }, "GET /login/me": { 200: 3 } },
+      clients: { finished: 3 },
+    });
     expect(history.calls.map(({ client }) => client).slice(0, 4)).toEqual(expect.arrayContaining(["client1"]));
   });
 
@@ -93,7 +98,7 @@ describe("a client function", () => {
       await get(`/${Math.random()}/${start}`);
     };
     const [first, second] = [await run(client), await run(client)];
-    expect(first.clients).toEqual({ answers: { 200: 1 }, beforeFaults: { 200: 1 }, clients: { finished: 1 } });
+    expect(first.clients).toMatchObject({ answers: { 200: 1 }, clients: { finished: 1 } });
     expect(second.hash).toBe(first.hash);
   });
 
@@ -111,6 +116,7 @@ describe("a client function", () => {
     expect(verdict).toEqual({ kind: "holds" });
     expect(clients).toEqual({
       answers: { 200: 1, "no answer": 1, "process down": 2 },
+      routes: { "GET /": { 200: 1 } },
       clients: { finished: 1, "gave up": 1 },
     });
   });

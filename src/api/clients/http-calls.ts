@@ -1,6 +1,6 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
 import { type ClientTally, hasOnlyFailures, lacksSuccess } from "../../harness/client-tally.ts";
-import { truncate } from "../../narration/text.ts";
+import { printable, truncate } from "../../narration/text.ts";
 import type { HttpAnswer, HttpRequest, HttpResponse } from "../../sandbox/node/http.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
 import type { ProcessView } from "../../simulator/system.ts";
@@ -60,15 +60,21 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
   tally(planned: boolean, clients: ClientTally["clients"], faultsMs: readonly number[]): ClientTally | undefined {
     const answers: Record<string, number> = {};
     const beforeFaults: Record<string, number> = {};
+    const routes: Record<string, Record<string, number>> = {};
     const [faults, firstFaultMs] = [faultsMs.length, Math.min(...faultsMs)];
     for (const call of this.ledger.history.calls) {
       count(answers, labelOf(call));
-      if (call.answer !== undefined && call.endMs! < firstFaultMs) count(beforeFaults, labelOf(call));
+      if (call.answer === undefined) continue;
+      if (call.endMs! < firstFaultMs) count(beforeFaults, labelOf(call));
+      const route = routeOf(call.request);
+      routes[route] ??= {};
+      count(routes[route], labelOf(call));
     }
     const hasAnswers = planned || Object.keys(answers).length > 0;
     const tally = {
       ...(hasAnswers && { answers }),
       ...(Object.keys(beforeFaults).length > 0 && { beforeFaults }),
+      ...(Object.keys(routes).length > 0 && { routes }),
       ...(this.#lastProbe !== null && { probes: this.#probes }),
       ...(clients !== undefined && { clients }),
     };
@@ -97,6 +103,12 @@ function labelOf({ answer, error }: Result): string {
   if (answer !== undefined) return String(answer.status);
   if (error === NOT_LISTENING) return "not listening";
   return error === HOST_DOWN ? "process down" : "no answer";
+}
+
+/** `GET /v1/orders/*` for `/v1/orders/17?full=1`. */
+function routeOf({ method = "GET", path = "/" }: HttpRequest): string {
+  const general = path.replace(/\?.*/s, "").replace(/(?<=\/)(?!v\d+(\/|$))[^/\d]*\d[^/]*/g, "*");
+  return printable(truncate(`${method.toUpperCase()} ${general}`, BODY_LENGTH_MAX));
 }
 
 function count(counts: Record<string, number>, label: string): void {
