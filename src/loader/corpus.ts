@@ -38,8 +38,8 @@ export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
 }
 
 /**
- * The failures that earlier runs of a suite have saved, in the order of their names, and the files that cannot be read.
- * Failures of seeded bugs and of suites that are not loaded are left out.
+ * The failures that earlier runs of a suite have saved, in the order of their names, and a sentence for each file that
+ * cannot be used. Failures of seeded bugs and of suites that are not loaded are left out.
  */
 export function savedFailures(
   suites: readonly AnySuite[],
@@ -56,7 +56,11 @@ export function savedFailures(
       if (!(error instanceof UsageError)) throw error;
       if (isOfOtherSuite(suites, file)) continue;
       warn(`${error.message}\nseatrial: this earlier failure is skipped: ${displayPath(file)}`);
-      unreadable.push(displayPath(file));
+      const [cause = ""] = error.message.split("\n");
+      const advice = "If the simulation has changed since, delete the file, or restore the simulation";
+      unreadable.push(
+        `${cause.includes(displayPath(file)) ? "" : `${displayPath(file)}: `}${cause.replace(/\.$/, "")}. ${advice}`,
+      );
     }
   }
   return { entries, unreadable };

@@ -46,7 +46,7 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     new OutputFiles().writeFailure(file, failureOf(found, shrunk, fileReplayCommand(file, modules)));
     fail(shrunk.scenario, file);
   }
-  const unknown = planned.unreadable.map((file) => ({ run: null, reason: `${file}: cannot be read` }));
+  const unknown = planned.unreadable.map((reason) => ({ run: null, reason }));
   const facts = { tally, corpus, unknown, plannedRuns: plan.runs, violations: [], wallSeconds: 0 };
   const faults = tally.faults.map((fault) => ({
     ...fault,

@@ -14,7 +14,7 @@ export interface SuitePlan {
   readonly suite: AnySuite;
   readonly plan: CampaignPlan;
   readonly corpus: readonly CorpusEntry[];
-  /** Failure files that cannot be read. They leave the suite undecided. */
+  /** Why some failure files cannot be used. They leave the suite undecided. */
   readonly unreadable: readonly string[];
 }
 

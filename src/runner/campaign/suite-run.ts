@@ -113,7 +113,7 @@ export async function runSuite(
     violations,
     wallSeconds,
     mended: corpus.fixed,
-    unknown: [...unreadable.map((file) => ({ run: null, reason: `${file}: cannot be read` })), ...corpus.unknown],
+    unknown: [...unreadable.map((reason) => ({ run: null, reason })), ...corpus.unknown],
     knownFindings: context.findings.flatMap((finding) => findingRowOf(run, finding, tally, corpus.known) ?? []),
     ...(stoppedBy === "interrupt" && { interrupted: true }),
     ...(code !== undefined && { code }),
