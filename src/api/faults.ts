@@ -5,9 +5,9 @@ import type { Fault } from "../simulator/faults.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../suites/shared/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../suites/shared/fault-arbitrary.ts";
+import { type ClientOperation, requestsTo } from "./clients/operations.ts";
 import { withFailovers } from "./failovers.ts";
 import { type FaultFreeRun, faultPointsIn } from "./fault-points.ts";
-import { type ClientOperation, requestsTo } from "./workload.ts";
 
 /** The processes and the kinds of fault that a generated run may use. */
 export interface FaultScope {

@@ -8,6 +8,8 @@ import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { hashData } from "../simulator/hash.ts";
 import type { Supervision, System } from "../simulator/system.ts";
+import type { Workload } from "./clients/operations.ts";
+import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { type ClusterSimulation, clusterSuite, type OperatorSuite } from "./cluster/suite.ts";
 import type { OperatorTypes } from "./cluster/system.ts";
@@ -21,8 +23,6 @@ import { toKebabCase } from "./names.ts";
 import { checkOptions } from "./options.ts";
 import type { ProgramSimulation } from "./program.ts";
 import { registerSimulation } from "./registry.ts";
-import type { ClientRequest } from "./requests.ts";
-import type { Workload } from "./workload.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];

@@ -8,15 +8,15 @@ import type { HttpRequest, ProgramTypes } from "../../sandbox/node/machine.ts";
 import { optional } from "../../simulator/schema.ts";
 import type { World } from "../../simulator/world.ts";
 import { mistake } from "../conditions.ts";
-import { requestSchema } from "../requests.ts";
-import type { Workload } from "../workload.ts";
 import { type Arrival, arrivals } from "./arrivals.ts";
 import { CallTracker } from "./calls.ts";
 import type { ClientBehaviour } from "./client.ts";
 import { type Generated, GeneratedSchema, isArbitrary, ValueSource } from "./generated.ts";
 import type { RequestOf } from "./history.ts";
 import { HttpCallTracker } from "./http-calls.ts";
+import type { Workload } from "./operations.ts";
 import { requestFlawOf } from "./request-check.ts";
+import { requestSchema } from "./requests.ts";
 import { ClientRunner } from "./runner.ts";
 
 /** The n-th request of a run, from 0; or a fast-check arbitrary, whose requests are shrunk with the faults. */

@@ -9,9 +9,9 @@ import { EPISODE_KINDS } from "../../suites/kubernetes/episodes.ts";
 import { type ClusterShape, clusterScenario } from "../../suites/kubernetes/scenario.ts";
 import { SHORT_TIMINGS } from "../../suites/kubernetes/timings.ts";
 import { inTimeOrder, weighted } from "../../suites/shared/arbitrary.ts";
+import type { ClientRequest } from "../clients/requests.ts";
 import type { FaultFreeRun } from "../fault-points.ts";
 import { requestsAndFaults } from "../faults.ts";
-import type { ClientRequest } from "../requests.ts";
 import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 
 /** The settings that all runs share. */

@@ -1,8 +1,8 @@
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { inTimeOrder, weighted } from "../../suites/shared/arbitrary.ts";
+import type { ClientOperation } from "../clients/operations.ts";
 import { type FaultScope, singleFault } from "../faults.ts";
-import type { ClientOperation } from "../workload.ts";
 import type { RequestSpan } from "./observer.ts";
 
 export interface Actions {

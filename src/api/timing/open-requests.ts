@@ -2,7 +2,7 @@ import type { Micros, ProcessId, RequestId } from "../../../models/kernel/index.
 import { combineMonitors } from "../../checkers/shared-monitor.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
 import type { Observer } from "../../simulator/system.ts";
-import type { Workload } from "../workload.ts";
+import type { Workload } from "../clients/operations.ts";
 
 /** A request that is older than this, such as one for a stream of events, keeps no run going. */
 const PATIENCE_US = 10_000_000;
