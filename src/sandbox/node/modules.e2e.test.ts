@@ -304,6 +304,15 @@ describe.each(["commonjs", "esnext"])("TypeScript for the module format %s", (mo
     "config/base.json": JSON.stringify({ compilerOptions: { module, ...options } }),
   });
 
+  test("leaves the paths of JavaScript to a jsconfig.json", () => {
+    const files = {
+      "main.js": 'import { n } from "@lib/n"; console.log(n);',
+      "lib/n.js": "export const n = 3;",
+      "jsconfig.json": '{ "compilerOptions": { "baseUrl": ".", "paths": { "@lib/*": ["lib/*"] } } }',
+    };
+    expect(linesOf(files)).toEqual(["3"]);
+  });
+
   test("has paths, baseUrl, and computed imports", () => {
     const lines = linesOf({
       "src/main.ts": `import { list, Shape } from "@lib/list";

@@ -28,6 +28,7 @@ export class Resolver {
   readonly packages = new Map<string, Set<string>>();
   readonly #resolvers: Readonly<Record<RequestKind, readonly [ResolverFactory, ResolverFactory]>>;
   readonly #tsconfigs = new Map<string, Tsconfig | null>();
+  readonly #jsconfigs = new Map<string, Tsconfig | null>();
   readonly #types = new Map<string, unknown>();
 
   constructor() {
@@ -73,7 +74,8 @@ export class Resolver {
 
   #pathsFor(request: string, from: string): readonly string[] {
     try {
-      return this.tsconfigOf(from)?.paths?.(request) ?? [];
+      const config = this.tsconfigOf(from) ?? readNearest(this.#jsconfigs, from, "jsconfig.json");
+      return config?.paths?.(request) ?? [];
     } catch {
       // Compiling a TypeScript file reports it. JavaScript runs without it.
       return [];
@@ -86,16 +88,7 @@ export class Resolver {
    * @throws Error if it, or one that it extends, cannot be read
    */
   tsconfigOf(file: string): Tsconfig | null {
-    if (/[\\/]node_modules[\\/]/.test(file)) return null;
-    return nearest(this.#tsconfigs, dirname(file), "tsconfig.json", (path) => {
-      const { parseTsconfig, createPathsMatcher } = require("get-tsconfig") as typeof import("get-tsconfig");
-      try {
-        const config = parseTsconfig(path);
-        return { options: config.compilerOptions ?? {}, paths: createPathsMatcher({ path, config }) };
-      } catch (error) {
-        throw new Error(`${path}: ${(error as Error).message}`);
-      }
-    });
+    return readNearest(this.#tsconfigs, file, "tsconfig.json");
   }
 
   /** The format that its extension or its package.json gives a file; null: only its syntax tells. */
@@ -111,6 +104,19 @@ export class Resolver {
     });
     return type === "module" || type === "commonjs" ? type : null;
   }
+}
+
+function readNearest(known: Map<string, Tsconfig | null>, file: string, name: string): Tsconfig | null {
+  if (/[\\/]node_modules[\\/]/.test(file)) return null;
+  return nearest(known, dirname(file), name, (path) => {
+    const { parseTsconfig, createPathsMatcher } = require("get-tsconfig") as typeof import("get-tsconfig");
+    try {
+      const config = parseTsconfig(path);
+      return { options: config.compilerOptions ?? {}, paths: createPathsMatcher({ path, config }) };
+    } catch (error) {
+      throw new Error(`${path}: ${(error as Error).message}`);
+    }
+  });
 }
 
 /** What `read` makes of the nearest file of a name, from a folder upwards to the end of its package. */
