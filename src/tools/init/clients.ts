@@ -70,7 +70,7 @@ function renderLogin(login: Login, visited: readonly Route[], routes: readonly R
     ...indent([
       "const n = 1000 + client.n;",
       ...(logIn === null ? [] : [`await client.retry(${renderRequest(register)});`]),
-      `const session = await client.retry(${renderRequest(logIn ?? register)});`,
+      `const session = await client.${logIn === null ? "retry" : "send"}(${renderRequest(logIn ?? register)});`,
       'if (!session.ok) client.giveUp("it could not log in");',
       `const token = ${TOKEN}.exec(session.body)?.[1];`,
       `if (token) client.headers[${quote(header)}] = ${scheme === "" ? "token" : `\`${scheme} \${token}\``};`,
