@@ -1,6 +1,6 @@
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../checkers/property.ts";
-import { truncate } from "../../narration/text.ts";
+import { truncate, truncateMiddle } from "../../narration/text.ts";
 import { type ProgramTypes, realmOfState } from "../../sandbox/node/machine.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 import { hasEndedByItself } from "./ending.ts";
@@ -66,7 +66,7 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
         // Without numbers, so that the runs with one error add up.
         remarks: () =>
           [...uncaught].map(
-            (line) => `mayExit allows that a program ended with "${truncate(line.replace(/\d+/g, "N"), 160)}"`,
+            (line) => `mayExit allows that a program ended with "${truncateMiddle(line.replace(/\d+/g, "N"), 160)}"`,
           ),
       };
     },
