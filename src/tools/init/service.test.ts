@@ -239,6 +239,11 @@ test("variables choose the simulated databases, the sources, and an ORM that cre
   expect(migrations).toEqual({ kind: "self" });
 });
 
+test("NODE_ENV names a file that the package config has", async () => {
+  const { environment } = await detect({ "app.js": `require("config"); ${LISTENS}`, "config/production.js": "" });
+  expect(environment.values.get("NODE_ENV")).toBe("production");
+});
+
 test("a file for browsers is no program", async () => {
   expect(await detect({ "static/chart.js": LISTENS, "chart.min.js": LISTENS })).toBeUndefined();
 });

@@ -118,6 +118,10 @@ async function inspect(project: Project, file: string, launches: readonly Launch
   const fixed = new Map(launch?.command.env);
   // A primary process would start workers, which cannot be simulated. With this variable, the program is a worker.
   if (sources.packages.has("cluster")) fixed.set("NODE_UNIQUE_ID", "1");
+  // The package config loads the file that NODE_ENV names.
+  const hasSettings = (name: string) => project.find(new RegExp(`^config/${name}\\.\\w+$`)).length > 0;
+  if (sources.packages.has("config") && hasSettings("production") && !hasSettings("(default|development)"))
+    fixed.set("NODE_ENV", "production");
   let environment = chooseEnvironment(project, variables, databases, fixed);
   const synchronize = [...environment.values.keys(), ...variables.keys()].find((name) => SYNCHRONIZE.test(name));
   if (synchronize !== undefined && migrations !== null) {
