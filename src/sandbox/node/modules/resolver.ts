@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import type { PathsMatcher, TsConfigJson } from "get-tsconfig";
 import type { ResolverFactory } from "oxc-resolver";
+import { aliasedPaths } from "./aliases.ts";
 import { packageNameOf } from "./withheld.ts";
 
 // Suites without programs do not pay for loading these libraries.
@@ -75,7 +76,7 @@ export class Resolver {
   #pathsFor(request: string, from: string): readonly string[] {
     try {
       const config = this.tsconfigOf(from) ?? readNearest(this.#jsconfigs, from, "jsconfig.json");
-      return config?.paths?.(request) ?? [];
+      return [...(config?.paths?.(request) ?? []), ...aliasedPaths(request, from)];
     } catch {
       // Compiling a TypeScript file reports it. JavaScript runs without it.
       return [];
