@@ -8,7 +8,10 @@ import { describeScenarios } from "../../test/scenarios.ts";
 const here = fileURLToPath(new URL(".", import.meta.url));
 const named = describeScenarios(controlPlaneSuite, here);
 
-test.each(filesIn(here, /\.yaml$/).map((file) => basename(file, ".yaml")))(
+const names = filesIn(here, /\.yaml$/).map((file) => basename(file, ".yaml"));
+
+// `named` leaves out saved regressions: they name the property that they once violated.
+test.each(names.filter((name) => named(name) !== undefined))(
   "%s is shown to reach, to violate or to excuse something",
   (name) => {
     const { reached = [], property, excused } = named(name).scenario.expect ?? {};
