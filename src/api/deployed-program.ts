@@ -1,3 +1,4 @@
+import { CALENDAR_START_MS } from "../sandbox/calendar.ts";
 import { bundleProgram } from "../sandbox/node/bundle.ts";
 import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
@@ -61,6 +62,7 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
   });
   return {
     ...definition,
+    calendarStartMs: CALENDAR_START_MS,
     faults: simulation.faults ?? FAULTS,
     workload: waitingForAnswers(definition.workload!),
     configOf(id, seed, engine) {

@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema";
 import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import { Observation, type Scenario, scenarioFields } from "../harness/scenario.ts";
-import { decode, withDefault } from "../harness/schema.ts";
+import { decode, integer, withDefault } from "../harness/schema.ts";
 import type { AnySuite, Profile, Suite } from "../harness/suite.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { Fault } from "../simulator/faults.ts";
@@ -54,7 +54,11 @@ export interface Simulation<T extends MachineTypes> {
   readonly settleMs?: number;
 }
 
-const SystemSchema = Schema.Struct({ engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)) });
+const SystemSchema = Schema.Struct({
+  engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
+  /** Later times would not be exact in microseconds. */
+  calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
+});
 
 type SimulationScenario = Scenario<typeof SystemSchema.Type, ClientRequest>;
 
@@ -142,6 +146,8 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly roles?: readonly string[];
   /** The implementation of each service that has several. Generated scenarios record it. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
+  /** The calendar time at the start of a run, in milliseconds since 1970. Generated scenarios record it. */
+  readonly calendarStartMs?: number;
   /** Limits of a run whose scenario names these engines. */
   remarks?(engines: Readonly<Record<ProcessId, string>>): readonly string[];
   /** The seed and the engine are those of the scenario. */
@@ -166,10 +172,11 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     system: withDefault(SystemSchema, {}),
     workload: withDefault(Schema.Array(workload.schema), []),
   });
-  const { engines = {} } = simulation;
+  const { engines = {}, calendarStartMs } = simulation;
   const recorded = Object.keys(engines).length > 0 && { engines };
   const scenarioWith = (parts: object): SimulationScenario => {
-    const defaults = { suite: id, phases: { chaosMs, settleMs }, ...(recorded && { system: recorded }) };
+    const system = { ...recorded, ...(calendarStartMs !== undefined && { calendarStartMs }) };
+    const defaults = { suite: id, phases: { chaosMs, settleMs }, system };
     return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
   let observed: FaultFreeRun | null = null;
@@ -205,6 +212,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
         machine,
         config: simulation.configOf(process, seed, system?.engines?.[process]),
       })),
+      calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
       connected: () => simulation.connected === true,
       messageKind: (message) => String((message as { readonly kind?: unknown } | null)?.kind ?? "message"),
       digestMessage: hashData,

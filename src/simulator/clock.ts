@@ -65,8 +65,8 @@ export class HostClock {
   }
 }
 
-export function drawClock(profile: ClockProfile, key: StreamKey, index: number): HostClock {
+export function drawClock(profile: ClockProfile, key: StreamKey, index: number, startUs: Micros = 0): HostClock {
   const drift = (randomUniform(key, index, 0) * 2 - 1) * profile.driftMax;
   const skew = Math.round((randomUniform(key, index, 1) * 2 - 1) * profile.skewMaxUs);
-  return new HostClock(profile.driftMax === 0 ? 1 : 1 + drift, skew);
+  return new HostClock(profile.driftMax === 0 ? 1 : 1 + drift, startUs + skew);
 }

@@ -210,7 +210,7 @@ export function processesOf<T extends MachineTypes>(
   const clocks = new Map<string, HostClock>();
   const key = streamKey(seed, "clock");
   return system.processes.map((spec, index) => {
-    const clock = clocks.get(spec.host) ?? drawClock(profile, key, clocks.size);
+    const clock = clocks.get(spec.host) ?? drawClock(profile, key, clocks.size, system.calendarStartUs);
     clocks.set(spec.host, clock);
     return new Process<T>(spec, index, clock, disk, seed);
   });

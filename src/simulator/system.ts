@@ -14,6 +14,8 @@ export interface ProcessSpec<T extends MachineTypes> {
 export interface System<T extends MachineTypes> {
   /** Their order gives them their indexes in the world. */
   readonly processes: readonly ProcessSpec<T>[];
+  /** What calendar clocks show at the start of a run, apart from their skew, in microseconds. Left out: 0. */
+  readonly calendarStartUs?: number;
   /**
    * Whether messages between two processes use a connection (TCP): they arrive in order, at most once, and only at the
    * incarnation that they were sent to. They may still be lost, as when a connection breaks. Left out: all messages are

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { CALENDAR_START_MS } from "../../sandbox/calendar.ts";
 import { buildMessage, joinMessages } from "../../sandbox/postgres/protocol.ts";
 import { DatabaseTraffic } from "./database-traffic.ts";
 
@@ -24,12 +25,20 @@ test.each<[string, (nowMs: number, n: number) => string, readonly number[]]>([
   ["a score", (now, n) => command("zadd", `leases:${n}`, now + 15_000, `job-${n}`), [15_000]],
   ["a field of JSON", (now) => command("set", "lock", JSON.stringify({ id: 7, until: now + 6000 })), [6000]],
   ["seconds", (now) => command("set", "lock", Math.floor(now / 1000) + 60), [expect.closeTo(60_000, -3.4)]],
+  ["a few seconds", (now) => command("set", "lock", Math.floor(now / 1000) + 5), [expect.closeTo(5000, -3.4)]],
+  ["the present in seconds", (now) => command("set", "seen", Math.floor(now / 1000)), []],
   ["the present", (now) => query("VALUES ($1, $2)", now, new Date(now).toISOString()), []],
   ["constants and counters", (_, n) => command("hset", "a", "price", 30_000, "n", n, "id", 1000 + n), []],
-  ["an earlier date that is written again", () => query("SET created = $1", new Date(250).toISOString()), []],
+  [
+    "an earlier date that is written again",
+    () => query("SET created = $1", new Date(CALENDAR_START_MS + 250).toISOString()),
+    [],
+  ],
   ["a fixed date", () => query("VALUES ($1)", "1990-05-01 00:00:00"), []],
 ])("the durations in %s", (_what, write, expected) => {
   const traffic = new DatabaseTraffic();
-  const stated = [300, 1400, 2100, 3300, 4800].flatMap((nowMs, n) => traffic.read("c", write(nowMs, n), nowMs));
+  const stated = [300, 1400, 2100, 3300, 4800]
+    .map((ms) => CALENDAR_START_MS + ms)
+    .flatMap((nowMs, n) => traffic.read("c", write(nowMs, n), nowMs));
   expect([...new Set([...stated, ...traffic.deadlines].map(({ ms }) => ms))]).toEqual(expected);
 });

@@ -1,4 +1,5 @@
 import * as DateTime from "effect/DateTime";
+import { CALENDAR_START_MS } from "../../sandbox/calendar.ts";
 import type { Duration } from "../../sandbox/node/realm/durations.ts";
 
 /** A date and a time as ISO 8601, pg and the ORMs write them. Without a zone it is UTC, as on every simulated host. */
@@ -20,8 +21,8 @@ interface Sample {
 }
 
 /**
- * Finds durations in the times that programs send to databases: `now + lease`, and `now - lease` in a comparison. The
- * simulated calendar starts in 1970, so milliseconds look like any other number. They show by following the clock.
+ * Finds durations in the times that programs send to databases: `now + lease`, and `now - lease` in a comparison. A
+ * number counts as a time if it follows the clock.
  */
 export class Deadlines {
   readonly #dates: Sample[] = [];
@@ -59,7 +60,8 @@ function offsetsOfDates(dates: readonly Sample[]): readonly number[] {
       (other) =>
         Math.abs(other.value - one.value) >= SHORTEST_MS && Math.abs(offsetOf(other) - offsetOf(one)) <= JITTER_MS,
     );
-  return dates.filter((one) => one.value > one.nowMs || one.value < -SHORTEST_MS || hasTwin(one)).map(offsetOf);
+  const isOutsideRun = ({ value, nowMs }: Sample) => value > nowMs || value < CALENDAR_START_MS - SHORTEST_MS;
+  return dates.filter((one) => isOutsideRun(one) || hasTwin(one)).map(offsetOf);
 }
 
 /** The distances from the clock that most of the numbers in one place keep, as milliseconds or as seconds. */
@@ -74,7 +76,7 @@ function steadyOffsets(samples: readonly Sample[]): readonly number[] {
       near.at(-1)!.nowMs - near[0]!.nowMs >= EVIDENCE.ms;
     return isSteady ? [median] : [];
   };
-  // A counter follows the clock about as well as whole seconds do, but starts near 0, 100 or 1000.
-  const isLease = (ms: number) => Math.abs(ms) >= 9000 && Math.abs(ms) < 95_000;
+  // The present in whole seconds is up to a second off.
+  const isLease = (ms: number) => Math.abs(ms) > 1000 + JITTER_MS;
   return [...agreeing(1, JITTER_MS), ...agreeing(1000, 1000).filter(isLease)];
 }

@@ -1,9 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { hasPostgres } from "../../../test/postgres.ts";
 import { runBatch, scenarioOf } from "../../harness/campaign.ts";
 import { runScenario } from "../../harness/run.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import type { ProgramTypes } from "../../sandbox/node/machine.ts";
+import { postgres } from "../../sandbox/postgres/index.ts";
 import { redis } from "../../sandbox/redis/index.ts";
 import { durationMsOf } from "../../simulator/faults.ts";
 import { always, type ProgramSimulation, simulate } from "../index.ts";
@@ -36,6 +39,24 @@ const firstViolation = (suite: AnySuite, runs: number) =>
   runBatch(suite, planOf(suite), numbers(runs), { stopAtViolation: true }).violations[0];
 
 const REDIS = `import { Redis } from "ioredis"; const redis = new Redis({ host: "cache" }).on("error", () => {});`;
+
+test.for(["postgres", "pglite"] as const)(
+  "a generated run starts in 2026, also for the schema in %s",
+  (engine, { skip }) => {
+    skip(engine === "postgres" && !hasPostgres, "Postgres is not installed");
+    const schema = join(directory, "schema.sql");
+    writeFileSync(schema, "CREATE TABLE tokens AS SELECT now() + interval '1 day' AS until");
+    const db = postgres({ schema, engine, probe: "SELECT until > now() AS is_valid, until::date::text FROM tokens" });
+    const seen = new Set<string>();
+    const watch = always<ProgramTypes>("watch", ([node], services) => {
+      if (node && services["db"]) seen.add(JSON.stringify([node.state.exports, services["db"].state.exports]));
+    });
+    const source = "export const year = new Date().getFullYear(); const handle = async () => 1;";
+    const suite = suiteOf(source, { services: { db }, faults: [], properties: [watch] });
+    runScenario(suite, scenarioOf(suite, planOf(suite), 0));
+    expect([...seen].at(-1)).toMatch(/"year":2026.*"is_valid":"?t.*"until":"2026-01-02"/);
+  },
+);
 
 test("a fault outlasts a lock in Redis while its holder is at work", () => {
   const suite = suiteOf(

@@ -42,22 +42,31 @@ export function findPglite(): string | null {
   }
 }
 
-/** Makes the template of a schema, unless an earlier command has. Throws if the schema has a mistake. */
-export function embeddedResident(library: string, schema: readonly SchemaFile[], mayQueue: boolean): Resident {
+/**
+ * Makes the template of a schema, unless an earlier command has. Throws if the schema has a mistake.
+ *
+ * @param calendarMs the time at which the schema runs
+ */
+export function embeddedResident(
+  library: string,
+  schema: readonly SchemaFile[],
+  mayQueue: boolean,
+  calendarMs: number,
+): Resident {
   const program = new URL(`./engine${SOURCE_EXTENSION}`, import.meta.url);
-  const env = { PGLITE: `/app${library}`, TEMPLATE: `/app${templateOf(library, schema)}` };
+  const env = { PGLITE: `/app${library}`, TEMPLATE: `/app${templateOf(library, schema, calendarMs)}` };
   return (host): EmbeddedResident => {
     const { engine } = loadResident(host, { program, env }) as Pick<EmbeddedResident, "engine">;
     return { engine, mayQueue };
   };
 }
 
-function templateOf(library: string, schema: readonly SchemaFile[]): string {
+function templateOf(library: string, schema: readonly SchemaFile[], calendarMs: number): string {
   const hash = createHash("sha256")
     .update(readFileSync(TEMPLATE))
     .update(readFileSync(join(library, "pglite.wasm")));
   const empty = join(BUNDLE_DIRECTORY, `${hash.copy().digest("hex").slice(0, 24)}.postgres.tar`);
-  hash.update(JSON.stringify([SLEEP, ...schema.map(({ sql }) => sql)]));
+  hash.update(JSON.stringify([calendarMs, SLEEP, ...schema.map(({ sql }) => sql)]));
   const file = join(BUNDLE_DIRECTORY, `${hash.digest("hex").slice(0, 24)}.postgres`);
   if (existsSync(file)) return file;
   const files = [...schema, { path: "pg_sleep", sql: SLEEP }].map(({ path, sql }) => {
@@ -65,7 +74,11 @@ function templateOf(library: string, schema: readonly SchemaFile[]): string {
   });
   createAtomically(file, (draft) => {
     const options = { encoding: "utf8", input: JSON.stringify(files) } as const;
-    const { status, stderr, error } = spawnSync(process.execPath, [TEMPLATE, draft, empty], options);
+    const { status, stderr, error } = spawnSync(
+      process.execPath,
+      [TEMPLATE, draft, empty, String(calendarMs)],
+      options,
+    );
     if (status !== 0) throw new Error(stderr || String(error));
   });
   return file;

@@ -1,4 +1,5 @@
 import { printable } from "../../narration/text.ts";
+import { CALENDAR_START_MS } from "../calendar.ts";
 import { SOURCE_EXTENSION } from "../node/bundle.ts";
 import type { Resident } from "../node/resident.ts";
 import type { Service } from "../service.ts";
@@ -47,7 +48,10 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
   function prepare(recorded: string | undefined): Resident {
     const name = recorded ?? (engine === undefined && library !== null ? "pglite" : own);
     if (name === "pglite") {
-      if (library !== null) return embeddedResident(library, files, engine === "pglite" || recorded === undefined);
+      const mayQueue = engine === "pglite" || recorded === undefined;
+      // Nor do those scenarios name the start of their calendar.
+      const calendarMs = recorded === undefined ? 0 : CALENDAR_START_MS;
+      if (library !== null) return embeddedResident(library, files, mayQueue, calendarMs);
       throw new Error(`postgres() needs a package that is not installed: npm install --save-dev ${PGLITE_PACKAGE}`);
     }
     const [isKnown, major] = /^postgres(?: (\d+))?$/.exec(name) ?? [];

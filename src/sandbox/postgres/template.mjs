@@ -1,5 +1,5 @@
-// template.mjs OUTPUT EMPTY: the files of a new PGlite cluster with the schema on the standard input, as one file.
-// Every engine starts from them.
+// template.mjs OUTPUT EMPTY TIME: the files of a new PGlite cluster with the schema on the standard input, as one file.
+// Every engine starts from them. The schema runs at TIME, in milliseconds since 1970.
 // Creating a cluster takes five seconds, so an archive of an empty one is kept as the file EMPTY.
 // It is JavaScript because Node runs it as a process of its own, without a loader.
 //
@@ -9,7 +9,7 @@ import { readFile, rename, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import process from "node:process";
 
-const [output, empty] = process.argv.slice(2);
+const [output, empty, time] = process.argv.slice(2);
 /** @type {{ path: string, sql: string, statements: [start: number, end: number][] }[]} */
 const schema = JSON.parse(readFileSync(0, "utf8"));
 
@@ -17,8 +17,9 @@ const schema = JSON.parse(readFileSync(0, "utf8"));
 const EXTENSIONS =
   "btree_gin btree_gist citext cube fuzzystrmatch hstore intarray ltree pg_trgm pgcrypto tablefunc unaccent uuid_ossp";
 
-globalThis.Date = new Proxy(Object.assign(Date, { now: () => 0 }), {
-  construct: (RealDate, given) => Reflect.construct(RealDate, given.length > 0 ? given : [0]),
+let nowMs = 0;
+globalThis.Date = new Proxy(Object.assign(Date, { now: () => nowMs }), {
+  construct: (RealDate, given) => Reflect.construct(RealDate, given.length > 0 ? given : [nowMs]),
 });
 performance.now = () => 0;
 let state = 1;
@@ -73,6 +74,7 @@ if (!existsSync(empty)) {
 }
 // The same random numbers, whether the archive was there or not.
 state = 1;
+nowMs = Number(time);
 const extensions = Object.fromEntries(
   await Promise.all(
     EXTENSIONS.split(" ").map(async (name) => [name, (await import(`@electric-sql/pglite/contrib/${name}`))[name]]),

@@ -1,7 +1,9 @@
 // The files of a database with a schema. Every run starts from them, and so with the same OIDs and transaction ids.
+
 import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
+import { CALENDAR_START_MS } from "../../calendar.ts";
 import { buildMessage, errorIn, type Fields, SYNC, statusOf } from "../protocol.ts";
 import { rewriteSql } from "../rewrite.ts";
 import { placeIn, type SchemaFile } from "../schema.ts";
@@ -61,11 +63,12 @@ export async function buildTemplate({ installation, schema, file, emptyFile }: T
 /** As psql would: each file in a session of its own, statement by statement. */
 async function runSchema(cluster: Cluster, superuser: Backend, schema: readonly SchemaFile[]): Promise<string[]> {
   const gaps = new Set<string>();
+  const nowUs = CALENDAR_START_MS * 1000;
   for (const [nonce, file] of schema.entries()) {
     const owner = await Backend.open(cluster, OWNER, { client_encoding: "UTF8" });
     try {
       for (const backend of [owner, superuser])
-        backend.tell({ transactionUs: 0, statementUs: 0, clockUs: 0, pid: 1, nonce });
+        backend.tell({ transactionUs: nowUs, statementUs: nowUs, clockUs: nowUs, pid: 1, nonce });
       await owner.query("SELECT setseed(0)");
       for (const statement of splitStatements(file.sql)) {
         const written = file.sql.slice(statement.start, statement.end);
