@@ -128,10 +128,16 @@ function fitsInTransaction(words: readonly string[]): boolean {
   return QUERY.test(words[0]!) || (words[0] === "create" && /^(table|schema|type|extension)$/.test(words[1] ?? ""));
 }
 
-/** `SELECT f(…)` and `SELECT * FROM f(…)` count, because that is how procedures are called. */
+/** Keywords and common functions that write nothing. One that is missing only makes its query slower. */
+const READS_ONLY = new Set(
+  `select from join lateral using on where having and or not in any all exists as by over filter union values case when
+  then else array cast coalesce nullif count sum min max avg now lower upper`.split(/\s+/),
+);
+
+/** A call of any other function counts, wherever it is. A quoted name is an empty word. */
 function mayWrite(words: readonly string[]): boolean {
-  const isCall = /^select (\* from )?(\S* \. )?(?!count |now )\S* \(/.test(words.slice(0, 8).join(" "));
-  return isCall || words.some((word) => /^(insert|update|delete|merge|create)$/.test(word));
+  const isCall = (word: string, i: number) => words[i + 1] === "(" && /^(\w|$)/.test(word) && !READS_ONLY.has(word);
+  return words.some((word, i) => /^(insert|update|delete|merge|create)$/.test(word) || isCall(word, i));
 }
 
 function doubtsIn(sql: string, { tokens, start, end }: Statement): readonly Doubt[] {
