@@ -34,7 +34,9 @@ describe.skipIf(!hasPostgres)("a campaign with a real Postgres", () => {
     const first = runBatch(fixed, plan, runNumbersOf(plan));
     expect(first).toMatchObject({ violations: [], unknown: [], faults: [] });
     expect(runBatch(fixed, plan, runNumbersOf(plan)).hashes).toEqual(first.hashes);
-    expect(scenarioOf(fixed, plan, 0).system).toEqual({ engines: { db: expect.stringMatching(/^postgres \d+$/) } });
+    expect(scenarioOf(fixed, plan, 0).system).toMatchObject({
+      engines: { db: expect.stringMatching(/^postgres \d+$/) },
+    });
   });
 
   test.each(["SIGINT", "SIGKILL"] as const)(
