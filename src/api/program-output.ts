@@ -44,7 +44,7 @@ export function meaningfulLines(printed: readonly string[]): readonly string[] {
 }
 
 /** The part of a program's last lines that says why it ended: from the error on, if one is named. */
-export function lastWordsOf(printed: readonly string[]): string {
+export function exitMessageOf(printed: readonly string[]): string {
   const lines = meaningfulLines(printed);
   const uncaught = lines.findIndex((line) => line.startsWith("Uncaught "));
   // A message that ends with a colon or a bracket goes on in the next lines.

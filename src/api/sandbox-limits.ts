@@ -10,7 +10,7 @@ import {
 import { explainWithheld } from "../sandbox/node/modules/withheld.ts";
 import { explainPostgresGap, explainProbeFailure } from "../sandbox/postgres/gaps.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
-import { lastWordsOf } from "./program-output.ts";
+import { exitMessageOf } from "./program-output.ts";
 import type { ConditionContext } from "./properties.ts";
 
 type Blocker =
@@ -119,7 +119,8 @@ function blockerFinder<T extends MachineTypes>(
       found = found.kind === "gap" ? { ...found, stack: [] } : brokenService(found.host, "does not return from a step");
     for (const { id, state } of services) {
       const own = state as ProgramTypes["state"] | null;
-      if (own !== null && hasEndedByItself(own)) found ??= brokenService(id, `has ended: ${lastWordsOf(own.printed)}`);
+      if (own !== null && hasEndedByItself(own))
+        found ??= brokenService(id, `has ended: ${exitMessageOf(own.printed)}`);
     }
     return found;
   };

@@ -8,7 +8,7 @@ import { decode } from "../../harness/schema.ts";
 import { shrink } from "../../harness/shrink.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { CookieJar } from "../../sandbox/node/cookies.ts";
-import { lastWordsOf } from "../program-output.ts";
+import { exitMessageOf } from "../program-output.ts";
 import { always } from "../properties.ts";
 import { type Simulation, simulate } from "../simulate.ts";
 import { arrivals } from "./arrivals.ts";
@@ -123,5 +123,5 @@ test.each([
   [["Uncaught ZodError: [", '  { "path": "PORT" }', "]"], 'Uncaught ZodError: [ { "path": "PORT" }'],
   [["\u001b[31mset DATABASE_URL\u001b[0m", ""], "set DATABASE_URL"],
 ])("the last words of a program are its error: %j", (printed, words) => {
-  expect(lastWordsOf(printed)).toBe(words);
+  expect(exitMessageOf(printed)).toBe(words);
 });

@@ -16,7 +16,7 @@ interface Restarts {
   /** How long it has to stay up to count as recovered; 0 if it has not exited. */
   proofUs: Micros;
   exitsSinceHeal: number;
-  lastWords: string;
+  exitMessage: string;
   lastExit: string;
 }
 
@@ -38,12 +38,12 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
       const watch = ({ id, state }: ProcessView<ProgramTypes>) => {
         const own = all.get(id)!;
         const error = state.printed.findLast((line) => line.startsWith("Uncaught "));
-        own.lastWords = error ?? state.printed.find((line) => /\w/.test(line)) ?? own.lastWords;
+        own.exitMessage = error ?? state.printed.find((line) => /\w/.test(line)) ?? own.exitMessage;
         if (!hasEndedByItself(state)) return;
         if (realmOfState(state).status.hasCrashed && error !== undefined) uncaught.add(error);
         if (!isRestarted(state.exitCode!)) return;
         own.proofUs = Math.min(now() - own.bootUs + PROOF.marginUs, PROOF.maxUs);
-        own.lastExit = `exit code ${state.exitCode}${own.lastWords === "" ? "" : `: ${truncate(own.lastWords, 300)}`}`;
+        own.lastExit = `exit code ${state.exitCode}${own.exitMessage === "" ? "" : `: ${truncate(own.exitMessage, 300)}`}`;
         if (isHealed) own.exitsSinceHeal++;
       };
       const unproven = () =>
@@ -53,7 +53,7 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
       return {
         onBoot(process) {
           const own = all.get(process.id) ?? { proofUs: 0, exitsSinceHeal: 0, lastExit: "" };
-          all.set(process.id, { ...own, process, bootUs: now(), lastWords: "" });
+          all.set(process.id, { ...own, process, bootUs: now(), exitMessage: "" });
           watch(process);
         },
         onStep: (process, before) => void (before.exitCode === null && watch(process)),

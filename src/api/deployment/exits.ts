@@ -3,10 +3,10 @@ import type { Property } from "../../checkers/property.ts";
 import { truncate } from "../../narration/text.ts";
 import type { ProgramTypes } from "../../sandbox/node/machine.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import { lastWordsOf } from "../program-output.ts";
+import { exitMessageOf } from "../program-output.ts";
 import { hasEndedByItself } from "./ending.ts";
 
-const LAST_WORDS_MAX = 500;
+const EXIT_MESSAGE_MAX = 500;
 
 /** A program that exits by itself is a violation. The explanation has the error that it printed. */
 export const staysUp: Property<ProgramTypes> = {
@@ -20,7 +20,7 @@ export const staysUp: Property<ProgramTypes> = {
     const check = ({ id, state }: ProcessView<ProgramTypes>) => {
       if (state.printed.length > 0) lastPrinted.set(id, state.printed);
       if (!hasEndedByItself(state)) return;
-      const why = truncate(lastWordsOf(lastPrinted.get(id) ?? []), LAST_WORDS_MAX).replace(/\.$/, "");
+      const why = truncate(exitMessageOf(lastPrinted.get(id) ?? []), EXIT_MESSAGE_MAX).replace(/\.$/, "");
       const advice = hasHadFault ? "If a supervisor restarts it, set mayExit" : "No fault had been injected yet";
       violate(`${id} ended with exit code ${state.exitCode}: ${why || "it printed nothing"}. ${advice}`);
     };

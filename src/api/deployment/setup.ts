@@ -2,7 +2,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import { truncateMiddle } from "../../narration/text.ts";
 import { firstUnsupportedCallOrStall, type ProgramTypes } from "../../sandbox/node/machine.ts";
 import type { ProcessView, Setup } from "../../simulator/system.ts";
-import { lastWordsOf, meaningfulLines } from "../program-output.ts";
+import { exitMessageOf, meaningfulLines } from "../program-output.ts";
 import type { SetupProgram } from "./options.ts";
 
 const LIMIT_MS = 120_000;
@@ -22,7 +22,7 @@ export function setupOf(
   let failedService: string | null = null;
   const keep = ({ id, state }: ProcessView<ProgramTypes>) => {
     if (!jobs.has(id) && state.exitCode !== null) {
-      const why = lastWordsOf(state.printed) || `exit code ${state.exitCode}`;
+      const why = exitMessageOf(state.printed) || `exit code ${state.exitCode}`;
       failedService ??= `the service ${id} ended during the setup: ${truncateMiddle(why, 600)}`;
     }
     if (!jobs.has(id) || state.printed.length === 0) return;
