@@ -65,10 +65,10 @@ function searchSeconds(checkout: string, scratch: string, options: readonly stri
   const program = ["--import", new URL("./cpu-clock.mjs", import.meta.url).href, "src/cli/seatrial.mjs"];
   const limits = ["--seconds", String(SECONDS_MAX), "--workers", "1", "--no-shrink"];
   const output = ["--json", json, "--reports", join(scratch, "reports")];
-  // The exit status is 1 if a bug is missed.
+  // The exit status is 1 if a bug is missed. Its table, one line for each bug, shows the progress.
   spawnSync(process.execPath, [...program, "bugs", ...SAMPLE, ...options, ...limits, ...output], {
     cwd: checkout,
-    stdio: ["ignore", "ignore", "inherit"],
+    stdio: ["ignore", process.stderr, "inherit"],
   });
   const { bugs } = JSON.parse(readFileSync(json, "utf8")) as BugsResult;
   return bugs.map(({ found, seconds }) =>
