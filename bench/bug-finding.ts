@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { parse } from "yaml";
 import type { BugsResult } from "../src/harness/result.ts";
 import { PROJECT_ROOT } from "../src/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
@@ -54,7 +54,7 @@ function installRelease(directory: string): void {
   for (const id of SAMPLE) {
     const file = join(directory, "scenarios", "bugs", `${id}.yaml`);
     const { focus: _focus, properties: _properties, profile: _profile, ...bug } = parse(readFileSync(file, "utf8"));
-    writeFileSync(file, stringify(bug));
+    writeFileSync(file, JSON.stringify(bug));
   }
 }
 
