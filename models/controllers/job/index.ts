@@ -1,4 +1,4 @@
-import { emptyOrderedMap, unreachable } from "../../kernel/index.ts";
+import { emptyOrderedMap, mapHas, unreachable } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import { NO_WRITES } from "../../machinery/client/consistency.ts";
 import { NO_EXPECTATIONS } from "../../machinery/client/expectations.ts";
@@ -34,7 +34,7 @@ export const jobController: Controller<JobState, JobTask, JobConfig> = {
   workers: 5,
   rateLimits: { baseUs: 1_000_000, maxUs: 60_000_000 },
   defaults: JOB_DEFAULTS,
-  initial: { expectations: NO_EXPECTATIONS, writes: NO_WRITES, jobs: emptyOrderedMap() },
+  initial: { expectations: NO_EXPECTATIONS, writes: NO_WRITES, jobs: emptyOrderedMap(), retried: emptyOrderedMap() },
   observe,
   sync: (turn, key) => (key.startsWith(ORPHAN) ? syncOrphan(turn, key.slice(ORPHAN.length)) : syncJob(turn, key)),
   answered,
@@ -64,7 +64,9 @@ function answered(turn: JobTurn, key: string, task: JobTask, response: ApiRespon
     case "orphanJob":
       return orphanConfirmed(turn, key.slice(ORPHAN.length), response);
     case "orphan":
-      return hasFailed(response) && !isNotFound(response) ? retry(errorOf(response)) : DONE;
+      return hasFailed(response) && !isNotFound(response) && mapHas(turn.state.retried, key)
+        ? retry(errorOf(response))
+        : DONE;
     default:
       return unreachable(task);
   }
@@ -84,10 +86,10 @@ function syncOrphan(turn: JobTurn, key: string): JobOutcome {
 }
 
 function orphanConfirmed(turn: JobTurn, key: string, response: ApiResponse | null): JobOutcome {
-  const pod = turn.view<Pod>("pods").byKey(key);
-  if (pod === null || !isTracked(pod)) return DONE;
   const job = objectOf<Job>(response);
   if (job === null && !isNotFound(response)) return retry(errorOf(response));
+  const pod = turn.view<Pod>("pods").byKey(key);
+  if (pod === null || !isTracked(pod)) return DONE;
   const isLive = job !== null && job.metadata.uid === controllerOf(pod)?.uid && !isFinished(job);
   // The cache may never show this Job, if it goes while the watch is broken.
   return isLive ? retry("the cache lacks the Job of the pod") : untrack(turn, pod);

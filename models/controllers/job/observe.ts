@@ -2,6 +2,7 @@
  * Enqueues the Jobs that a change concerns (kubernetes pkg/controller/job/job_controller.go, the handlers of
  * NewController).
  */
+import { mapDelete, mapSet } from "../../kernel/index.ts";
 import { creationObserved, deletionObserved } from "../../machinery/client/expectations.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
@@ -21,7 +22,13 @@ export function observe(turn: JobTurn, event: InformerEvent): void {
   else if (event.resource !== "pods") return;
   else if (event.type === "added") podAdded(turn, event.object as Pod);
   else if (event.type === "updated") podUpdated(turn, event.old as Pod, event.object as Pod);
-  else if (event.type === "deleted") podDeleted(turn, event.object as Pod, true);
+  else if (event.type === "deleted") podGone(turn, event.object as Pod);
+}
+
+function podGone(turn: JobTurn, pod: Pod): void {
+  const retried = mapDelete(turn.state.retried, `orphan:${keyOf(pod)}`);
+  if (retried !== turn.state.retried) turn.state = { ...turn.state, retried };
+  podDeleted(turn, pod, true);
 }
 
 function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): void {
@@ -35,13 +42,16 @@ function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): v
   if (type === "deleted" || isFinished(job)) cleanUp(turn, old !== null && isSuccessor ? (old as Job) : job);
 }
 
+/** The real controller queues the selector of the Job, and gives each pod one try (syncOrphanPodsBySelector). */
 function cleanUp(turn: JobTurn, job: Job): void {
   for (const pod of turn.view<Pod>("pods").byIndex("byController", job.metadata.uid ?? ""))
-    if (isTracked(pod)) enqueueOrphan(turn, pod);
+    if (isTracked(pod)) turn.enqueue(`orphan:${keyOf(pod)}`);
 }
 
 function enqueueOrphan(turn: JobTurn, pod: Pod): void {
-  turn.enqueue(`orphan:${keyOf(pod)}`);
+  const key = `orphan:${keyOf(pod)}`;
+  turn.state = { ...turn.state, retried: mapSet(turn.state.retried, key, true) };
+  turn.enqueue(key);
 }
 
 function enqueueBatched(turn: JobTurn, job: Job): void {

@@ -39,6 +39,7 @@ export function forget(turn: JobTurn, key: string): void {
     expectations: forgetExpectations(turn.state.expectations, key),
     writes: withoutWrites(turn.state.writes, key),
     jobs: mapDelete(turn.state.jobs, key),
+    retried: turn.state.retried,
   };
 }
 

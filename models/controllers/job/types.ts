@@ -49,6 +49,8 @@ export interface JobState {
   readonly writes: Writes;
   /** By key of the Job. */
   readonly jobs: OrderedMap<JobMemory>;
+  /** Keys of orphaned pods that an event of their own has queued. Only these are tried again after a failure. */
+  readonly retried: OrderedMap<true>;
 }
 
 /** What a sync has found and done. */

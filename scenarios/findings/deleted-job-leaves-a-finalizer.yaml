@@ -1,0 +1,17 @@
+id: deleted-job-leaves-a-finalizer
+title: A deleted pod keeps its finalizer if one request fails right after its Job is deleted
+reference: unreported; kubernetes#108752 added this cleanup
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [control-plane, scheduler, network]
+properties:
+  - workloads/batch/failed-syncs-are-retried
+  - workloads/batch/jobs-act-in-time
+  - workloads/deleted-objects-go
+  - workloads/jobs-end
+scenario: scenarios/control-plane/deleted-job-leaves-a-finalizer.yaml
+# syncOrphanPodsBySelector only logs the error of a pod. One that has stopped and was deleted before has no further event.
+edits:
+  - file: models/controllers/job/index.ts
+    find: " && mapHas(turn.state.retried, key)"
+    replace: ""
