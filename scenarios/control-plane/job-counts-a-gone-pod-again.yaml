@@ -25,4 +25,4 @@ phases: { chaosMs: 15000, settleMs: 120000 }
 expect:
   verdict: violated
   finding: job-counts-a-gone-pod-again
-  property: workloads/job-counts-once
+  property: workloads/batch/job-status-is-true

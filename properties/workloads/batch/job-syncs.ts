@@ -4,12 +4,21 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
-import { isActive, selects, uidOf } from "../../cluster/objects.ts";
+import { isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
 import { sharedByRun } from "../../cluster/shared.ts";
 import { cachedPods } from "../creations.ts";
 import { NO_STREAK, type Streak, streakAfter } from "./job-backoff.ts";
 import { type Ending, JobFacts } from "./job-facts.ts";
-import { type Exchange, isAccepted, type Leader, type Sync, statusWritten, syncsOf, type View } from "./syncs.ts";
+import {
+  type Exchange,
+  isAccepted,
+  isNotFound,
+  type Leader,
+  type Sync,
+  statusWritten,
+  syncsOf,
+  type View,
+} from "./syncs.ts";
 
 /** A sync of a Job, as of the moment at which it read its caches. */
 export interface JobSync {
@@ -92,12 +101,16 @@ class JobSyncs {
 
   #answered(sync: Sync, exchange: Exchange): void {
     const jobSync = this.#latest.get(`${sync.leader.id} ${sync.key}`);
-    if (jobSync?.sync !== sync || !isAccepted(exchange)) return;
-    const { facts, streak } = jobSync;
+    if (jobSync?.sync !== sync) return;
+    const { facts, streak, ending } = jobSync;
     const memory = this.#memoryOf(sync.leader, facts.job);
     const pod = podUntracked(facts, exchange);
-    if (pod !== undefined) memory.released.add(uidOf(pod));
-    if (statusWritten(exchange) === null || memory.streak === null) return;
+    if (pod !== undefined) {
+      // A pod that turns out to be gone is counted all the same, unless it was a surplus one.
+      const isCounted = !isActive(pod) || ending !== null || isDeleting(facts.job);
+      if (isAccepted(exchange) || (isCounted && isNotFound(exchange))) memory.released.add(uidOf(pod));
+    }
+    if (statusWritten(exchange) === null || !isAccepted(exchange) || memory.streak === null) return;
     // The controller remembers failures with the write that precedes the removal of their finalizers.
     const untracked = sync.exchanges.flatMap((one) => podUntracked(facts, one) ?? []);
     if (untracked.every(isActive)) memory.streak = streak;
