@@ -34,3 +34,15 @@ test("violated by a finalizer on a deleted pod whose Job is gone", () => {
   const deleted = { ...pod, metadata: { ...pod.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
   expect(story().sees(deleted).idles(6).violated).toMatch(/leaves its finalizer on pod default\/a/);
 });
+
+test("an index may wait while all indexes that one sync can pick are in their backoff", () => {
+  const idle = (failures: number) => {
+    const spec = { completionMode: "Indexed", completions: 5, parallelism: 5, backoffLimitPerIndex: 1 };
+    const failed = Array.from({ length: failures }, (_, index) => jobPodOf(`p${index}`, { index, exitCode: 1 }));
+    return story()
+      .sees(jobOf(spec), ...failed)
+      .idles(6).violated;
+  };
+  expect(idle(4)).toBeNull();
+  expect(idle(3)).toMatch(/no backoff is left/);
+});

@@ -1,3 +1,4 @@
+import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf } from "../../cluster/objects.ts";
@@ -92,7 +93,9 @@ function overdueUnlessWaiting(facts: JobFacts, streak: Streak | null, poll: Poll
     return "with a pod for no index of its own";
   if (suspend || facts.missing <= 0 || streak === null || wasRefused(poll.lastSync(keyOf(job)))) return null;
   const isDue = (index: number | null) => Math.max(...backoffEnds(facts, streak, index, poll.view)) <= poll.timerWall;
-  return (facts.isIndexed ? facts.nextIndexes : [null]).some(isDue)
+  // A sync picks only so many indexes, and then drops those that have to wait (manageJob).
+  const { burst } = poll.view.slot("job")!.config as JobConfig;
+  return (facts.isIndexed ? facts.nextIndexes.slice(0, burst) : [null]).some(isDue)
     ? `with ${active.length} active pods, but it wants ${wanted} and no backoff is left`
     : null;
 }
