@@ -114,3 +114,14 @@ test("a leader has to know only those unseen pods that came before its first syn
   expect(creates(unseen(reads(single()).ends()))).toBeNull();
   expect(creates(unseen(single()))).toMatch(/1 pods have existed for some time/);
 });
+
+test("a success too many may come from a creation without a clear answer, or from a deleted pod", () => {
+  const surplus = (run: ClusterDrill) =>
+    ["a", "b", "c"]
+      .reduce((next, name) => next.put(jobPodOf(name, { exitCode: 0 })), run)
+      .put(jobOf({}, { succeeded: 3 })).violated;
+  const story = () => new SyncStory(jobCountsOnce, "job").sees(jobOf());
+  expect(surplus(story().creates(jobPodOf("a")).refused(504, "Timeout").drill)).toBeNull();
+  expect(surplus(story().creates(jobPodOf("a")).refused(403, "Forbidden").drill)).toMatch(/wants only 2/);
+  expect(surplus(story().drill.put(jobPodOf("a", { deleting: true })))).toBeNull();
+});

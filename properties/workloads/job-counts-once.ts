@@ -19,8 +19,8 @@ import {
 } from "../cluster/objects.ts";
 import { RecentNumbers } from "../cluster/recent.ts";
 import { indexesIn } from "./batch/job-facts.ts";
-import { type JobSync, jobSyncsOf } from "./batch/job-syncs.ts";
-import { answerOf, type Leader, syncsOf } from "./batch/syncs.ts";
+import { type JobSync, jobSyncsOf, podCreated } from "./batch/job-syncs.ts";
+import { answerOf, type Exchange, type Leader, syncsOf } from "./batch/syncs.ts";
 import { creationsOf, watchingCreations } from "./creations.ts";
 import { LateCreations } from "./late-creations.ts";
 
@@ -32,8 +32,9 @@ const SETTLED_US: Micros = 4_000_000;
 
 /**
  * A Job never counts more successes than pods that succeeded, nor more failures than pods that failed or were deleted.
- * It may have more successes than completions only if it adopted pods, or a former leader created a pod too many
- * (`recordJobFinished` then sends the event TooManySucceededPods). An ended Job stays ended.
+ * It may have more successes than completions (`recordJobFinished` then sends the event TooManySucceededPods) only by
+ * pods that its controller could not count on: adopted ones, those of a former leader or of a request without a clear
+ * answer, and deleted ones that it may have replaced before they succeeded. An ended Job stays ended.
  *
  * A controller must not create too many pods right after it has begun to lead, either, and none after it has seen or
  * written the end.
@@ -52,8 +53,9 @@ export const jobCountsOnce: ClusterProperty = {
     const ended = new Map<Uid, string>();
     const late = new LateCreations(calls);
     const completions = new RecentNumbers(SYNC_US);
-    /** By Job: how many pods it has adopted. */
-    const adopted = new Map<Uid, number>();
+    /** By Job: how many pods it has adopted, or has requested without learning the outcome. */
+    const unplanned = new Map<Uid, number>();
+    const addUnplanned = (uid: Uid) => unplanned.set(uid, (unplanned.get(uid) ?? 0) + 1);
     /** By pod: when it got its controller. */
     const ownedAt = new Map<Uid, Revision>();
     /** By key of the Job: when each leader began to work on it. Only its informer tells it of later pods of others. */
@@ -64,6 +66,10 @@ export const jobCountsOnce: ClusterProperty = {
         const begun = subMap(begunAt, leader);
         if (!begun.has(key)) begun.set(key, calls.ledger.revision);
       },
+      answered(_sync, exchange) {
+        const pod = podCreated(exchange);
+        if (pod !== undefined && isInDoubt(exchange)) addUnplanned(controllerOf(pod)?.uid ?? "");
+      },
     });
     calls.ledger.on<Pod>("pods", (change) => {
       if (change.after === null) ownedAt.delete(uidOf(change.before!));
@@ -72,7 +78,7 @@ export const jobCountsOnce: ClusterProperty = {
       const owner = change.before === null ? controllerOf(change.after!) : undefined;
       if (owner?.kind === "Job") late.made(owner.uid);
       const adopter = change.before && change.after && !controllerOf(change.before) && controllerOf(change.after);
-      if (adopter) adopted.set(adopter.uid, (adopted.get(adopter.uid) ?? 0) + 1);
+      if (adopter) addUnplanned(adopter.uid);
       followPod(pods, change);
     });
     calls.ledger.on<Job>("jobs", (change) => {
@@ -83,13 +89,13 @@ export const jobCountsOnce: ClusterProperty = {
         late.forget(uid);
         parallelism.forget(uid);
         completions.forget(uid);
-        adopted.delete(uid);
+        unplanned.delete(uid);
         ended.delete(uid);
         return;
       }
       parallelism.set(uid, after.spec.parallelism ?? 1, atUs);
       completions.set(uid, after.spec.completions ?? 0, atUs);
-      checkCounts(context, change, pods.get(uid) ?? new Map(), late.of(uid) + (adopted.get(uid) ?? 0));
+      checkCounts(context, change, pods.get(uid) ?? new Map(), late.of(uid) + (unplanned.get(uid) ?? 0));
     });
     calls.listen({
       resources: ["jobs"],
@@ -142,6 +148,11 @@ export const jobCountsOnce: ClusterProperty = {
     return syncsOf(context).monitor(watchingCreations(context));
   },
 };
+
+/** Whether a request may have been carried out although its sender takes it for failed. */
+function isInDoubt({ response }: Exchange): boolean {
+  return response === null || (response.kind === "status" && response.status.code >= 500);
+}
 
 /** A sync counts the pods that it sees when it begins, and its own. It cannot count those that appear later. */
 function isCounted(jobSync: JobSync | undefined, pod: Pod): boolean {
@@ -208,8 +219,10 @@ function checkCounts(
   const failed = status?.failed ?? 0;
   let successes = 0;
   let failures = 0;
+  let replaced = 0;
   for (const outcome of pods.values()) {
     if (outcome.succeeded) successes++;
+    if (outcome.succeeded && outcome.failed && spec.podReplacementPolicy !== "Failed") replaced++;
     // A Job that fails counts the pods that it has not seen succeed.
     if (outcome.failed || isTrue(status?.conditions, "FailureTarget")) failures++;
   }
@@ -217,7 +230,7 @@ function checkCounts(
   const say = (what: string) => context.violate(`Job ${key} ${what}`, evidence);
   // The status of an Indexed Job that shrinks follows with the next write.
   const hasGrown = succeeded > (before?.status?.succeeded ?? 0);
-  if (hasGrown && spec.completions !== undefined && succeeded > spec.completions + extra)
+  if (hasGrown && spec.completions !== undefined && succeeded > spec.completions + extra + replaced)
     say(`counts ${succeeded} successes, but wants only ${spec.completions}`);
   else if (succeeded > successes) say(`counts ${succeeded} successes, but only ${successes} of its pods succeeded`);
   else if (failed > failures) say(`counts ${failed} failures, but only ${failures} of its pods failed or were deleted`);
