@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { SyncStory } from "./batch/testing.ts";
 import { evictionRespectsBudget } from "./eviction-respects-budget.ts";
-import { ManagerStory } from "./testing.ts";
 
 const budget = (disruptionsAllowed: number, disruptedPods: Loose = {}, more: Loose = {}) =>
   objectOf("PodDisruptionBudget", "web", {
@@ -12,14 +12,13 @@ const budget = (disruptionsAllowed: number, disruptedPods: Loose = {}, more: Loo
 const evicted = { a: "2026-01-01T00:00:00Z" };
 const drill = () => new ClusterDrill(evictionRespectsBudget).put(podOf("a")).put(budget(1));
 
-test("holds when each eviction is counted, and remembered until the pod goes or the time is over", () => {
+test("holds when each eviction is counted, and remembered until the pod goes", () => {
   expect(
     drill()
       .put(budget(0, evicted))
       .put(podOf("a", { deleting: true }))
       .put(budget(0)).violated,
   ).toBeNull();
-  expect(drill().put(budget(0, evicted)).after(130).put(budget(1)).violated).toBeNull();
 });
 
 test("violated by an eviction that is not counted, by too many allowed ones, and by an outdated status", () => {
@@ -53,17 +52,6 @@ test("violated when an eviction is forgotten too early, or granted without a del
   expect(run.answer(id, { kind: "status", status }).violated).toMatch(/is granted, but the pod is not deleted/);
 });
 
-test("a budget remembers an eviction as long as configured", () => {
-  const after = (seconds: number) => {
-    const run = drill();
-    const manager: Loose = run.process("controller-manager-1");
-    manager.config = { ...manager.config, settings: { disruption: { deletionTimeoutUs: 20_000_000 } } };
-    return run.put(budget(0, evicted)).after(seconds).put(budget(1)).violated;
-  };
-  expect(after(10)).toMatch(/forgets that a was evicted/);
-  expect(after(19)).toBeNull();
-});
-
 test("a pod that was created after the eviction was sent is a successor of the evicted one", () => {
   const run = drill();
   const id = run.call("kubectl", {
@@ -86,21 +74,15 @@ test("violated if the last disruption is taken and the condition still allows on
   expect(drill().put({ ...taken, status }).violated).toMatch(/keeps the condition DisruptionAllowed/);
 });
 
-test("a controller may forget the eviction of a pod only if its cache lacks the pod", () => {
-  const forgets = (cached: Loose) => {
-    const run = new ManagerStory(drill().put(budget(0, evicted)));
-    const resource = "poddisruptionbudgets";
-    run.sees(resource, withMeta(budget(0, evicted), { resourceVersion: `${run.drill.revision}` })).sees("pods", cached);
-    run.sends({
-      verb: "update",
-      resource,
-      namespace: "default",
-      name: "web",
-      subresource: "status",
-      object: budget(1),
-    });
-    return run.drill.put(budget(1)).violated;
+test("a controller may forget an eviction only if its cache lacks the pod, or the time is over by its clock", () => {
+  const forgets = (cached: string, aheadSeconds: number) => {
+    const run = new SyncStory(evictionRespectsBudget, "disruption", "default/web").jumps(aheadSeconds);
+    run.drill.put(podOf("a")).put(budget(1));
+    run.sees(podOf(cached));
+    run.sees(withMeta(budget(0, evicted), { resourceVersion: `${run.drill.revision + 1}` }));
+    return run.writes(budget(0, evicted), budget(1).status).drill.put(budget(1)).violated;
   };
-  expect(forgets(podOf("b"))).toBeNull();
-  expect(forgets(podOf("a"))).toMatch(/forgets that a was evicted/);
+  expect(forgets("b", 0)).toBeNull();
+  expect(forgets("a", 120)).toBeNull();
+  expect(forgets("a", 119)).toMatch(/forgets that a was evicted/);
 });

@@ -1,9 +1,8 @@
-import type { Micros } from "../../models/kernel/index.ts";
+import type { DisruptionConfig } from "../../models/controllers/disruption/types.ts";
 import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
-import { cachedObject } from "../cluster/informers.ts";
 import type { Change, ClusterLedger } from "../cluster/ledger.ts";
 import {
   isDeleting,
@@ -15,9 +14,7 @@ import {
   namespaceOf,
   selects,
 } from "../cluster/objects.ts";
-
-/** How long the controller trusts, by default, that an eviction takes effect. */
-const DELETION_TIMEOUT_US: Micros = 120_000_000;
+import { syncsOf } from "./batch/syncs.ts";
 
 /**
  * So evictions never leave fewer healthy pods than the budget wants, as far as the API knows. A budget may let pods go
@@ -33,14 +30,9 @@ export const evictionRespectsBudget: ClusterProperty = {
     "kubernetes pkg/registry/core/pod/storage/eviction.go, checkAndDecrement; pkg/controller/disruption/disruption.go, updatePdbStatus, buildDisruptedPodMap; kubernetes#82149, #34546",
   monitor(context) {
     const calls = callLedgerOf(context);
-    let clocksJump = false;
-    const wasUnseen = followUnseenPods(context);
+    const mayForget = followForgettable(context);
     calls.ledger.on<PodDisruptionBudget>("poddisruptionbudgets", (change) => {
-      if (change.after === null) return;
-      const trustedUs = clocksJump ? Number.NEGATIVE_INFINITY : trustedFor(context);
-      check(context, calls.ledger, change, (name) =>
-        wasUnseen(change.beforeRevision, name) ? Number.NEGATIVE_INFINITY : trustedUs,
-      );
+      if (change.after !== null) check(context, calls.ledger, change, (name) => mayForget(change.beforeRevision, name));
     });
     /** When the pod of each name was created. */
     const created = new Map<string, Revision>();
@@ -62,49 +54,37 @@ export const evictionRespectsBudget: ClusterProperty = {
         });
       },
     });
-    return calls.with({
-      onFault(kind) {
-        if (kind === "clockJump") clocksJump = true;
-      },
-    });
+    return syncsOf(context).monitor(calls.with());
   },
 };
 
 /**
- * Returns whether a controller has replaced the budget of this revision while its cache lacked an evicted pod. It then
- * takes the pod for gone, and does not count it as healthy either (buildDisruptedPodMap).
+ * Returns whether a controller had a reason to drop an eviction from the budget of this revision: its cache lacked the
+ * pod, which it then does not count as healthy either, or the time was over by its clock (buildDisruptedPodMap).
  */
-function followUnseenPods(context: ClusterContext): (revision: Revision, name: string) => boolean {
-  const unseen = new Set<string>();
-  callLedgerOf(context).listen({
-    resources: ["poddisruptionbudgets"],
-    called({ request }, { state }) {
-      if (request.verb !== "update") return;
-      const budget = cachedObject(state, request.resource, keyOfRequest(request)) as PodDisruptionBudget | null;
-      for (const name of Object.keys(budget?.status?.disruptedPods ?? {})) {
-        const pod = cachedObject(state, "pods", joinKey(request.namespace, name));
-        if (pod === null || isDeleting(pod) || !selects(budget!.spec.selector, pod.metadata.labels))
-          unseen.add(`${budget!.metadata.resourceVersion} ${name}`);
+function followForgettable(context: ClusterContext): (revision: Revision, name: string) => boolean {
+  const forgettable = new Set<string>();
+  syncsOf(context).listen("disruption", {
+    requested({ key }, { view }) {
+      const budget = view.get<PodDisruptionBudget>("poddisruptionbudgets", key);
+      if (budget === null) return;
+      const { deletionTimeoutUs } = view.slot("disruption")!.config as DisruptionConfig;
+      for (const [name, at] of Object.entries(budget.status?.disruptedPods ?? {})) {
+        const pod = view.get<Pod>("pods", joinKey(budget.metadata.namespace, name));
+        const isUnseen = pod === null || isDeleting(pod) || !selects(budget.spec.selector, pod.metadata.labels);
+        if (isUnseen || microsOf(at) + deletionTimeoutUs <= view.wall)
+          forgettable.add(`${budget.metadata.resourceVersion} ${name}`);
       }
     },
   });
-  return (revision, name) => unseen.has(`${revision} ${name}`);
-}
-
-/** How long a budget must remember an eviction at least (disruption.go, DeletionTimeout). Clocks may run fast. */
-function trustedFor({ processes }: ClusterContext): Micros {
-  let timeoutUs = DELETION_TIMEOUT_US;
-  for (const { config } of processes)
-    if (config.kind === "controllerManager")
-      timeoutUs = Math.min(timeoutUs, Number(config.settings?.["disruption"]?.["deletionTimeoutUs"] ?? timeoutUs));
-  return (timeoutUs * 4) / 5;
+  return (revision, name) => forgettable.has(`${revision} ${name}`);
 }
 
 function check(
   context: ClusterContext,
   ledger: ClusterLedger,
-  { key, before, after, atUs }: Change<PodDisruptionBudget>,
-  trustedUsOf: (pod: string) => Micros,
+  { key, before, after }: Change<PodDisruptionBudget>,
+  mayForget: (pod: string) => boolean,
 ): void {
   const status = after!.status;
   if (status === undefined) return;
@@ -134,7 +114,6 @@ function check(
     const pod = ledger.get<Pod>("pods", joinKey(namespaceOf(key), name))?.object;
     const counts =
       pod !== undefined && !isDeleting(pod) && isReady(pod) && selects(after!.spec.selector, pod.metadata.labels);
-    if (counts && atUs - microsOf(was[name]!) < trustedUsOf(name))
-      say(`forgets that ${name} was evicted, but the pod still exists`);
+    if (counts && !mayForget(name)) say(`forgets that ${name} was evicted, but the pod still exists`);
   }
 }

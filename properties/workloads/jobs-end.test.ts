@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ClusterDrill, type Loose, objectOf, ownedBy } from "../cluster/testing.ts";
+import { at, jobPodOf } from "./batch/testing.ts";
 import { jobsEnd } from "./jobs-end.ts";
 
 const job = (image: string, status: Loose = {}, spec: Loose = {}) =>
@@ -50,14 +51,28 @@ test("pending while the Job runs, or a pod keeps its finalizer", () => {
   );
 });
 
-test("nothing is pending while the backoff depends on a clock that is far ahead of the manager's", () => {
-  const at = (run: ClusterDrill, id: string, aheadSeconds: number, changes: Loose) =>
-    run.step(id, changes, { kind: "timer", name: "x", now: 0, wall: run.now + aheadSeconds * 1_000_000 } as never);
-  const failed = job("job:1", { failed: 1 });
-  const run = at(drill().put(failed), "kubelet-1", 0, { workers: [] });
-  expect(at(run, "controller-manager-1", -59, { slots: [] }).pending).toMatch(/1 failures/);
-  expect(at(run, "controller-manager-1", -61, { slots: [] }).pending).toBeNull();
-  expect(run.put(job("job:1")).pending, "it has not failed").toMatch(/0 failures/);
+/** The clock of the manager is ahead of true time by so much. */
+const managed = (run: ClusterDrill, seconds: number) =>
+  run.step("controller-manager-1", { slots: [] }, { kind: "timer", now: 0, wall: run.now + seconds * 1e6 } as never);
+
+test("nothing is pending while the backoff counts from a time far in the manager's future", () => {
+  const failedAt = (endedAt: number) => {
+    const pod = jobPodOf("a", { owner: job("job:1"), exitCode: 1, endedAt });
+    return drill().put(job("job:1")).put(pod).remove(pod);
+  };
+  expect(managed(failedAt(0), -59).pending).toMatch(/0 pods/);
+  expect(managed(failedAt(0), -61).pending).toBeNull();
+  expect(managed(failedAt(3600), 0).pending).toBeNull();
+  expect(managed(drill().put(job("job:1")), -61).pending, "it has not failed").toMatch(/0 failures/);
+});
+
+test("nothing is pending while a Job that ignores failures has started far in the manager's future", () => {
+  const withRule = (action: string) => {
+    const spec = { activeDeadlineSeconds: 10, podFailurePolicy: { rules: [{ action }] } };
+    return managed(drill().put(job("job:1", { startTime: at(3600) }, spec)), 0).pending;
+  };
+  expect(withRule("Ignore")).toBeNull();
+  expect(withRule("Count")).toMatch(/0 of 2 completions/);
 });
 
 test("a Job without pods whose template fits on no node is named as exempt, and stays pending", () => {

@@ -3,12 +3,13 @@ import type { CronJob, Job, Pod, Uid } from "../../models/machinery/kinds/index.
 import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { controllerOf, isDeleting, isTrue, microsOf } from "../cluster/objects.ts";
+import { controllerOf, isActive, isDeleting, isTrue, microsOf } from "../cluster/objects.ts";
 import { programsOf } from "../cluster/programs.ts";
 import { BEHIND_US } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
-import { isManagedElsewhere } from "./batch/job-facts.ts";
+import { finishTimeOf } from "./batch/job-backoff.ts";
+import { hasSucceeded, isManagedElsewhere, isTracked } from "./batch/job-facts.ts";
 import { podsOf, whyNotReady } from "./converging.ts";
 
 /** A CronJob starts new Jobs all the time. Each has more time than six failures take. */
@@ -21,9 +22,9 @@ const NEAR_US: Micros = 30_000_000;
 const KEPT_US: Micros = 10_000_000;
 
 /**
- * Jobs that are suspended, have no parallelism or another controller need not end. Jobs with failures are exempt while
- * clocks are far apart: a manager counts the backoff from the end of the last failed pod, by the node's clock, which may
- * take hours. So does the real one (backoff_utils.go).
+ * Jobs that are suspended, have no parallelism or another controller need not end. A Job is exempt while it waits
+ * for a time that another clock has put far into its manager's future: the end of its last failed pod, from which the
+ * backoff counts (backoff_utils.go), or its start, from which the deadline counts.
  */
 export const jobsEnd: ClusterProperty = {
   id: "workloads/jobs-end",
@@ -41,16 +42,20 @@ export const jobsEnd: ClusterProperty = {
       if (after === null) createdAt.delete(uid);
       else if (before === null) createdAt.set(uid, atUs);
     });
-    /**
-     * How far calendar clocks are ahead of true time: those of managers now, and the fastest one of a kubelet so far.
-     */
+    /** By Job: the latest time from which its controller may count a backoff, as some clock has written it. */
+    const failedAt = new Map<Uid, Micros>();
+    ledger.on<Pod>("pods", ({ after: pod }) => {
+      if (pod === null || !isTracked(pod) || hasSucceeded(pod) || isActive(pod)) return;
+      const uid = controllerOf(pod)?.uid ?? "";
+      failedAt.set(uid, Math.max(failedAt.get(uid) ?? Number.NEGATIVE_INFINITY, finishTimeOf(pod)));
+    });
+    /** How far the calendar clocks of managers are ahead of true time. */
     const managers = new Map<string, Micros>();
-    let furthestNode = Number.NEGATIVE_INFINITY;
-    const mayWait = ({ metadata, spec, status }: Job) =>
-      furthestNode - Math.min(...managers.values()) > BEHIND_US &&
-      ((status?.failed ?? 0) > 0 ||
-        spec.podFailurePolicy !== undefined ||
-        podsOf(ledger, metadata.uid ?? "").some(({ object }) => object.status?.phase === "Failed"));
+    const managersWall = () => context.now() + Math.min(...managers.values());
+    const isAhead = (at: Micros | undefined) => at !== undefined && at > managersWall() + BEHIND_US;
+    const mayWait = ({ metadata, spec, status: { startTime } = {} }: Job) =>
+      isAhead(failedAt.get(metadata.uid ?? "")) ||
+      (needsDeadline(spec) && startTime !== undefined && isAhead(microsOf(startTime)));
     const isNew = (job: Job) => {
       const owner = controllerOf(job);
       if (owner?.kind !== "CronJob" || (ledger.byUid(owner.uid)?.object as CronJob)?.spec.suspend === true)
@@ -60,8 +65,7 @@ export const jobsEnd: ClusterProperty = {
     const hasNearDeadline = ({ spec: { activeDeadlineSeconds }, status: { startTime } = {} }: Job) =>
       activeDeadlineSeconds !== undefined &&
       startTime !== undefined &&
-      microsOf(startTime) + activeDeadlineSeconds * 1_000_000 <=
-        context.now() + Math.min(...managers.values()) + NEAR_US;
+      microsOf(startTime) + activeDeadlineSeconds * 1_000_000 <= managersWall() + NEAR_US;
     const reasonOf = (stored: Stored): Reason | null => {
       const job = stored.object as Job;
       if (hasEnded(job) || isOnHold(job) || hasNearDeadline(job)) return null;
@@ -72,11 +76,9 @@ export const jobsEnd: ClusterProperty = {
     return exemptions.with(
       ["jobs"],
       {
-        concerns: { changes: ["slots", "workers"], messages: [], notes: [] },
+        concerns: { changes: ["slots"], messages: [], notes: [] },
         onStep({ id }, _before, { kind }, { wall }) {
-          const ahead = wall - context.now();
-          if (kind === "controllerManager") managers.set(id, ahead);
-          else if (kind === "kubelet") furthestNode = Math.max(furthestNode, ahead);
+          if (kind === "controllerManager") managers.set(id, wall - context.now());
         },
         pending() {
           const kept = keptFinalizer(ledger, context.now());
@@ -101,6 +103,12 @@ export const jobsEnd: ClusterProperty = {
 /** Whether the spec tells the controller to run no pods. */
 function isOnHold(job: Job): boolean {
   return job.spec.suspend === true || job.spec.parallelism === 0 || isManagedElsewhere(job);
+}
+
+/** Whether only its deadline may be able to end a Job, because it ignores failures. */
+function needsDeadline({ activeDeadlineSeconds, podFailurePolicy }: Job["spec"]): boolean {
+  const { rules = [] } = podFailurePolicy ?? {};
+  return activeDeadlineSeconds !== undefined && rules.some(({ action }) => action === "Ignore");
 }
 
 function hasEnded({ status }: Job): boolean {

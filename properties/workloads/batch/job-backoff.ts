@@ -37,7 +37,7 @@ function streakOfIndex(pod: Pod): Streak {
 }
 
 /** The best evidence of when a pod ended (backoff_utils.go, getFinishedTime). */
-function finishTimeOf({ metadata, spec, status }: Pod): Micros {
+export function finishTimeOf({ metadata, spec, status }: Pod): Micros {
   const isSidecar = (name: string) => spec.initContainers?.find((one) => one.name === name)?.restartPolicy === "Always";
   const sidecars = (status?.initContainerStatuses ?? []).filter(({ name }) => isSidecar(name));
   const containers = [...(status?.containerStatuses ?? []), ...sidecars];

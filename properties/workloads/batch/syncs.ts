@@ -168,9 +168,15 @@ function callsOnlyIn(one: ControllerManagerState, other: ControllerManagerState,
   const calls: [key: string, call: PendingCall][] = [];
   for (const [id, call] of mapEntries(one.api.calls)) {
     const tag = call.tag as { readonly slot?: number; readonly key: string } | null;
-    if (tag?.slot === at && !mapHas(other.api.calls, id)) calls.push([tag.key, call]);
+    if (tag?.slot === at && !mapHas(other.api.calls, id) && !hasTag(other, tag)) calls.push([tag.key, call]);
   }
   return calls;
+}
+
+/** The client repeats a read after a broken connection, under another id. For the sync, that is still one request. */
+function hasTag({ api }: ControllerManagerState, tag: unknown): boolean {
+  for (const [, call] of mapEntries(api.calls)) if (call.tag === tag) return true;
+  return false;
 }
 
 /** The sync that makes a request in this step. It is a new one if the step has taken the key from the queue. */
