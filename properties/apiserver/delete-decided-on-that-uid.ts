@@ -5,11 +5,17 @@ import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-propert
 import { cachedObject } from "../cluster/informers.ts";
 
 /**
+ * The resources that controllers of Kubernetes 1.36 delete by name alone, although a name can come back
+ * (controller_utils.go, RealPodControl.DeletePod; deployment/sync.go, cleanupDeployment; history/controller_history.go,
+ * DeleteControllerRevision; volume/csi/csi_attacher.go, Detach).
+ */
+const DELETED_BY_NAME = ["pods", "replicasets", "controllerrevisions", "volumeattachments.storage.k8s.io"];
+
+/**
  * Deletes by a person at kubectl are exempt, because a person means the name.
  *
- * So are deletes of pods by controllers and the scheduler. In Kubernetes 1.36 they delete pods by name alone
- * (controller_utils.go, RealPodControl.DeletePod), and may hit a pod that was created again under its name, like those
- * of a StatefulSet. `workloads/sometimes/delete-hit-another-uid` counts that.
+ * So are deletes by name of the resources above. They may hit an object that was created again under its name, like a pod
+ * of a StatefulSet. `workloads/sometimes/delete-hit-another-uid` counts that for pods.
  */
 export const deleteDecidedOnThatUid: ClusterProperty = {
   id: "apiserver/delete-decided-on-that-uid",
@@ -45,6 +51,6 @@ export const deleteDecidedOnThatUid: ClusterProperty = {
 
 function seenBy(process: ClusterProcess, resource: string, key: string): Uid | null {
   const { kind } = process.config;
-  if (kind === "kubectl" || (resource === "pods" && kind !== "kubelet")) return null;
+  if (kind === "kubectl" || (DELETED_BY_NAME.includes(resource) && kind !== "kubelet")) return null;
   return cachedObject(process.state, resource, key)?.metadata.uid ?? null;
 }
