@@ -12,7 +12,7 @@ import type {
   ResourceQuota,
   StorageClass,
 } from "../../models/machinery/kinds/index.ts";
-import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../models/machinery/well-known.ts";
+import { BETA_STORAGE_CLASS_ANNOTATION, DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { containersOf } from "./containers.ts";
 import type { ClusterLedger } from "./ledger.ts";
 import { requestOf } from "./objects.ts";
@@ -85,7 +85,9 @@ export function growsBeyond(
 export function withDefaults(policies: Policies, object: KubeObject): KubeObject {
   if (object.kind === "Pod") return podWithDefaults(policies, object as Pod);
   const claim = object as PersistentVolumeClaim;
-  if (object.kind !== "PersistentVolumeClaim" || claim.spec.storageClassName !== undefined) return object;
+  if (object.kind !== "PersistentVolumeClaim") return object;
+  if ((claim.spec.storageClassName ?? claim.metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION]) !== undefined)
+    return object;
   // The newest default class counts, and of two equally old ones the first by name.
   const made = ({ metadata }: StorageClass) => metadata.creationTimestamp ?? "";
   const [chosen] = policies.storageClasses
@@ -195,9 +197,10 @@ export function quotaViolationOf(quota: ResourceQuota, resource: ResourceName, o
   return null;
 }
 
-/** If a quota limits CPU or memory, every container must state its amount. */
+/** If a quota limits CPU or memory, every container must state its amount, unless the pod has amounts of its own. */
 function states(pod: Pod, name: string): boolean {
   const [, side = "requests", resource] = /^(?:(requests|limits)\.)?(cpu|memory)$/.exec(name) ?? [];
-  if (resource === undefined) return true;
+  const { requests, limits } = pod.spec.resources ?? {};
+  if (resource === undefined || Object.keys({ ...requests, ...limits }).length > 0) return true;
   return containersOf(pod.spec).every(({ resources }) => resources?.[side as "limits"]?.[resource] !== undefined);
 }

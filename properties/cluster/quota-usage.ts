@@ -16,10 +16,11 @@ export function milliOf(quantity: string | number | undefined): number {
   return Math.round(quantityOf(quantity) * 1000);
 }
 
-/** The limit of a pod for a resource. Limits add up like requests. */
+/** The limit of a pod for a resource. Limits add up like requests, unless the pod has one of its own. */
 export function limitOf(pod: Pod, resource: string): number {
   const swap = (container: Container) => ({ ...container, resources: { requests: container.resources?.limits ?? {} } });
-  const { containers, initContainers = [] } = pod.spec;
+  const { containers, initContainers = [], resources } = pod.spec;
+  if (resources?.limits?.[resource] !== undefined) return quantityOf(resources.limits[resource]);
   const spec = { containers: containers.map(swap), initContainers: initContainers.map(swap) };
   return requestOf({ ...pod, spec }, resource);
 }
@@ -91,7 +92,11 @@ export function isInScope({ spec }: ResourceQuota, object: KubeObject): boolean 
 function hasScope(pod: Pod, scope: string): boolean {
   if (scope.startsWith("Not")) return !hasScope(pod, scope.slice("Not".length));
   if (scope === "Terminating") return pod.spec.activeDeadlineSeconds !== undefined;
-  if (scope === "BestEffort") return ["cpu", "memory"].every((name) => requestOf(pod, name) + limitOf(pod, name) === 0);
+  if (scope === "BestEffort") {
+    // The overhead of a pod has no part in its quality of service.
+    const bare = { ...pod, spec: { ...pod.spec, overhead: {} } };
+    return ["cpu", "memory"].every((name) => requestOf(bare, name) + limitOf(bare, name) === 0);
+  }
   return (
     scope === "CrossNamespacePodAffinity" &&
     podAffinityTermsOf(pod).some(
