@@ -1,7 +1,7 @@
 /** The creates of a run with their answers, and the policies that their server could know. */
 import type { RequestId } from "../../models/kernel/index.ts";
-import type { ApiResponse, CreateRequest, ResourceName } from "../../models/machinery/api.ts";
-import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import type { ApiRequest, ApiResponse, CreateRequest, ResourceName } from "../../models/machinery/api.ts";
+import type { KubeObject, ObjectMeta } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import type { Policies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
@@ -55,6 +55,38 @@ export const admissionListenersOf: (context: ClusterContext) => ((admission: Adm
     return listeners;
   },
 );
+
+/**
+ * Gives the oldest revision that a server's caches can have shown when it admitted a pod that is stored just now. A write
+ * may take any time, so the pod may have been admitted long ago. Its monitor must feed the ledger of calls.
+ */
+export const admittedFromOf: (context: ClusterContext) => (pod: KubeObject) => Revision = sharedByRun((context) => {
+  const calls = callLedgerOf(context);
+  const known = new WeakMap<ApiCall, Revision>();
+  calls.listen({
+    resources: ["pods"],
+    called(call) {
+      if (createdBy(call.request) !== null) known.set(call, cachedRevisionOf(context, call.server));
+    },
+  });
+  return ({ metadata }) => {
+    let oldest = calls.ledger.revision;
+    for (const call of calls.unsettled()) {
+      const from = known.get(call);
+      if (from === undefined || call.request.namespace !== metadata.namespace) continue;
+      const { name, generateName } = createdBy(call.request)!;
+      if (name === "" ? generateName === metadata.generateName : name === metadata.name)
+        oldest = Math.min(oldest, from);
+    }
+    return oldest;
+  };
+});
+
+/** The names of the object that a request may create, or null. */
+function createdBy(request: ApiRequest): Pick<ObjectMeta, "name" | "generateName"> | null {
+  if (request.verb === "create") return request.subresource === "" ? request.object.metadata : null;
+  return request.verb === "patch" && request.type === "apply" ? request : null;
+}
 
 /** Null: the ledger has forgotten some of them. */
 function policiesSince(ledger: ClusterLedger, namespace: string, from: Revision): readonly Policies[] | null {

@@ -3,6 +3,8 @@ import type { ApiRequest, PatchRequest, UpdateRequest } from "../../models/machi
 import type { Binding, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
+import { keyOfRequest } from "../cluster/calls.ts";
+import type { Change } from "../cluster/ledger.ts";
 import { type Fields, quantityOf, same, sameExcept } from "../cluster/objects.ts";
 
 export interface Update {
@@ -23,6 +25,13 @@ const MERGE_KEYS: Readonly<Record<string, string>> = {
 };
 
 const QUANTITY = /^[\d.]+([eE][+-]?\d+|[mkMGTPE]|[KMGTPE]i)?$/;
+
+/** Whether a request may write the object of a change. */
+export function isAbout(request: ApiRequest, { resource, key }: Change): boolean {
+  if (request.resource !== resource) return false;
+  if (request.verb === "deletecollection") return true;
+  return keyOfRequest(resourceNamed(resource).namespaced ? request : { ...request, namespace: "" }) === key;
+}
 
 /** JSON patches and server-side applies explain any change. */
 export function isEffectOf(request: ApiRequest, update: Update): boolean {

@@ -17,6 +17,7 @@ test("holds when the finalizers were removed before the deletion, or with it", (
     patch("merge", { finalizers: [] }),
     patch("merge", { finalizers: null }),
     patch("strategic", { "$deleteFromPrimitiveList/finalizers": ["x"] }),
+    { ...patch("json", {}), patch: [{ op: "remove", path: "/metadata/finalizers/0" }] },
     { verb: "update", ...named, object: podOf("a", { deleting: true, metadata: { resourceVersion: "2" } }) },
   ]) {
     const run = drill();
@@ -32,4 +33,14 @@ test("violated when an object goes with a finalizer that nobody removed", () => 
   expect(run.remove(going).violated).toMatch(/finalizer x/);
   const namespace = objectOf("Namespace", "n", { spec: { finalizers: ["kubernetes"] } });
   expect(drill().put(namespace).remove(namespace).violated).toMatch(/namespaces n is gone/);
+});
+
+test("a late patch removes the finalizers of the version that it meets, and a finished one removes none", () => {
+  const late = new ClusterDrill(finalizersHold).put(podOf("a", { uid: "earlier" }));
+  const id = late.call("kubectl", patch("merge", { finalizers: null }));
+  late.answer(id, { kind: "status", status: { code: 504 } } as never);
+  expect(late.put(going).remove(going).violated).toBeNull();
+  const finished = drill();
+  finished.done(finished.call("kubectl", patch("merge", { finalizers: null })), going);
+  expect(finished.remove(going).violated).toMatch(/finalizer x/);
 });

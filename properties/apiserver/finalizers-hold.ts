@@ -1,14 +1,13 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
-import type { KubeObject, Namespace, Uid } from "../../models/machinery/kinds/index.ts";
-import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { KubeObject, Namespace } from "../../models/machinery/kinds/index.ts";
+import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-
-/** Stands for all finalizers: an update without a resourceVersion also removes those that its author never saw. */
-const ALL = "*";
+import type { Fields } from "../cluster/objects.ts";
+import { isAbout } from "./effects.ts";
 
 /**
  * The last finalizer and the object may go in one write, so that the store never has the object without it. Then
- * someone must have asked to remove the finalizer.
+ * a request must be on its way that removes the finalizer from the last version, however long ago it was sent.
  */
 export const finalizersHold: ClusterProperty = {
   id: "apiserver/finalizers-hold",
@@ -18,28 +17,12 @@ export const finalizersHold: ClusterProperty = {
     'kubernetes apimachinery meta/v1 ObjectMeta.Finalizers: "Must be empty before the object is deleted from the registry"; registry/generic/registry/store.go, deleteWithoutFinalizers',
   monitor(context) {
     const calls = callLedgerOf(context);
-    const { ledger } = calls;
-    /** By the object's UID: finalizers that someone asked to remove. */
-    const asked = new Map<Uid, Set<string>>();
-    calls.listen({
-      called({ request }) {
-        if (request.verb !== "update" && request.verb !== "patch") return;
-        const object = ledger.get(request.resource, keyOfRequest(request))?.object;
-        const uid = object?.metadata.uid;
-        if (object === undefined || uid === undefined) return;
-        const taken = takenAway(request, object);
-        if (taken.length === 0) return;
-        const known = asked.get(uid) ?? new Set();
-        for (const finalizer of taken) known.add(finalizer);
-        asked.set(uid, known);
-      },
-    });
-    ledger.on("*", ({ resource, key, before, after, revision }) => {
+    calls.ledger.on("*", (change) => {
+      const { resource, key, before, after, revision } = change;
       if (before === null || after !== null) return;
-      const uid = before.metadata.uid ?? "";
-      const known = asked.get(uid);
-      const left = finalizersOf(before).find((one) => !known?.has(one) && !known?.has(ALL));
-      asked.delete(uid);
+      const isRemoved = (finalizer: string) =>
+        [...calls.unsettled()].some(({ request }) => isAbout(request, change) && removes(request, finalizer));
+      const left = finalizersOf(before).find((one) => !isRemoved(one));
       if (left !== undefined)
         context.violate(`${resource} ${key} is gone, but nobody removed its finalizer ${left}`, { revision });
     });
@@ -53,19 +36,14 @@ function finalizersOf(object: KubeObject): readonly string[] {
   return [...(object.metadata.finalizers ?? []), ...ofSpec];
 }
 
-function takenAway(request: ApiRequest, object: KubeObject): readonly string[] {
-  const had = finalizersOf(object);
-  if (request.verb === "update") {
-    if ((request.object.metadata.resourceVersion ?? "") === "") return [ALL];
-    const kept = finalizersOf(request.object);
-    return had.filter((one) => !kept.includes(one));
-  }
-  if (request.verb !== "patch") return [];
-  const { metadata } = request.patch as { readonly metadata?: Readonly<Record<string, unknown>> };
-  if (metadata === undefined || metadata === null) return [];
-  const listed = metadata.finalizers;
-  if (listed === null) return had;
-  const removed = (metadata["$deleteFromPrimitiveList/finalizers"] as readonly string[] | undefined) ?? [];
-  if (!Array.isArray(listed)) return removed;
-  return request.type === "merge" ? had.filter((one) => !listed.includes(one)) : removed;
+function removes(request: ApiRequest, finalizer: string): boolean {
+  if (request.verb === "update") return !finalizersOf(request.object).includes(finalizer);
+  if (request.verb !== "patch") return false;
+  // What these two remove depends on positions in lists, and on who manages a field.
+  if (request.type === "json" || request.type === "apply") return true;
+  const metadata = ((request.patch as Fields | null)?.["metadata"] ?? {}) as Fields;
+  const { finalizers: listed, "$deleteFromPrimitiveList/finalizers": removed } = metadata;
+  if (listed === null) return true;
+  if (request.type === "merge") return Array.isArray(listed) && !listed.includes(finalizer);
+  return Array.isArray(removed) && removed.includes(finalizer);
 }

@@ -44,13 +44,6 @@ export function objectsAt(
   return objects;
 }
 
-/** Whether the caches of an API server that runs do not show a revision yet. */
-export function isUnknownToAServer({ processes }: ClusterContext, revision: Revision): boolean {
-  return processes.some(
-    ({ status, state }) => status === "up" && state.kind === "apiServer" && state.reflector.revision < revision,
-  );
-}
-
 /** The revision that the caches of an API server show. */
 export function cachedRevisionOf({ processes }: ClusterContext, server: ProcessId): Revision {
   const state = processes.find(({ id }) => id === server)?.state;

@@ -1,20 +1,20 @@
 import { expect, test } from "vitest";
+import { createRequest } from "../../models/machinery/client/requests.ts";
 import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { limitsHold } from "./limits-hold.ts";
 
 const range = (item: Loose) => objectOf("LimitRange", "team", { spec: { limits: [{ type: "Container", ...item }] } });
 const pod = (resources: Loose, of = "containers") =>
   podOf("a", { spec: { containers: [], [of]: [{ name: "main", resources }] } });
-const drill = (item: Loose, revision = Infinity) =>
-  new ClusterDrill(limitsHold, ["m1", "m2", "api-1"], { "api-1": { reflector: { revision } } })
-    .put(range(item))
-    .after(20);
+const drill = (item: Loose) => new ClusterDrill(limitsHold).put(range(item));
 
 test("holds when a container keeps to the range, or came before API servers knew it", () => {
   const item = { defaultRequest: { cpu: "100m" }, min: { cpu: "50m" }, max: { cpu: "1" } };
   expect(drill(item).put(pod({ requests: { cpu: "100m" }, limits: { cpu: 1 } })).violated).toBeNull();
-  expect(new ClusterDrill(limitsHold).put(range(item)).after(5).put(pod({})).violated).toBeNull();
-  expect(drill(item, 0).put(pod({})).violated, "a stale server").toBeNull();
+  const late = drill(item).step("api-1", { reflector: { revision: 1 } });
+  late.call("kubectl", createRequest(pod({})));
+  late.after(60).step("api-1", { reflector: { revision: late.revision } });
+  expect(late.put(pod({})).violated, "a late write of a server that was stale").toBeNull();
 });
 
 test("violated by a container without a default, or out of bounds", () => {

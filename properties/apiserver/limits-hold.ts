@@ -1,13 +1,10 @@
-import type { Micros } from "../../models/kernel/index.ts";
 import type { Container, LimitRange, LimitRangeItem, Pod } from "../../models/machinery/kinds/index.ts";
+import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { namespaceOf, quantityOf } from "../cluster/objects.ts";
-import { isUnknownToAServer } from "./history.ts";
+import { admittedFromOf } from "./admissions.ts";
 
-/** How long a pod may be on its way to the store that was admitted without a new LimitRange. */
-const KNOWN_US: Micros = 15_000_000;
-
+/** A limit range counts only if the server must have known its present version. */
 export const limitsHold: ClusterProperty = {
   id: "apiserver/limits-hold",
   kind: "always",
@@ -15,13 +12,14 @@ export const limitsHold: ClusterProperty = {
     "Each container of a new pod has the requests and limits that its namespace gives, and keeps within its bounds.",
   source: "kubernetes concepts, Limit Ranges; plugin/pkg/admission/limitranger/admission.go",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
-    ledger.on<Pod>("pods", ({ key, before, after, atUs }) => {
+    const calls = callLedgerOf(context);
+    const { ledger } = calls;
+    const admittedFrom = admittedFromOf(context);
+    ledger.on<Pod>("pods", ({ key, before, after }) => {
       if (before !== null || after === null) return;
       const { containers, initContainers = [] } = after.spec;
-      for (const { key: range, object, revision, atUs: sinceUs } of ledger.all<LimitRange>("limitranges").values()) {
-        if (namespaceOf(range) !== namespaceOf(key) || atUs - sinceUs < KNOWN_US) continue;
-        if (isUnknownToAServer(context, revision)) continue;
+      for (const { key: range, object, revision } of ledger.all<LimitRange>("limitranges").values()) {
+        if (namespaceOf(range) !== namespaceOf(key) || admittedFrom(after) < revision) continue;
         for (const item of object.spec?.limits ?? [])
           for (const container of item.type === "Container" ? [...containers, ...initContainers] : []) {
             const excess = limitViolationOf(container, item);
@@ -32,7 +30,7 @@ export const limitsHold: ClusterProperty = {
           }
       }
     });
-    return ledger.with();
+    return calls.with();
   },
 };
 

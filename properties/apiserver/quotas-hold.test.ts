@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createRequest } from "../../models/machinery/client/requests.ts";
 import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
 import { quotasHold } from "./quotas-hold.ts";
 
@@ -7,15 +8,22 @@ const quota = (used: number, hard = 3) =>
     spec: { hard: { pods: hard } },
     status: { hard: { pods: String(hard) }, used: { pods: String(used) } },
   });
-const drill = (revision = Infinity) =>
-  new ClusterDrill(quotasHold, ["m1", "m2", "api-1", "controller-manager-1"], { "api-1": { reflector: { revision } } })
-    .put(quota(1))
-    .after(20);
+const drill = () => new ClusterDrill(quotasHold).put(quota(1));
 
 test("holds while each pod is counted before it is created, and within the limit", () => {
   expect(drill().put(quota(2)).put(podOf("a")).put(quota(3)).put(podOf("b")).violated).toBeNull();
-  expect(new ClusterDrill(quotasHold).put(quota(1)).after(10).put(podOf("a")).violated, "a new quota").toBeNull();
-  expect(drill(0).put(podOf("a")).violated, "a stale server").toBeNull();
+});
+
+test("holds when a pod that was admitted under earlier limits is stored late", () => {
+  const run = drill();
+  run.step("api-1", { reflector: { revision: run.revision } }).call("kubectl", createRequest(podOf("late")));
+  run
+    .put(quota(2))
+    .put(quota(2, 4))
+    .after(60)
+    .step("api-1", { reflector: { revision: run.revision } });
+  expect(run.put(quota(3, 4)).put(podOf("late")).put(podOf("b")).violated).toBeNull();
+  expect(run.put(podOf("c")).violated).toMatch(/has not counted it/);
 });
 
 test("holds when the controller finds more pods than are allowed, even if its call has timed out", () => {

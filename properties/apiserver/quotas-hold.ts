@@ -1,13 +1,9 @@
-import type { Micros } from "../../models/kernel/index.ts";
 import type { Pod, ResourceQuota, Uid } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { namespaceOf, quantityOf, same } from "../cluster/objects.ts";
-import { isUnknownToAServer } from "./history.ts";
-
-/** How long a pod may be on its way to the store that was admitted without a new quota, or its new limits. */
-const KNOWN_US: Micros = 15_000_000;
+import { admittedFromOf } from "./admissions.ts";
 
 /**
  * This looks at what admission adds to a quota, and not at the pods that exist: the quota controller may count pods in
@@ -21,8 +17,9 @@ export const quotasHold: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     const { ledger } = calls;
+    const admittedFrom = admittedFromOf(context);
     /** By quota: how many pods were added to it and do not exist yet, and since when its limits are as they are. */
-    const quotas = new Map<Uid, { added: number; sinceUs: Micros; since: Revision }>();
+    const quotas = new Map<Uid, { added: number; since: Revision }>();
     /** The counts that clients have sent. One may be stored after its call has timed out. */
     const sent = new Set<string>();
     const countOf = (key: string, revision: Revision, { status }: ResourceQuota) =>
@@ -35,12 +32,12 @@ export const quotasHold: ClusterProperty = {
         sent.add(countOf(keyOfRequest(request), Number(quota.metadata.resourceVersion), quota));
       },
     });
-    ledger.on<ResourceQuota>("resourcequotas", ({ key, before, after, atUs, revision, beforeRevision }) => {
+    ledger.on<ResourceQuota>("resourcequotas", ({ key, before, after, revision, beforeRevision }) => {
       const uid = (after ?? before)?.metadata.uid ?? "";
       const known = quotas.get(uid);
       if (after === null) quotas.delete(uid);
       else if (before === null || known === undefined || !same(before.status?.hard, after.status?.hard))
-        quotas.set(uid, { added: 0, sinceUs: atUs, since: revision });
+        quotas.set(uid, { added: 0, since: revision });
       else {
         const more = podsIn(after.status?.used) - podsIn(before.status?.used);
         if (more <= 0) return;
@@ -51,16 +48,15 @@ export const quotasHold: ClusterProperty = {
           context.violate(`quota ${key} allows ${hard} pods, and an API server admits number ${used}`, { used, hard });
       }
     });
-    ledger.on<Pod>("pods", ({ key, before, after, atUs }) => {
+    ledger.on<Pod>("pods", ({ key, before, after }) => {
       if (before !== null || after === null) return;
       for (const { key: name, object: quota } of ledger.all<ResourceQuota>("resourcequotas").values()) {
         const known = quotas.get(quota.metadata.uid ?? "");
         if (known === undefined || namespaceOf(name) !== namespaceOf(key) || !limitsAllPods(quota)) continue;
-        known.added--;
-        if (known.added >= 0) continue;
-        known.added = 0;
-        if (atUs - known.sinceUs > KNOWN_US && !isUnknownToAServer(context, known.since))
-          context.violate(`pod ${key} is created, but quota ${name} has not counted it`);
+        // The pod may have been admitted without the quota, or charged before its limits changed.
+        if (admittedFrom(after) < known.since) continue;
+        if (known.added > 0) known.added--;
+        else context.violate(`pod ${key} is created, but quota ${name} has not counted it`);
       }
     });
     return calls.with();

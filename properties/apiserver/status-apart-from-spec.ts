@@ -18,13 +18,10 @@ export const statusApartFromSpec: ClusterProperty = {
     const calls = callLedgerOf(context);
     /** Open patches that name the field that they must not change, with the versions that no other part's writer explains. */
     const patches = new Map<RequestId, { readonly request: PatchRequest; readonly versions: Set<Revision> }>();
-    /** Requests that have failed with an unknown outcome. */
-    const doubtful = new Map<RequestId, ApiRequest>();
     calls.ledger.on("*", ({ resource, key, revision }) => {
       for (const { request, versions } of patches.values()) {
         if (request.resource !== resource || keyOfRequest(request) !== key) continue;
-        const others = [...[...calls.open()].map((call) => call.request), ...doubtful.values()];
-        if (!others.some((other) => writesOtherPart(other, request))) versions.add(revision);
+        if (![...calls.unsettled()].some((other) => writesOtherPart(other.request, request))) versions.add(revision);
       }
     });
     calls.listen({
@@ -35,7 +32,6 @@ export const statusApartFromSpec: ClusterProperty = {
       answered({ id, from, request }, response) {
         const versions = patches.get(id)?.versions;
         patches.delete(id);
-        if (response.kind === "status" && response.status.code >= 500) remember(doubtful, id, request);
         if ((request.verb !== "update" && request.verb !== "patch") || request.dryRun) return;
         if (request.subresource !== "" && request.subresource !== "status") return;
         if (!resourceNamed(request.resource).hasStatus) return;

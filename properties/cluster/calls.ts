@@ -42,6 +42,8 @@ interface Hooks {
 export class CallLedger {
   readonly ledger: ClusterLedger;
   readonly #calls = new Map<RequestId, ApiCall>();
+  /** Calls that have failed with an unknown outcome. */
+  readonly #doubtful = new Map<RequestId, ApiCall>();
   readonly #listeners: CallListener[] = [];
   readonly #hooks = new Map<ResourceName, Hooks>();
   readonly #feed: FedOnce;
@@ -68,6 +70,12 @@ export class CallLedger {
     return this.#calls.values();
   }
 
+  /** Calls that may still change the store: the open ones, and those that have failed with an unknown outcome. */
+  *unsettled(): Iterable<ApiCall> {
+    yield* this.#calls.values();
+    yield* this.#doubtful.values();
+  }
+
   #send(process: ClusterProcess, to: ProcessId, message: ClusterMessage, now: Micros): void {
     if (message.kind === "apiCall") {
       const { id, user, request } = message;
@@ -80,6 +88,10 @@ export class CallLedger {
       const call = this.#calls.get(message.id);
       if (call === undefined || call.server !== process.id) return;
       this.#calls.delete(message.id);
+      if (message.response.kind === "status" && message.response.status.code >= 500) {
+        this.#doubtful.set(call.id, call);
+        if (this.#doubtful.size > CALLS_MAX) this.#doubtful.delete(this.#doubtful.keys().next().value!);
+      }
       for (const answered of this.#hooksFor(call.request.resource).answered) answered(call, message.response);
     }
   }
