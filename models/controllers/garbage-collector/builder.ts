@@ -144,6 +144,8 @@ function virtualNode({ apiVersion, kind, name, uid }: OwnerReference, namespace:
 
 function isReferredToBy(owner: GraphNode, dependent: GraphNode, reference: OwnerReference): boolean {
   const { namespace } = owner.identity;
+  // A virtual owner without a namespace may be a namespaced one that a cluster-scoped object names (kubernetes#98040).
+  if (owner.virtual && namespace !== dependent.identity.namespace) return false;
   if (namespace !== "" && namespace !== dependent.identity.namespace) return false;
   return sameCoordinates(reference, owner.identity);
 }

@@ -19,6 +19,7 @@ import {
   dependentsOf,
   type GraphNode,
   hasDependents,
+  type Identity,
   isAbsent,
   nodeOf,
   withAbsent,
@@ -52,16 +53,17 @@ export function attemptItem(turn: GraphTurn, uid: string): Result {
     turn.note(note.ownerNamespaced);
     return DONE;
   }
-  return { kind: "call", request: read(node.identity), task: { step: "item" } };
+  return { kind: "call", request: read(node.identity), task: { step: "item", identity: node.identity } };
 }
 
 /** Continues with the live object. */
-export function itemAnswered(turn: GraphTurn, uid: string, response: ApiResponse | null): Result {
+export function itemAnswered(turn: GraphTurn, identity: Identity, response: ApiResponse | null): Result {
+  const { uid } = identity;
   const node = nodeOf(turn.state, uid);
   if (node === null) return DONE;
   const item = objectOf<KubeObject>(response);
   if (isNotFound(response) || (item !== null && item.metadata.uid !== uid)) {
-    foundAbsent(turn, node.identity);
+    foundAbsent(turn, identity);
     return DONE;
   }
   if (item === null) return retry(errorOf(response));

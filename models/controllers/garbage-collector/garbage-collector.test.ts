@@ -79,6 +79,30 @@ describe("garbage collector", () => {
     expect(names(d, "pods")).toEqual(["web-a"]);
   });
 
+  test("a missing owner is noticed even if a cluster-scoped object has named it first", () => {
+    const d = drill();
+    const set = d.api.put(object("ReplicaSet", "web"));
+    d.api.remove("replicasets", "default/web");
+    d.api.put(object("Node", "invalid", [set]));
+    d.settle();
+    d.api.put(object("Pod", "web-a", [set]));
+    d.settle();
+    expect(names(d, "pods")).toEqual([]);
+  });
+
+  test("an owner that is not found under a wrong name stays, if an informer shows it meanwhile", () => {
+    const d = drill();
+    const set = d.api.put(object("ReplicaSet", "web"));
+    d.api.put(object("Pod", "a", [set], { name: "misnamed" }));
+    d.api.put(object("Pod", "b", [set]));
+    d.deliver("pods");
+    const request = d.sync(`delete:${set.metadata.uid}`);
+    d.deliver();
+    d.answer("verb" in request ? d.api.call(request) : null);
+    d.settle();
+    expect(names(d, "pods")).toEqual(["b"]);
+  });
+
   test("one existing owner keeps the object, and references to missing ones are removed", () => {
     const d = drill();
     const one = d.api.put(object("ReplicaSet", "one"));

@@ -36,7 +36,7 @@ function answered(turn: GraphTurn, key: string, task: GcTask, response: ApiRespo
   const uid = key.slice(DELETE.length);
   switch (task.step) {
     case "item":
-      return itemAnswered(turn, uid, response);
+      return itemAnswered(turn, task.identity, response);
     case "owner":
       return ownerAnswered(turn, uid, task, response);
     case "orphan":

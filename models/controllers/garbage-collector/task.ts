@@ -23,8 +23,8 @@ export type Policy = NonNullable<DeleteOptions["propagationPolicy"]>;
 
 /** What the collector waits for. */
 export type GcTask =
-  /** It reads the object. */
-  | { readonly step: "item" }
+  /** It reads the object under this identity. An informer may show a virtual node under another one meanwhile. */
+  | { readonly step: "item"; readonly identity: Identity }
   /** It reads the owner with this index. */
   | { readonly step: "owner"; readonly latest: Latest; readonly at: number; readonly owners: Owners }
   /** It has sent a patch, and is done after the answer. */
