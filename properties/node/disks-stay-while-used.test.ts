@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { attachmentOf } from "../../models/machinery/attachments.ts";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { TermStory } from "../workloads/lifecycle/testing.ts";
 import { disksStayWhileUsed } from "./disks-stay-while-used.ts";
 import { containerOf, runs } from "./testing.ts";
 
@@ -10,7 +11,7 @@ const pod = podOf("db", {
   node: "node-1",
   spec: { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }] },
 });
-const attachment = attachmentOf("disk", "node-1", "csi.example.com");
+const attachment = withMeta(attachmentOf("disk", "node-1", "csi.example.com"), { uid: "attachment" });
 const going = { ...attachment, metadata: { ...attachment.metadata, deletionTimestamp: "2026-01-01T00:01:00Z" } };
 const claimRef = { namespace: "default", name: "data" };
 const drill = (own: Loose = node("True")) => {
@@ -33,4 +34,16 @@ test("violated while a container runs, even if its pod is gone", () => {
   const expected = "the disk of claim default/data is detached from node-1, where pod db uses it";
   expect(drill().put(going).violated).toBe(expected);
   expect(drill().remove(pod).remove(attachment).violated).toBe(expected);
+});
+
+test("holds when a container starts only after the controller has asked for the node", () => {
+  const detaches = (startsFirst: boolean) => {
+    const story = new TermStory(disksStayWhileUsed, "persistentvolume-attach-detach");
+    story.put(node("True"), objectOf("PersistentVolume", "disk", { spec: { claimRef } }), pod, attachment).after(60);
+    if (startsFirst) runs(story.drill, "runtime-1", containerOf("db"));
+    story.asks("get", node("True")).asks("delete", attachment);
+    return runs(story.drill, "runtime-1", containerOf("db")).put(going).violated;
+  };
+  expect(detaches(false)).toBeNull();
+  expect(detaches(true)).toMatch(/where pod db uses it/);
 });

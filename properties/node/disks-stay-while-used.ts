@@ -6,11 +6,18 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue, joinKey } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import type { Sync } from "../workloads/lifecycle/sync.ts";
+import { eachTerm } from "../workloads/lifecycle/terms.ts";
 
 /** How stale the controller's view of a node may be. */
 const KNOWN_US: Micros = 30_000_000;
 
-/** Disks of nodes that are not ready, or out of service, may be taken away by force. */
+/**
+ * Disks of nodes that are not ready, or out of service, may be taken away by force.
+ *
+ * A container does not count if it starts after the controller has asked for the node. The real controller prevents
+ * that by removing the disk from the node's `volumesAttached` first, which is not modelled.
+ */
 export const disksStayWhileUsed: ClusterProperty = {
   id: "node/disks-stay-while-used",
   kind: "always",
@@ -33,6 +40,25 @@ export const disksStayWhileUsed: ClusterProperty = {
     ledger.on<Node>("nodes", ({ key, before, after, atUs }) => {
       if ([before, after].some((node) => node === null || !mustBeAsked(node))) unhealthyAt.set(key, atUs);
     });
+    const runningOn = (nodeName: string) => {
+      const runtime = context.processes.find(({ config }) => config.kind === "runtime" && config.node === nodeName);
+      return runtime === undefined ? [] : running.on(runtime).map(({ container }) => container);
+    };
+    /** By attachment: the pods that ran on its node when the controller asked for that, before it first deleted it. */
+    const ranBefore = new Map<Uid, readonly Uid[]>();
+    const asking = eachTerm((term) => {
+      const ran = new WeakMap<Sync, readonly Uid[]>();
+      term.judge("persistentvolume-attach-detach", (request, sync) => {
+        if (request.verb === "get")
+          ran.set(
+            sync,
+            runningOn(request.name).map(({ podUid }) => podUid),
+          );
+        const uid = request.verb === "delete" ? term.views.get(ATTACHMENTS, request.name)?.metadata.uid : undefined;
+        if (uid !== undefined && ran.has(sync) && !ranBefore.has(uid)) ranBefore.set(uid, ran.get(sync)!);
+        return null;
+      });
+    });
     ledger.on<VolumeAttachment>(ATTACHMENTS, ({ before, after, atUs }) => {
       // The driver begins when the deletion is marked.
       if (before === null || before.metadata.deletionTimestamp !== undefined) return;
@@ -43,17 +69,14 @@ export const disksStayWhileUsed: ClusterProperty = {
       if (node === undefined || !mustBeAsked(node) || (since !== undefined && atUs - since < KNOWN_US)) return;
       const volume = ledger.get<PersistentVolume>("persistentvolumes", source.persistentVolumeName)?.object;
       const claim = joinKey(volume?.spec.claimRef?.namespace, volume?.spec.claimRef?.name ?? "");
-      const runtime = context.processes.find(({ config }) => config.kind === "runtime" && config.node === nodeName);
-      const user =
-        runtime === undefined
-          ? undefined
-          : running.on(runtime).find(({ container }) => claims.get(container.podUid)?.includes(claim));
+      const earlier = ranBefore.get(before.metadata.uid ?? "");
+      const user = runningOn(nodeName).find(
+        ({ podUid }) => claims.get(podUid)?.includes(claim) && earlier?.includes(podUid) !== false,
+      );
       if (user !== undefined)
-        context.violate(
-          `the disk of claim ${claim} is detached from ${nodeName}, where pod ${user.container.podName} uses it`,
-        );
+        context.violate(`the disk of claim ${claim} is detached from ${nodeName}, where pod ${user.podName} uses it`);
     });
-    return ledger.with(running.with());
+    return ledger.with(running.with(asking(context)));
   },
 };
 

@@ -88,6 +88,28 @@ describe("a volume", () => {
     expect(attached(d)).toEqual(["b"]);
   });
 
+  test("stays at a node that has mounted it, even if the cache does not show that yet", () => {
+    const d = drill();
+    d.api.put(node("a", "True", [], []));
+    d.settle();
+    d.api.put(node("a", "True"));
+    d.api.remove("pods", "default/old");
+    d.deliver("pods");
+    expect(d.run("disk").kind).toBe("retry");
+    expect(d.requests.at(-1)).toMatchObject({ verb: "get", resource: "nodes", name: "a" });
+  });
+
+  test("leaves its node when a list shows another claim in the place of its own", () => {
+    const d = drill();
+    d.api.put(node("a", "True", [], []));
+    d.settle();
+    const metadata = { namespace: "default", name: "data", uid: "successor" };
+    d.api.remove("persistentvolumeclaims", "default/data");
+    d.api.put({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: {} } as KubeObject);
+    driven(d);
+    expect(attached(d)).toEqual([]);
+  });
+
   test("takes its time: the driver detaches it for 5 s, and attaches it for 5 s", () => {
     const d = drill();
     d.api.remove("pods", "default/old");

@@ -3,14 +3,14 @@ import { emptyOrderedMap, type Micros, mapDelete, mapGet, mapSet, type OrderedMa
 import type { ApiRequest, ApiResponse } from "../../machinery/api.ts";
 import { ATTACHMENTS, attachmentOf, NO_ATTACHER, type VolumeAttachment } from "../../machinery/attachments.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
-import { createRequest, deleteRequest, patchRequest } from "../../machinery/client/requests.ts";
+import { createRequest, deleteRequest, getRequest, patchRequest } from "../../machinery/client/requests.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import { isConditionTrue } from "../../machinery/conditions.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../machinery/kinds/index.ts";
 import { keyFor } from "../../machinery/meta.ts";
 import { isPodTerminal } from "../../machinery/pods.ts";
-import { isAlreadyExists, isNotFound, isSuccess } from "../../machinery/status.ts";
+import { isAlreadyExists, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../machinery/well-known.ts";
 import { type Controller, type ControllerTurn, DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
@@ -37,8 +37,11 @@ interface Wait {
 type State = OrderedMap<Wait>;
 type Turn = ControllerTurn<State, AttachDetachConfig>;
 
+/** The name of the node that it reads; null: it writes an attachment. */
+type Task = string | null;
+
 /** Keys are the names of volumes. */
-export const attachDetach: Controller<State, null, AttachDetachConfig> = {
+export const attachDetach: Controller<State, Task, AttachDetachConfig> = {
   name: "persistentvolume-attach-detach",
   // By default, every node can use every volume at once.
   isDisabledByDefault: true,
@@ -53,8 +56,9 @@ export const attachDetach: Controller<State, null, AttachDetachConfig> = {
   defaults: { unmountUs: 360_000_000, attachUs: 5_000_000, detachUs: 5_000_000 },
   initial: emptyOrderedMap(),
   observe,
-  sync,
-  answered(_turn, _key, _task, response: ApiResponse | null) {
+  sync: (turn, name) => sync(turn, name, null),
+  answered(turn, name, node, response) {
+    if (node !== null) return nodeRead(turn, name, node, response);
     if (isSuccess(response) || isNotFound(response) || isAlreadyExists(response)) return DONE;
     return retry(errorOf(response));
   },
@@ -66,8 +70,11 @@ function observe(turn: Turn, { resource, type, key, object, old }: InformerEvent
       turn.enqueue(key);
       return;
     case "persistentvolumeclaims": {
-      const { volumeName = "" } = (object as PersistentVolumeClaim).spec;
-      if (volumeName !== "") turn.enqueue(volumeName);
+      // A list may show another claim of this name.
+      for (const claim of [object, old ?? object]) {
+        const { volumeName = "" } = (claim as PersistentVolumeClaim).spec;
+        if (volumeName !== "") turn.enqueue(volumeName);
+      }
       return;
     }
     case "pods":
@@ -94,8 +101,12 @@ function volumesOf(turn: Turn, { metadata, spec }: Pod): readonly string[] {
   });
 }
 
-/** Detaches the volume from nodes that do not need it, and attaches it to one that does. One request at a time. */
-function sync(turn: Turn, name: string): Outcome<null> {
+/**
+ * Detaches the volume from nodes that do not need it, and attaches it to one that does. One request at a time.
+ *
+ * @param unmountedAt a node that has unmounted it, as the API has just confirmed
+ */
+function sync(turn: Turn, name: string, unmountedAt: string | null): Outcome<Task> {
   const volume = turn.view<PersistentVolume>("persistentvolumes").get("", name);
   const attachments = turn
     .view<VolumeAttachment>(ATTACHMENTS)
@@ -107,7 +118,11 @@ function sync(turn: Turn, name: string): Outcome<null> {
     // The driver attaches no disk that another node has.
     const isTaken = volume !== null && others.length > 0 && !isShared(volume);
     const request = nextRequest(turn, volume, attachment, wanted.includes(attachment.spec.nodeName), isTaken);
-    if (request !== null) return { kind: "call", request, task: null };
+    if (request === null) continue;
+    const { nodeName } = attachment.spec;
+    if (request.verb === "delete" && nodeName !== unmountedAt && seemsUnmounted(turn, volume, nodeName))
+      return { kind: "call", request: getRequest("nodes", "", nodeName), task: nodeName };
+    return { kind: "call", request, task: null };
   }
   const attached = attachments.map(({ spec }) => spec.nodeName);
   const next = wanted.find((node) => !attached.includes(node));
@@ -118,6 +133,20 @@ function sync(turn: Turn, name: string): Outcome<null> {
   }
   const attacher = (volume.spec as { readonly csi?: { readonly driver?: string } }).csi?.driver ?? NO_ATTACHER;
   return { kind: "call", request: createRequest(attachmentOf(name, next, attacher)), task: null };
+}
+
+/** Whether a volume is detached because the cache says that its node has unmounted it, and not by force. */
+function seemsUnmounted(turn: Turn, volume: PersistentVolume | null, nodeName: string): boolean {
+  const node = turn.view<Node>("nodes").get("", nodeName);
+  return node !== null && !isOutOfService(node) && !isInUse(node, volume);
+}
+
+/** The cache alone is not trusted with that (operation_generator.go, verifyVolumeIsSafeToDetach). */
+function nodeRead(turn: Turn, name: string, nodeName: string, response: ApiResponse | null): Outcome<Task> {
+  const node = objectOf<Node>(response);
+  if (node === null && !isNotFound(response)) return retry(errorOf(response));
+  const volume = turn.view<PersistentVolume>("persistentvolumes").get("", name);
+  return node !== null && isInUse(node, volume) ? retry("the volume is still in use") : sync(turn, name, nodeName);
 }
 
 /** What happens to an attachment: the driver attaches the disk, detaches it, or is told to detach it. Null: nothing yet. */

@@ -12,7 +12,7 @@ const NOT_FOUND = { kind: "status", status: { status: "Failure", reason: "NotFou
 
 /** A leading manager with one controller, whose informers see each write at once. */
 export class TermStory {
-  readonly #drill: ClusterDrill;
+  readonly drill: ClusterDrill;
   readonly #controller: string;
   readonly #settings: Loose;
   #objects = new Map<string, OrderedMap<Loose>>();
@@ -22,7 +22,7 @@ export class TermStory {
   #ids = 0;
 
   constructor(property: ClusterProperty, controller: string, settings: Loose = {}) {
-    this.#drill = new ClusterDrill(property, undefined, { [MANAGER]: { api: { calls: this.#calls } } });
+    this.drill = new ClusterDrill(property, undefined, { [MANAGER]: { api: { calls: this.#calls } } });
     this.#controller = controller;
     this.#settings = { [controller]: settings };
     this.#step();
@@ -30,17 +30,26 @@ export class TermStory {
 
   /** Objects are written. */
   put(...objects: readonly Loose[]): this {
+    for (const object of objects) this.putTogether(object);
+    return this;
+  }
+
+  /** Objects are written, and the informers show them in one step. */
+  putTogether(...objects: readonly Loose[]): this {
     for (const object of objects) {
-      this.#drill.put(object);
-      const versioned = withMeta(object, { resourceVersion: String(this.#drill.revision) });
+      this.drill.put(object);
+      const versioned = withMeta(object, { resourceVersion: String(this.drill.revision) });
       this.#change(object, (map) => mapSet(map, keyOf(object), versioned));
     }
+    this.#step();
     return this;
   }
 
   remove(object: Loose): this {
-    this.#drill.remove(object);
-    return this.#change(object, (map) => mapDelete(map, keyOf(object)));
+    this.drill.remove(object);
+    this.#change(object, (map) => mapDelete(map, keyOf(object)));
+    this.#step();
+    return this;
   }
 
   /** The version of an object that the informer shows. */
@@ -70,31 +79,42 @@ export class TermStory {
   /** Time passes, and the controller has no open request. */
   after(seconds: number): this {
     this.#calls = emptyOrderedMap();
-    for (let i = 0; i < seconds; i++) {
-      this.#drill.after(1);
-      this.#step();
-    }
+    this.#pass(seconds);
+    return this;
+  }
+
+  /** The answer to the last request takes some time. */
+  waits(seconds: number): this {
+    const answer = this.#answer;
+    this.#answer = null;
+    this.#pass(seconds);
+    this.#answer = answer;
     return this;
   }
 
   /** The first violation, without the name of the manager. */
   get violated(): string | null {
-    return this.#drill.violated?.slice(MANAGER.length + 1) ?? null;
+    return this.drill.violated?.slice(MANAGER.length + 1) ?? null;
+  }
+
+  #pass(seconds: number): void {
+    for (let i = 0; i < seconds; i++) {
+      this.drill.after(1);
+      this.#step();
+    }
   }
 
   #stored(resource: string, key: string): Loose {
     return mapGet(this.#objects.get(resource) ?? emptyOrderedMap(), key);
   }
 
-  #change({ apiVersion, kind }: Loose, change: (map: OrderedMap<Loose>) => OrderedMap<Loose>): this {
+  #change({ apiVersion, kind }: Loose, change: (map: OrderedMap<Loose>) => OrderedMap<Loose>): void {
     const { name } = resourceOfKind(apiVersion, kind);
     this.#objects = new Map(this.#objects).set(name, change(this.#objects.get(name) ?? emptyOrderedMap()));
-    this.#step();
-    return this;
   }
 
   #step(): void {
-    const { now, revision } = this.#drill;
+    const { now, revision } = this.drill;
     const informers = WATCHED.map((resource) => ({
       spec: { resource },
       objects: this.#objects.get(resource) ?? emptyOrderedMap(),
@@ -107,7 +127,7 @@ export class TermStory {
       slots: [{ name: this.#controller, started: true, queue: EMPTY_QUEUE, tasks: this.#calls }],
     };
     const input = this.#answer === null ? { kind: "timer" } : { kind: "receive", message: this.#answer };
-    this.#drill.step(MANAGER, state, { ...input, now } as Loose);
+    this.drill.step(MANAGER, state, { ...input, now } as Loose);
   }
 }
 
