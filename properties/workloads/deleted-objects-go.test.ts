@@ -35,3 +35,20 @@ test("a failed pod must not wait for the next one in a namespace that is being d
   const metadata = { deletionTimestamp: "2026-01-01T00:00:00Z" };
   expect(run.put(objectOf("Namespace", "default", { metadata })).after(60).pending).toMatch(/is being deleted/);
 });
+
+test("an owner may wait for a claim that a pod of somebody else uses", () => {
+  const deleted = (finalizer: string) => ({ deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: [finalizer] });
+  const set = objectOf("StatefulSet", "db", { metadata: deleted("foregroundDeletion") });
+  const owner = { apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: set.metadata.uid };
+  const metadata = {
+    ...deleted("kubernetes.io/pvc-protection"),
+    ownerReferences: [{ ...owner, blockOwnerDeletion: true }],
+  };
+  const user = podOf("db-0", {
+    node: "a",
+    spec: { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }] },
+  });
+  const run = new ClusterDrill(deletedObjectsGo).put(set).put(objectOf("PersistentVolumeClaim", "data", { metadata }));
+  expect(run.put(user).after(20).pending).toBeNull();
+  expect(run.remove(user).pending).toMatch(/^statefulsets default\/db is being deleted/);
+});

@@ -1,11 +1,12 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { Job, KubeObject, Namespace, Pod } from "../../models/machinery/kinds/index.ts";
+import type { Job, KubeObject, Namespace, PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
 import { CLAIM_PROTECTION_FINALIZER, JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, uidOf } from "../cluster/objects.ts";
 import { announcedEnding, JobFacts } from "./batch/job-facts.ts";
 import { awaits, blocks, FOREGROUND, hasInvalidOwner } from "./lifecycle/owners.ts";
+import { protectors } from "./lifecycle/storage.ts";
 
 /** Finalizers that the cluster's own controllers remove. */
 const OWN: readonly string[] = ["orphan", "foregroundDeletion", JOB_TRACKING_FINALIZER];
@@ -44,6 +45,10 @@ function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeOb
   if (finalizers.some((one) => !OWN.includes(one) && one !== CLAIM_PROTECTION_FINALIZER)) return true;
   if (object.kind === "Pod" && awaitsSuccessor(ledger, object as Pod)) return true;
   const holds = (other: KubeObject) => !path.includes(other) && isHeld(ledger, other, [...path, object]);
+  if (finalizers.includes(CLAIM_PROTECTION_FINALIZER)) {
+    const pods = [...ledger.all<Pod>("pods").values()].map((stored) => stored.object);
+    if (protectors(pods, object as PersistentVolumeClaim).some((pod) => holds(pod) || isKept(ledger, pod))) return true;
+  }
   if (object.kind === "Namespace") {
     const all = [...ledger.resources()].flatMap((resource) => [...ledger.all(resource).values()]);
     const contents = all.map((stored) => stored.object).filter(({ metadata }) => metadata.namespace === name);
@@ -53,6 +58,13 @@ function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeOb
   }
   const dependents = awaits(object, FOREGROUND) ? [...ledger.dependentsOf(uidOf(object))] : [];
   return dependents.some(({ object: one }) => blocks(one, uidOf(object)) && (hasInvalidOwner(one) || holds(one)));
+}
+
+/** Whether nobody has deleted a pod, its namespace or its controller. */
+function isKept(ledger: ClusterLedger, pod: Pod): boolean {
+  const namespace = ledger.get("namespaces", pod.metadata.namespace ?? "")?.object;
+  const controller = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object;
+  return [pod, namespace, controller].every((object) => object === undefined || !isDeleting(object));
 }
 
 /**

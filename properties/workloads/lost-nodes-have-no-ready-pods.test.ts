@@ -33,6 +33,17 @@ test("holds when a pod was not ready in between", () => {
   expect(later(marked.sees("pods", pod("True")))).toBeNull();
 });
 
+const marksNode = (run: ManagerStory) =>
+  run.sends({ verb: "update", resource: "nodes", namespace: "", name: "node-1", subresource: "status", object: {} });
+
+test("holds when a stale cache hides that a pod was marked, or that it was ready", () => {
+  const named = { namespace: "default", name: "a", subresource: "status" };
+  const marked = marksNode(story("True")).sends({ verb: "update", resource: "pods", ...named, object: pod("False") });
+  expect(later(renews(marked))).toBeNull();
+  expect(later(renews(marksNode(story("True").sees("pods", pod("False"))).sees("pods", pod("True"))))).toBeNull();
+  expect(later(renews(marksNode(marked)))).toMatch(/leaves pod default\/a ready/);
+});
+
 test("violated when a pod stays ready on an unknown node", () => {
   expect(later(renews(story("True")))).toBe(
     "controller-manager-1 leaves pod default/a ready on node-1, which it has seen as unknown for 60000 ms",

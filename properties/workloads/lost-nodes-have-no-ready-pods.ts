@@ -14,14 +14,17 @@ interface Lost {
   readonly sinceUs: Micros;
   /** Pods that have been ready there since, as far as the leader saw. A kubelet may make a marked pod ready again. */
   readonly pods: Set<Uid>;
-  /** The leader has tried to write the status of some pod of the node. */
-  asked: boolean;
 }
 
 /** A manager's observations since it became the leader. */
 interface Acting {
   readonly start: string;
   readonly lost: Map<string, Lost>;
+  /**
+   * By node: the pods that it saw ready when it made the node Unknown; none after it has tried to mark one. Its cache
+   * may show others as ready only later, and may not show for long that it has marked them.
+   */
+  readonly unmarked: Map<string, ReadonlySet<Uid>>;
 }
 
 /**
@@ -40,28 +43,30 @@ export const lostNodesHaveNoReadyPods: ClusterProperty = {
     calls.listen({
       called({ request }, process) {
         if (process.config.kind !== "controllerManager" || request.verb !== "update") return;
-        if (request.resource === "leases") look(context, process, acting);
-        if (request.resource !== "pods" || request.subresource !== "status") return;
-        const node = (request.object as Pod).spec.nodeName ?? "";
-        const lost = acting.get(process.id)?.lost.get(node);
-        if (lost !== undefined) lost.asked = true;
+        if (request.resource === "leases") look(context, process, actingOf(process, acting));
+        if (request.subresource !== "status") return;
+        if (request.resource === "nodes")
+          actingOf(process, acting).unmarked.set(request.name, readyOn(process, request.name));
+        if (request.resource === "pods")
+          actingOf(process, acting).unmarked.set((request.object as Pod).spec.nodeName ?? "", new Set());
       },
     });
     return calls.with();
   },
 };
 
-function look(context: ClusterContext, process: ClusterProcess, acting: Map<string, Acting>): void {
-  const api = apiOf(process.state);
-  if (api === null) return;
-  const start = `${process.incarnation} ${api.bootedAt}`;
+function actingOf(process: ClusterProcess, acting: Map<string, Acting>): Acting {
+  const start = `${process.incarnation} ${apiOf(process.state)?.bootedAt}`;
   let known = acting.get(process.id);
   if (known?.start !== start) {
-    known = { start, lost: new Map() };
+    known = { start, lost: new Map(), unmarked: new Map() };
     acting.set(process.id, known);
   }
+  return known;
+}
+
+function look(context: ClusterContext, process: ClusterProcess, { lost, unmarked }: Acting): void {
   const now = context.now();
-  const { lost } = known;
   const unknown = new Set<string>();
   let ready = false;
   eachCached<Node>(process, "nodes", (node) => {
@@ -75,22 +80,20 @@ function look(context: ClusterContext, process: ClusterProcess, acting: Map<stri
   for (const name of unknown) {
     const pods = readyOn(process, name);
     const before = lost.get(name);
-    if (before === undefined) lost.set(name, { sinceUs: now, pods, asked: false });
+    if (before === undefined) lost.set(name, { sinceUs: now, pods });
     else for (const uid of before.pods) if (!pods.has(uid)) before.pods.delete(uid);
   }
-  const late = new Set(
-    [...lost].filter(([, one]) => !one.asked && now - one.sinceUs > patienceUs).map(([name]) => name),
-  );
+  const late = new Set([...lost].filter(([, one]) => now - one.sinceUs > patienceUs).map(([name]) => name));
   if (late.size === 0) return;
   eachCached<Pod>(process, "pods", ({ metadata, spec, status }) => {
     const { nodeName = "" } = spec;
     if (!late.has(nodeName) || !isTrue(status?.conditions, "Ready")) return;
-    if (!lost.get(nodeName)!.pods.has(metadata.uid ?? "")) return;
+    const { uid = "" } = metadata;
+    if (!lost.get(nodeName)!.pods.has(uid) || unmarked.get(nodeName)?.has(uid) === false) return;
     context.violate(
       `${process.id} leaves pod ${joinKey(metadata.namespace, metadata.name)} ready on ${nodeName}, which it has seen as unknown for ${Math.round((now - lost.get(nodeName)!.sinceUs) / 1_000)} ms`,
-      { uid: metadata.uid },
+      { uid },
     );
-    lost.get(nodeName)!.asked = true;
     late.delete(nodeName);
   });
 }

@@ -16,7 +16,7 @@ import { readinessOf } from "./node-health.ts";
 import { CLAIMS, claimKeyOf, claimUidOf, scheduledUsers, VOLUMES } from "./storage.ts";
 import { taintsOf } from "./taint-changes.ts";
 import { eachTerm, type Term } from "./terms.ts";
-import { type Views, versionOf } from "./views.ts";
+import type { Views } from "./views.ts";
 
 const CONTROLLER = "persistentvolume-attach-detach";
 const RESOURCES = [ATTACHMENTS, CLAIMS, VOLUMES, "pods", "nodes"];
@@ -32,14 +32,14 @@ export const attachmentsFollowPods: ClusterProperty = {
     if (term.slot(CONTROLLER) === undefined) return;
     /** By attachment: since when no pod needs it, at the earliest. */
     const unneededSince = new Map<Uid, Micros>();
-    let hasChanged = false;
+    let [changes, lookedAt] = [0, 0];
     for (const resource of [ATTACHMENTS, CLAIMS, VOLUMES, "pods"])
       term.onSeen(resource, () => {
-        hasChanged = true;
+        changes++;
       });
     term.onStep(() => {
-      if (!hasChanged) return;
-      hasChanged = false;
+      if (changes === lookedAt) return;
+      lookedAt = changes;
       for (const attachment of term.views.all<VolumeAttachment>(ATTACHMENTS)) {
         const uid = uidOf(attachment);
         if (!isNeeded(term.views, attachment)) unneededSince.set(uid, unneededSince.get(uid) ?? term.nowUs);
@@ -47,7 +47,7 @@ export const attachmentsFollowPods: ClusterProperty = {
       }
     });
     term.judge(CONTROLLER, (request) => whyWrong(term, request, unneededSince));
-    expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term));
+    expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term, changes));
   }),
 };
 
@@ -106,14 +106,12 @@ function whyWrong(term: Term, request: ApiRequest, unneededSince: ReadonlyMap<Ui
   return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
 }
 
-function* dutiesOf(term: Term): Iterable<Duty> {
-  const { views, ledger } = term;
-  // Any pod may have needed the volume for a moment, after which the controller waits again.
-  const podsVersion = ledger.lastRevision("pods");
+/** @param version counts what the informers have shown. Any pod may need a volume for a moment, and a wait then begins again. */
+function* dutiesOf(term: Term, version: number): Iterable<Duty> {
+  const { views } = term;
   for (const attachment of views.all<VolumeAttachment>(ATTACHMENTS)) {
     const { attacher, nodeName, source } = attachment.spec;
     const name = source.persistentVolumeName;
-    const version = `${versionOf(attachment)} ${podsVersion}`;
     const driverUs = (setting: string) => (attacher === NO_ATTACHER ? 0 : term.setting(CONTROLLER, setting, 5_000_000));
     const what = `detached volume ${name} from ${nodeName}`;
     if (isDeleting(attachment)) yield { what, version, withinUs: driverUs("detachUs") };

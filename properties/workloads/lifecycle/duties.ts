@@ -12,6 +12,13 @@ export interface Duty {
   readonly withinUs?: Micros;
 }
 
+/** A duty that was found at each look since some time. */
+interface Open {
+  /** Infinity while the controller still waits for answers to earlier requests: its timers begin after those. */
+  sinceUs: Micros;
+  lateLooks: number;
+}
+
 /** The time between two looks at the duties of a controller. */
 const EVERY_US: Micros = 1_000_000;
 
@@ -31,9 +38,16 @@ export function expectInTime(
   if (term.slot(controller) === undefined) return;
   const violate = term.reporter();
   let lookedAt: Micros = Number.NEGATIVE_INFINITY;
-  let known = new Map<string, { readonly sinceUs: Micros; lateLooks: number }>();
+  let known = new Map<string, Open>();
+  let fresh: Open[] = [];
+  const beginWaiting = () => {
+    if (fresh.length === 0 || term.slot(controller)!.tasks.size > 0) return;
+    for (const duty of fresh) duty.sinceUs = term.awakeUs;
+    fresh = [];
+  };
   term.onStep(() => {
     const { awakeUs, views, ledger } = term;
+    beginWaiting();
     if (awakeUs - lookedAt < EVERY_US) return;
     lookedAt = awakeUs;
     if (term.slot(controller)?.started !== true) return;
@@ -42,8 +56,10 @@ export function expectInTime(
     for (const { what, version = "", withinUs = 0 } of duties()) {
       const id = `${what} ${version}`;
       if (known.has(id)) continue;
-      const duty = before.get(id) ?? { sinceUs: awakeUs, lateLooks: 0 };
+      const duty = before.get(id) ?? { sinceUs: Number.POSITIVE_INFINITY, lateLooks: 0 };
       known.set(id, duty);
+      if (!before.has(id)) fresh.push(duty);
+      beginWaiting();
       const waitedUs = awakeUs - Math.max(duty.sinceUs, term.failedAt(controller));
       const isFree = term.isIdle(controller) && resources.every((resource) => views.isCurrent(resource, ledger));
       duty.lateLooks = isFree && waitedUs >= withinUs ? duty.lateLooks + 1 : 0;

@@ -18,7 +18,8 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
     "kubernetes concepts, Nodes, Rate limits on eviction; Taints and Tolerations, Taint based Evictions; pkg/controller/nodelifecycle, processTaintBaseEviction, handleDisruption",
   monitor: eachTerm((term) => {
     const health = nodeHealthOf(term);
-    const whyTooSoon = partialDisruptionLimit(term, health);
+    const sizesOf = followZoneSizes(term, health);
+    const whyTooSoon = partialDisruptionLimit(term, health, sizesOf);
     term.judge(NODE_LIFECYCLE, (request, sync) => {
       const change = sync.isFirstRequest ? taintChangeOf(request, sync) : null;
       if (change === null) return null;
@@ -65,7 +66,7 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
           if (!health.mayBe(name, readiness === "False" ? "Unknown" : "False"))
             yield { ...duty, what: `replaced the taint ${wrong}:NoExecute of node ${name}` };
       }
-      if (isAnyReady) yield* taintsDue(term, health, nodes, departed);
+      if (isAnyReady) yield* taintsDue(term, health, nodes, departed, sizesOf);
     });
   }),
 };
@@ -81,8 +82,33 @@ function reducedIntervalOf(term: Term, size: number): Micros {
   return isLarge ? term.setting(NODE_LIFECYCLE, "secondaryEvictionIntervalUs", 100_000_000) : Number.POSITIVE_INFINITY;
 }
 
+/** The sizes that a zone may have had when it became partially disrupted, beside its present one. */
+type SizesOf = (zone: string) => readonly number[];
+
+/** The controller sets the rate of a zone only when its state changes, and not with its size (handleDisruption). */
+function followZoneSizes(term: Term, health: NodeHealth): SizesOf {
+  const members = new Map<string, Set<string>>();
+  const sizes = new Map<string, Set<number>>();
+  const groupOf = (node: Node | undefined) => (node !== undefined && isCounted(node) ? zoneOf(node) : null);
+  /** The members of a zone, which are about to change. */
+  const changing = (zone: string) => {
+    const names = members.get(zone) ?? new Set();
+    members.set(zone, names);
+    const lost = [...names].filter((name) => health.mayBe(name, "False", "Unknown", "none")).length;
+    if (lost > 2) sizes.set(zone, (sizes.get(zone) ?? new Set<number>()).add(names.size));
+    return names;
+  };
+  term.onSeen<Node>("nodes", (name, before, after) => {
+    const [from, to] = [groupOf(before), groupOf(after)];
+    if (from === to) return;
+    if (from !== null) changing(from).delete(name);
+    if (to !== null) changing(to).add(name);
+  });
+  return (zone) => [...(sizes.get(zone) ?? [])];
+}
+
 /** Returns a function that says why a node must not be tainted now, if its zone is certainly partially disrupted. */
-function partialDisruptionLimit(term: Term, health: NodeHealth): (node: Node) => string | null {
+function partialDisruptionLimit(term: Term, health: NodeHealth, sizesOf: SizesOf): (node: Node) => string | null {
   const last = new Map<string, { readonly name: string; readonly atUs: Micros; readonly changes: number }>();
   return (node) => {
     const { name } = node.metadata;
@@ -91,7 +117,7 @@ function partialDisruptionLimit(term: Term, health: NodeHealth): (node: Node) =>
     const lost = peers.filter(({ metadata }) => health.isLost(metadata.name)).length;
     const hasReady = peers.some(({ metadata }) => !health.mayBe(metadata.name, "False", "Unknown", "none"));
     if (!health.knowsZones(name) || !hasReady || !isPartial(term, lost, peers.length)) return null;
-    const intervalUs = reducedIntervalOf(term, peers.length);
+    const intervalUs = reducedIntervalOf(term, Math.max(peers.length, ...sizesOf(zone)));
     const before = last.get(zone);
     last.set(zone, { name, atUs: term.nowUs, changes: health.changes });
     const state = `${lost} of the ${peers.length} nodes of its zone are not ready`;
@@ -108,6 +134,7 @@ function* taintsDue(
   health: NodeHealth,
   nodes: readonly Node[],
   departed: ReadonlyMap<string, number>,
+  sizesOf: SizesOf,
 ): Iterable<Duty> {
   const isLost = (node: Node) => readinessOf(node) === "False" || readinessOf(node) === "Unknown";
   const waiting = nodes.filter((node) => isLost(node) && !taintsOf(node).some(evicts));
@@ -116,7 +143,8 @@ function* taintsDue(
     const peers = members.filter(isCounted);
     const lost = peers.filter((node) => readinessOf(node) !== "True").length;
     const normalUs = term.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
-    const intervalUs = isPartial(term, lost, peers.length) ? reducedIntervalOf(term, peers.length) : normalUs;
+    const reducedUs = reducedIntervalOf(term, Math.min(peers.length, ...sizesOf(zone)));
+    const intervalUs = isPartial(term, lost, peers.length) ? reducedUs : normalUs;
     const names = waiting.filter((node) => members.includes(node)).map(({ metadata }) => metadata.name);
     // Each deleted node uses up a turn (RateLimitedTimedQueue.Try), and so does one that a stale cache shows untainted.
     const turns = 2 + (departed.get(zone) ?? 0) + members.filter((node) => taintsOf(node).some(evicts)).length;

@@ -27,12 +27,12 @@ export const garbageGoesAtOnce: ClusterProperty = {
   source:
     "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/graph_builder.go, processGraphChanges",
   monitor: eachTerm((term) => {
-    /** By owner: what the informers showed when its foreground deletion began. */
+    /** By owner: what the informers showed before the list or the events in which its foreground deletion began. */
     const waiting = new Map<Uid, Views>();
     for (const resource of COLLECTED)
       term.onSeen(resource, (_key, before, after) => {
         const isWaiting = after !== undefined && awaits(after, FOREGROUND);
-        if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), term.views);
+        if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), term.earlierViews);
         else if (!isWaiting && before !== undefined) waiting.delete(uidOf(before));
       });
     expectInTime(term, GARBAGE_COLLECTOR, COLLECTED, function* () {

@@ -109,6 +109,12 @@ export class NodeHealth {
     return !this.#isRecent(this.#regroupedAt) && this.#nodes.get(name)?.hasMoved === false;
   }
 
+  /** Whether the controller's last look has certainly found no ready node among those that it has now. */
+  isFullDisruption(): boolean {
+    const counted = this.#term.views.all<Node>("nodes").filter(isCounted);
+    return counted.length > 0 && counted.every(({ metadata }) => this.isLost(metadata.name));
+  }
+
   /** Whether the controller may take all zones to be without a ready node. */
   mayBeFullDisruption(): boolean {
     const counted = this.#term.views.all<Node>("nodes").filter(isCounted);

@@ -106,6 +106,17 @@ describe("eviction-taints-follow-readiness", () => {
     expect(setsTaints(story("True", "True"), first, [UNREACHABLE])).toMatch(/its Ready condition is True/);
   });
 
+  test("a zone keeps the rate of the size at which it became partially disrupted", () => {
+    const settings = { ...QUICK, largeClusterThreshold: 4, secondaryEvictionIntervalUs: 3_000_000 };
+    const nodes = ["Unknown", "Unknown", "Unknown", "True"].map((state, i) => nodeOf(`n${i}`, state));
+    const small = () => new TermStory(evictionTaintsFollowReadiness, CONTROLLER, settings).put(...nodes);
+    const fifth = nodeOf("n4", "True");
+    expect(setsTaints(small().put(fifth).after(3).remove(fifth).after(3), first, [UNREACHABLE])).toBeNull();
+    expect(small().after(3).put(fifth).after(20).violated).toBeNull();
+    const large = new TermStory(evictionTaintsFollowReadiness, CONTROLLER, settings).put(fifth, ...nodes.toReversed());
+    expect(large.after(20).violated).toMatch(/^has not tainted any/);
+  });
+
   test("a node counts as lost as soon as the controller makes it Unknown", () => {
     const run = () => story("Unknown", "Unknown", "True", "True");
     const third = nodeOf("n2", "Unknown");

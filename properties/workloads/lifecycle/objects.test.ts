@@ -73,6 +73,14 @@ test("garbage-goes-at-once is violated when the collector rests before its work 
   expect(rests(deleting(owner, "foregroundDeletion"))).toMatch(/^has not ended the foreground deletion/);
 });
 
+test("garbage-goes-at-once lets a dependent stay that one list shows together with its waiting owner", () => {
+  const blocker = deleting(withMeta(dependent(true), { name: "blocker", uid: "blocker" }), "example.com/hold");
+  const waiting = deleting(owner, "foregroundDeletion");
+  const story = () => new TermStory(garbageGoesAtOnce, "garbage-collector").put(blocker);
+  expect(story().putTogether(waiting, dependent(false)).after(3).violated).toBeNull();
+  expect(story().put(dependent(false), waiting).after(3).violated).toMatch(/^has not collected/);
+});
+
 describe("namespaces-empty-in-order", () => {
   const namespace = deleting(
     objectOf("Namespace", "team", { spec: { finalizers: ["kubernetes"] }, status: { phase: "Terminating" } }),

@@ -91,6 +91,12 @@ describe("attachments-follow-pods", () => {
     expect(detaches("True", 20)).toMatch(/may still have it mounted/);
   });
 
+  test("the driver's time counts from the answer to a request that was open", () => {
+    const run = story(nodeOf("a", "True"), attachment).asks("delete", attachment);
+    expect(run.put(deleting(attachment, "driver")).waits(4).after(5).violated).toBeNull();
+    expect(run.after(3).violated).toMatch(/^has not detached/);
+  });
+
   test("violated when a disk does not follow its pod", () => {
     expect(story(nodeOf("a", "True"), user, attachment).after(3).violated).toBeNull();
     expect(story(nodeOf("a", "True"), user).after(3).violated).toMatch(/^has not attached volume of-2Gi to a/);

@@ -31,6 +31,8 @@ interface Watcher {
 export class Term {
   readonly ledger: ClusterLedger;
   views = new Views([]);
+  /** What the informers showed before their last change. */
+  earlierViews = this.views;
   nowUs: Micros;
   /** Like {@link nowUs}, but it stands still while the process is paused. Delays are measured by it. */
   awakeUs: Micros = 0;
@@ -121,6 +123,7 @@ export class Term {
 
   #look(views: Views): void {
     const old = this.views;
+    this.earlierViews = old;
     this.views = views;
     for (const [at, { spec, objects }] of views.informers.entries()) {
       const known = old.informers[at]?.objects ?? emptyOrderedMap<KubeObject>();
