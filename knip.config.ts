@@ -24,7 +24,7 @@ export default {
     "test/fixtures/postgres/server.mjs",
     "src/sandbox/node/{addon-thread.ts,realm/*}",
     "src/web/{app/{main,check,history}.tsx,play/app/{main.tsx,remote.ts}}",
-    "bench/{bench.mjs,main.ts}",
+    "bench/{bench.mjs,main.ts,throughput-worker.mjs}",
     "test/fixtures/{*,mutation/simulation}.ts",
     "upstream/**/record.ts",
   ],

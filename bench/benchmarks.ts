@@ -87,6 +87,10 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       return bugFinding();
     },
   },
+  throughput: {
+    flags: [],
+    measure: async () => (await import("./throughput.ts")).throughput(),
+  },
   check: {
     flags: [],
     async measure() {

@@ -1,14 +1,12 @@
 /** The CPU time that this checkout and the last release need to find the same seeded bugs, both without hints. */
-import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { spawnSync } from "node:child_process";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import type { BugsResult } from "../src/harness/result.ts";
 import { PROJECT_ROOT } from "../src/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
-
-const RELEASE = "366bd7d";
+import { RELEASE, withRelease } from "./release.ts";
 
 /** Of the 87 bugs up to N45 for which the release needed over 5 s with seed 5: every third by id, and the last. */
 const SAMPLE: readonly string[] = [
@@ -23,10 +21,9 @@ const SECONDS_MAX = Number(process.env["SEATRIAL_BENCH_SECONDS"] ?? 60);
 /** Shorter searches count as this long, so that a bug which the first run finds does not decide a geometric mean. */
 const SECONDS_MIN = 0.1;
 
-export function bugFinding(): readonly Omit<Figure, "ratio">[] {
-  const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  try {
-    installRelease(scratch);
+export function bugFinding(): Promise<readonly Omit<Figure, "ratio">[]> {
+  return withRelease((scratch) => {
+    removeHints(scratch);
     const before: number[] = [];
     const now: number[] = [];
     for (const seed of SEEDS) {
@@ -40,17 +37,11 @@ export function bugFinding(): readonly Omit<Figure, "ratio">[] {
       figureOf("bug-finding", now),
       { name: "bug-finding speedup", value: speedup, unit: "times", note },
     ];
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  });
 }
 
 /** The release has no `--no-hints`, so its files lose their hints. */
-function installRelease(directory: string): void {
-  const archive = join(directory, "release.tar");
-  execFileSync("git", ["archive", "--output", archive, RELEASE], { cwd: PROJECT_ROOT });
-  execFileSync("tar", ["-xf", archive], { cwd: directory });
-  execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: directory });
+function removeHints(directory: string): void {
   for (const id of SAMPLE) {
     const file = join(directory, "scenarios", "bugs", `${id}.yaml`);
     const { focus: _focus, properties: _properties, profile: _profile, ...bug } = parse(readFileSync(file, "utf8"));

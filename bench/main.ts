@@ -10,8 +10,8 @@ const CHILD = "SEATRIAL_BENCHMARK";
 /** Figures that another benchmark measures as well. */
 const ALIASES: Readonly<Record<string, string>> = { acceleration: "raft-simulate" };
 
-/** It takes over an hour, so it runs only if it is named. */
-const ON_REQUEST = "bug-finding";
+/** These install the last release and take long, so they run only if they are named. */
+const ON_REQUEST = ["bug-finding", "throughput"];
 
 async function main(): Promise<void> {
   const child = process.env[CHILD];
@@ -25,7 +25,7 @@ async function main(): Promise<void> {
       "Measures seatrial. Each benchmark runs in its own process, which also measures the floor: an event loop that only\n" +
         "pops and pushes a heap of 200 pending events and draws one random number. Rates are shown with their ratio to it.",
     )
-    .argument("[name...]", `which: ${names.join(", ")}; by default all but ${ON_REQUEST}`)
+    .argument("[name...]", `which: ${names.join(", ")}; by default all but ${ON_REQUEST.join(" and ")}`)
     .option("--json <file>", "write the figures there too")
     .parse();
   const wanted = new Set(command.args.map((name) => ALIASES[name] ?? name));
@@ -33,7 +33,7 @@ async function main(): Promise<void> {
     if (!(name in BENCHMARKS)) command.error(`no benchmark ${name}; there are ${names.join(", ")}`, { exitCode: 2 });
   const figures: Figure[] = [];
   for (const name of Object.keys(BENCHMARKS)) {
-    if (wanted.size > 0 ? !wanted.has(name) : name === ON_REQUEST) continue;
+    if (wanted.size > 0 ? !wanted.has(name) : ON_REQUEST.includes(name)) continue;
     for (const figure of inProcessOfItsOwn(name)) {
       figures.push(figure);
       print(figure);

@@ -1,0 +1,43 @@
+// Runs generated scenarios with the code of one version of seatrial, for throughput.ts. Each message names a CPU time;
+// the worker runs until it has used that much in all, and answers with its totals.
+import { join } from "node:path";
+import process from "node:process";
+import { pathToFileURL } from "node:url";
+
+const [checkout, hooks, suiteName] = process.argv.slice(2);
+const load = (file) => import(pathToFileURL(join(checkout, file)).href);
+
+(await load(hooks)).acceptOwnSources();
+const { scenarioOf } = await load("src/harness/campaign.ts");
+const { runScenario } = await load("src/harness/run.ts");
+const suite = Object.values(await load(`src/suites/${suiteName}/suite.ts`)).find(({ name }) => name === suiteName);
+
+/** The operations of the current run that succeeded. One that repeats its request (`op3.1`) counts once. */
+const completed = new Set();
+const counter = {
+  id: "bench/completed-operations",
+  kind: "always",
+  monitor: () => ({
+    onReply(_process, id, response) {
+      if (response.kind === "done" && /^op\d/.test(id)) completed.add(id.split(".")[0]);
+    },
+  }),
+};
+const counting = { ...suite, properties: [...suite.properties, counter] };
+const plan = { seed: 1, profile: suite.profiles.quick };
+const totals = { runs: 0, events: 0, operations: 0, faults: 0, seconds: 0 };
+const start = process.cpuUsage();
+
+process.on("message", (seconds) => {
+  while (totals.seconds < seconds) {
+    completed.clear();
+    const { verdict, events, struck } = runScenario(counting, scenarioOf(suite, plan, totals.runs++));
+    const { user, system } = process.cpuUsage(start);
+    totals.seconds = (user + system) / 1e6;
+    totals.events += events;
+    if (verdict.kind === "unknown") continue;
+    totals.operations += completed.size;
+    for (const count of Object.values(struck)) totals.faults += count;
+  }
+  process.send(totals);
+});

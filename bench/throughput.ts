@@ -1,0 +1,75 @@
+/** The checked operations and faults per CPU second of this checkout and of the last release. */
+import { type ChildProcess, fork } from "node:child_process";
+import { join } from "node:path";
+import { PROJECT_ROOT } from "../src/loader/project.ts";
+import type { Figure } from "./benchmarks.ts";
+import { RELEASE, withRelease } from "./release.ts";
+
+const SUITE = process.env["SEATRIAL_BENCH_SUITE"] ?? "control-plane";
+const SECONDS = Number(process.env["SEATRIAL_BENCH_SECONDS"] ?? 120);
+
+/** The two versions take turns of this CPU time, so that a change in the machine's load affects both alike. */
+const TURN_SECONDS = 2;
+
+/** The sums of a worker's runs. */
+interface Totals {
+  readonly runs: number;
+  readonly events: number;
+  /** Operations of the workload that kubectl completed. Those that failed, or were never reached, do not count. */
+  readonly operations: number;
+  /** Faults that were injected. Those that found no target, or whose point was never reached, do not count. */
+  readonly faults: number;
+  /** The CPU time of all threads, from the generation of the first scenario on. */
+  readonly seconds: number;
+}
+
+export function throughput(): Promise<readonly Omit<Figure, "ratio">[]> {
+  return withRelease(async (release) => {
+    const ofRelease = startWorker(release, "src/cli/typescript.mjs");
+    const ofCheckout = startWorker(PROJECT_ROOT, "src/loader/hooks/typescript.mjs");
+    try {
+      for (let seconds = TURN_SECONDS; ; seconds += TURN_SECONDS) {
+        const before = await runUntil(ofRelease, seconds);
+        const now = await runUntil(ofCheckout, seconds);
+        if (seconds < SECONDS) continue;
+        const note = `${SUITE}, profile quick, ${seconds} CPU s each`;
+        return [
+          figureOf(`throughput ${RELEASE}`, before),
+          figureOf("throughput", now),
+          { name: "throughput speedup", value: rateOf(now) / rateOf(before), unit: "times", note },
+        ];
+      }
+    } finally {
+      ofRelease.kill();
+      ofCheckout.kill();
+    }
+  });
+}
+
+/** @param hooks the module of that version which lets Node read its TypeScript */
+function startWorker(checkout: string, hooks: string): ChildProcess {
+  return fork(join(PROJECT_ROOT, "bench", "throughput-worker.mjs"), [checkout, hooks, SUITE], { cwd: checkout });
+}
+
+function runUntil(worker: ChildProcess, seconds: number): Promise<Totals> {
+  return new Promise((resolve, reject) => {
+    const fail = () => reject(new Error(`a worker ended with status ${worker.exitCode}`));
+    worker.once("exit", fail);
+    worker.once("message", (totals) => {
+      worker.off("exit", fail);
+      resolve(totals as Totals);
+    });
+    worker.send(seconds, (error) => error !== null && fail());
+  });
+}
+
+function rateOf({ operations, faults, seconds }: Totals): number {
+  return (operations + faults) / seconds;
+}
+
+function figureOf(name: string, totals: Totals): Omit<Figure, "ratio"> {
+  const { runs, operations, faults, events } = totals;
+  const mean = (sum: number) => (sum / runs).toFixed(1);
+  const note = `${runs} runs of ${mean(operations)} operations, ${mean(faults)} faults and ${Math.round(events / runs)} events`;
+  return { name, value: rateOf(totals), unit: "per CPU s", note };
+}
