@@ -1,6 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Lease, Pod } from "../../models/machinery/kinds/index.ts";
-import type { ClusterLedger } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { conditionOf, microsOf } from "../cluster/objects.ts";
 
 const LEASE = "kube-system/kube-controller-manager";
@@ -28,4 +28,29 @@ export function isReadyInTheFuture(ledger: ClusterLedger, now: Micros, pod: Pod)
   if (status !== "True" || lastTransitionTime === undefined) return false;
   const wall = calendarOfTheLeader(ledger, now);
   return wall !== null && microsOf(lastTransitionTime) > wall + BEHIND_US;
+}
+
+/**
+ * A controller turns the time at which a pod becomes available into a monotonic timer. If its calendar clock was far
+ * behind then, the timer stays late after the clock is set right (FindMinNextPodAvailabilityCheck).
+ */
+export class LateTimers {
+  /** The last large jump forward of the present leader's clock: when it was seen, and the time that it left. */
+  #jump: { readonly atUs: Micros; readonly from: Micros } | null = null;
+
+  constructor(ledger: ClusterLedger) {
+    ledger.on<Lease>("leases", ({ key, before, after, atUs }) => {
+      if (key !== LEASE) return;
+      const [from, to] = [before?.spec?.renewTime, after?.spec?.renewTime];
+      if (before?.spec?.holderIdentity !== after?.spec?.holderIdentity) this.#jump = null;
+      else if (from && to && microsOf(to) > microsOf(from) + BEHIND_US) this.#jump = { atUs, from: microsOf(from) };
+    });
+  }
+
+  /** Whether a pod was ready in the leader's future before the jump, and its workload has not been written since. */
+  holdsBack(workload: Stored, pod: Pod): boolean {
+    if (this.#jump === null || workload.atUs > this.#jump.atUs) return false;
+    const { status, lastTransitionTime = "" } = conditionOf(pod.status?.conditions, "Ready") ?? {};
+    return status === "True" && microsOf(lastTransitionTime) > this.#jump.from + BEHIND_US;
+  }
 }

@@ -17,10 +17,10 @@ import { type CallLedger, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf, templateOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isActive, isDeleting, same, uidOf } from "../cluster/objects.ts";
+import { controllerOf, isActive, isDeleting, isReady, isTerminal, same, uidOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
 import { sharedByRun } from "../cluster/shared.ts";
-import { isReadyInTheFuture } from "./clocks.ts";
+import { isReadyInTheFuture, LateTimers } from "./clocks.ts";
 import { isNameTaken } from "./names.ts";
 import { Placement } from "./placement.ts";
 import { Preemptions } from "./preemptions.ts";
@@ -35,6 +35,7 @@ export class Exemptions {
   readonly #placement: Placement;
   readonly #preemptions: Preemptions;
   readonly #refusals: Refusals;
+  readonly #lateTimers: LateTimers;
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -44,6 +45,7 @@ export class Exemptions {
     this.#placement = new Placement(this.ledger);
     this.#preemptions = new Preemptions(this.ledger);
     this.#refusals = new Refusals(context);
+    this.#lateTimers = new LateTimers(this.ledger);
   }
 
   /**
@@ -74,6 +76,19 @@ export class Exemptions {
     return this.#placement.obstacleOf(pod) ?? this.ofPreemption(pod);
   }
 
+  /**
+   * Why the successors of a daemon pod that has ended will end, too: their program does, or their template names a
+   * node whose kubelet rejects them. The DaemonSet replaces each after a backoff.
+   */
+  ofEnded(pod: Pod): Reason | null {
+    const owner = isTerminal(pod) ? this.ledger.byUid(controllerOf(pod)?.uid ?? "") : undefined;
+    if (owner?.resource !== "daemonsets") return null;
+    const { spec } = (owner.object as DaemonSet).spec.template;
+    if (this.#programs.neverReady(spec)) return "program";
+    if (!spec.nodeName || pod.status?.containerStatuses?.some(({ containerID }) => containerID)) return null;
+    return this.#placement.obstacleOf({ ...pod, spec: { ...pod.spec, nodeName: "" }, status: {} });
+  }
+
   /** Why the next pod of a workload would be exempt. This ignores what admission and its controller add to it. */
   ofTemplate({ object }: Stored): Reason | null {
     const { metadata, spec } = (object as ReplicaSet).spec.template;
@@ -87,9 +102,11 @@ export class Exemptions {
   }
 
   /** Why a ready pod need not count as available for its workload. */
-  ofAvailability({ object }: Stored, pod: Pod): Reason | null {
+  ofAvailability(workload: Stored, pod: Pod): Reason | null {
+    const { object } = workload;
     const { minReadySeconds = 0 } = (object as ReplicaSet).spec;
     if (minReadySeconds > 0 && isReadyInTheFuture(this.ledger, this.#context.now(), pod)) return "clock";
+    if (minReadySeconds > 0 && this.#lateTimers.holdsBack(workload, pod)) return "clock";
     return this.ofPreemption(object);
   }
 
@@ -111,7 +128,7 @@ export class Exemptions {
     if (workload.resource === "deployments") return this.#ofDeployment(workload as Stored<Deployment>);
     let found: Reason | null = null;
     for (const { object: pod } of this.ledger.podsOf(uidOf(workload.object))) {
-      const reason = this.ofPod(pod) ?? this.ofAvailability(workload, pod);
+      const reason = this.ofPod(pod) ?? this.ofEnded(pod) ?? this.ofAvailability(workload, pod);
       if (reason !== "program") found ??= reason;
       else if (!this.#mustReplace(workload, pod)) return reason;
     }
@@ -136,9 +153,16 @@ export class Exemptions {
     if (updateStrategy?.type === "OnDelete" || this.#programs.neverReady(template.spec)) return false;
     if (resource === "daemonsets") return true;
     const { spec } = object as StatefulSet;
-    const ordinal = Number(pod.metadata.name.slice(object.metadata.name.length + 1));
+    const indexOf = ({ metadata }: Pod) =>
+      Number(metadata.name.slice(object.metadata.name.length + 1)) - (spec.ordinals?.start ?? 0);
+    const isStuck = (one: Pod) =>
+      (indexOf(one) < 0 || indexOf(one) >= (spec.replicas ?? 1)) && !isDeleting(one) && !isReady(one);
+    // No update replaces a surplus pod, and an ordered set removes none while two are not ready (processCondemned).
+    if (spec.podManagementPolicy !== "Parallel" && isStuck(pod))
+      if (this.ledger.podsOf(uidOf(object)).some((other) => other.object !== pod && isStuck(other.object)))
+        return false;
     const partition = spec.updateStrategy?.rollingUpdate?.partition ?? 0;
-    return partition === 0 || ordinal - (spec.ordinals?.start ?? 0) >= partition;
+    return partition === 0 || indexOf(pod) >= partition;
   }
 
   #setsOf({ object }: Stored): readonly Stored<ReplicaSet>[] {
