@@ -1,16 +1,14 @@
 // The thread of `addons.ts`.
 import { createRequire } from "node:module";
 import { dirname, sep } from "node:path";
-import { type MessagePort, workerData } from "node:worker_threads";
+import { answerCalls } from "./blocking-thread.ts";
 
-interface Call {
+export interface Call {
   readonly file: string;
   readonly name: string;
   readonly args: readonly unknown[];
   readonly hasCallback: boolean;
 }
-
-const { port, done } = workerData as { port: MessagePort; done: Int32Array };
 
 /** The package itself knows best where its addon is. */
 function addonOf(file: string): Record<string, (...args: unknown[]) => unknown> | undefined {
@@ -41,8 +39,4 @@ async function answer({ file, name, args, hasCallback }: Call): Promise<object> 
   });
 }
 
-port.on("message", async (call: Call) => {
-  port.postMessage(await answer(call).catch((error) => ({ error: String(error?.message ?? error) })));
-  Atomics.store(done, 0, 1);
-  Atomics.notify(done, 0);
-});
+answerCalls((call: Call) => answer(call).catch((error) => ({ error: String(error?.message ?? error) })));

@@ -1,7 +1,7 @@
 // The engine that drives an installed Postgres, as the thread of a simulation sees it.
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { BlockingThread } from "../../node/blocking-thread.ts";
 import { compileScript } from "../../node/bundle.ts";
 import { cacheFor } from "../../node/modules/cache.ts";
 import type { Resident } from "../../node/resident.ts";
@@ -14,27 +14,11 @@ const cachePathOf = cacheFor(new URL("..", import.meta.url));
 /** The thread gives up much earlier, unless it has died. */
 const CALL_LIMIT_MS = 600_000;
 
-let thread: { readonly port: MessagePort; readonly replies: Int32Array } | null = null;
-
-function startThread(): NonNullable<typeof thread> {
-  const { port1, port2: port } = new MessageChannel();
-  const replies = new Int32Array(new SharedArrayBuffer(4));
-  const script = compileScript("../postgres/native/thread", ["", ""]);
-  new Worker(script, { execArgv: [], workerData: { port, replies }, transferList: [port] }).unref();
-  return { port: port1, replies };
-}
+const thread = new BlockingThread<Call, Reply>(() => compileScript("../postgres/native/thread", ["", ""]));
 
 function callThread(call: Call): string {
-  thread ??= startThread();
-  const { port, replies } = thread;
-  const before = Atomics.load(replies, 0);
-  port.postMessage(call);
-  while (Atomics.load(replies, 0) === before)
-    if (Atomics.wait(replies, 0, before, CALL_LIMIT_MS) === "timed-out") {
-      thread = null;
-      throw new Error("the thread that drives Postgres does not answer");
-    }
-  const reply = receiveMessageOnPort(port)!.message as Reply;
+  const reply = thread.call(call, CALL_LIMIT_MS);
+  if (reply === null) throw new Error("the thread that drives Postgres does not answer");
   if ("error" in reply) throw new Error(reply.error);
   return reply.result;
 }

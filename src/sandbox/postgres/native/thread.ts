@@ -1,5 +1,5 @@
 // The thread that owns our servers and their sockets. A simulation is synchronous, so it waits for this thread.
-import { type MessagePort, workerData } from "node:worker_threads";
+import { answerCalls } from "../../node/blocking-thread.ts";
 import { gapName } from "../gaps.ts";
 import type { Installation } from "./binaries.ts";
 import type { Clock, Event, Outcome } from "./calls.ts";
@@ -68,9 +68,4 @@ async function perform(call: Call): Promise<Reply> {
   }
 }
 
-const { port, replies } = workerData as { readonly port: MessagePort; readonly replies: Int32Array };
-port.on("message", async (call: Call) => {
-  port.postMessage(await perform(call));
-  Atomics.add(replies, 0, 1);
-  Atomics.notify(replies, 0);
-});
+answerCalls(perform);
