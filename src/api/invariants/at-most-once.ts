@@ -2,7 +2,7 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../checkers/property.ts";
 import { truncate } from "../../narration/text.ts";
 import { always, type ConditionArguments } from "../properties.ts";
-import { guardFunction, type InvariantOptions, identityOf, itemsOf, mistake, nameIn } from "./functions.ts";
+import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn, propertyMistake } from "./functions.ts";
 
 /**
  * A safety property: nothing is in a list twice, such as a payment, a mail, or a number that clients were given.
@@ -31,7 +31,8 @@ export function atMostOnce<T extends MachineTypes>(
         if (items.length > 0) context.reach();
         const found = new Set<string>();
         for (const item of items) {
-          if (item === undefined) throw mistake(name, "an item of its list is undefined: filter out what is no effect");
+          if (item === undefined)
+            throw propertyMistake(name, "an item of its list is undefined: filter out what is no effect");
           const identity = identityOf(item);
           if (found.has(identity)) return `${truncate(identity, 120)} has happened twice`;
           found.add(identity);

@@ -20,14 +20,14 @@ export interface InvariantOptions {
 export function nameIn(options: InvariantOptions, otherwise: string, others: readonly string[] = []): string {
   const known = ["name", ...others];
   if (!isObject(options) || Object.keys(options).some((key) => !known.includes(key)))
-    throw mistake(otherwise, `expected the options { ${known.join(", ")} }, not ${quoteValue(options)}`);
+    throw propertyMistake(otherwise, `expected the options { ${known.join(", ")} }, not ${quoteValue(options)}`);
   const { name = otherwise } = options;
-  if (typeof name !== "string") throw mistake(otherwise, `name: expected a string, not ${quoteValue(name)}`);
+  if (typeof name !== "string") throw propertyMistake(otherwise, `name: expected a string, not ${quoteValue(name)}`);
   return name;
 }
 
 /** A mistake in what a user has given to the property of this name. */
-export function mistake(name: string, message: string): ConditionError {
+export function propertyMistake(name: string, message: string): ConditionError {
   return new ConditionError(printable(`${JSON.stringify(name)}: ${message}`));
 }
 
@@ -41,11 +41,12 @@ export function guardFunction<Args extends readonly unknown[], Result>(
   expected: string,
   read: (...args: Args) => Result,
 ): (...args: Args) => Result {
-  if (typeof read !== "function") throw mistake(name, `expected ${expected}, not ${quoteValue(read)}`);
+  if (typeof read !== "function") throw propertyMistake(name, `expected ${expected}, not ${quoteValue(read)}`);
   checkCondition(name, read);
   return (...args) => {
     const result = evaluateCondition(name, read, args);
-    if (result instanceof FailedAssertion) throw mistake(name, `an assertion fails in its function: ${result.message}`);
+    if (result instanceof FailedAssertion)
+      throw propertyMistake(name, `an assertion fails in its function: ${result.message}`);
     return result as Result;
   };
 }
@@ -53,7 +54,7 @@ export function guardFunction<Args extends readonly unknown[], Result>(
 /** The items of a list, a set or another iterable. Throws ConditionError for any other value, strings included. */
 export function itemsOf(name: string, value: unknown): readonly unknown[] {
   if (typeof value === "object" && value !== null && Symbol.iterator in value) return [...(value as Iterable<unknown>)];
-  throw mistake(name, `expected its function to return a list, not ${quoteValue(value)}`);
+  throw propertyMistake(name, `expected its function to return a list, not ${quoteValue(value)}`);
 }
 
 /** JSON that is the same for equal values. The order of fields, and that in a Map or a Set, does not matter. */

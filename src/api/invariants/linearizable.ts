@@ -6,7 +6,7 @@ import type { Evidence, MonitorContext, Property } from "../../checkers/property
 import { quoteValue } from "../../narration/text.ts";
 import { isProgramConfig } from "../../sandbox/node/machine.ts";
 import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
-import { guardFunction, type InvariantOptions, mistake, nameIn } from "./functions.ts";
+import { guardFunction, type InvariantOptions, nameIn, propertyMistake } from "./functions.ts";
 import { type Attempt, type Model, modelOfAttempts, normalizeOperation, type OperationFor } from "./models.ts";
 
 /** The options of {@link linearizable}. */
@@ -52,7 +52,7 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
   const name = nameIn(options, "linearizable", ["isUnknown", "stepsMax"]);
   const { stepsMax = STEPS_MAX } = options;
   if (!Number.isInteger(stepsMax) || stepsMax < 1)
-    throw mistake(name, `stepsMax: expected an integer above 0, not ${quoteValue(stepsMax)}`);
+    throw propertyMistake(name, `stepsMax: expected an integer above 0, not ${quoteValue(stepsMax)}`);
   const ofAttempts = modelOfAttempts(name, model);
   const expected = "a function that gives the operation of a call, or { operation: FUNCTION }";
   const entriesOf =
@@ -63,12 +63,12 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
         )
       : operationsOf<T, Given>(guardFunction(name, expected, operationOf?.operation));
   if (typeof operationOf !== "function" && options.isUnknown !== undefined)
-    throw mistake(name, "isUnknown is about calls: a recorded operation is unknown if its function throws");
+    throw propertyMistake(name, "isUnknown is about calls: a recorded operation is unknown if its function throws");
 
   function toCall({ entry, label, op }: Mapped<Given>): Call<Attempt<Op>>[] {
     if (op === null || op === undefined || op === false) return [];
     const normal = normalizeOperation<Op>(model, op, entry.outcome !== "unknown");
-    if ("error" in normal) throw mistake(name, `the operation for ${label} ${normal.error}`);
+    if ("error" in normal) throw propertyMistake(name, `the operation for ${label} ${normal.error}`);
     const { invokedAt, returnedAt } = entry;
     // A client may have several calls open, so each call is a process of its own.
     return [{ process: label, op: { op: normal.op, isRefused: entry.outcome === "failed" }, invokedAt, returnedAt }];

@@ -4,7 +4,7 @@ import { type KvOp, kvModel } from "../../checkers/models/kv.ts";
 import { type CasRegisterOp, casRegisterModel, registerModel } from "../../checkers/models/register.ts";
 import { isObject } from "../../checkers/plain-data.ts";
 import { quoteValue, truncate } from "../../narration/text.ts";
-import { guardFunction, identityOf, mistake } from "./functions.ts";
+import { guardFunction, identityOf, propertyMistake } from "./functions.ts";
 
 /**
  * What the tested system is meant to be, as a sequential object. Only `initial` and `step` are needed.
@@ -33,7 +33,7 @@ const describeData = (value: unknown) => truncate(identityOf(value), TEXT_LENGTH
 /** The model of attempts, with defaults for what the user has left out. Throws ConditionError if it is no model. */
 export function modelOfAttempts<State, Op>(name: string, model: Model<State, Op>): SequentialModel<State, Attempt<Op>> {
   if (!isObject(model) || model.initial === undefined || typeof model.step !== "function")
-    throw mistake(name, "expected a model first, such as registerModel, kvModel or { initial, step }");
+    throw propertyMistake(name, "expected a model first, such as registerModel, kvModel or { initial, step }");
   const guard = <Args extends unknown[], Result>(method: ((...args: Args) => Result) | undefined) =>
     method && guardFunction(name, "a function in its model", method.bind(model));
   const [partition, effect, needs] = [guard(model.partition), guard(model.effect), guard(model.needs)];
@@ -65,7 +65,8 @@ function pureStep<State, Op>(name: string, step: (state: State, op: Op) => State
     if (typeof state !== "object") return step(state, op);
     const before = identityOf(state);
     const next = step(state, op);
-    if (identityOf(state) !== before) throw mistake(name, "the step of its model changes the state: return a new one");
+    if (identityOf(state) !== before)
+      throw propertyMistake(name, "the step of its model changes the state: return a new one");
     return next;
   };
 }

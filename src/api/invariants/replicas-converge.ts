@@ -4,7 +4,7 @@ import { truncate } from "../../narration/text.ts";
 import { isProgramConfig, type ProgramTypes } from "../../sandbox/node/machine.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";
 import { hasExited } from "./exited.ts";
-import { guardFunction, type InvariantOptions, identityOf, mistake, nameIn } from "./functions.ts";
+import { guardFunction, type InvariantOptions, identityOf, nameIn, propertyMistake } from "./functions.ts";
 
 /** The properties that compare the answers to the option `probe`, by their monitors. */
 const needingProbe = new WeakSet<object>();
@@ -69,7 +69,8 @@ function isEmpty(value: unknown): boolean {
 }
 
 function probedContent<T extends MachineTypes>(name: string, { id, config, state }: RunningProcess<T>): Content {
-  if (!isProgramConfig(config)) throw mistake(name, "only programs answer a probe: give it a function of one node");
+  if (!isProgramConfig(config))
+    throw propertyMistake(name, "only programs answer a probe: give it a function of one node");
   const { seen } = state as ProgramTypes["state"];
   if (seen === null) return { pending: `${id} has not answered the probe` };
   if ("error" in seen) return { pending: `${id} has not answered the probe: ${seen.error}` };

@@ -9,7 +9,7 @@ import { membersConverge } from "../../../../properties/raft/members-converge.ts
 import { currentLeader, describeMembers, takesPart } from "../../../../properties/raft/quorum.ts";
 import type { MonitorContext } from "../../../checkers/property.ts";
 import { hasExited } from "../exited.ts";
-import { mistake } from "../functions.ts";
+import { propertyMistake } from "../functions.ts";
 import type { MemberMonitor, MemberProperty } from "./cluster.ts";
 import type { ObservedMember } from "./member.ts";
 import type { CheckedStatus } from "./status.ts";
@@ -93,7 +93,10 @@ function withLeader<T extends MachineTypes>(
     pending() {
       firstPollUs ??= context.now();
       if (members.every(({ highestTerm }) => highestTerm < 0) && context.now() - firstPollUs >= FIRST_STATUS_US)
-        throw mistake("raft", "the function has returned no status for any process: expected { term, role, … }");
+        throw propertyMistake(
+          "raft",
+          "the function has returned no status for any process: expected { term, role, … }",
+        );
       if (hasNoMajority()) return null;
       const silent = running().find(({ reported }) => reported === undefined);
       if (silent !== undefined)

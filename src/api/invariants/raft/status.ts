@@ -4,7 +4,7 @@ import { isObject } from "../../../checkers/plain-data.ts";
 import { quoteValue } from "../../../narration/text.ts";
 import type { RunningProcess } from "../../properties.ts";
 import { hasExited } from "../exited.ts";
-import { guardFunction, mistake } from "../functions.ts";
+import { guardFunction, propertyMistake } from "../functions.ts";
 
 /** What a member of a Raft cluster knows about elections. */
 export interface ElectionStatus {
@@ -65,7 +65,7 @@ export function raftReader<T extends MachineTypes>(option: RaftOption<T>): RaftR
       const status = hasExited(node) ? undefined : read(node);
       if (status === null || status === undefined) return status;
       const checked = checkStatus(status, hasLog);
-      if (typeof checked === "string") throw mistake("raft", `in the status of ${node.id}, ${checked}`);
+      if (typeof checked === "string") throw propertyMistake("raft", `in the status of ${node.id}, ${checked}`);
       return checked;
     },
   };
