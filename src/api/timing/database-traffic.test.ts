@@ -34,6 +34,11 @@ test.each<[string, (nowMs: number, n: number) => string, readonly number[]]>([
     () => query("SET created = $1", new Date(CALENDAR_START_MS + 250).toISOString()),
     [],
   ],
+  [
+    "a date before the run",
+    () => query("WHERE at < $1", new Date(CALENDAR_START_MS - 9700).toISOString()),
+    [10_000, 11_100, 11_800, 13_000, 14_500],
+  ],
   ["a fixed date", () => query("VALUES ($1)", "1990-05-01 00:00:00"), []],
 ])("the durations in %s", (_what, write, expected) => {
   const traffic = new DatabaseTraffic();
