@@ -85,6 +85,7 @@ const ServicesSchema = recordOf(
       mayFail: optional(Flag),
       port: optional(matching("a port", Schema.is(Schema.Int.check(ABOVE_ZERO)))),
       engine: optional(expecting("the name of an implementation", Schema.String)),
+      remark: optional(expecting("a sentence", Schema.String)),
       remarkWithoutEngine: optional(expecting("a sentence", Schema.String)),
       wording: optional(Callback),
       resident: optional(Callback),

@@ -125,8 +125,9 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     engines: Object.fromEntries(engines),
     remarks: (named) =>
       beside.flatMap((name) => {
-        const remark = services[name]!.remarkWithoutEngine;
-        return remark === undefined || Object.hasOwn(named, name) ? [] : [`${name} ${remark}`];
+        const { remark, remarkWithoutEngine = remark } = services[name]!;
+        const limit = Object.hasOwn(named, name) ? remark : remarkWithoutEngine;
+        return limit === undefined ? [] : [`${name} ${limit}`];
       }),
     configOf(id, seed, engine) {
       const service = services[id];

@@ -20,6 +20,12 @@ test("only all parts of a campaign together say whether a request has succeeded"
   expect(caveatsOf(merged)).toContainEqual(expect.stringContaining("a lock outlasts all faults (4 runs)"));
 });
 
+test("the verdict says how many remarks it leaves out", () => {
+  const remarks = Object.fromEntries([..."abcdefg"].map((remark) => [remark, 1]));
+  const caveats = caveatsOf({ ...SAMPLE_HOLDS, suites: [{ ...SAMPLE_HOLDS.suites[0]!, remarks }] });
+  expect(caveats).toContainEqual(expect.stringContaining("the result file has 2 more remarks"));
+});
+
 test.each([
   [down, broken],
   [broken, down],

@@ -121,6 +121,8 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     const remarks = Object.entries(suite.remarks ?? {}).sort((a, b) => b[1] - a[1]);
     for (const [remark, runs] of remarks.slice(0, REMARKS_MAX))
       caveats.push(`${suite.suite}: ${remark} (${pluralize(runs, "run")}).`);
+    if (remarks.length > REMARKS_MAX)
+      caveats.push(`${suite.suite}: the result file has ${pluralize(remarks.length - REMARKS_MAX, "more remark")}.`);
     if (isLivenessUnchecked(suite)) caveats.push(`${suite.suite}: no run had to meet the liveness properties.`);
     const exempt = Object.entries(suite.exemptObjects).sort((a, b) => b[1] - a[1]);
     const reasons = exempt.map(([reason, count]) => `${reason} (${pluralize(count, "object")})`);

@@ -13,7 +13,9 @@ export interface Service {
   readonly port?: number;
   /** The implementation that runs it, if there are several. Scenarios and results record it. */
   readonly engine?: string;
-  /** A limit of its runs in scenarios that name no engine. It is shown beside the verdict. */
+  /** A limit of all its runs. It is shown beside the verdict, after its name. */
+  readonly remark?: string;
+  /** A limit of its runs in scenarios that name no engine. It takes the place of `remark`. */
   readonly remarkWithoutEngine?: string;
   /** Formats a message to or from it, for `replay`. Left out: it talks http. */
   readonly wording?: MessageFormatter;

@@ -12,6 +12,10 @@ import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 /** Weights are integers. */
 const PARTS = 100_000;
 
+/** The durations that a run without faults does not show. */
+const UNSEEN =
+  "faults were not fitted to deadlines in memory or files, or to timers that start after a fault; set chaosMs for long ones";
+
 /**
  * Generates runs that fit the timing of programs. Most are as short as those of a machine. The others have one fault
  * that outlasts a long duration, and go on until the timers of that length have had their effect.
@@ -31,7 +35,7 @@ export function programRuns(
     arbitrary(profile, basic, workload) {
       const { timing } = observer;
       const plan = planTime(timing, profile.chaosMsMax, given);
-      remarks = plan.remarks;
+      remarks = [...plan.remarks, ...(given.chaosMs === undefined && basic.kinds.length > 0 ? [UNSEEN] : [])];
       const scope = { ...basic, ...deployment, habits: withTimers(basic.habits, plan.shortMs) };
       const run = ({ gapMs, observeMs }: Omit<LongRun, "share">): Arbitrary<object> => {
         const windowMs = profile.chaosMsMax - (given.chaosMs === undefined ? 0 : gapMs);

@@ -135,9 +135,14 @@ test("explicit phases are kept, and a timer that they leave out is named", () =>
   expect(scenarios.some(({ faults }) => faults.some((fault) => fault.atMs < 1000 && durationMsOf(fault)! > 3300))).toBe(
     true,
   );
-  expect(runScenario(suite, scenarios[0]!).remarks).toContain(
-    "no fault outlasts a timer (60 s), because chaosMs is too short",
-  );
+  const { remarks } = runScenario(suite, scenarios[0]!);
+  expect(remarks).toContain("no fault outlasts a timer (60 s), because chaosMs is too short");
+  expect(remarks).not.toContainEqual(expect.stringContaining("deadlines in memory"));
+});
+
+test("without chaosMs, the durations that cannot be seen are named", () => {
+  const suite = suiteOf("const handle = async () => {};");
+  expect(runScenario(suite, scenariosOf(suite)[0]!).remarks).toEqual([expect.stringContaining("deadlines in memory")]);
 });
 
 test("a run waits for the answer to a slow request", () => {

@@ -69,6 +69,10 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     mayFail,
     port: PORT,
     engine: own,
+    remark:
+      own === "pglite"
+        ? "ran on PGlite, one transaction at a time"
+        : "ran one statement at a time, so races inside statements that wait for no lock were not tried",
     ...(engine === undefined &&
       library !== null && {
         remarkWithoutEngine: "ran on PGlite, one transaction at a time, because the scenario has no system.engines",

@@ -187,12 +187,13 @@ describe("PGlite", () => {
   });
 });
 
-test("a scenario that names no engine has a remark", () => {
+test("a remark names the limit of the engine", () => {
   const scenario = scenarioOf(suite, { profile: suite.profiles["smoke"]!, seed: 1 }, 0);
   const remarksWith = (system: object) =>
     runScenario(suite, { ...scenario, workload: [], faults: [], system }).remarks ?? [];
   expect(remarksWith({})).toContainEqual(expect.stringContaining("db ran on PGlite, one transaction at a time"));
   expect(remarksWith(scenario.system as object).join()).not.toContain("PGlite");
+  expect(remarksWith(scenario.system as object)).toContainEqual(expect.stringContaining("db ran one statement at a"));
 });
 
 test("the example sells a chair twice", () => {
