@@ -11,10 +11,10 @@ import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { CSINode, VolumeAttachment } from "../../models/scheduler/framework/listers.ts";
 import type { Exemption } from "../../src/checkers/property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal, selects } from "../cluster/objects.ts";
+import { controllerOf, isDeleting, isTerminal, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
 import { isAbout, type NaiveCluster, POD_FILTERS, refusals } from "./naive/filter.ts";
-import { type Storage, volumeRefusal } from "./volumes.ts";
+import { claimKeys, type Storage, volumeRefusal } from "./volumes.ts";
 
 /** The objects that the decision is based on. Pods on nodes have `spec.nodeName`. */
 export interface Known {
@@ -145,20 +145,37 @@ export function storageOf(objects: <O>(resource: string) => readonly O[]): Stora
 /**
  * Nominated pods that may never get their room. A pod elsewhere in the zone keeps them away, and after it is preempted,
  * its replacement may go to another node of the zone ("cross node preemption" does not exist). And the replacement of a
- * pod that their own anti-affinity selects may take the same node during their backoff (see {@link refusalsBeside}).
+ * victim may be bound during their backoff, if a nomination does not keep it away (see {@link mayReturn}).
  */
 export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
   const pods = [...ledger.all<Pod>("pods").values()].map(({ object }) => object);
   return pods.filter((pod) => {
     if ((pod.status?.nominatedNodeName ?? "") === "" || !waitsForNode(pod)) return false;
     if (wideTerms(pod).length > 0) return true;
-    const isAvoided = (other: Pod) =>
-      antiAffinityOf(pod).some(({ labelSelector }) => selects(labelSelector, other.metadata.labels));
-    if (pods.some((other) => priorityOf(other) < priorityOf(pod) && isAvoided(other))) return true;
+    if (pods.some((other) => priorityOf(other) < priorityOf(pod) && mayReturn(ledger, pod, other))) return true;
     return pods.some((other) =>
       wideTerms(other).some(({ labelSelector }) => selects(labelSelector, pod.metadata.labels)),
     );
   });
+}
+
+/**
+ * Whether a pod like the victim would be in the preemptor's way again, and yet passes the filters. These do not ask for
+ * the anti-affinity of a nominated pod or for its ReadWriteOncePod claims (see {@link refusalsBeside}), nor for its
+ * spread constraints.
+ */
+function mayReturn(ledger: ClusterLedger, preemptor: Pod, victim: Pod): boolean {
+  const { labels, namespace } = victim.metadata;
+  if (antiAffinityOf(preemptor).some(({ labelSelector }) => selects(labelSelector, labels))) return true;
+  if (controllerOf(victim) === undefined || namespace !== preemptor.metadata.namespace) return false;
+  const isCounted = (preemptor.spec.topologySpreadConstraints ?? []).some(
+    ({ whenUnsatisfiable, labelSelector }) => whenUnsatisfiable === "DoNotSchedule" && selects(labelSelector, labels),
+  );
+  const isExclusive = (key: string) =>
+    ledger
+      .get<PersistentVolumeClaim>("persistentvolumeclaims", key)
+      ?.object.spec.accessModes?.includes("ReadWriteOncePod");
+  return isCounted || claimKeys(preemptor).some((key) => claimKeys(victim).includes(key) && isExclusive(key));
 }
 
 /** The exemption of a pod that waits because of a preemption that may repeat forever. */

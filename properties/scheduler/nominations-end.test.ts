@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterDrill, type Loose, objectOf, ownedBy, withMeta } from "../cluster/testing.ts";
 import { nominationsEnd } from "./nominations-end.ts";
 import { pendingPod } from "./testing.ts";
 
@@ -25,5 +25,39 @@ test("not pending if anti-affinity keeps the pod out of its zone", () => {
   expect(pending(pendingPod("a", { status, spec: apart("kubernetes.io/hostname") }))).toContain("is nominated to n1");
   expect(new ClusterDrill(nominationsEnd).put(pendingPod("a", { status, spec: apart(ZONE) })).exemptions).toEqual([
     { object: "Pod default/a", reason: "the victims of a preemption may keep returning" },
+  ]);
+});
+
+const nominated = (spec: Loose, nominatedNodeName = "n1") =>
+  pendingPod("a", { priority: 9, spec, status: { nominatedNodeName } });
+
+test("not pending if a replaced victim can take the pod's claim, or its place in a spread", () => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+  const bare = withMeta(pendingPod("b", { node: "n1", spec: { volumes } }), { labels: { app: "web" } });
+  const replaced = withMeta(bare, ownedBy(objectOf("ReplicaSet", "web")));
+  const pending = (victim: Loose, spec: Loose, mode = "ReadWriteOnce") =>
+    new ClusterDrill(nominationsEnd)
+      .put(objectOf("PersistentVolumeClaim", "data", { spec: { accessModes: [mode] } }))
+      .put(victim)
+      .put(nominated(spec)).pending;
+  const spread = (whenUnsatisfiable: string) => ({
+    topologySpreadConstraints: [{ whenUnsatisfiable, labelSelector: { matchLabels: { app: "web" } } }],
+  });
+  expect(pending(replaced, { volumes }, "ReadWriteOncePod")).toBeNull();
+  expect(pending(replaced, { volumes })).toContain("is nominated");
+  expect(pending(replaced, spread("DoNotSchedule"))).toBeNull();
+  expect(pending(replaced, spread("ScheduleAnyway"))).toContain("is nominated");
+  expect(pending(bare, spread("DoNotSchedule"))).toContain("is nominated");
+});
+
+test("not pending if a victim terminates on a node without a kubelet", () => {
+  const runOn = (node: string) =>
+    new ClusterDrill(nominationsEnd)
+      .put(withMeta(pendingPod("b", { node }), { deletionTimestamp: "2026-01-01T00:00:00Z" }))
+      .put(nominated({}, node));
+  expect(runOn("node-1").pending).toContain("is nominated");
+  expect(runOn("bare").pending).toBeNull();
+  expect(runOn("bare").exemptions).toEqual([
+    { object: "Pod default/a", reason: "no kubelet completes the deletion of a victim" },
   ]);
 });

@@ -1,11 +1,12 @@
 import type { Pod } from "../../models/machinery/kinds/index.ts";
-import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { contestedExemption, contestedPods, waitsForNode } from "./feasible.ts";
+import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { isDeleting, keyOf } from "../cluster/objects.ts";
+import { contestedExemption, contestedPods, priorityOf, waitsForNode } from "./feasible.ts";
 
 /**
- * Ignores pods that anti-affinity keeps out of a whole zone: the pods in their way may be created again on another node
- * of the zone, and be preempted again.
+ * Ignores pods whose victims may be created again, get in their way, and be preempted again; and pods whose victims
+ * cannot go.
  */
 export const nominationsEnd: ClusterProperty = {
   id: "scheduler/nominations-end",
@@ -17,15 +18,35 @@ export const nominationsEnd: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     return ledger.with({
       pending() {
-        const contested = contestedPods(ledger);
+        const exempt = [...contestedPods(ledger), ...stalledPods(context, ledger)];
         for (const { key, object: pod } of ledger.all<Pod>("pods").values()) {
           const node = pod.status?.nominatedNodeName ?? "";
-          if (node !== "" && waitsForNode(pod) && !contested.includes(pod))
+          if (node !== "" && waitsForNode(pod) && !exempt.includes(pod))
             return `pod ${key} is nominated to ${node}, but neither bound nor released`;
         }
         return null;
       },
-      exemptions: () => contestedPods(ledger).map(contestedExemption),
+      exemptions: () => [
+        ...contestedPods(ledger).map(contestedExemption),
+        ...stalledPods(context, ledger).map((pod) => ({
+          object: `Pod ${keyOf(pod)}`,
+          reason: "no kubelet completes the deletion of a victim",
+        })),
+      ],
     });
   },
 };
+
+/**
+ * The pods that are nominated to a node without a kubelet, on which a less important pod is being deleted. Even without
+ * a grace period that pod stays, if its deletion was interrupted. A scheduler does not delete it again.
+ */
+function stalledPods({ processes }: ClusterContext, ledger: ClusterLedger): readonly Pod[] {
+  const pods = [...ledger.all<Pod>("pods").values()].map(({ object }) => object);
+  return pods.filter((pod) => {
+    const node = pod.status?.nominatedNodeName ?? "";
+    if (node === "" || !waitsForNode(pod)) return false;
+    if (processes.some(({ config }) => config.kind === "kubelet" && config.node === node)) return false;
+    return pods.some((one) => one.spec.nodeName === node && isDeleting(one) && priorityOf(one) < priorityOf(pod));
+  });
+}
