@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterDrill, type Loose, withMeta } from "../cluster/testing.ts";
 import { nodeOf, pendingPod, queued, schedulerState } from "./testing.ts";
 import { waitingPodsFitNowhere } from "./waiting-pods-fit-nowhere.ts";
 
@@ -29,4 +29,14 @@ test("holds for a pod that does not fit, is gated, or was not flushed", () => {
   expect(flushed(waiting("9"), 300)).toBeNull();
   expect(flushed(waiting("1", { gatingPlugin: "DefaultPreemption" }), 300)).toBeNull();
   expect(flushed(waiting("1"), 200)).toBeNull();
+});
+
+test("holds while the pod that it wants near is only assumed", () => {
+  const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "friend" } } };
+  const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const lonely = pendingPod("a", { spec: { affinity } });
+  const friend = withMeta(pendingPod("b", { node: "n1" }), { labels: { app: "friend" } });
+  const { queue } = waiting("1");
+  expect(flushed(schedulerState([nodeOf("n1")], [lonely], { assumed: [friend], queue }), 300)).toBeNull();
+  expect(flushed(schedulerState([nodeOf("n1")], [lonely, friend], { queue }), 300)).toContain("fits on n1");
 });

@@ -1,7 +1,8 @@
-import { mapEach } from "../../models/kernel/index.ts";
+import { mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { CachedNode, QueuedPod, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
+import { uidOf } from "../cluster/objects.ts";
 import { informed, knownAmong } from "./decisions.ts";
 import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
 
@@ -71,11 +72,14 @@ function feasibleIn(state: SchedulerState, waited: (pod: QueuedPod) => boolean) 
     state.queue.nominator.byNode,
     "",
   );
+  // An assumed pod may be what another one waits for, but it is no event until the informer shows it on its node.
+  const confirmed = known.cluster.pods.filter((pod) => mapGet(state.cache.pods, uidOf(pod))?.assumed !== true);
+  const shown = { ...known, cluster: { ...known.cluster, pods: confirmed } };
   const pods = new Map(informed(state, "pods"));
   for (const queued of waiting) {
     const pod = pods.get(queued.key) as Pod | undefined;
     if (pod === undefined || pod.metadata.uid !== queued.uid || !waitsForNode(pod)) continue;
-    const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one));
+    const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one) && fitsOn(shown, pod, one));
     if (node !== undefined) return { queued, node: node.metadata.name };
   }
   return null;
