@@ -44,7 +44,12 @@ describe("rules and flows after a sync", () => {
   test("violated by a flow of datagrams to an endpoint that does not serve, or is gone", () => {
     expect(synced(drill(), [rule(["10.0.0.1"])], flow("10.0.0.3")).violated).toMatch(/which no longer serves/);
     expect(synced(drill().put(slice()), [rule([])], flow("10.0.0.1")).violated).toMatch(/which no longer serves/);
-    expect(synced(drill(), [], flow("10.0.0.1")).violated).toMatch(/which belongs to no service/);
+    const served = synced(drill(), [rule(["10.0.0.1"])]);
+    expect(synced(served, [], flow("10.0.0.1")).violated).toMatch(/which belongs to no service/);
+  });
+
+  test("a flow may stay if its rule was gone before the sync", () => {
+    expect(synced(synced(drill(), []), [], flow("10.0.0.1")).violated).toBeNull();
   });
 
   test("changes after the proxy's version do not count", () => {

@@ -1,6 +1,7 @@
 import { mapEach } from "../../models/kernel/index.ts";
 import type { ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import { rulesFor } from "./kernel.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
 
 /** A rule also must not lack endpoints if a usable one existed, even if that was terminating. */
@@ -17,7 +18,7 @@ export const rulesHaveRealEndpoints: ClusterProperty = {
       concerns: { changes: ["application", "kernel"], messages: [], notes: [] },
       onStep(process, before, after) {
         if (after.kind !== "proxy" || (before as ProxyState).syncs === after.syncs) return;
-        check(context, slices, process.id, after);
+        check(context, slices, process.id, before as ProxyState, after);
         checkEmpty(context, slices, process.id, after);
       },
     });
@@ -35,6 +36,7 @@ function check(
   context: ClusterContext,
   slices: SliceLedger,
   id: string,
+  before: ProxyState,
   { kernel, config, syncedVersions }: ProxyState,
 ) {
   const known = new Map<string, Known | undefined>();
@@ -71,8 +73,11 @@ function check(
     const frontend = `${tuple.protocol} ${tuple.destination}:${tuple.destinationPort}`;
     const service = services.get(frontend);
     const from = `${id} has a flow from ${tuple.source}:${tuple.sourcePort} to ${frontend}`;
-    if (service === undefined) context.violate(`${from}, which belongs to no service, through ${target.ip}`, at);
-    else if (knownOf(service)?.serving.has(target.ip) === false)
+    if (service === undefined) {
+      // An earlier proxy may have died between removing the rule and clearing its flows.
+      if (rulesFor(before, tuple).length > 0)
+        context.violate(`${from}, which belongs to no service, through ${target.ip}`, at);
+    } else if (knownOf(service)?.serving.has(target.ip) === false)
       context.violate(`${from} through ${target.ip}, which no longer serves`, at);
   });
 }
