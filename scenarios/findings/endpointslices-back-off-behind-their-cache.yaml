@@ -4,7 +4,7 @@ reference: unreported; the wait for the cache came with kubernetes#99345
 affects: Kubernetes 1.36.3
 evidence: reproduced
 suites: [control-plane, network]
-properties: [workloads/endpoints-follow-pods, network/services-answer, workloads/end-state-is-desired]
+properties: [workloads/endpoints-follow-pods, network/services-answer, workloads/end-state-is-desired, workloads/writes-cease]
 scenario: scenarios/control-plane/slice-cache-lags-while-pods-change.yaml
 # While the cache lacks the controller's own write, each event of a pod is a failed sync that doubles the back-off, up to
 # 1000 s. The event that ends the lag queues nothing (onEndpointSliceUpdate). The real controller begins its back-off
@@ -15,3 +15,13 @@ edits:
     replace: |
       if (before !== service || isForeign(turn.state.tracker, service, slice)) later(turn, service);
       else turn.enqueue(service);
+  - file: models/controllers/endpointslice/index.ts
+    find: if (!expected) later(turn, service);
+    replace: |
+      if (!expected) later(turn, service);
+      else if (isTracked) turn.enqueue(service);
+  - file: models/controllers/endpointslice/index.ts
+    find: const [tracker, expected] = deletionSeen(turn.state.tracker, service, slice);
+    replace: |
+      const [tracker, expected] = deletionSeen(turn.state.tracker, service, slice);
+      const isTracked = tracker !== turn.state.tracker;
