@@ -150,6 +150,7 @@ function listed(
 ): void {
   if (result.kind === "unchanged") {
     turn.note(note.relistUnchanged);
+    if (!turn.state.runtime.isSynced) relist(turn);
     return;
   }
   turn.note(note.relisted);
@@ -196,6 +197,11 @@ export function callTimedOut(turn: KubeletTurn, id: RequestId): void {
     return;
   }
   turn.note(note.callTimedOut);
+  // Something may run now, so the next sync waits for news from the runtime (pod_workers.go, GetNewerThan).
+  if (call.what === "runPodSandbox" || call.what === "startContainer") {
+    forgetView(turn, turn.state.runtime.incarnation);
+    relist(turn);
+  }
   answered(turn, call, { kind: "error", code: "unavailable", message: "context deadline exceeded" });
 }
 

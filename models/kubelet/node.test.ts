@@ -701,6 +701,14 @@ describe("probes", () => {
   });
 });
 
+test("a start that times out may have succeeded, so the kubelet lists what runs before it tries again", () => {
+  const node = new TestNode({ startUs: 4_000_000 }, { runtimeRequestTimeoutUs: 3_000_000 }).run(1);
+  const lists = node.noted("kubelet/runtime/relisted");
+  started(node, "web");
+  expect(node.noted("kubelet/runtime/call-timed-out")).toBe(1);
+  expect(node.noted("kubelet/runtime/relisted")).toBe(lists + 1);
+});
+
 describe("a pod that is being deleted", () => {
   test("stays started and ready until it stops, even with a startup probe", () => {
     const node = new TestNode({ behaviours: [STUBBORN] });
