@@ -13,4 +13,4 @@ edits:
     replace: |2
         if (probe === "readiness" && !isPodReady(pod)) return null;
         const statuses = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
-        if (probe === "startup" && statuses.find(({ name }) => name === running.container)?.started !== true) return null;
+        if (probe === "startup" && !statuses.some(({ containerID, started }) => started && containerID?.endsWith(`://${running.id}`))) return null;
