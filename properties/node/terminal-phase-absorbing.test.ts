@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { ClusterDrill, podOf } from "../cluster/testing.ts";
 import { terminalPhaseAbsorbing } from "./terminal-phase-absorbing.ts";
 
@@ -20,19 +21,32 @@ test("violated when the phase changes", () => {
   expect(drill().put(podOf("a")).violated).toMatch(/from Failed to Running/);
 });
 
-test("a status may change the phase only if it was sent before the pod ended", () => {
-  const running = () => ({
-    verb: "patch",
-    resource: "pods",
-    namespace: "default",
-    name: "a",
-    subresource: "status",
-    patch: { status: { phase: "Running" } },
-  });
-  const before = new ClusterDrill(terminalPhaseAbsorbing).put(podOf("a"));
-  before.call("kubelet-1", running() as never);
-  expect(before.put(podOf("a", { phase: "Failed" })).put(podOf("a")).violated).toBeNull();
-  const after = drill();
-  after.call("kubelet-1", running() as never);
-  expect(after.put(podOf("a")).violated).toMatch(/from Failed to Running/);
+function sends(run: ClusterDrill, from: string, phase: string): ClusterDrill {
+  const patch = { metadata: { uid: "Pod-a" }, status: { phase } };
+  run.call(from, { verb: "patch", resource: "pods", namespace: "default", name: "a", subresource: "status", patch });
+  return run;
+}
+const running = () => new ClusterDrill(terminalPhaseAbsorbing).put(podOf("a"));
+
+test("a status may change the phase if it was sent before the pod ended", () => {
+  const run = sends(sends(running(), "kubelet-1", "Running"), "kubelet-1", "Failed");
+  expect(run.put(podOf("a", { phase: "Failed" })).put(podOf("a")).violated).toBeNull();
+});
+
+test("a kubelet may overwrite an end, unless that is its own or from before its start", () => {
+  const revives = (run: ClusterDrill) => sends(run, "kubelet-1", "Running").put(podOf("a")).violated;
+  expect(revives(drill())).toBeNull();
+  expect(revives(drill().restart("kubelet-1"))).toMatch(/from Failed to Running/);
+  expect(revives(sends(drill(), "kubelet-1", "Failed"))).toMatch(/from Failed to Running/);
+});
+
+test("a controller may fail a pod that has succeeded only if its cache does not show that", () => {
+  const fails = (phase: string) => {
+    const objects = mapSet(emptyOrderedMap(), "default/a", podOf("a", { phase }));
+    const run = running().put(podOf("a", { phase: "Succeeded" }));
+    run.step("controller-manager-1", { api: { informers: [{ spec: { resource: "pods" }, objects }] } });
+    return sends(run, "controller-manager-1", "Failed").put(podOf("a", { phase: "Failed" })).violated;
+  };
+  expect(fails("Running")).toBeNull();
+  expect(fails("Succeeded")).toMatch(/from Succeeded to Failed/);
 });

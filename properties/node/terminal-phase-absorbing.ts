@@ -1,13 +1,15 @@
 import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
-import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
+import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
+import { cachedObject } from "../cluster/informers.ts";
+import { subMap } from "../cluster/ledger.ts";
 import { isTerminal, phaseOf } from "../cluster/objects.ts";
 
 /**
- * A status that was sent before the pod ended may still arrive later and change the phase: patches of a status have no
- * resourceVersion, as in the real kubelet.
+ * Patches of a status have no resourceVersion, as in Kubernetes. So the phase may change by one that was sent before the
+ * pod ended, by a controller whose cache lacks the end, and by a kubelet whose pod somebody else has ended since its start
+ * (status_manager.go, mergePodStatus; podgc, markFailedAndDeletePodWithCondition).
  */
 export const terminalPhaseAbsorbing: ClusterProperty = {
   id: "node/terminal-phase-absorbing",
@@ -16,31 +18,61 @@ export const terminalPhaseAbsorbing: ClusterProperty = {
   source:
     "kubernetes pkg/kubelet/status/status_manager.go, checkContainerStateTransition and mergePodStatus; kubernetes#54499, #58711, #125410",
   monitor(context) {
-    const ledger = clusterLedgerOf(context);
     const calls = callLedgerOf(context);
-    /** The revision at which a pod reached its terminal phase. */
+    /** The revision at which a pod got its terminal phase. */
     const endedAt = new Map<Uid, Revision>();
-    const isUnderWay = (key: string, phase: string, end: Revision) => {
-      for (const call of calls.open()) if (call.sentAt < end && sets(call, key, phase)) return true;
-      return false;
+    /** By kubelet: the revision at its start, and the terminal phases that it has sent since. */
+    const bootedAt = new Map<number, Revision>();
+    const sent = new Map<number, Map<Uid, string>>();
+    /** Calls whose sender need not have known of another terminal phase. */
+    const unaware = new WeakSet<ApiCall>();
+    const isUnaware = ({ index, config, state }: ClusterProcess, key: string, patch: Pod) => {
+      if (config.kind === "controllerManager") {
+        const cached = cachedObject(state, "pods", key) as Pod | null;
+        return cached !== null && !isTerminal(cached);
+      }
+      const uid = patch.metadata?.uid ?? "";
+      const own = subMap(sent, index);
+      if (config.kind !== "kubelet" || (own.get(uid) ?? phaseOf(patch)) !== phaseOf(patch)) return false;
+      if (isTerminal(patch)) own.set(uid, phaseOf(patch));
+      return (endedAt.get(uid) ?? 0) > (bootedAt.get(index) ?? Infinity);
     };
-    ledger.on<Pod>("pods", ({ key, before, after, revision }) => {
+    calls.listen({
+      resources: ["pods"],
+      called(call, process) {
+        const patch = phasePatchOf(call);
+        if (patch !== null && isUnaware(process, keyOfRequest(call.request), patch)) unaware.add(call);
+      },
+    });
+    const isUnderWay = (key: string, phase: string, end: Revision) =>
+      [...calls.open()].some(
+        (call) =>
+          (call.sentAt < end || unaware.has(call)) &&
+          phasePatchOf(call)?.status?.phase === phase &&
+          keyOfRequest(call.request) === key,
+      );
+    calls.ledger.on<Pod>("pods", ({ key, before, after, revision }) => {
       const uid = (after ?? before)?.metadata.uid ?? "";
       const end = endedAt.get(uid);
       if (after === null || !isTerminal(after)) endedAt.delete(uid);
-      else if (end === undefined) endedAt.set(uid, revision);
+      else if (end === undefined || before?.status?.phase !== phaseOf(after)) endedAt.set(uid, revision);
       if (before === null || after === null || end === undefined || before.metadata.uid !== uid) return;
       const [from, to] = [phaseOf(before), phaseOf(after)];
       if (from === to || isUnderWay(key, to, end)) return;
       context.violate(`the phase of pod ${key} goes from ${from} to ${to}`, { uid, revision });
     });
-    return calls.with();
+    return calls.with({
+      onBoot({ index }) {
+        bootedAt.set(index, calls.ledger.revision);
+        sent.delete(index);
+      },
+    });
   },
 };
 
-/** Whether a call sets the phase of a pod. */
-function sets({ request }: ApiCall, key: string, phase: string): boolean {
-  if (request.verb !== "patch" || request.resource !== "pods" || request.subresource !== "status") return false;
-  const { status } = request.patch as { readonly status?: { readonly phase?: string } };
-  return status?.phase === phase && keyOfRequest(request) === key;
+/** The patch of a call that sets the phase of a pod, or null. */
+function phasePatchOf({ request }: ApiCall): Pod | null {
+  if (request.verb !== "patch" || request.resource !== "pods" || request.subresource !== "status") return null;
+  const patch = request.patch as unknown as Pod;
+  return patch.status?.phase === undefined ? null : patch;
 }
