@@ -156,8 +156,8 @@ export class ClusterDrill {
   step(id: string, changes: Loose, input: ClusterInput = TICK as ClusterInput): this {
     this.stepUnwritten(id, changes, input);
     const process = this.process(id);
-    const { kind, containers } = process.state as Loose;
-    if (kind === "runtime") process.durable = { containers } as never;
+    const { kind, containers, hostBoots } = process.state as Loose;
+    if (kind === "runtime") process.durable = { containers, hostBoots } as never;
     return this;
   }
 

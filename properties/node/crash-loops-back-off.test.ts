@@ -50,3 +50,11 @@ test("a new image has a backoff of its own", () => {
   }
   expect(run.violated).toBeNull();
 });
+
+test("a container whose kill the runtime has lost does not restart a second time", () => {
+  const run = new ClusterDrill(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
+  const dead = containerOf("a", { state: "exited", finishedAt: S });
+  for (const state of ["running", "exited", "running"] as const)
+    runs(run, "runtime-1", dead, containerOf("a", { attempt: 1, createdAt: S, state }));
+  expect(run.violated).toBeNull();
+});

@@ -34,8 +34,11 @@ export const crashLoopsBackOff: ClusterProperty = {
         restarts.set(process.host, counts);
         const key = `${container.podUid}/${container.container}/${container.hash}`;
         const last = counts.get(key);
+        // A runtime that dies before it has recorded a kill finds the container running again.
+        if (last?.id === container.id) return;
         const count = last === undefined || mayBeForgotten(last, before, container, config) ? 1 : last.count + 1;
         counts.set(key, {
+          id: container.id,
           count,
           dueAt: before.finishedAt + backoffUs(count - 1, config.backoffUs, config.backoffMaxUs),
         });
@@ -59,6 +62,7 @@ export const crashLoopsBackOff: ClusterProperty = {
 };
 
 interface Restart {
+  readonly id: string;
   readonly count: number;
   /** When its backoff ended. */
   readonly dueAt: number;

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { heartbeatsKeepComing } from "./heartbeats-keep-coming.ts";
 import { KubeletDrill } from "./kubelet/testing.ts";
 
-function renews(run: KubeletDrill, leaseDurationSeconds = 40): KubeletDrill {
-  const lease = { metadata: {}, spec: { holderIdentity: "node-1", leaseDurationSeconds, renewTime: "now" } };
+function renews(run: KubeletDrill, leaseDurationSeconds = 40, renewTime = "2026-01-01T00:00:10Z"): KubeletDrill {
+  const lease = { metadata: {}, spec: { holderIdentity: "node-1", leaseDurationSeconds, renewTime } };
   return run.call({ verb: "update", resource: "leases", object: lease });
 }
 
@@ -12,6 +12,7 @@ test("the lease is renewed every 10 s, with its duration", () => {
   expect(renews(drill()).tick(1, 9).violated).toBeNull();
   expect(drill().tick(2).violated).toBe("kubelet-1 has not renewed its lease for 11 s");
   expect(renews(drill(), 4).violated).toMatch(/its duration/);
+  expect(renews(drill(), 40, "2026-01-01T00:00:09Z").violated).toMatch(/the time/);
 });
 
 test("the status is reported every five minutes", () => {

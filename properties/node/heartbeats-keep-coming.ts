@@ -1,5 +1,6 @@
 import type { Lease } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { microsOf } from "../cluster/objects.ts";
 import { secondsText } from "./kubelet/pods.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
@@ -23,13 +24,12 @@ export const heartbeatsKeepComing: ClusterProperty = {
           leaseNow = Infinity;
           if (request.verb !== "update" && request.verb !== "create") return;
           const { spec } = request.object as Lease;
-          const known = kubelet.before.node.lease?.spec?.renewTime;
           if (
             spec?.holderIdentity !== node ||
             spec.leaseDurationSeconds !== leaseDurationSeconds ||
-            spec.renewTime === known
+            Math.abs(microsOf(spec.renewTime ?? "") - kubelet.wall) >= 1000
           )
-            kubelet.violate("renews its lease without its name, its duration or a new time");
+            kubelet.violate("renews its lease without its name, its duration or the time");
         },
         tick() {
           const { now, state } = kubelet;

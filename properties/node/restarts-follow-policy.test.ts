@@ -71,6 +71,13 @@ test("containers must survive a restart of their daemon, except with docker with
   );
 });
 
+test("a container does not survive a restart of its host that the runtime could not record at first", () => {
+  const run = new ClusterDrill(restartsFollowPolicy).step("runtime-1", { config: { runtime: "containerd" } });
+  const lost = { hostBoots: 2, containers: [containerOf("a", { state: "exited" })] };
+  runs(run, "runtime-1", containerOf("a"));
+  expect(run.restart("runtime-1", lost).restart("runtime-1", lost).violated).toBeNull();
+});
+
 test("a container whose start was not on disk yet need not survive", () => {
   const run = new ClusterDrill(restartsFollowPolicy).step("runtime-1", {
     config: { runtime: "containerd", liveRestore: false },

@@ -51,9 +51,10 @@ export const restartsFollowPolicy: ClusterProperty = {
             replaced.add(request.containerId);
         },
         onCrash({ index, state, durable }) {
-          // A container whose start is not on disk yet was not started.
-          if (state.kind === "runtime")
-            crashed.set(index, { ...state, containers: (durable as RuntimeDurable).containers });
+          if (state.kind !== "runtime") return;
+          // A container whose start is not on disk yet was not started. Likewise, a new boot of the host is still to be handled.
+          const { containers, hostBoots } = durable as RuntimeDurable;
+          crashed.set(index, { ...state, containers, hostBoots });
         },
         onBoot({ id, index, state }) {
           const before = crashed.get(index);

@@ -28,3 +28,8 @@ test("a restarted runtime finds the containers that have exited or were lost", (
   expect(restarted({ incarnation: 4, hostBoots: 2, containers: exited(255) })).toBeNull();
   expect(restarted({ incarnation: 4, hostBoots: 2, containers: exited(0) })).not.toBeNull();
 });
+
+test("a runtime that dies before it has recorded a restart of its host handles that restart again", () => {
+  const lost = { incarnation: 6, hostBoots: 2, containers: exited(255) };
+  expect(drill().restart("runtime-1", lost).restart("runtime-1", lost).violated).toBeNull();
+});

@@ -10,8 +10,8 @@ export const runtimesReportEveryEnd: ClusterProperty = {
   source:
     "KEP-3386, Evented PLEG: GetContainerEvents; containerd internal/cri/server/restart.go; moby daemon.go, restore",
   monitor(context) {
-    /** The containers that each runtime had on its disk when it crashed. */
-    const crashed = new Map<number, Pick<RuntimeState, "containers" | "hostBoots">>();
+    /** What each runtime had on its disk when it crashed. */
+    const crashed = new Map<number, RuntimeDurable>();
     const violate = (id: string, { container, podNamespace, podName }: RuntimeContainer) =>
       context.violate(`${id} does not report how container ${container} of pod ${podNamespace}/${podName} has ended`);
     return {
@@ -23,8 +23,7 @@ export const runtimesReportEveryEnd: ClusterProperty = {
         if (ended !== undefined) violate(id, ended);
       },
       onCrash({ index, state, durable }) {
-        if (state.kind === "runtime")
-          crashed.set(index, { hostBoots: state.hostBoots, containers: (durable as RuntimeDurable).containers });
+        if (state.kind === "runtime") crashed.set(index, durable as RuntimeDurable);
       },
       onBoot({ id, index, state }) {
         const before = crashed.get(index);
