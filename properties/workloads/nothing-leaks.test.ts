@@ -27,4 +27,6 @@ test("pending while a container, address, volume or eviction of a deleted object
   expect(drill().put(volume).pending).toBe("volume v is bound to claim default/c, which is gone");
   const budget = objectOf("PodDisruptionBudget", "b", { status: { disruptedPods: { z: "2026-01-01T00:00:00Z" } } });
   expect(drill().put(budget).pending).toBe("budget default/b remembers the eviction of z, which is gone");
+  const conditions = [{ type: "DisruptionAllowed", status: "False", reason: "SyncFailed" }];
+  expect(drill().put({ ...budget, status: { ...budget.status, conditions } }).pending).toBeNull();
 });

@@ -1,7 +1,7 @@
 import type { PersistentVolume, Pod, PodDisruptionBudget, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isTerminal, joinKey, namespaceOf } from "../cluster/objects.ts";
+import { conditionOf, isTerminal, joinKey, namespaceOf } from "../cluster/objects.ts";
 
 /** Containers and sandboxes count on nodes whose kubelet is up. */
 export const nothingLeaks: ClusterProperty = {
@@ -43,7 +43,7 @@ export const nothingLeaks: ClusterProperty = {
           return `volume ${key} is bound to claim ${joinKey(claim.namespace, claim.name ?? "")}, which is gone`;
         }
         for (const { key, object } of ledger.all<PodDisruptionBudget>("poddisruptionbudgets").values())
-          for (const name of Object.keys(object.status?.disruptedPods ?? {}))
+          for (const name of evictionsFollowed(object))
             if (ledger.get("pods", joinKey(namespaceOf(key), name)) === undefined)
               return `budget ${key} remembers the eviction of ${name}, which is gone`;
         return null;
@@ -51,3 +51,9 @@ export const nothingLeaks: ClusterProperty = {
     });
   },
 };
+
+/** A controller that cannot count the pods of a budget leaves its evictions as they are (disruption.go, failSafe). */
+function evictionsFollowed({ status }: PodDisruptionBudget): readonly string[] {
+  const hasFailed = conditionOf(status?.conditions, "DisruptionAllowed")?.reason === "SyncFailed";
+  return hasFailed ? [] : Object.keys(status?.disruptedPods ?? {});
+}
