@@ -34,7 +34,7 @@ const SETTLED_US: Micros = 4_000_000;
  * A Job never counts more successes than pods that succeeded, nor more failures than pods that failed or were deleted.
  * It may have more successes than completions (`recordJobFinished` then sends the event TooManySucceededPods) only by
  * pods that its controller could not count on: adopted ones, those of a former leader or of a request without a clear
- * answer, and deleted ones that it may have replaced before they succeeded. An ended Job stays ended.
+ * answer, and deleted or failed ones that it may have replaced before they succeeded. An ended Job stays ended.
  *
  * A controller must not create too many pods right after it has begun to lead, either, and none after it has seen or
  * written the end.
@@ -222,7 +222,7 @@ function checkCounts(
   let replaced = 0;
   for (const outcome of pods.values()) {
     if (outcome.succeeded) successes++;
-    if (outcome.succeeded && outcome.failed && spec.podReplacementPolicy !== "Failed") replaced++;
+    if (outcome.succeeded && outcome.failed) replaced++;
     // A Job that fails counts the pods that it has not seen succeed.
     if (outcome.failed || isTrue(status?.conditions, "FailureTarget")) failures++;
   }
