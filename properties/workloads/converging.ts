@@ -11,8 +11,9 @@ import type {
 } from "../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../src/checkers/property.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
+import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { conditionOf, isDeleting, isReady, isTerminal, phaseOf } from "../cluster/objects.ts";
+import { conditionOf, isActive, isDeleting, isReady, isTerminal, phaseOf } from "../cluster/objects.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 
 type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
@@ -32,10 +33,24 @@ export function watchConvergence<O extends Workload>(
   const why = (stored: Stored<O>) => whyPending(exemptions, stored);
   return exemptions.with(
     [resource],
-    { pending: () => firstPending(exemptions.ledger.all<O>(resource), why) },
+    {
+      pending: () => firstPending(exemptions.ledger.all<O>(resource), why),
+      mustRecover: () => withStuckPods(exemptions),
+    },
     (stored) =>
       exemptions.ofWorkload(stored) ?? (why(stored as Stored<O>) === null ? null : exemptions.ofTemplate(stored)),
   );
+}
+
+/**
+ * The workloads with a pod that ought to be ready and is not. Any other one waits at most for its controller. A fix may
+ * let that create pods which then fit on no node, or which take the room of another workload.
+ */
+export function withStuckPods(exemptions: Exemptions): readonly string[] {
+  const { ledger } = exemptions;
+  const isStuck = ({ object }: Stored<Pod>) =>
+    isActive(object) && !isReady(object) && exemptions.ofPod(object) === null;
+  return [...new Set([...ledger.all<Pod>("pods").values()].filter(isStuck).map((pod) => rootOf(ledger, pod)))];
 }
 
 /** Why a pod is not what it should be: `pod default/web-x is Pending: 0/3 nodes are available`. */

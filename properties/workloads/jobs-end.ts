@@ -10,7 +10,7 @@ import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
 import { finishTimeOf } from "./batch/job-backoff.ts";
 import { hasSucceeded, isManagedElsewhere, isTracked } from "./batch/job-facts.ts";
-import { podsOf, whyNotReady } from "./converging.ts";
+import { podsOf, whyNotReady, withStuckPods } from "./converging.ts";
 
 /** A CronJob starts new Jobs all the time. Each has more time than six failures take. */
 const NEW_US: Micros = 20 * 60_000_000;
@@ -80,6 +80,7 @@ export const jobsEnd: ClusterProperty = {
         onStep({ id }, _before, { kind }, { wall }) {
           if (kind === "controllerManager") managers.set(id, wall - context.now());
         },
+        mustRecover: () => withStuckPods(exemptions),
         pending() {
           const kept = keptFinalizer(ledger, context.now());
           if (kept !== null) return kept;

@@ -48,3 +48,19 @@ test("pending while a pod is missing, superfluous or not ready, or the status is
   ).toMatch(/pod default\/b is being deleted/);
   expect(drill().put(set(1, 0)).put(pod("a")).pending).toMatch(/says 1 replicas, 0 ready/);
 });
+
+test("a fix may make a set exempt that only lacks pods, but not one whose pod is stuck", () => {
+  let mustRecover: () => readonly string[] = () => [];
+  const run = new ClusterDrill({
+    ...replicaSetsConverge,
+    monitor(context) {
+      const monitor = replicaSetsConverge.monitor(context);
+      mustRecover = monitor.mustRecover!;
+      return monitor;
+    },
+  });
+  run.put(set(2, 1)).put(pod("a"));
+  expect(mustRecover()).toEqual([]);
+  run.put(pod("b", { phase: "Pending" }));
+  expect(mustRecover()).toEqual(["ReplicaSet default/web"]);
+});

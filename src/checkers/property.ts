@@ -61,6 +61,11 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
   pending?(): string | null;
   /** For `eventually`: the objects that `pending` skips now, wholly or in part. Called once, after the last poll. */
   exemptions?(): readonly Exemption[];
+  /**
+   * For `eventually`, after a violation: the objects that a run with a fix must not make exempt, because that would
+   * hide what is pending. Left out: all objects.
+   */
+  mustRecover?(): readonly string[];
   /** Whether it is too early to end the run. Polled once the system has converged, for as long as it has to do so. */
   isWaiting?(): boolean;
   /** Sentences to be shown beside the verdict. Results count the runs of each. Called once, at the end of the run. */

@@ -41,7 +41,7 @@ type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 
 /** A record, so that the compiler refuses it when a hook is missing. */
 const HOOKS: Record<
-  Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions" | "isWaiting" | "remarks">,
+  Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks">,
   true
 > = {
   onBoot: true,
@@ -72,6 +72,8 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
     joined.pending = () => first.pending?.() ?? second.pending?.() ?? null;
   if (first.exemptions !== undefined || second.exemptions !== undefined)
     joined.exemptions = () => [...(first.exemptions?.() ?? []), ...(second.exemptions?.() ?? [])];
+  if (first.mustRecover !== undefined || second.mustRecover !== undefined)
+    joined.mustRecover = () => [...(first.mustRecover?.() ?? []), ...(second.mustRecover?.() ?? [])];
   if (first.isWaiting !== undefined || second.isWaiting !== undefined)
     joined.isWaiting = () => first.isWaiting?.() === true || second.isWaiting?.() === true;
   if (first.remarks !== undefined || second.remarks !== undefined)

@@ -58,5 +58,7 @@ test("a fix does not count if it makes an object exempt from the violated proper
   const fixed = { verdict: { kind: "holds" }, excuse: null, exemptObjects } as unknown as RunResult;
   expect(isFixed(fixed, true, { property: "first", evidence: {} })).toBe(false);
   expect(isFixed(fixed, true, { property: "first", evidence: { exempt: ["web"] } })).toBe(true);
+  expect(isFixed(fixed, true, { property: "first", evidence: { mustRecover: ["web"] } })).toBe(false);
+  expect(isFixed(fixed, true, { property: "first", evidence: { mustRecover: ["db"] } })).toBe(true);
   expect(isFixed(fixed, true, { property: "second", evidence: {} })).toBe(true);
 });

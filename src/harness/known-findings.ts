@@ -91,13 +91,17 @@ export async function attributeToFindings(
 
 /**
  * Whether the run with a fix proves that the fix works. After a violation of liveness, it does not if it has an
- * exemption that the failed run did not have: of the whole run, or of an object from the violated property.
+ * exemption that the failed run did not have: of the whole run, or of an object from the violated property. If
+ * that property has named the objects that must recover, only these count.
  */
 export function isFixed(result: RunResult, isLiveness: boolean, violation?: Violated): boolean {
   if (result.verdict.kind !== "holds") return false;
   if (!isLiveness) return true;
   const before = (violation?.evidence?.["exempt"] ?? []) as readonly string[];
+  const mustRecover = violation?.evidence?.["mustRecover"] as readonly string[] | undefined;
   const isNew = ({ property, object }: ExemptObject) =>
-    property === (violation?.property ?? property) && !before.includes(object);
+    property === (violation?.property ?? property) &&
+    !before.includes(object) &&
+    mustRecover?.includes(object) !== false;
   return result.excuse === null && !(result.exemptObjects ?? []).some(isNew);
 }

@@ -291,7 +291,8 @@ class Run<T extends MachineTypes> {
   /** Names the objects that were exempt from the violated property, so that a fix can be told from a new exemption. */
   #evidenceOf({ property }: Pending): Evidence {
     const exempt = this.#exemptObjects.filter((one) => one.property === property).map(({ object }) => object);
-    return exempt.length === 0 ? {} : { exempt: [...new Set(exempt)] };
+    const mustRecover = this.#monitors.find((one) => one.property.id === property)?.monitor.mustRecover?.();
+    return { ...(exempt.length > 0 && { exempt: [...new Set(exempt)] }), ...(mustRecover && { mustRecover }) };
   }
 
   #firstPending(): Pending | null {
