@@ -5,6 +5,7 @@ import { described, integer, Milliseconds, optional, Probability, withDefault } 
 export const PointSchema = described(
   Schema.Struct({
     process: optional(Schema.String, "The id or role of a process. Left out: whichever process gets there first."),
+    except: optional(Schema.String, "The id or role of a process whose effects do not count."),
     effect: described(
       Schema.Literals(["send", "persist", "setTimer", "cancelTimer", "reply", "note"]),
       "The kind of effect that the process carries out.",

@@ -62,6 +62,12 @@ describe("FaultPoints", () => {
     expect(fired).toEqual(["b"]);
   });
 
+  test("does not count the effects of an excepted process", () => {
+    const { points, fired } = armed({ except: "a", nth: 2 });
+    for (const process of ["a", "b", "a", "c"]) points.reach(process, EFFECTS[0]!, "after");
+    expect(fired).toEqual(["c"]);
+  });
+
   test("several points count on their own, and one may arm another", () => {
     const { points, fired } = armed({ nth: 2 });
     const fire = (process: string) => {

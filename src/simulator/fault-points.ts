@@ -4,6 +4,8 @@ import type { Effect, MachineTypes, ProcessId } from "../../models/kernel/index.
 export interface FaultPoint {
   /** Null: whichever process gets there first. */
   readonly process: ProcessId | null;
+  /** A process whose effects do not count. */
+  readonly except?: ProcessId | undefined;
   readonly effect: Effect<MachineTypes>["kind"];
   /** The kind or detail of the message, the kind of the record, or the name of the timer or note. Null: any. */
   readonly detail: string | null;
@@ -53,7 +55,7 @@ export class FaultPoints {
       const { point } = armed;
       if (point.edge !== edge) continue;
       if (point.process !== null && point.process !== process) continue;
-      if (point.effect !== effect.kind) continue;
+      if (point.effect !== effect.kind || point.except === process) continue;
       if (point.detail !== null && !this.#isCalled(effect, point.detail)) continue;
       if (--armed.left > 0) continue;
       this.#disarm(armed);

@@ -169,5 +169,6 @@ export function armFaultPoint<T extends MachineTypes>(
   const process = on.process === undefined ? null : world.resolve(on.process);
   if (on.process !== undefined && process === null) return;
   const { effect, detail = null, nth, edge } = on;
-  world.points.arm({ process: process?.id ?? null, effect, detail, nth, edge, fire });
+  const except = on.except === undefined ? undefined : world.resolve(on.except)?.id;
+  world.points.arm({ process: process?.id ?? null, except, effect, detail, nth, edge, fire });
 }

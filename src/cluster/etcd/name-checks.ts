@@ -29,7 +29,12 @@ export class NameValidator {
       const found = this.unknown(["workload", index, field], name, operation.on !== undefined);
       if (found !== null) return found;
     }
-    return this.unknown(["workload", index, "on", "process"], operation.on?.process);
+    return this.unknownInPoint(["workload", index], operation.on);
+  }
+
+  /** The first unknown name in the point of the fault or operation at this path. */
+  unknownInPoint(path: readonly (string | number)[], on: FaultPointSpec | undefined): ScenarioError | null {
+    return this.unknown([...path, "on", "process"], on?.process) ?? this.unknown([...path, "on", "except"], on?.except);
   }
 
   /** The first unknown name in the faults. */
@@ -47,7 +52,7 @@ export class NameValidator {
         const found = this.unknown(["faults", i, ...path], name, fault.on !== undefined);
         if (found !== null) return found;
       }
-      const at = this.unknown(["faults", i, "on", "process"], fault.on?.process);
+      const at = this.unknownInPoint(["faults", i], fault.on);
       if (at !== null) return at;
     }
     return null;
