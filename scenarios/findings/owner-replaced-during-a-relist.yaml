@@ -4,7 +4,12 @@ reference: unreported; the documentation of SharedInformer warns that it reports
 affects: Kubernetes 1.36.3
 evidence: reproduced
 suites: [control-plane, scheduler, network]
-properties: [workloads/lifecycle/garbage-goes-at-once, workloads/dangling-dependents-go, workloads/deleted-objects-go]
+properties:
+  - workloads/lifecycle/garbage-goes-at-once
+  - workloads/dangling-dependents-go
+  - workloads/deleted-objects-go
+  # The pods of a deleted StatefulSet keep their names from its successor.
+  - workloads/statefulsets-converge
 scenario: scenarios/control-plane/owner-replaced-during-a-relist.yaml
 # processGraphChanges does not compare the UIDs of an update, so the old owner stays in the graph until a restart.
 edits:
