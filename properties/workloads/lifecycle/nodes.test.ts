@@ -85,6 +85,13 @@ describe("taints-follow-conditions", () => {
     expect(setsTaints(story({ taints: [{ key: "mine", effect: "NoSchedule" }] }), node, [])).toMatch(/not its own/);
   });
 
+  test("a sync that follows a timeout is based on the present cache", () => {
+    const run = story({ unschedulable: true });
+    setsTaints(run, node, [cordon]);
+    run.put(nodeOf("a", "True", { spec: { unschedulable: true } }));
+    expect(setsTaints(run.timesOut(), node, [cordon])).toBeNull();
+  });
+
   test("violated when a taint is missing", () => {
     expect(story({ unschedulable: true, taints: [cordon] }).after(5).violated).toBeNull();
     expect(story({ unschedulable: true }).after(5).violated).toMatch(/^has not set the taint/);
@@ -179,6 +186,13 @@ describe("pod-gc-takes-what-is-due", () => {
   test("the pod of a missing node goes after the quarantine", () => {
     expect(removes(story(older).after(40).asks("get", node), older)).toBeNull();
     expect(removes(story(older).after(39).asks("get", node), older)).toMatch(/39000 ms after its node went/);
+  });
+
+  test("the quarantine begins again after a node that the informer never shows", () => {
+    const run = story(older).after(70);
+    run.drill.put(node).remove(node);
+    expect(run.after(70).violated).toBeNull();
+    expect(run.after(20).violated).toMatch(/whose node is gone/);
   });
 
   test("violated when a terminating pod without a node stays", () => {

@@ -64,7 +64,9 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
       for (const pod of pods) {
         const { nodeName = "" } = pod.spec;
         const node = views.get<Node>("nodes", nodeName);
-        const version = `${uidOf(pod)} ${node === undefined ? nodeChanges : versionOf(node)}`;
+        // The API may have shown the collector a node that its informer never shows. The quarantine then begins again.
+        const absence = `${nodeChanges} ${term.ledger.lastChanges("nodes").get(nodeName)?.revision}`;
+        const version = `${uidOf(pod)} ${node === undefined ? absence : versionOf(node)}`;
         if (isStranded(views, pod))
           yield { what: `removed the terminating pod ${keyOf(pod)}`, version, withinUs: periodUs };
         else if (nodeName !== "" && node === undefined)

@@ -1,7 +1,7 @@
 /** Follows each controller manager while it leads: what it sees, what its controllers request, and what they are told. */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { ControllerManagerState, ControllerSlot } from "../../../models/controllers/types.ts";
-import { emptyOrderedMap, type Micros, mapDifference, mapHas } from "../../../models/kernel/index.ts";
+import { emptyOrderedMap, type Micros, mapDifference, mapGet, mapHas } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../models/machinery/api.ts";
 import type { PendingCall } from "../../../models/machinery/client/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
@@ -164,9 +164,12 @@ export class Term {
     const { slot, key } = tag as NonNullable<CallTag>;
     const { name, queue } = this.#state.slots[slot!]!;
     // A key that was enqueued during its sync, or by the end of it, is taken again in the step that ends this sync.
-    const { dirty, places } = before.slots[slot!]!.queue;
+    const { dirty, places, failures } = before.slots[slot!]!.queue;
+    // When several calls time out in one step, only its new failure shows that, because other syncs enqueue keys too.
     const isTakenAgain =
-      (mapHas(dirty, key) && !mapHas(queue.dirty, key)) || (answered.size === 1 && queue.places > places);
+      (mapHas(dirty, key) && !mapHas(queue.dirty, key)) ||
+      (answered.size === 1 && queue.places > places) ||
+      mapGet(failures, key) !== mapGet(queue.failures, key);
     const running = isTakenAgain ? undefined : answered.get(`${slot} ${key}`);
     const sync = running ?? new Sync(this.views, mapHas(queue.failures, key));
     this.#syncs.set(`${slot} ${key}`, sync);

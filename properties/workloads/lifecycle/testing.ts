@@ -1,5 +1,5 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet, type OrderedMap } from "../../../models/kernel/index.ts";
-import { EMPTY_QUEUE } from "../../../models/machinery/client/workqueue.ts";
+import { EMPTY_QUEUE, queueAddRateLimited } from "../../../models/machinery/client/workqueue.ts";
 import { RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
@@ -20,6 +20,7 @@ export class TermStory {
   /** The answer to its last request. It arrives in the step of the next one, which continues the sync. */
   #answer: Loose = null;
   #ids = 0;
+  #queue = EMPTY_QUEUE;
 
   constructor(property: ClusterProperty, controller: string, settings: Loose = {}) {
     this.drill = new ClusterDrill(property, undefined, { [MANAGER]: { api: { calls: this.#calls } } });
@@ -92,6 +93,13 @@ export class TermStory {
     return this;
   }
 
+  /** The last request gets no answer. Its key has failed, and is taken again with the next request. */
+  timesOut(): this {
+    this.#answer = null;
+    this.#queue = queueAddRateLimited(this.#queue, "key", 0);
+    return this;
+  }
+
   /** The first violation, without the name of the manager. */
   get violated(): string | null {
     return this.drill.violated?.slice(MANAGER.length + 1) ?? null;
@@ -124,7 +132,7 @@ export class TermStory {
       config: { settings: this.#settings, election: { retryPeriodUs: 2_000_000 } },
       election: { identity: MANAGER, leading: true },
       api: { informers, calls: this.#calls },
-      slots: [{ name: this.#controller, started: true, queue: EMPTY_QUEUE, tasks: this.#calls }],
+      slots: [{ name: this.#controller, started: true, queue: this.#queue, tasks: this.#calls }],
     };
     const input = this.#answer === null ? { kind: "timer" } : { kind: "receive", message: this.#answer };
     this.drill.step(MANAGER, state, { ...input, now } as Loose);
