@@ -24,7 +24,7 @@ export function findScenarioError(
   for (const [index, operation] of workload.entries()) {
     const found =
       operationContradiction(operation, index, topology, system) ??
-      all.unknown(["workload", index, "on", "process"], operation.on?.process);
+      all.unknownInPoint(["workload", index], operation.on);
     if (found !== null) return found;
   }
   return all.unknownInFaults(faults) ?? stayDownContradiction(phases.stayDown, topology, hosts);

@@ -3,7 +3,7 @@
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
-import { hostsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
+import { hostsOf, KUBECTL, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { type Arbitrary, fc } from "../../harness/fast-check.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import type { Profile } from "../../harness/suite.ts";
@@ -110,7 +110,7 @@ export function withFaultsAndOperations(
     clock: { driftMax, skewMaxUs },
     workload: withCleanup([...workload, ...[...perturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
     faults: inTimeOrder(
-      [...faults.map(limitClockJump), ...[...perturbed, ...episodes].flatMap((part) => part.faults)],
+      [...faults.map(limitClockJump).map(spareKubectl), ...[...perturbed, ...episodes].flatMap((part) => part.faults)],
       chaosMs,
     ),
     phases: { chaosMs, settleMs: pace.settleMs, stayDown },
@@ -167,6 +167,12 @@ const disk = fc.record({
 function limitClockJump(fault: Fault): Fault {
   if (fault.kind !== "clockJump") return fault;
   return { ...fault, byMs: Math.max(-3000, Math.min(3000, fault.byMs)) };
+}
+
+/** kubectl stands for the person. If it died, operations that undo others would be lost, and the run could not converge. */
+function spareKubectl(fault: Fault): Fault {
+  if ((fault.kind !== "kill" && fault.kind !== "crash") || fault.on === undefined) return fault;
+  return { ...fault, on: { ...fault.on, except: KUBECTL } };
 }
 
 /** Nodes and masters that never restart. */
