@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { CreateRequest } from "../../machinery/api.ts";
 import type { DaemonSet, Node, Pod, Taint } from "../../machinery/kinds/index.ts";
 import { isDeleting, keyOf, withMeta } from "../../machinery/meta.ts";
 import { failure, forbidden, statusResponse } from "../../machinery/status.ts";
@@ -191,6 +192,20 @@ describe("one pod on each node", () => {
     drill.requests.length = 0;
     drill.settle();
     expect(drill.requests.filter(({ verb }) => verb === "delete")).toEqual([]);
+  });
+
+  test("a pod whose deletion shows while the sync writes its revision is not deleted again", () => {
+    const drill = drillOf(1);
+    settle(drill);
+    const { metadata, spec } = current(drill).spec.template;
+    change(drill, { template: { metadata: metadata!, spec: { ...spec, nodeSelector: { disk: "ssd" } } } });
+    drill.deliver();
+    const creation = drill.sync(KEY) as CreateRequest;
+    expect(creation.resource).toBe("controllerrevisions");
+    drill.show(withMeta(podsOf(drill)[0]!, { deletionTimestamp: timeOf(drill.wall), resourceVersion: "999" }));
+    expect(drill.answer({ kind: "object", object: creation.object, warnings: [] })).toMatchObject({
+      subresource: "status",
+    });
   });
 
   test("an unbound pod of a deleted node is deleted", () => {

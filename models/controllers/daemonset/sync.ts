@@ -109,7 +109,7 @@ function claimPods(
 /** If expectations are unmet, only the status is written, with the old observedGeneration. */
 function withRevision(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
   if (!expectationsMet(turn, keyOf(sight.set))) return writeStatus(turn, sight, "", false);
-  return syncNodes(turn, sight, "manage", planNodes(turn, sight, nodesOf(turn)));
+  return syncNodes(turn, sight, "manage", planNodes(turn, lookAgain(turn, sight), nodesOf(turn)));
 }
 
 function expectationsMet(turn: DaemonSetTurn, key: string): boolean {
