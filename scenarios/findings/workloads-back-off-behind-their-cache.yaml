@@ -11,6 +11,8 @@ properties:
   - workloads/daemonsets-converge
   - workloads/end-state-is-desired
   - workloads/available-pods-are-counted
+  - workloads/autoscalers-converge
+  - workloads/claims-have-their-owner
 scenario: scenarios/control-plane/set-cache-lags-while-pods-change.yaml
 # While the cache lacks the controller's own write, EnsureReady makes each event of a pod a failed sync that doubles the
 # back-off (stateful_set.go, sync and processNextWorkItem). If the first real sync then fails, its retry has that
