@@ -43,3 +43,7 @@ test("pending while a claim of a deleted database is left, but only where an ope
   expect(gone(true)).toBe("claim default/data-orders-0 is left of database orders, which is gone");
   expect(gone(false)).toBeNull();
 });
+
+test("nothing is pending if a claim is larger than its database now asks for", () => {
+  expect(drill().put(database(1)).put(claim(0, "3Gi")).put(instance(0, "3Gi")).pending).toBeNull();
+});

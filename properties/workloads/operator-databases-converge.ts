@@ -2,7 +2,7 @@ import { DATABASES, type Database } from "../../models/controllers/database-oper
 import type { PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isDeleting, isReady, joinKey, namespaceOf } from "../cluster/objects.ts";
+import { isDeleting, isReady, joinKey, namespaceOf, quantityOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
@@ -87,7 +87,8 @@ function whyNotRight(ledger: ClusterLedger, { spec }: Database, name: string, po
   if (claim === undefined) return "without a claim";
   if (isDeleting(claim.object)) return "whose claim is being deleted";
   const size = String(claim.object.spec.resources?.requests?.["storage"] ?? "");
-  if (size !== spec.storage) return `with a claim of ${size}, where ${spec.storage} is wanted`;
+  // A claim cannot shrink, even if a late patch makes the database ask for less.
+  if (quantityOf(size) < quantityOf(spec.storage)) return `with a claim of ${size}, where ${spec.storage} is wanted`;
   const started = pod.metadata.annotations?.[STORAGE];
   if (started !== size) return `started with ${started}, where its claim has ${size}`;
   const image = pod.spec.containers[0]?.image;

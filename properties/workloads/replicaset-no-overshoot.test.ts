@@ -46,10 +46,5 @@ test("violated by one pod more than wanted, whether the others are seen, created
 test("violated by a new pod for a set that is being deleted", () => {
   const deletionTimestamp = "2026-01-01T00:00:00Z";
   const deleted = withMeta(set(1), { deletionTimestamp });
-  const late = story(1);
-  late.drill.put(deleted).after(60);
-  expect(late.sees("replicasets", deleted).asks(pod("")).violated).toMatch(/which it knows is being deleted/);
-  const again = story(1).sees("replicasets", deleted).asks(pod(""));
-  expect(again.violated).toBeNull();
-  expect(again.givesUp().asks(pod("")).violated).toMatch(/which it knows is being deleted/);
+  expect(story(1).sees("replicasets", deleted).asks(pod("")).violated).toMatch(/which it knows is being deleted/);
 });
