@@ -44,3 +44,11 @@ test("nothing is due while no controller manager leads, and a leader's own calen
   expect(renewed(drill(0)).after(300).atEnd().violated).toBeNull();
   expect(renewed(drill(0).after(300), -3600).atEnd().violated).toBeNull();
 });
+
+test("a timer that was set while the leader's clock was an hour behind may be late, until the set is written", () => {
+  const run = renewed(
+    renewed(drill(0).after(4000).put(readySince("a", 3900)).put(readySince("b", 3900)), -3600).after(1),
+  );
+  expect(run.pending).toBeNull();
+  expect(run.after(1).put(web(1)).pending).toMatch("says 1 available");
+});

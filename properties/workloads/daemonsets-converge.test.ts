@@ -31,3 +31,18 @@ test("a pod may stay on a node with a NoSchedule taint, and must leave one with 
   expect(drill(0).put(tainted("NoSchedule")).put(pod("a", "n1")).pending).toBeNull();
   expect(drill(0).put(tainted("NoExecute")).put(pod("a", "n1")).pending).toMatch(/has pod default\/a on n1/);
 });
+
+test("a failed pod must be replaced, unless its successors will fail, too", () => {
+  const failing = (spec: object, cpu = "1") => {
+    const containers = [{ name: "main", resources: { requests: { cpu } } }];
+    const roomy = { ...node("n1", "ssd"), status: { allocatable: { cpu: "4", pods: 110 } } };
+    const template = { spec: { ...set(1).spec.template.spec, ...spec, containers } };
+    return drill(1)
+      .put(roomy)
+      .put({ ...set(1), spec: { template } })
+      .put(pod("a", "n1", { phase: "Failed", spec: { containers } }));
+  };
+  expect(failing({ nodeName: "n1" }).pending).toMatch(/pod default\/a is Failed/);
+  expect(failing({ nodeName: "n1" }, "8").pending).toBeNull();
+  expect(failing({ readinessGates: [{ conditionType: "example.com/never" }] }).pending).toBeNull();
+});

@@ -28,7 +28,7 @@ function whyPending(exemptions: Exemptions, stored: Stored<DaemonSet>): string |
   const maySurge = isBlocked && scaled(set.spec.updateStrategy?.rollingUpdate?.maxSurge ?? 0, wanted.length, true) > 0;
   for (const pod of podsOf(exemptions.ledger, set.metadata.uid ?? "")) {
     if (isKeptDespiteTaint(exemptions.ledger, pod.object)) continue;
-    const isExempt = isLate || (isBlocked && exemptions.ofPod(pod.object) !== null);
+    const isExempt = isLate || (isBlocked && (exemptions.ofPod(pod.object) ?? exemptions.ofEnded(pod.object)) !== null);
     if (!isExempt && (isDeleting(pod.object) || !isReady(pod.object)))
       return `DaemonSet ${key} is not complete: ${whyNotReady(pod)}`;
     const node = nodeOf(pod.object);

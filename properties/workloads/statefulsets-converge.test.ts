@@ -35,3 +35,12 @@ test("pending while a pod is missing, superfluous, not ready, or of another revi
   expect(drill().put(pod(0, { revision: "r1" })).pending).toMatch(/at revision r1, where r2 is wanted/);
   expect(drill().remove(claim(1)).pending).toBe("StatefulSet default/db has no claim default/data-db-1");
 });
+
+test("a surplus pod that never gets ready must go, unless an ordered set has another one that is not ready", () => {
+  const broken = (ordinal: number) =>
+    pod(ordinal, { ready: false, spec: { readinessGates: [{ conditionType: "example.com/never" }] } });
+  expect(drill().put(pod(2)).put(broken(3)).pending).toMatch(/exists, too/);
+  expect(drill().put(broken(2)).put(broken(3)).pending).toBeNull();
+  const parallel = set({ podManagementPolicy: "Parallel" });
+  expect(drill().put(parallel).put(broken(2)).put(broken(3)).pending).toMatch(/exists, too/);
+});

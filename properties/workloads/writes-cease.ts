@@ -49,10 +49,12 @@ export const writesCease: ClusterProperty = {
       const goesOn = streak !== undefined && change.atUs - streak.last.atUs <= QUIET_US;
       streaks.set(root, { last: change, sinceUs: goesOn ? streak.sinceUs : change.atUs });
     });
-    const endsAgain = ({ object }: Stored) => programs.neverReady((object as Pod).spec);
+    const endsAgain = ({ object }: Stored) =>
+      programs.neverReady((object as Pod).spec) || exemptions.ofEnded(object as Pod) !== null;
     const reasonOf = (stored: Stored): Reason | null => {
       if (stored.resource === "cronjobs") return fires(stored) ? "schedule" : null;
-      return endsAgain(stored) && !isTerminal(stored.object as Pod) ? "program" : null;
+      if (isTerminal(stored.object as Pod)) return exemptions.ofEnded(stored.object as Pod);
+      return endsAgain(stored) ? "program" : null;
     };
     const describe = (change: Change): string | null => {
       const agoUs = context.now() - change.atUs;
