@@ -4,11 +4,7 @@ reference: unreported; kubernetes#108752 added this cleanup
 affects: Kubernetes 1.36.3
 evidence: source
 suites: [control-plane, scheduler, network]
-properties:
-  - workloads/batch/failed-syncs-are-retried
-  - workloads/batch/jobs-act-in-time
-  - workloads/deleted-objects-go
-  - workloads/jobs-end
+properties: [workloads/batch/failed-syncs-are-retried]
 scenario: scenarios/control-plane/deleted-job-leaves-a-finalizer.yaml
 # syncOrphanPodsBySelector only logs the error of a pod. One that has stopped and was deleted before has no further event.
 edits:
