@@ -306,6 +306,10 @@ function eachInNode<V>(node: Node<V>, from: string, to: string | null, visit: En
 
 /** Of two nodes for the same range of keys. */
 function differenceOfNodes<V>(left: Node<V>, right: Node<V>, visit: DifferenceVisitor<V>): void {
+  if (isLeaf(left) && isLeaf(right) && left.keys !== right.keys) {
+    differenceOfLeaves(left, right, visit);
+    return;
+  }
   // Where no key came or went the old keys are shared, and equal slots are for equal keys.
   if (left.keys !== right.keys || left.level !== right.level) {
     differenceOfShapes(left, right, visit);
@@ -315,6 +319,21 @@ function differenceOfNodes<V>(left: Node<V>, right: Node<V>, visit: DifferenceVi
     if (left.slots[i] === right.slots[i]) continue;
     if (isLeaf(left)) visit(left.keys[i]!, left.slots[i], (right as Leaf<V>).slots[i]);
     else differenceOfNodes(left.slots[i]!, (right as Inner<V>).slots[i]!, visit);
+  }
+}
+
+/** Most maps are a single leaf, which needs none of the stacks of {@link differenceOfShapes}. */
+function differenceOfLeaves<V>(left: Leaf<V>, right: Leaf<V>, visit: DifferenceVisitor<V>): void {
+  for (let i = 0, j = 0; i < left.size || j < right.size; ) {
+    const leftKey = i < left.size ? left.keys[i]! : null;
+    const rightKey = j < right.size ? right.keys[j]! : null;
+    if (leftKey === rightKey) {
+      if (left.slots[i] !== right.slots[j]) visit(leftKey!, left.slots[i], right.slots[j]);
+      i++;
+      j++;
+    } else if (rightKey === null || (leftKey !== null && leftKey < rightKey))
+      visit(leftKey!, left.slots[i++], undefined);
+    else visit(rightKey, undefined, right.slots[j++]);
   }
 }
 

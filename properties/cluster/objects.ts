@@ -13,6 +13,7 @@ import type {
   StringMap,
   Uid,
 } from "../../models/machinery/kinds/index.ts";
+import { LruCache } from "../../src/simulator/lru-cache.ts";
 
 /** The owner that controls an object, or undefined. */
 export function controllerOf({ metadata }: KubeObject): OwnerReference | undefined {
@@ -79,8 +80,9 @@ export function podAffinityTermsOf({ spec: { affinity } }: Pod): readonly PodAff
 /** An empty selector matches everything, and a missing one nothing. */
 export function selects(selector: LabelSelector | undefined, labels: StringMap | undefined): boolean {
   if (selector === undefined) return false;
-  for (const [key, value] of Object.entries(selector.matchLabels ?? {})) if (labels?.[key] !== value) return false;
-  return (selector.matchExpressions ?? []).every(({ key, operator, values = [] }) => {
+  const { matchLabels, matchExpressions } = selector;
+  for (const key in matchLabels) if (labels?.[key] !== matchLabels[key]) return false;
+  return (matchExpressions ?? []).every(({ key, operator, values = [] }) => {
     const value = labels?.[key];
     switch (operator) {
       case "In":
@@ -132,8 +134,20 @@ export function scaled(value: number | string, total: number, roundUp: boolean):
   return value.endsWith("%") ? (roundUp ? Math.ceil(share) : Math.floor(share)) : Number.parseInt(value, 10);
 }
 
+/** Properties read the same few timestamps at each of their ticks. */
+const microsByTime = new LruCache<number>(256);
+
 /** Virtual microseconds of a timestamp of the API, since 2026-01-01T00:00:00Z. */
 export function microsOf(time: string): number {
+  let micros = microsByTime.get(time);
+  if (micros === undefined) {
+    micros = parseTime(time);
+    microsByTime.set(time, micros);
+  }
+  return micros;
+}
+
+function parseTime(time: string): number {
   const [, seconds = "", fraction = ""] = /^(.{19})(?:\.(\d+))?/.exec(time) ?? [];
   const [days = "", clock = ""] = seconds.split("T");
   const [year = 0, month = 1, day = 1] = days.split("-").map(Number);

@@ -1,6 +1,6 @@
 import { mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { WorkQueue } from "../../models/machinery/client/workqueue.ts";
-import type { Service } from "../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, Service } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting, keyOf, uidOf } from "../cluster/objects.ts";
 import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
@@ -48,16 +48,25 @@ function workLeft({ views, ledger }: Term, service: Service, before: WorkQueue, 
   return isExcused ? null : wrongSlices(views, service, true);
 }
 
+/** For a slice that was found right: its service and the pods behind that, as they were then. */
+const rightFor = new WeakMap<EndpointSlice, readonly object[]>();
+
 function wrongSlices(views: Views, service: Service, isFresh: boolean): string | null {
   const slices = managedSlices(views, service);
   if (slices.length === 0) return "it has no slice";
   if (slices.some(isDeleting)) return null;
+  const pods = podsBehind(views, service);
+  const inputs = [service, ...pods];
   for (const slice of slices) {
+    // Only a fresh slice depends on the nodes as well.
+    const known = isFresh ? undefined : rightFor.get(slice);
+    if (known?.length === inputs.length && known.every((input, i) => input === inputs[i])) continue;
     const wrong = wrongSlice(views, service, slice, isFresh);
     if (wrong !== null) return `slice ${slice.metadata.name} ${wrong}`;
+    if (!isFresh) rightFor.set(slice, inputs);
   }
   const listed = slices.flatMap(({ endpoints }) => (endpoints ?? []).map(({ targetRef }) => targetRef?.uid));
-  for (const pod of podsBehind(views, service)) {
+  for (const pod of pods) {
     const times = listed.filter((uid) => uid === uidOf(pod)).length;
     const mayLack = lacksNode(views, pod) && !service.spec.publishNotReadyAddresses;
     if (times > 1 || (times === 0 && !mayLack)) return `its slices list pod ${pod.metadata.name} ${times} times`;

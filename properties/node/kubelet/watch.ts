@@ -46,16 +46,50 @@ interface Watcher {
   readonly listen: Listen;
 }
 
+type HookName = keyof KubeletListener;
+
+/** Calls one hook of all listeners that have it, in their order. */
+function joinHooks<Name extends HookName>(
+  view: KubeletView,
+  listeners: readonly { readonly context: ClusterContext; readonly listener: KubeletListener }[],
+  name: Name,
+): NonNullable<KubeletListener[Name]> {
+  type Hook = (first?: unknown, second?: unknown, third?: unknown) => void;
+  const hooks = listeners.flatMap(({ context, listener }) =>
+    listener[name] === undefined ? [] : { context, hook: listener[name] as Hook },
+  );
+  const joined: Hook = (first, second, third) => {
+    for (let i = 0; i < hooks.length; i++) {
+      const { context, hook } = hooks[i]!;
+      view.context = context;
+      hook(first, second, third);
+    }
+  };
+  return joined;
+}
+
 /** One incarnation of a kubelet, and its listeners. */
 class Watched {
   readonly #view: KubeletView;
-  readonly #listeners: readonly { readonly context: ClusterContext; readonly listener: KubeletListener }[];
+  readonly #tell: Required<KubeletListener>;
   readonly #open = new Map<RequestId, { readonly request: CriRequest; readonly sentNow: number }>();
   #tickNow = -Infinity;
 
   constructor(view: KubeletView, watchers: readonly Watcher[]) {
     this.#view = view;
-    this.#listeners = watchers.map(({ context, listen }) => ({ context, listener: listen(view) }));
+    const listeners = watchers.map(({ context, listen }) => ({ context, listener: listen(view) }));
+    const all = <Name extends HookName>(name: Name) => joinHooks(view, listeners, name);
+    this.#tell = {
+      answered: all("answered"),
+      ended: all("ended"),
+      changed: all("changed"),
+      began: all("began"),
+      reported: all("reported"),
+      tick: all("tick"),
+      tickOf: all("tickOf"),
+      asks: all("asks"),
+      calls: all("calls"),
+    };
   }
 
   step(before: KubeletState, after: KubeletState, input: ClusterInput): void {
@@ -64,36 +98,33 @@ class Watched {
     if (input.kind === "receive" && input.message.kind === "apiAnswer") {
       const { id, response } = input.message;
       const request = mapGet(before.api.calls, id)?.request;
-      if (request !== undefined) this.#tell((listener) => listener.answered?.(request, response));
+      if (request !== undefined) this.#tell.answered(request, response);
     }
     if (before.calls !== after.calls) this.#endCalls(after, input);
+    if (before.workers !== after.workers || before.reports !== after.reports) this.#compareAll(before, after);
+    if (isTimer && input.now - this.#tickNow >= TICK_US) this.#tick(after, input.now);
+  }
+
+  #compareAll(before: KubeletState, after: KubeletState): void {
     mapDifference(before.workers, after.workers, (_, old, now) => {
       if (now !== undefined) this.#compare(now, old);
     });
     mapDifference(before.reports, after.reports, (uid, old, now) => {
       const worker = mapGet(after.workers, uid);
       if (now === undefined || worker === undefined || old?.status === now.status) return;
-      this.#tell((listener) => listener.reported?.(worker, now.status, old?.status));
+      this.#tell.reported(worker, now.status, old?.status);
     });
-    if (isTimer && input.now - this.#tickNow >= TICK_US) this.#tick(after, input.now);
   }
 
   send(message: ClusterMessage): void {
-    if (message.kind === "apiCall") this.#tell((listener) => listener.calls?.(message.request));
+    if (message.kind === "apiCall") this.#tell.calls(message.request);
     if (message.kind !== "criCall" || !("podUid" in message.request)) return;
     const { id, request } = message;
     const worker = mapGet(this.#view.state.workers, request.podUid);
     this.#open.set(id, { request, sentNow: this.#view.now });
     if (worker === undefined) return;
-    this.#tell((listener) => listener.asks?.(worker, request));
+    this.#tell.asks(worker, request);
     if (request.kind === "probe") this.#view.probes.sent(request, this.#view.now);
-  }
-
-  #tell(call: (listener: KubeletListener) => void): void {
-    for (const { context, listener } of this.#listeners) {
-      this.#view.context = context;
-      call(listener);
-    }
   }
 
   #endCalls({ calls }: KubeletState, input: ClusterInput): void {
@@ -102,29 +133,27 @@ class Watched {
       this.#open.delete(id);
       const outcome = outcomeOf(id, input);
       this.#view.take(request, outcome);
-      this.#tell((listener) => listener.ended?.(request, outcome, input.now - sentNow));
+      this.#tell.ended(request, outcome, input.now - sentNow);
     }
   }
 
   #compare(worker: PodWorker, old: PodWorker | undefined): void {
     if (old?.pod !== worker.pod || old.phase !== worker.phase || old.verdict !== worker.verdict)
-      this.#tell((listener) => listener.changed?.(worker, old));
+      this.#tell.changed(worker, old);
     if (old?.calls === worker.calls) return;
     for (const id of worker.calls) {
       const call = old?.calls.includes(id) ? undefined : mapGet(this.#view.state.calls, id);
       if (call === undefined) continue;
       this.#view.begin(worker, call);
-      this.#tell((listener) => listener.began?.(worker, call));
+      this.#tell.began(worker, call);
     }
   }
 
   #tick({ workers }: KubeletState, now: number): void {
     this.#view.previousTickNow = this.#tickNow;
     this.#tickNow = now;
-    this.#tell((listener) => listener.tick?.());
-    mapEach(workers, "", null, (worker) => {
-      this.#tell((listener) => listener.tickOf?.(worker));
-    });
+    this.#tell.tick();
+    mapEach(workers, "", null, this.#tell.tickOf);
   }
 }
 
