@@ -63,7 +63,7 @@ export function eventHashes(suite: AnySuite, scenario: Scenario): string {
       if (event < EVENT_HASHES_MAX) hashes[event] = hash.toString(16).padStart(8, "0");
     },
   };
-  runScenario(suite, scenario, { trace });
+  runScenario(suite, scenario, { trace, eventsMax: EVENT_HASHES_MAX });
   return Array.from(hashes, (hash) => hash ?? "--------").join("");
 }
 
