@@ -1,4 +1,5 @@
 import { EditError, type Patch } from "../../harness/bugs.ts";
+import { differingVariants } from "../../harness/differing-variants.ts";
 import { attributeToFindings, candidateFindings, type Finding, isFixed } from "../../harness/known-findings.ts";
 import { type RunResult, runScenario, type Violation } from "../../harness/run.ts";
 import type { Scenario } from "../../harness/scenario.ts";
@@ -30,8 +31,27 @@ export type Attribution =
   | { readonly kind: "known"; readonly findings: readonly string[] }
   | { readonly kind: "withoutBug" };
 
+/** With fewer candidates, a run with each fix costs less than finding out which of the fixes change the run. */
+const COMPARED_FIXES_MIN = 3;
+
 function runAnywhere(suite: AnySuite, scenario: Scenario): Promise<RunResult> {
   return outsidePromiseJobs(suite, () => runScenario(suite, scenario));
+}
+
+/** A finding whose fix alone makes a run hold, or null. Tries only the fixes that change the run, earliest first. */
+async function sufficientFix(
+  suite: AnySuite,
+  fixed: ReadonlyMap<string, AnySuite>,
+  scenario: Scenario,
+  isLiveness: boolean,
+  violation: Violation,
+): Promise<string | null> {
+  const differing = differingVariants(suite, scenario, fixed);
+  for (;;) {
+    const { done, value: id } = await outsidePromiseJobs(suite, () => differing.next());
+    if (done === true) return null;
+    if (isFixed(await runAnywhere(fixed.get(id)!, scenario), isLiveness, violation)) return id;
+  }
 }
 
 /** Finds the origin of a violation: runs its scenario again without the seeded bug, or with fixes of known findings. */
@@ -68,8 +88,7 @@ export class ViolationAttributor {
    * so lead it into a known finding. A fix that changes the same text as the patch explains nothing.
    */
   async isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
-    const suite = (name: string, fixes: readonly Patch[] = []) =>
-      this.#patched.suite(name, fixes.length === 0 ? [] : [...fixes, patch]);
+    const suite = (name: string, fixes: readonly Patch[] = []) => this.#patched.suite(name, [...fixes, patch]);
     const attributor = new ViolationAttributor({ suite }, this.#suite, this.#findings, null);
     try {
       return (await attributor.judge(scenario, violation)).kind === "known";
@@ -96,7 +115,15 @@ export class ViolationAttributor {
     // If the scenario exists to show one finding, that one is tried first.
     const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
     const suspects = [...this.#findings].sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
-    const findings = await attributeToFindings(violation, isLiveness, suspects, (ids) => this.#runFixed(scenario, ids));
+    const candidates = candidateFindings(suspects, violation.property);
+    const isCompared = candidates.length >= COMPARED_FIXES_MIN && !candidates.some(isExpected);
+    const fixed = isCompared ? await this.#eachFixed(candidates) : null;
+    const alone = fixed && (await sufficientFix(await this.#with([]), fixed, scenario, isLiveness, violation));
+    if (alone !== null) return { kind: "known", findings: [alone] };
+    // The run with all fixes remains, and also covers a fix that changes something other than a machine.
+    const runFixed = async (ids: readonly string[]) =>
+      fixed !== null && ids.length === 1 ? null : this.#runFixed(scenario, ids);
+    const findings = await attributeToFindings(violation, isLiveness, suspects, runFixed);
     return findings === null ? { kind: "new" } : { kind: "known", findings };
   }
 
@@ -116,6 +143,18 @@ export class ViolationAttributor {
     const fixes = [...suspects.map((id) => [id]), ...(suspects.length > 1 ? [suspects] : [])];
     const fixed = (await Promise.all(fixes.map((ids) => this.#fixed(ids)))).filter((suite) => suite !== null);
     return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness, violation));
+  }
+
+  /** The suite with each fix alone, by the id of its finding. Null if one changes the same text as a seeded bug. */
+  async #eachFixed(findings: readonly PatchedFinding[]): Promise<ReadonlyMap<string, AnySuite> | null> {
+    const fixed = new Map<string, AnySuite>();
+    try {
+      for (const { id, patch } of findings) fixed.set(id, await this.#with([patch]));
+    } catch (error) {
+      if (error instanceof EditError) return null;
+      throw error;
+    }
+    return fixed;
   }
 
   async #runFixed(scenario: Scenario, ids: readonly string[]): Promise<RunResult | null> {

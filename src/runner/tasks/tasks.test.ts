@@ -34,3 +34,9 @@ test("a violation shows a seeded bug only if no known finding explains it", asyn
   expect(await violationsWith(BUG, finding("unrelated"), finding("fix"))).toBe(0);
   expect(await violationsWith({ ...BUG, properties: ["test"] }, finding("fix"))).toBe(1);
 });
+
+test("among many findings, one whose fix changes no machine still explains a violation", async () => {
+  const unrelated = ["one", "two", "three"].map(finding);
+  expect(await violationsWith(BUG, ...unrelated)).toBe(1);
+  expect(await violationsWith(BUG, ...unrelated, finding("fix"))).toBe(0);
+});
