@@ -1,4 +1,3 @@
-import { API_RULES, type ApiRules, type ApiServerTypes, apiServerOf } from "../../../models/apiserver/index.ts";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { controllerManager } from "../../../models/controllers/index.ts";
 import { type Machine, unreachable } from "../../../models/kernel/index.ts";
@@ -6,20 +5,18 @@ import { kubectl } from "../../../models/kubectl/index.ts";
 import { kubelet } from "../../../models/kubelet/index.ts";
 import { dnsServer, trafficClient } from "../../../models/network/index.ts";
 import { proxy } from "../../../models/proxy/index.ts";
-import { raftRules } from "../../../models/raft/index.ts";
 import { runtime } from "../../../models/runtime/index.ts";
 import { scheduler } from "../../../models/scheduler/index.ts";
-import { storeMember } from "../../../models/store/index.ts";
 import type { StoreMessage } from "../../../models/store/types.ts";
-import { STORED_OBJECTS } from "../../../properties/cluster/stored-objects.ts";
-import { COMMANDS } from "../../../properties/store/commands.ts";
 import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../../simulator/system.ts";
 import { CONNECTION_RESET, storeRefusal } from "../etcd/connections.ts";
 import { bypassesDisk } from "../etcd/disk-bypass.ts";
 import { quorumLost } from "../etcd/raft-members.ts";
 import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
+import { API_SERVER } from "./api-server-machine.ts";
 import { digestMessage, digestState, messageDetail, messageGroup } from "./digest.ts";
+import { MEMBER } from "./member-machine.ts";
 import { ProcessConfigs } from "./process-configs.ts";
 import { ADMIN_HOST, KUBECTL, topologyOf } from "./process-ids.ts";
 import { membersOf, resolveClusterRole } from "./roles.ts";
@@ -27,18 +24,13 @@ import { membersOf, resolveClusterRole } from "./roles.ts";
 /** The options of a cluster: the field `system` of a scenario. Every field may be left out. */
 export type ClusterOptions = typeof SystemSchema.Encoded;
 
-/** An API server as in all clusters, with some rules of its own. */
-export function apiServerWith(rules: Partial<ApiRules>): Machine<ApiServerTypes> {
-  return apiServerOf({ ...API_RULES, ...STORED_OBJECTS, ...rules });
-}
-
 type Kind = ClusterTypes["config"]["kind"];
 
 // The cast is safe: a process only gets its own messages, records and configuration. The types of the world are
 // unions over all kinds of process, which cannot express this.
 const MACHINES = {
-  member: storeMember(raftRules, COMMANDS),
-  apiServer: apiServerWith({}),
+  member: MEMBER,
+  apiServer: API_SERVER,
   controllerManager,
   scheduler,
   kubelet,

@@ -3,9 +3,9 @@ import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { hashPair } from "../../cluster/etcd/raft-members.ts";
 import { matchesCelCondition, strategyWithRules } from "../../cluster/http/validation-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
 import { clusterWithGuests } from "../../cluster/system/guests.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
-import { apiServerWith } from "../../cluster/system/system.ts";
 import type { System } from "../../simulator/system.ts";
 import { type ClientsConfig, type ClientsState, type ClientsTypes, clientsMachine } from "./clients.ts";
 

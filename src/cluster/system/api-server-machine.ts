@@ -1,0 +1,11 @@
+import { API_RULES, type ApiRules, type ApiServerTypes, apiServerOf } from "../../../models/apiserver/index.ts";
+import type { Machine } from "../../../models/kernel/index.ts";
+import { STORED_OBJECTS } from "../../../properties/cluster/stored-objects.ts";
+
+/** An API server as in all clusters, with some rules of its own. */
+export function apiServerWith(rules: Partial<ApiRules>): Machine<ApiServerTypes> {
+  return apiServerOf({ ...API_RULES, ...STORED_OBJECTS, ...rules });
+}
+
+/** In a module of its own, so that a suite with edits in other models keeps this very machine. */
+export const API_SERVER = apiServerWith({});
