@@ -35,3 +35,16 @@ test("an unschedulable pod is flushed after 5 min, and not before", () => {
 test("a pod without gates is not held back", () => {
   expect(rejected({ place: "unschedulable", gatingPlugin: "SchedulingGates" }).violated).toContain("gates are gone");
 });
+
+test("a rejected pod waits for an event, unless one has come during its attempt", () => {
+  const rejectedAfter = (during: Loose, entry: Loose) =>
+    new ClusterDrill(retriesAreOnTime, ["scheduler-1"], { "scheduler-1": state })
+      .step("scheduler-1", { attempt: { queued: queued(pod)[1] } })
+      .step("scheduler-1", during)
+      .step("scheduler-1", { lastDecision: decided(state, pod).lastDecision, attempt: null, ...queueWith(entry) })
+      .violated;
+  const backoff = { place: "backoff", backoffUntil: 1e6 };
+  expect(rejectedAfter({}, { place: "unschedulable" })).toBeNull();
+  expect(rejectedAfter({}, backoff)).toContain("again too early");
+  expect(rejectedAfter({ api: schedulerState([], [pod]).api }, backoff)).toBeNull();
+});

@@ -28,6 +28,8 @@ export const retriesAreOnTime: ClusterProperty = {
   monitor(context) {
     const waits = waitsOf(context);
     const late = new Map<ProcessId, Lateness>();
+    /** The state of each scheduler when its last attempt began. */
+    const atAttempt = new Map<ProcessId, SchedulerState>();
     /** Counts the steps in which the same entry of the queue is overdue. */
     const isLate = (id: ProcessId, queued: QueuedPod, atUs: Micros): boolean => {
       const known = late.get(id);
@@ -40,6 +42,12 @@ export const retriesAreOnTime: ClusterProperty = {
       onStep({ id }, before, after, input) {
         if (after.kind !== "scheduler" || after.phase !== "leading" || after.runsSince === 0) return;
         const old = before as SchedulerState;
+        if (old.attempt !== after.attempt) {
+          const needless = needlessRetry(atAttempt.get(id), old, after);
+          if (needless !== null)
+            context.violate(`${id} tries ${needless} again too early, although nothing has changed`, { scheduler: id });
+          atAttempt.set(id, after);
+        }
         // Nothing but time has passed, unless a binding has given up its room.
         const isFlush = input.kind === "timer" && input.name === "queue" && old.waiting === after.waiting;
         let overdue: QueuedPod | null = null;
@@ -75,6 +83,18 @@ function wrongPlace(state: SchedulerState, queued: QueuedPod, wait: Wait): strin
   if (gatingPlugin !== "SchedulingGates") return null;
   const pod = cachedObject(state, "pods", key) as Pod | null;
   return (pod?.spec.schedulingGates ?? []).length > 0 ? null : `holds ${key} back, although its gates are gone`;
+}
+
+/** The key of a pod that is queued again as soon as it is rejected, although nothing has happened during its attempt. */
+function needlessRetry(start: SchedulerState | undefined, end: SchedulerState, after: SchedulerState): string | null {
+  if (end.attempt === null || start?.attempt !== end.attempt) return null;
+  const { key } = end.attempt.queued;
+  if ((after.lastDecision?.unschedulablePlugins.length ?? 0) === 0) return null;
+  const isQuiet =
+    start.cache === end.cache &&
+    start.preemptions === end.preemptions &&
+    start.api.informers.every(({ objects }, i) => objects === end.api.informers[i]?.objects);
+  return isQuiet && mapGet(after.queue.pods, key)?.place === "backoff" ? key : null;
 }
 
 function isFlushedEarly({ config }: SchedulerState, old: QueuedPod | undefined, now: QueuedPod, waitedUs: Micros) {
