@@ -5,10 +5,13 @@
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Arbitrary, fc } from "../../../harness/fast-check.ts";
+import { kubectl, objectRef } from "../../kubernetes/episode.ts";
 import { DEDICATED, GPU } from "../../kubernetes/features/scheduling/nodes.ts";
+import { overlay } from "../../kubernetes/overlay.ts";
 import { weighted } from "../../shared/arbitrary.ts";
 import { bareNode, created } from "../bare-nodes.ts";
 import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
+import { contestOf } from "./contest.ts";
 import { CONTESTED, contender, type Obstacle, occupantOf } from "./obstacle.ts";
 import { PLACEMENT_OBSTACLES } from "./placement.ts";
 import { STORAGE_OBSTACLES } from "./storage.ts";
@@ -35,8 +38,10 @@ const APART_MS = 120;
  * - `preempting`: the pod has a higher priority than the occupant, and needs no remedy.
  * - `withdrawn`: it has that priority too, and is deleted during its first attempt.
  * - `terminating`: the occupant is being deleted when the pod arrives. Only spread constraints then ignore it.
+ * - `gated`: the pod arrives with a scheduling gate, which is soon removed.
+ * - `held`: the pod is deleted before a prompt remedy, but a finalizer holds it.
  */
-type Variant = "plain" | "prompt" | "racing" | "preempting" | "withdrawn" | "terminating";
+type Variant = "plain" | "prompt" | "racing" | "preempting" | "withdrawn" | "terminating" | "gated" | "held";
 const withOccupant = weighted<Variant>(
   [16, "plain"],
   [4, "prompt"],
@@ -44,8 +49,10 @@ const withOccupant = weighted<Variant>(
   [3, "preempting"],
   [1, "withdrawn"],
   [3, "terminating"],
+  [1, "gated"],
+  [1, "held"],
 );
-const withoutOccupant = weighted<Variant>([4, "plain"], [6, "prompt"], [1, "racing"]);
+const withoutOccupant = weighted<Variant>([8, "plain"], [12, "prompt"], [2, "racing"], [1, "gated"], [1, "held"]);
 
 interface Trial extends Obstacle {
   readonly name: string;
@@ -90,8 +97,9 @@ export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
   .tuple(
     fc.shuffledSubarray(CASES, COUNT).chain((cases) => fc.tuple(...cases.map(trialOf))),
     newNode,
+    fc.oneof(contestOf(OBSTACLES_MS), contestOf(OBSTACLES_MS), fc.constant([])),
   )
-  .map(([trials, { pool, ...added }]) => {
+  .map(([trials, { pool, ...added }, contest]) => {
     const labels = Object.assign({}, ...trials.map((trial) => trial.labels));
     const node = { labels, resources: { [GPU]: 1 } };
     const objects = trials.flatMap((trial) => trial.objects ?? []);
@@ -101,6 +109,7 @@ export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
       ...trials.flatMap(({ preparation }) => (preparation === undefined ? [] : [{ ...preparation, atMs: 600 }])),
       ...trials.flatMap((trial, i) => operationsOf(trial, arrivalMs(i))),
       created(arrivalMs(trials.length) + 300, 1, [bareNode("added", pool, { ...node, ...added })]),
+      ...contest,
     ];
   });
 
@@ -124,5 +133,14 @@ function operationsOf(trial: Trial, atMs: number): readonly ClusterOperation[] {
     case "terminating":
       // No kubelet completes the deletion.
       return [podDeleted(occupantOf(name), atMs - 100, { gracePeriodSeconds: 30 }), arrival(), later];
+    case "gated": {
+      const ref = objectRef("pods", "default", name);
+      const opening = kubectl.patch(atMs + APART_MS, 3, ref, { spec: { schedulingGates: null } });
+      return [arrival({ schedulingGates: [{ name: "example.com/review" }] }), opening, later];
+    }
+    case "held": {
+      const held = overlay(contender(name, name, wish), { metadata: { finalizers: ["example.com/hold"] } });
+      return [created(atMs, 2, [held]), podDeleted(name, atMs + APART_MS), { ...remedy, atMs: atMs + 2 * APART_MS }];
+    }
   }
 }
