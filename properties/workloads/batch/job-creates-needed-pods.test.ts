@@ -13,6 +13,8 @@ test("holds up to the number of missing pods, and is violated by one more", () =
 
 test.each([
   [{ suspend: true }, [], /suspended/],
+  [{ template: { spec: { restartPolicy: "OnFailure" } } }, [], /differs from its template/],
+  [{ template: { metadata: { annotations: { a: "b" } }, spec: {} } }, [], /differs from its template/],
   [{ managedBy: "example.com/queue" }, [], /manages the Job/],
   [{ backoffLimit: 0 }, [jobPodOf("a", { exitCode: 1 })], /ends with BackoffLimitExceeded/],
   [{ completions: undefined }, [jobPodOf("a", { exitCode: 0 })], /wants 0/],

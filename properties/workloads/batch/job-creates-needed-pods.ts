@@ -1,12 +1,12 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
-import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import type { Job, Pod, PodSpec } from "../../../models/machinery/kinds/index.ts";
 import {
   INDEX_FAILURES_ANNOTATION as FAILURES,
   INDEX_IGNORED_FAILURES_ANNOTATION as IGNORED_FAILURES,
   JOB_INDEX_ANNOTATION,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, selects } from "../../cluster/objects.ts";
+import { isDeleting, same, selects } from "../../cluster/objects.ts";
 import { finalConditionOf, isManagedElsewhere, isTracked, type JobFacts, numberIn } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
 import { failsWith, isAccepted } from "./syncs.ts";
@@ -52,6 +52,7 @@ function flawOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   const { job, nextIndexes } = facts;
   if (!isTracked(pod)) return "without the tracking finalizer";
   if (!selects(job.spec.selector, pod.metadata.labels)) return "that the Job does not select";
+  if (!followsTemplate(pod, job, facts.isIndexed)) return "that differs from its template";
   if (!facts.isIndexed) return null;
   const index = facts.indexOf(pod);
   if (index === null || !nextIndexes.includes(index))
@@ -64,6 +65,22 @@ function flawOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   )
     return `whose hostname or label lacks its index ${index}`;
   return facts.limitsEachIndex ? flawOfCounts(facts, pod, index) : null;
+}
+
+function followsTemplate({ metadata, spec }: Pod, { spec: { template } }: Job, isIndexed: boolean): boolean {
+  const { labels = {}, annotations = {}, finalizers = [] } = template.metadata ?? {};
+  const { [JOB_INDEX_ANNOTATION]: _label, ...ownLabels } = labels;
+  const own = Object.entries(annotations).filter(
+    ([key]) => ![JOB_INDEX_ANNOTATION, FAILURES, IGNORED_FAILURES].includes(key),
+  );
+  return (
+    selects({ matchLabels: ownLabels }, metadata.labels) &&
+    own.every(([key, value]) => metadata.annotations?.[key] === value) &&
+    finalizers.every((one) => metadata.finalizers?.includes(one)) &&
+    Object.entries(template.spec).every(
+      ([field, value]) => (isIndexed && field === "hostname") || same(spec[field as keyof PodSpec], value),
+    )
+  );
 }
 
 function flawOfCounts(facts: JobFacts, pod: Pod, index: number): string | null {

@@ -180,7 +180,7 @@ export function jobPodOf(name: string, { index, annotations, exitCode, endedAt =
     owner: jobOf(),
     node: "node-1",
     labels: indexed,
-    spec: { hostname: `work-${index}` },
+    spec: { restartPolicy: "Never", hostname: `work-${index}` },
     metadata: { finalizers: [JOB_TRACKING_FINALIZER], annotations: { ...indexed, ...annotations } },
     ...(exitCode !== undefined && { phase: exitCode === 0 ? "Succeeded" : "Failed", status: { containerStatuses } }),
     ...more,
