@@ -21,6 +21,7 @@ import { failedDaemonsWait } from "./failed-daemons-wait.ts";
 import { gcSparesLiveOwners } from "./gc-spares-live-owners.ts";
 import { jobCountsOnce } from "./job-counts-once.ts";
 import { jobsEnd } from "./jobs-end.ts";
+import { commandsTakeEffect } from "./kubectl/commands-take-effect.ts";
 import { lostNodesHaveNoReadyPods } from "./lost-nodes-have-no-ready-pods.ts";
 import { noEvictionInFullDisruption } from "./no-eviction-in-full-disruption.ts";
 import { nothingLeaks } from "./nothing-leaks.ts";
@@ -72,6 +73,7 @@ export const workloadProperties: readonly ClusterProperty[] = [
   budgetsCountReadyPods,
   statefulSetUpdatesInTurn,
   statusesAreValid,
+  commandsTakeEffect,
   updatesEndAvailable,
   recoveredNodesAreUntainted,
   replicaSetsConverge,

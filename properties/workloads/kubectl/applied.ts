@@ -1,0 +1,58 @@
+/** What `kubectl apply` must make of an object (tasks, Declarative Management, How apply calculates differences). */
+import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { mergeKeyOf } from "../../../models/machinery/patch.ts";
+import { KNOWN_RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
+import { LAST_APPLIED_ANNOTATION as LAST_APPLIED } from "../../../models/machinery/well-known.ts";
+import { same } from "../../cluster/objects.ts";
+
+/** One field in the manifest applied last, in the new manifest, in the stored object, and after the command. */
+type Versions = readonly [original: unknown, wanted: unknown, live: unknown, result: unknown];
+
+/** The path of a field that is wrong in the result; null: none is. */
+export function wrongField(manifest: KubeObject, live: KubeObject | undefined, result: KubeObject): string | null {
+  const { name, namespaced } = resourceOfKind(manifest.apiVersion, manifest.kind);
+  const { namespace = namespaced ? "default" : undefined, annotations } = manifest.metadata;
+  const recorded = result.metadata.annotations?.[LAST_APPLIED];
+  if (recorded === undefined || !same(JSON.parse(recorded).spec, (manifest as { spec?: unknown }).spec))
+    return `the annotation ${LAST_APPLIED}`;
+  const metadata = { ...manifest.metadata, namespace, annotations: { ...annotations, [LAST_APPLIED]: recorded } };
+  const original: unknown = JSON.parse(live?.metadata.annotations?.[LAST_APPLIED] ?? "{}");
+  const hasKeys = KNOWN_RESOURCES.some((resource) => resource.name === name);
+  return wrongIn("", [original, { ...manifest, metadata }, live, result], hasKeys)?.slice(1) ?? null;
+}
+
+function wrongIn(field: string, versions: Versions, hasKeys: boolean): string | null {
+  const [original, wanted, live, result] = versions;
+  if (wanted === undefined) return same(result, original === undefined ? live : undefined) ? null : "";
+  if (typeof wanted !== "object" || wanted === null) return wanted === (result ?? null) ? null : "";
+  if (!Array.isArray(wanted)) return wrongInMaps(versions.map(fieldsOf), hasKeys);
+  const lists = versions.map((one): readonly Json[] => (Array.isArray(one) ? one : []));
+  const key = hasKeys ? mergeKeyOf(field, wanted) : null;
+  if (key === null) {
+    const isSet = hasKeys && field === "finalizers";
+    const isRight = isSet ? wanted.every((one) => lists[3]!.includes(one)) : same(bare(lists[3]), bare(wanted));
+    return isRight ? null : "";
+  }
+  const maps = lists.map((list) => Object.fromEntries(list.map((one) => [fieldsOf(one)[key], one])));
+  // If a key is missing or occurs twice, as with one port for two protocols, kubectl itself goes wrong.
+  const isAmbiguous = maps.some((map, at) => "undefined" in map || Object.keys(map).length < lists[at]!.length);
+  return isAmbiguous ? null : wrongInMaps(maps, hasKeys);
+}
+
+function wrongInMaps(maps: readonly Readonly<Record<string, unknown>>[], hasKeys: boolean): string | null {
+  for (const key of new Set(maps.flatMap(Object.keys))) {
+    const [original, wanted, live, result] = maps.map((map) => (Object.hasOwn(map, key) ? map[key] : undefined));
+    const wrong = wrongIn(key, [original, wanted, live, result], hasKeys);
+    if (wrong !== null) return `.${key}${wrong}`;
+  }
+  return null;
+}
+
+function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
+}
+
+/** A value without the fields that are null. */
+function bare(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value, (_key, inner) => inner ?? undefined));
+}
