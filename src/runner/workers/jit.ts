@@ -1,18 +1,26 @@
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 
-const TICKS = { usual: 3, delayed: 40 } as const;
+/** Flags of the V8 of Node.js 20, each with its default and with its value for clusters. */
+const FLAGS = [
+  ["--ticks-before-optimization=3", "--ticks-before-optimization=8"],
+  ["--bytecode-size-allowance-per-tick=150", "--bytecode-size-allowance-per-tick=1200"],
+  ["--max-inlined-bytecode-size=460", "--max-inlined-bytecode-size=60"],
+  ["--max-inlined-bytecode-size-cumulative=920", "--max-inlined-bytecode-size-cumulative=120"],
+  ["--turbo-loop-peeling", "--no-turbo-loop-peeling"],
+  ["--no-turbo-force-mid-tier-regalloc", "--turbo-force-mid-tier-regalloc"],
+  ["--max-valid-polymorphic-map-count=4", "--max-valid-polymorphic-map-count=10"],
+] as const;
 
-let current: number = TICKS.usual;
+let current = false;
 
 /**
- * Says whether V8 waits longer before it optimizes a function. The models of a cluster have thousands of functions that
- * are only warm, and compiling them takes a quarter of the CPU time of a campaign's first minute. Raft has a few hot
- * ones, and loses a third if they are optimized late. Only the V8 of Node.js 20 has this flag.
+ * Says whether V8 spends less on optimizing each function. The models of a cluster have thousands of functions that are
+ * only warm, and with its defaults, compiling them takes a quarter of the CPU time of a campaign's first minute. Raft
+ * has a few hot ones, and loses a third if they are optimized late. Has an effect only in Node.js 20.
  */
-export function setOptimizationDelayed(isDelayed: boolean): void {
-  const ticks = isDelayed ? TICKS.delayed : TICKS.usual;
-  if (ticks === current || !process.versions.v8.startsWith("11.3.")) return;
-  current = ticks;
-  setFlagsFromString(`--ticks-before-optimization=${ticks}`);
+export function setOptimizationLimited(isLimited: boolean): void {
+  if (isLimited === current || !process.versions.v8.startsWith("11.3.")) return;
+  current = isLimited;
+  for (const [usual, limited] of FLAGS) setFlagsFromString(isLimited ? limited : usual);
 }
