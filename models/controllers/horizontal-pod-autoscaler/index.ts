@@ -115,7 +115,9 @@ function targetRead(
     turn.state = mapSet(turn.state, key, next.history);
     if (next.isStabilized) {
       turn.note(note.stabilized);
-      const [up, lower, lowest] = found.replicas >= current ? ["Up", "lower", "lowest"] : ["Down", "higher", "highest"];
+      // Without `behavior`, only scaling down is stabilized (normalizeDesiredReplicas).
+      const isUp = autoscaler.spec.behavior !== undefined && found.replicas >= current;
+      const [up, lower, lowest] = isUp ? ["Up", "lower", "lowest"] : ["Down", "higher", "highest"];
       const why = `recent recommendations were ${lower} than current one, applying the ${lowest} recent recommendation`;
       say("AbleToScale", true, `Scale${up}Stabilized`, why);
     } else say("AbleToScale", true, "ReadyForNewScale", "recommended size matches current size");
