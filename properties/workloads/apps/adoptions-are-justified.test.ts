@@ -21,3 +21,10 @@ test("a release needs other labels", () => {
   expect(story(relabelled).patches(relabelled, release).violated).toBeNull();
   expect(story(own).patches(own, release).violated).toBe("releases web-0, which its selector matches");
 });
+
+test("a sync creates nothing after an adoption has failed", () => {
+  const stray = podOf("stray");
+  expect(story(stray).gets(set).patches(stray, adoption).creates(podOf("")).violated).toBeNull();
+  const refused = story(stray).gets(withMeta(set, { uid: "other" }));
+  expect(refused.creates(podOf("")).violated).toBe("creates pods although an adoption or a release has failed");
+});

@@ -1,5 +1,5 @@
-import type { ApiRequest } from "../../../models/machinery/api.ts";
-import { objectOf } from "../../../models/machinery/status.ts";
+import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
+import { isInvalid, isNotFound, isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
 import { judgeRequests, type Moment, type Sync } from "./syncs.ts";
@@ -19,7 +19,25 @@ interface OwnerPatch {
   readonly metadata?: { readonly uid?: string; readonly ownerReferences?: readonly { readonly $patch?: string }[] };
 }
 
-function judge({ owner, exchanges }: Sync<Owner>, request: ApiRequest, { view }: Moment): string | null {
+/** After a failed claim, a sync does not know which objects are its own. One that is gone or released is no failure. */
+function afterFailedClaim({ owner, exchanges }: Sync<Owner>): boolean {
+  return exchanges.some(({ request, response }) => {
+    if (request.verb === "get")
+      return request.resource === `${owner.kind.toLowerCase()}s` && !confirms(response, owner);
+    if (request.verb !== "patch" || isSuccess(response) || isNotFound(response)) return false;
+    return !isInvalid(response) || (request.patch as OwnerPatch).metadata?.ownerReferences?.[0]?.$patch !== "delete";
+  });
+}
+
+function confirms(response: ApiResponse | null, owner: Owner): boolean {
+  const live = objectOf(response);
+  return live !== null && uidOf(live) === uidOf(owner) && !isDeleting(live);
+}
+
+function judge(sync: Sync<Owner>, request: ApiRequest, { view }: Moment): string | null {
+  const { owner, exchanges } = sync;
+  if ((request.verb === "create" || request.verb === "delete") && afterFailedClaim(sync))
+    return `${request.verb}s ${request.resource} although an adoption or a release has failed`;
   if (request.verb !== "patch") return null;
   const { uid, ownerReferences: [reference] = [] } = (request.patch as OwnerPatch).metadata ?? {};
   if (reference === undefined) return null;
@@ -37,9 +55,6 @@ function judge({ owner, exchanges }: Sync<Owner>, request: ApiRequest, { view }:
   if (controller !== undefined) return `${does}, which belongs to ${controller.kind} ${controller.name}`;
   if (!isSelected || request.namespace !== owner.metadata.namespace) return `${does}, which it does not select`;
   if (isDeleting(object)) return `${does}, which is being deleted`;
-  const isConfirmed = exchanges.some(({ request, response }) => {
-    const live = request.verb === "get" ? objectOf(response) : null;
-    return live !== null && uidOf(live) === uidOf(owner) && !isDeleting(live);
-  });
+  const isConfirmed = exchanges.some(({ request, response }) => request.verb === "get" && confirms(response, owner));
   return isConfirmed ? null : `${does}, but the API has not confirmed that the owner still exists`;
 }

@@ -7,13 +7,24 @@ const config = { downscaleStabilizationUs: 10_000_000, metricWindowUs: 0, tolera
 const target = web("Deployment", { replicas: 2 });
 const pods = ["a", "b"].map((name) => podOf(name, { status: { startTime: "2026-01-01T00:00:00Z" } }));
 
+function statusOf(average: number, able = "ReadyForNewScale"): Loose {
+  const conditions = [
+    { type: "AbleToScale", status: "True", reason: able },
+    { type: "ScalingActive", status: "True", reason: "ValidMetricFound" },
+    { type: "ScalingLimited", status: "False", reason: "DesiredWithinRange" },
+  ];
+  const currentMetrics = [{ resource: { name: "memory", current: { averageValue: String(average) } } }];
+  return { currentReplicas: 2, desiredReplicas: 2, conditions, currentMetrics };
+}
+
 /** Two pods share the load, and each should use 100. */
-function story(load: string, behavior?: Loose): SyncStory {
+function story(load: string, behavior?: Loose, status = statusOf(105)): SyncStory {
   const metrics = [{ resource: { name: "memory", target: { averageValue: "100" } } }];
   const metadata = { annotations: { "load.seatrial/memory": load } };
   const autoscaler = objectOf("HorizontalPodAutoscaler", "web", {
     metadata,
     spec: { maxReplicas: 9, metrics, behavior },
+    status,
   });
   return new SyncStory(autoscalersFollowTheirMetrics, autoscaler, pods, config).gets(target);
 }
@@ -29,17 +40,21 @@ test("a load beyond the tolerance scales the target, as fast as is allowed", () 
 });
 
 test("scaling down waits for the stabilization window", () => {
-  expect(scaled(story("50").ends().after(10).gets(target), 1)).toBeNull();
-  expect(scaled(story("50").ends().after(9).gets(target), 1)).toMatch(/but 2 are right/);
+  const waiting = () => story("50", undefined, statusOf(25, "ScaleDownStabilized"));
+  expect(scaled(waiting().ends().after(10).gets(target), 1)).toBeNull();
+  expect(scaled(waiting().ends().after(9).gets(target), 1)).toMatch(/but 2 are right/);
 });
 
-test("the status has the replicas that were read, and says whether a limit has held the autoscaler back", () => {
-  const reported = (currentReplicas: number, ...types: string[]) => {
-    const conditions = ["AbleToScale", "ScalingActive", ...types].map((type) => ({ type, status: "True" }));
-    const status = { currentReplicas, desiredReplicas: 2, conditions };
-    return story("210").updates(objectOf("HorizontalPodAutoscaler", "web", { status })).violated;
-  };
-  expect(reported(2)).toBeNull();
-  expect(reported(3)).toBe("writes that status.currentReplicas is 3 instead of 2");
-  expect(reported(2, "ScalingLimited")).toBe("writes that ScalingLimited is true");
+test("the status has the replicas and metrics that were read, and the reason of each condition", () => {
+  const reported = (changes: Loose) =>
+    story("210").updates(objectOf("HorizontalPodAutoscaler", "web", { status: { ...statusOf(105), ...changes } }))
+      .violated;
+  expect(reported({})).toBeNull();
+  expect(reported({ currentReplicas: 3 })).toBe("reports that status.currentReplicas is 3 instead of 2");
+  expect(reported(statusOf(100))).toMatch(/its metrics are/);
+  expect(reported(statusOf(105, "ScaleDownStabilized"))).toMatch(/instead of True \(ReadyForNewScale\)/);
+});
+
+test("a sync that writes nothing must have found the right status", () => {
+  expect(story("190").ends().violated).toMatch(/its metrics are/);
 });

@@ -4,11 +4,12 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { HorizontalPodAutoscaler, Pod, ReplicaSet, ScalingRules } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isTrue, keyOf, microsOf, selects, uidOf } from "../../cluster/objects.ts";
-import { sum, wrongCount } from "./counts.ts";
-import { type Reading, recommendationOf } from "./recommendation.ts";
+import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { type Step, wrongCondition, wrongStatus } from "./autoscaler-status.ts";
+import { sum } from "./counts.ts";
+import { measurementsOf, type Reading, recommendationOf } from "./recommendation.ts";
 import { sizeOf } from "./replicasets.ts";
-import { reportSync, type Sync, syncsOf, updatedBy } from "./syncs.ts";
+import { reportSync, syncsOf, updatedBy } from "./syncs.ts";
 
 const AUTOSCALERS = "horizontalpodautoscalers";
 const SECOND_US: Micros = 1_000_000;
@@ -30,14 +31,7 @@ interface Past {
   step: Step;
 }
 
-/** The replicas that a sync has read, those that it should set, and the conditions that it should report. */
-interface Step {
-  readonly from: number;
-  readonly to: number;
-  readonly conditions: { readonly ScalingActive?: boolean; readonly ScalingLimited?: boolean };
-}
-
-const NO_STEP: Step = { from: 0, to: 0, conditions: {} };
+const NO_STEP: Step = { from: 0, to: 0, reasons: {} };
 
 /** An autoscaler that takes the name of another may inherit its past, so it is not checked until the next leader. */
 export const autoscalersFollowTheirMetrics: ClusterProperty = {
@@ -54,17 +48,23 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       const { view, now, wall } = sync.moments.at(-1)!;
       const { namespace, name } = sync.owner.metadata;
       const autoscaler = view.get<HorizontalPodAutoscaler>(AUTOSCALERS, namespace, name);
-      if (autoscaler === undefined || !isSuccess(response)) return;
+      if (autoscaler === undefined || (last?.verb !== "get" && last?.verb !== "patch")) return;
+      // A sync that ends here leaves the status as it is.
+      const status = (request === null ? autoscaler : updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS))?.status;
+      const report = (wrong: string | null) => {
+        if (wrong !== null) reportSync(context, sync, `reports that ${wrong}`);
+      };
+      if (!isSuccess(response))
+        return report(wrongCondition(status, { AbleToScale: `Failed${last.verb === "get" ? "Get" : "Update"}Scale` }));
       const key = `${sync.leader} ${keyOf(autoscaler)}`;
       const past = pasts.get(key);
       if (past !== undefined && past.uid !== uidOf(autoscaler)) return;
-      if (last?.verb === "patch" && past !== undefined) {
+      if (last.verb === "patch") {
+        if (past === undefined) return;
         const recent = past.changes.filter(({ atUs }) => now - atUs < PERIOD_MAX_US);
         past.changes = [...recent, { replicas: past.step.to - past.step.from, atUs: now }];
-        const wrong = wrongStatus(request, past.step, wall);
-        if (wrong !== null) reportSync(context, sync, wrong);
+        return report(wrongStatus(status, past.step, wall));
       }
-      if (last?.verb !== "get") return;
       const target = objectOf<ReplicaSet>(response)!;
       const current = sizeOf(target);
       const pods = view
@@ -75,8 +75,9 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       pasts.set(key, known);
       const reading = { autoscaler, config: sync.config as AutoscalerConfig, current, pods, wall };
       known.step = { from: current, ...rightStep(reading, known, now) };
-      const why = wrongScale(request, known) ?? wrongStatus(request, known.step, wall);
-      if (why !== null) reportSync(context, sync as Sync, why);
+      const why = wrongScale(request, known);
+      if (why !== null) reportSync(context, sync, why);
+      else if (request?.verb !== "patch") report(wrongStatus(status, known.step, wall));
     });
     return syncs.feed.with();
   },
@@ -88,28 +89,20 @@ function wrongScale(request: ApiRequest | null, { step: { from, to } }: Past): s
   return `${set === from ? `leaves its target at ${from}` : `scales its target from ${from} to ${set}`} replicas, but ${to} are right`;
 }
 
-/** Without a valid metric, the desired replicas stay as they were. Times have whole seconds. */
-function wrongStatus(request: ApiRequest | null, { from, to, conditions }: Step, wall: Micros): string | null {
-  const status = request && updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS)?.status;
-  if (!status) return null;
-  const isStuck = from > 0 && conditions.ScalingActive === false;
-  const wrong = wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) });
-  if (wrong !== null) return `writes that ${wrong}`;
-  for (const [type, right] of Object.entries({ AbleToScale: true, ...conditions }))
-    if (isTrue(status.conditions, type) !== right) return `writes that ${type} is ${!right}`;
-  const { lastScaleTime } = status;
-  const isNow = lastScaleTime !== undefined && Math.abs(wall - microsOf(lastScaleTime)) < SECOND_US;
-  return from === to || isNow ? null : "does not record the time at which it has scaled";
-}
-
 /** Also records the recommendation. A target without replicas is not scaled. */
 function rightStep(reading: Reading, past: Past, now: Micros): Omit<Step, "from"> {
   const { autoscaler, config, current } = reading;
   const { minReplicas = 1, maxReplicas, behavior } = autoscaler.spec;
-  if (current > 0 && (current < minReplicas || current > maxReplicas))
-    return { to: within(minReplicas, current, maxReplicas), conditions: {} };
-  const replicas = current === 0 ? null : recommendationOf(reading);
-  if (replicas === null) return { to: current, conditions: { ScalingActive: false } };
+  const AbleToScale = "SucceededGetScale";
+  if (current === 0) return { to: 0, reasons: { AbleToScale, ScalingActive: "ScalingDisabled" } };
+  if (current < minReplicas || current > maxReplicas)
+    return { to: within(minReplicas, current, maxReplicas), reasons: {} };
+  const measurements = measurementsOf(reading);
+  const replicas = recommendationOf(measurements, current);
+  if (replicas === null) {
+    const ScalingActive = `FailedGet${autoscaler.spec.metrics?.[measurements.indexOf(null)]?.type}Metric`;
+    return { to: current, reasons: { AbleToScale, ScalingActive }, measurements };
+  }
   const downSeconds = behavior?.scaleDown?.stabilizationWindowSeconds;
   const downUs = downSeconds === undefined ? config.downscaleStabilizationUs : downSeconds * SECOND_US;
   const upUs = (behavior?.scaleUp?.stabilizationWindowSeconds ?? 0) * SECOND_US;
@@ -119,7 +112,15 @@ function rightStep(reading: Reading, past: Past, now: Micros): Omit<Step, "from"
   past.recommendations = [...ofLast(Math.max(upUs, downUs)), { replicas, atUs: now }];
   const limited = (least: number, stable: number, most: number) => {
     const to = within(least, stable, most);
-    return { to, conditions: { ScalingActive: true, ScalingLimited: to !== stable } };
+    const direction = behavior !== undefined && replicas >= current ? "Up" : "Down";
+    const cut = to === maxReplicas ? "TooManyReplicas" : "ScaleUpLimit";
+    const raised = to === minReplicas ? "TooFewReplicas" : "ScaleDownLimit";
+    const reasons = {
+      AbleToScale: stable === replicas ? "ReadyForNewScale" : `Scale${direction}Stabilized`,
+      ScalingActive: "ValidMetricFound",
+      ScalingLimited: to === stable ? "DesiredWithinRange" : to < stable ? cut : raised,
+    };
+    return { to, reasons, measurements };
   };
   if (behavior === undefined) return limited(minReplicas, highest, Math.min(maxReplicas, Math.max(2 * current, 4)));
   const least = Math.max(minReplicas, current - allowedChange(behavior.scaleDown, -1, current, past, now));

@@ -1,13 +1,19 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../../cluster/testing.ts";
 import { deploymentProgressIsReported } from "./deployment-progress-is-reported.ts";
-import { SyncStory, web } from "./testing.ts";
+import { SyncStory, web, webSet } from "./testing.ts";
 
-const status = (reason: string, second: number, readyReplicas = 0) => ({
-  replicas: 3,
-  readyReplicas,
-  conditions: [{ type: "Progressing", reason, lastUpdateTime: `2026-01-01T00:00:0${second}Z` }],
-});
+const timeOf = (second: number) => `2026-01-01T00:00:0${second}Z`;
+
+function status(reason: string, second: number, readyReplicas = 0, changes: Loose = {}): Loose {
+  const [value, since] = reason === "ProgressDeadlineExceeded" ? ["False", second] : ["True", 0];
+  const times = { lastUpdateTime: timeOf(second), lastTransitionTime: timeOf(since) };
+  return {
+    replicas: 3,
+    readyReplicas,
+    conditions: [{ type: "Progressing", status: value, reason, ...times, ...changes }],
+  };
+}
 
 function reported(second: number, next: Loose, spec: Loose = {}): string | null {
   const owner = web("Deployment", { progressDeadlineSeconds: 5, ...spec }, { status: status("ReplicaSetUpdated", 0) });
@@ -25,4 +31,18 @@ test("progress extends the deadline, and nothing else does", () => {
   expect(reported(3, status("ReplicaSetUpdated", 0, 1))).toMatch(/does not report the progress/);
   expect(reported(3, status("ReplicaSetUpdated", 3))).toMatch(/nothing has progressed/);
   expect(reported(3, status("NewReplicaSetAvailable", 3, 3))).toMatch(/not all replicas/);
+});
+
+test("the condition has the status of its reason, and the time of its last change", () => {
+  const updated = (changes: Loose) => reported(3, status("ReplicaSetUpdated", 3, 1, changes));
+  expect(updated({ lastTransitionTime: timeOf(3) })).toMatch(/Progressing last changed at/);
+  expect(updated({ status: "False", lastTransitionTime: timeOf(3) })).toMatch(/with the status False/);
+});
+
+test("the creation of a set is reported, and only then", () => {
+  const owner = web("Deployment", { progressDeadlineSeconds: 5 });
+  const created = () => new SyncStory(deploymentProgressIsReported, owner).creates(webSet(2, 1));
+  expect(created().updates({ ...owner, status: status("NewReplicaSetCreated", 0) }).violated).toBeNull();
+  expect(created().updates({ ...owner, status: {} }).violated).toBe("does not report NewReplicaSetCreated");
+  expect(reported(3, status("NewReplicaSetCreated", 3))).toMatch(/has not tried to create a set/);
 });

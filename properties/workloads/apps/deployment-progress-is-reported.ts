@@ -1,10 +1,11 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Condition, Deployment, DeploymentStatus } from "../../../models/machinery/kinds/index.ts";
+import { isAlreadyExists, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, microsOf, same } from "../../cluster/objects.ts";
 import { isComplete, isScaling, setsIn } from "./deployments.ts";
-import { judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
+import { createdBy, judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
 
 export const deploymentProgressIsReported: ClusterProperty = {
   id: "workloads/apps/deployment-progress-is-reported",
@@ -20,6 +21,15 @@ const SECOND_US: Micros = 1_000_000;
 export const COMPLETE = "NewReplicaSetAvailable";
 export const TIMED_OUT = "ProgressDeadlineExceeded";
 export const PAUSED = "DeploymentPaused";
+const CREATE_ERROR = "ReplicaSetCreateError";
+
+/** The status of the condition by its reason, unless it is True. */
+const STATUSES: Readonly<Record<string, string>> = {
+  [PAUSED]: "Unknown",
+  DeploymentResumed: "Unknown",
+  [TIMED_OUT]: "False",
+  [CREATE_ERROR]: "False",
+};
 
 /** The largest 32-bit integer stands for no deadline (deployment/util, HasProgressDeadline). */
 export function hasDeadline({ spec }: Deployment): boolean {
@@ -35,19 +45,42 @@ export function deadlineOf({ spec }: Deployment, { lastUpdateTime = "" }: Condit
 function judge(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): string | null {
   const { owner } = sync;
   const status = updatedBy<Deployment>(request, "deployments")?.status;
-  if (status === undefined || !hasDeadline(owner)) return null;
-  if (sync.exchanges.some((one) => updatedBy(one.request, "deployments") !== null)) return null;
+  if (status === undefined || sync.exchanges.some((one) => updatedBy(one.request, "deployments") !== null)) return null;
+  return wrongTransition(owner, status, wall) ?? (hasDeadline(owner) ? wrongProgress(sync, status, wall) : null);
+}
+
+/** A condition has the time at which its status last changed. */
+function wrongTransition(owner: Deployment, { conditions = [] }: DeploymentStatus, wall: Micros): string | null {
+  const wrong = conditions.find(({ type, status, lastTransitionTime }) => {
+    const old = conditionOf(owner.status?.conditions, type);
+    return old?.status === status ? old.lastTransitionTime !== lastTransitionTime : !isNow(lastTransitionTime, wall);
+  });
+  return wrong === undefined ? null : `reports that ${wrong.type} last changed at ${wrong.lastTransitionTime}`;
+}
+
+/** The reason that reports how the creation of a set has ended; null: the sync has made no new one. */
+function reasonOfCreation({ exchanges }: Sync<Deployment>): string | null {
+  const creation = exchanges.find(({ request }) => createdBy(request, "replicasets") !== null);
+  if (creation === undefined || isAlreadyExists(creation.response)) return null;
+  return isSuccess(creation.response) ? "NewReplicaSetCreated" : CREATE_ERROR;
+}
+
+function wrongProgress(sync: Sync<Deployment>, status: DeploymentStatus, wall: Micros): string | null {
+  const { owner } = sync;
   const [old, next] = [owner.status, status].map((one) => conditionOf(one?.conditions, "Progressing"));
   const hasProgressed = isProgress(owner.status, status);
+  const created = reasonOfCreation(sync);
+  if (created !== null && next?.reason !== created) return `does not report ${created}`;
   if (next === undefined) return old === undefined ? null : "removes the condition Progressing";
   if (same(old, next)) {
     const isRollingOut = !isDeleting(owner) && !isScaling(owner, setsIn(sync)) && old?.reason !== COMPLETE;
-    const isThisSecond = next.reason === "ReplicaSetUpdated" && isNow(next, wall);
+    const isThisSecond = next.reason === "ReplicaSetUpdated" && isNow(next.lastUpdateTime, wall);
     return hasProgressed && isRollingOut && !isThisSecond ? "does not report the progress of its rollout" : null;
   }
   const isPaused = owner.spec.paused === true;
   const reports = `reports ${next.reason}`;
-  if (!isNow(next, wall)) return `${reports} with the time ${next.lastUpdateTime}`;
+  if (!isNow(next.lastUpdateTime, wall)) return `${reports} with the time ${next.lastUpdateTime}`;
+  if (next.status !== (STATUSES[next.reason ?? ""] ?? "True")) return `${reports} with the status ${next.status}`;
   switch (next.reason) {
     case PAUSED:
       if (old?.reason === TIMED_OUT) return `${reports} in place of ${TIMED_OUT}`;
@@ -63,14 +96,16 @@ function judge(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): s
       if (old === undefined || old.reason === COMPLETE || hasProgressed || isComplete(owner, status))
         return `${reports}, but no rollout is stuck`;
       return deadlineOf(owner, old) < wall ? null : `${reports} ${(deadlineOf(owner, old) - wall) / 1000} ms early`;
+    case "FoundNewReplicaSet":
+      return old === undefined ? null : `${reports} in place of ${old.reason}`;
     default:
-      return null;
+      return next.reason === created ? null : `${reports}, but has not tried to create a set`;
   }
 }
 
 /** Conditions have whole seconds. */
-function isNow({ lastUpdateTime = "" }: Condition, wall: Micros): boolean {
-  return Math.abs(wall - microsOf(lastUpdateTime)) < SECOND_US;
+function isNow(time: string | undefined, wall: Micros): boolean {
+  return time !== undefined && Math.abs(wall - microsOf(time)) < SECOND_US;
 }
 
 /** More replicas are updated, ready or available, or fewer old ones exist. */

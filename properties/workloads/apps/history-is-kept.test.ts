@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import type { Loose } from "../../cluster/testing.ts";
+import { REVISION_ANNOTATION, REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { type Loose, withMeta } from "../../cluster/testing.ts";
 import { historyIsKept } from "./history-is-kept.ts";
 import { SyncStory, web, webPod, webRevision, webSet } from "./testing.ts";
 
@@ -26,5 +27,17 @@ test.each(["StatefulSet", "DaemonSet"])(
     expect(story(1, next).deletes(old).violated).toMatch(/within its history limit/);
     expect(story(0, next, webPod(kind, 0, 1)).deletes(old).violated).toMatch(/in use/);
     expect(story(0).creates({ ...next, revision: 1 }).violated).toBe("writes v2 as revision 1 instead of 2");
+    expect(story(0).creates(withMeta(next, { ownerReferences: [] })).violated).toMatch(/without its owner/);
+    expect(story(0).creates(withMeta(next, { annotations: { a: "b" } })).violated).toMatch(/without the annotations/);
   },
 );
+
+test("a set to which a Deployment returns lists its earlier revisions", () => {
+  const set = (revision: string, earlier: string) =>
+    webSet(2, 0, 0, { [REVISION_ANNOTATION]: revision, [REVISION_HISTORY_ANNOTATION]: earlier });
+  const written = (next: Loose) =>
+    new SyncStory(historyIsKept, web("Deployment"), [set("3", "1")]).updates(next).violated;
+  expect(written(set("5", "1,3"))).toBeNull();
+  expect(written(set("3", "1"))).toBeNull();
+  expect(written(set("5", "3"))).toBe('writes "3" as the earlier revisions of web-2 instead of "1,3"');
+});

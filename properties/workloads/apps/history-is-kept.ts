@@ -1,7 +1,8 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { ControllerRevision, Deployment, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { ControllerRevision, Deployment, Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import { REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, same } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
 import { count } from "./counts.ts";
 import { isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
@@ -32,6 +33,8 @@ export const historyIsKept: ClusterProperty = {
 };
 
 function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | null {
+  const written = createdBy<ReplicaSet>(request, "replicasets") ?? updatedBy<ReplicaSet>(request, "replicasets");
+  if (written !== null) return wrongEarlierRevisions(sync, written);
   const name = deletedBy(request, "replicasets");
   if (name === null) return null;
   const sets = setsIn(sync);
@@ -43,6 +46,16 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
   const { revisionHistoryLimit = 10 } = sync.owner.spec;
   const newer = count(old, (one) => one !== set && revisionOf(one) >= revisionOf(set));
   return newer >= revisionHistoryLimit ? null : `deletes ${name}, one of its last ${revisionHistoryLimit} old sets`;
+}
+
+/** A set to which the Deployment returns lists its earlier revisions, up to 2000 characters (SetNewReplicaSetAnnotations). */
+function wrongEarlierRevisions(sync: Sync<Deployment>, set: ReplicaSet): string | null {
+  const before = setsIn(sync).find((one) => uidOf(one) === uidOf(set));
+  const [had = "", has = ""] = [before, set].map((one) => one?.metadata.annotations?.[REVISION_HISTORY_ANNOTATION]);
+  const left = before === undefined || revisionOf(before) === revisionOf(set) ? 0 : revisionOf(before);
+  const right = [had, left].filter(Boolean).join(",");
+  const isRight = right.length > 2000 ? right.endsWith(has) : has === right;
+  return isRight ? null : `writes "${has}" as the earlier revisions of ${set.metadata.name} instead of "${right}"`;
 }
 
 function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Moment): string | null {
@@ -64,6 +77,12 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
   if (written === null) return null;
   const does = `writes ${written.metadata.name} as revision ${written.revision}`;
   if (!isOfTemplate(written)) return `${does}, which has another template`;
+  const { labels, annotations } = written.metadata;
+  if (controllerOf(written)?.uid !== uidOf(owner) || !selects(owner.spec.selector, labels))
+    return `${does}, without its owner or the labels of its selector`;
+  // `kubectl rollout history` reads the cause of a change from them.
+  if (request.verb === "create" && !same(annotations, owner.metadata.annotations))
+    return `${does}, without the annotations of its owner`;
   const existing = request.verb === "create" ? updateRevisionOf(owner, revisions) : undefined;
   if (existing !== undefined) return `${does}, but ${existing.metadata.name} has its template already`;
   const next = Math.max(0, ...revisions.filter((one) => !isOfTemplate(one)).map(({ revision }) => revision)) + 1;

@@ -22,15 +22,26 @@ interface Usage {
   readonly requested: number;
 }
 
-/** The highest number that a metric asks for; null: none is valid, or one is not and the others would scale down. */
-export function recommendationOf(reading: Reading): number | null {
-  const asked = (reading.autoscaler.spec.metrics ?? []).map((metric) => askedBy(metric, reading));
-  const valid = asked.filter((replicas) => replicas !== null);
-  const most = Math.max(...valid);
-  return valid.length === 0 || (valid.length < asked.length && most < reading.current) ? null : most;
+/** What one metric asks for, and what the measured pods use: on average, and in percent if the target is a share. */
+export interface Measurement {
+  readonly replicas: number;
+  readonly average: number;
+  readonly utilization: number | undefined;
 }
 
-function askedBy({ resource, containerResource }: MetricSpec, reading: Reading): number | null {
+/** One for each metric; null: it is not valid. */
+export function measurementsOf(reading: Reading): readonly (Measurement | null)[] {
+  return (reading.autoscaler.spec.metrics ?? []).map((metric) => measure(metric, reading));
+}
+
+/** The highest number that a metric asks for; null: none is valid, or one is not and the others would scale down. */
+export function recommendationOf(measurements: readonly (Measurement | null)[], current: number): number | null {
+  const valid = measurements.flatMap((one) => one?.replicas ?? []);
+  const most = Math.max(...valid);
+  return valid.length === 0 || (valid.length < measurements.length && most < current) ? null : most;
+}
+
+function measure({ resource, containerResource }: MetricSpec, reading: Reading): Measurement | null {
   const source = resource ?? containerResource;
   if (source === undefined) return null;
   const { autoscaler, config, current, pods } = reading;
@@ -67,9 +78,14 @@ function askedBy({ resource, containerResource }: MetricSpec, reading: Reading):
   const [up = 0, down = 0] = [scaleUp, scaleDown].map((rules) =>
     rules?.tolerance === undefined ? config.tolerance : milliValue(rules.tolerance) / 1000,
   );
-  if ((ratio >= 1 - down && ratio <= 1 + up) || (first - 1) * (ratio - 1) < 0) return current;
+  const isTolerated = (ratio >= 1 - down && ratio <= 1 + up) || (first - 1) * (ratio - 1) < 0;
   const replicas = Math.ceil(ratio * (measured.length + assumed.length));
-  return assumed.length > 0 && (ratio - 1) * (replicas - current) < 0 ? current : replicas;
+  const stays = isTolerated || (assumed.length > 0 && (ratio - 1) * (replicas - current) < 0);
+  return {
+    replicas: stays ? current : replicas,
+    average: Math.floor(sum(measured, (one) => one.used) / measured.length),
+    utilization: percent === undefined ? undefined : Math.round(first * percent),
+  };
 }
 
 /** What a pod, or one of its containers, requests in thousandths; NaN: a container has no request. */

@@ -2,7 +2,7 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, isTerminal, phaseOf, selects, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } from "../../cluster/objects.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
 import { createdBy, deletedBy, judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
@@ -103,7 +103,10 @@ function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: b
   if (!ordinalsOf(set).includes(ordinal) || !claimNames(set, `${set.metadata.name}-${ordinal}`).includes(name))
     return `creates claim ${name}, which none of its pods needs`;
   const { matchLabels = {} } = set.spec.selector;
-  return selects({ matchLabels }, labels) ? null : `creates claim ${name} without the labels of its selector`;
+  if (!selects({ matchLabels }, labels)) return `creates claim ${name} without the labels of its selector`;
+  const template = set.spec.volumeClaimTemplates![claimNames(set, `${set.metadata.name}-${ordinal}`).indexOf(name)]!;
+  const isCopy = same(claim.spec, template.spec) && same(labels, { ...template.metadata.labels, ...matchLabels });
+  return isCopy ? null : `creates claim ${name} without the spec or the labels of its template`;
 }
 
 /** A claim with another controller, such as an earlier set or pod of the same name, is left to that one. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../../cluster/testing.ts";
 import { statusesMatchTheView } from "./statuses-match-the-view.ts";
-import { node, SyncStory, web, webPod, webRevision, webSet } from "./testing.ts";
+import { node, REFUSED, SyncStory, web, webPod, webRevision, webSet } from "./testing.ts";
 
 const available = (status: string) => ({ conditions: [{ type: "Available", status }] });
 
@@ -48,4 +48,14 @@ test.each<[string, Loose[], Loose, Loose, RegExp]>([
     ).violated;
   expect(written(right)).toBeNull();
   expect(written({ ...right, ...wrong })).toMatch(why);
+});
+
+test("ReplicaFailure says which request has failed", () => {
+  const written = (reason: string) => {
+    const status = { observedGeneration: 1, conditions: [{ type: "ReplicaFailure", status: "True", reason }] };
+    const story = new SyncStory(statusesMatchTheView, web("ReplicaSet")).creates(webPod("ReplicaSet", 0), REFUSED);
+    return story.updates(web("ReplicaSet", {}, { status })).violated;
+  };
+  expect(written("FailedCreate")).toBeNull();
+  expect(written("FailedDelete")).toMatch(/FailedDelete instead of FailedCreate/);
 });

@@ -44,6 +44,12 @@ function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Mom
   });
   if (isTrue(status.conditions, "ReplicaFailure") !== hasFailed)
     return `ReplicaFailure is ${!hasFailed}, but ${hasFailed ? "a" : "no"} request for a pod has failed`;
+  const { reason } = conditionOf(status.conditions, "ReplicaFailure") ?? {};
+  const creates = sync.exchanges.some((one) => one.request.verb === "create");
+  // The condition keeps its first reason.
+  const first = conditionOf(sync.owner.status?.conditions, "ReplicaFailure")?.reason;
+  const right = first ?? (creates ? "FailedCreate" : "FailedDelete");
+  if (hasFailed && reason !== right) return `the reason of ReplicaFailure is ${reason} instead of ${right}`;
   return wrongCount(status, replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall));
 }
 

@@ -1,0 +1,56 @@
+/** What the status of an autoscaler says (kubernetes tasks, HorizontalPodAutoscaler Walkthrough, Status Conditions). */
+import type { Micros } from "../../../models/kernel/index.ts";
+import type { HorizontalPodAutoscaler } from "../../../models/machinery/kinds/index.ts";
+import { milliValue } from "../../../models/machinery/quantity.ts";
+import { conditionOf, microsOf, same } from "../../cluster/objects.ts";
+import { wrongCount } from "./counts.ts";
+import type { Measurement } from "./recommendation.ts";
+
+type Status = HorizontalPodAutoscaler["status"];
+
+type MetricStatus = Partial<
+  Record<"resource" | "containerResource", { readonly current: { averageValue?: string; averageUtilization?: number } }>
+>;
+
+/** The reason of each condition that a sync sets. */
+export type Reasons = Readonly<Partial<Record<"AbleToScale" | "ScalingActive" | "ScalingLimited", string>>>;
+
+/** The replicas that a sync has read, those that it should set, and what it should report. */
+export interface Step {
+  readonly from: number;
+  readonly to: number;
+  readonly reasons: Reasons;
+  /** One for each metric. Left out: the sync reads none. */
+  readonly measurements?: readonly (Measurement | null)[];
+}
+
+/** Without a valid metric, the desired replicas stay as they were. Times have whole seconds. */
+export function wrongStatus(status: Status, { from, to, reasons, measurements }: Step, wall: Micros): string | null {
+  const isStuck = reasons.ScalingActive?.startsWith("Failed");
+  const wrong =
+    wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) }) ??
+    wrongCondition(status, from === to ? reasons : { ...reasons, AbleToScale: "SucceededRescale" }) ??
+    (measurements === undefined ? null : wrongMetrics(status, measurements));
+  if (wrong !== null || from === to) return wrong;
+  const time = status?.lastScaleTime;
+  return time !== undefined && Math.abs(wall - microsOf(time)) < 1_000_000 ? null : `it last scaled at ${time}`;
+}
+
+export function wrongCondition(status: Status, reasons: Reasons): string | null {
+  for (const [type, reason] of Object.entries(reasons)) {
+    const right = `${/^(Failed|ScalingDisabled|DesiredWithinRange)/.test(reason) ? "False" : "True"} (${reason})`;
+    const condition = conditionOf(status?.conditions, type);
+    const told = condition === undefined ? "missing" : `${condition.status} (${condition.reason})`;
+    if (told !== right) return `${type} is ${told} instead of ${right}`;
+  }
+  return null;
+}
+
+function wrongMetrics(status: Status, measurements: readonly (Measurement | null)[]): string | null {
+  const right = measurements.flatMap((one) => (one === null ? [] : [[one.average, one.utilization ?? null]]));
+  const told = ((status?.currentMetrics ?? []) as readonly MetricStatus[]).map(({ resource, containerResource }) => {
+    const { averageValue, averageUtilization = null } = (resource ?? containerResource)?.current ?? {};
+    return [milliValue(averageValue), averageUtilization];
+  });
+  return same(told, right) ? null : `its metrics are ${JSON.stringify(told)} instead of ${JSON.stringify(right)}`;
+}
