@@ -45,3 +45,11 @@ test("the claim of a pending pod gets its owner before the status is written", (
   ).toBeNull();
   expect(pending().updates(set).violated).toBe("leaves claim data-web-0 with an owner against its policy");
 });
+
+test("a parallel set creates and removes all pods in one sync", () => {
+  const parallel = (replicas: number) => story({ replicas, podManagementPolicy: "Parallel" }, pod(0), pod(1));
+  const set = web("StatefulSet");
+  expect(parallel(0).deletes(pod(1)).deletes(pod(0)).updates(set).violated).toBeNull();
+  expect(parallel(0).deletes(pod(1)).updates(set).violated).toMatch(/leaves pod web-0 to a later sync/);
+  expect(parallel(4).creates(pod(2)).updates(set).violated).toMatch(/leaves pod web-3 to a later sync/);
+});

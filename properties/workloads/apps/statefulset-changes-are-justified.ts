@@ -1,5 +1,5 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } from "../../cluster/objects.ts";
@@ -47,9 +47,7 @@ function ofCreation(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
     );
     const seen = view.get(CLAIMS, set.metadata.namespace, claim);
     if (seen === undefined && !isCreated) return `creates pod ${name} before its claim ${claim}`;
-    const isOfOldPod = seen?.metadata.ownerReferences?.some((owner) => owner.kind === "Pod" && owner.name === name);
-    const isDoomed = isOfOldPod && set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
-    if (seen !== undefined && (isDeleting(seen) || isDoomed)) return `creates pod ${name}, but its claim ${claim} goes`;
+    if (goes(set, name, seen)) return `creates pod ${name}, but its claim ${claim} goes`;
   }
   return null;
 }
@@ -82,7 +80,32 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
     if (wrong !== undefined) return `leaves claim ${wrong} with an owner against its policy`;
     if (isAwaited) break;
   }
-  return null;
+  return isOrdered(set) ? null : leftForLater(sync, view);
+}
+
+/** A parallel set creates and removes all pods in one sync. A new pod waits only for a claim that goes. */
+function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
+  const { owner: set, exchanges } = sync;
+  const [pods, wanted] = [podsIn(sync), ordinalsOf(set)];
+  const changed = exchanges.map(
+    ({ request }) => createdBy(request, "pods")?.metadata.name ?? deletedBy(request, "pods"),
+  );
+  const nameOf = (ordinal: number) => `${set.metadata.name}-${ordinal}`;
+  const isDue = (ordinal: number) => {
+    const pod = pods.get(ordinal);
+    if (pod !== undefined) return !isDeleting(pod) && (isTerminal(pod) || !wanted.includes(ordinal));
+    const name = nameOf(ordinal);
+    return !claimNames(set, name).some((claim) => goes(set, name, view.get(CLAIMS, set.metadata.namespace, claim)));
+  };
+  const left = [...wanted, ...pods.keys()].find((ordinal) => !changed.includes(nameOf(ordinal)) && isDue(ordinal));
+  return left === undefined ? null : `leaves pod ${nameOf(left)} to a later sync, but its policy is Parallel`;
+}
+
+/** Whether a claim is being deleted, or will be with an earlier pod of this name. */
+function goes({ spec }: StatefulSet, pod: string, claim: KubeObject | undefined): boolean {
+  if (claim === undefined) return false;
+  const isOfOldPod = claim.metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === pod) ?? false;
+  return isDeleting(claim) || (isOfOldPod && spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete");
 }
 
 /** A claim of a pod that has the wrong owner in a view, and that the sync has not written. */
