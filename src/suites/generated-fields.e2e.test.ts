@@ -133,14 +133,5 @@ test("every feature is drawn, and so are nearly all pairs of features", () => {
     FEATURES[a]!.groups?.some((group) => FEATURES[b]!.groups?.includes(group));
   const pairs = names.flatMap((a, i) => names.slice(0, i).flatMap((b) => (contradict(a, b) ? [] : [[a, b] as const])));
   const met = pairs.filter(([a, b]) => runsOf.get(a)!.some(({ features }) => features.has(b)));
-  console.log(
-    names.length,
-    met.length,
-    pairs.length,
-    [...runsOf]
-      .map(([n, r]) => `${n} ${r.length}`)
-      .filter((x) => +x.split(" ")[1]! < 25)
-      .join(", "),
-  );
   expect(met.length / pairs.length).toBeGreaterThan(0.9);
 });

@@ -3,6 +3,7 @@ import type { ClusterOperation } from "../../../../cluster/scenario/operations.t
 import { type Arbitrary, fc } from "../../../../harness/fast-check.ts";
 import { weighted } from "../../../shared/arbitrary.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { someOf } from "../../pods/parts.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
 import {
@@ -43,21 +44,21 @@ const wide = fc
 const limits = fc
   .tuple(
     fc.record(
-      {
-        min: fc.constantFrom({ cpu: "10m" }, { cpu: "20m" }),
-        max: fc.constantFrom({ cpu: "40m" }, { cpu: "60m", memory: "32Mi" }),
-        default: fc.constantFrom({ cpu: "40m" }, { cpu: "20m", memory: "16Mi" }),
-        defaultRequest: fc.constant({ cpu: "20m" }),
-        maxLimitRequestRatio: fc.constant({ cpu: "2" }),
-      },
+      { min: fc.constantFrom({ cpu: "10m" }, { cpu: "20m" }), maxLimitRequestRatio: fc.constant({ cpu: "2" }) },
       { requiredKeys: [] },
     ),
+    // `default` falls back to `max`, and `defaultRequest` to `default` or `min`. So these must often be missing.
+    someOf({
+      max: fc.constantFrom({ cpu: "40m" }, { cpu: "60m", memory: "32Mi" }),
+      default: fc.constantFrom({ cpu: "40m" }, { cpu: "20m", memory: "16Mi" }),
+      defaultRequest: fc.constant({ cpu: "20m" }),
+    }),
     fc.subarray<object>([
       { type: "Pod", min: { cpu: "20m" }, max: { cpu: "80m" } },
       { type: "PersistentVolumeClaim", min: { storage: "1Gi" }, max: { storage: "2Gi" } },
     ]),
   )
-  .map(([container, others]) => [{ type: "Container", ...container }, ...others]);
+  .map(([bounds, defaults, others]) => [{ type: "Container", ...bounds, ...defaults }, ...others]);
 
 const resources = fc.constantFrom<object[]>(
   {},
