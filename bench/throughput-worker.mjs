@@ -39,5 +39,5 @@ process.on("message", (seconds) => {
     totals.operations += completed.size;
     for (const count of Object.values(struck)) totals.faults += count;
   }
-  process.send(totals);
+  process.send?.(totals);
 });
