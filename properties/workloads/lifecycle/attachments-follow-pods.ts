@@ -14,6 +14,7 @@ import { isDeleting, isTerminal, uidOf } from "../../cluster/objects.ts";
 import { type Duty, expectInTime } from "./duties.ts";
 import { readinessOf } from "./node-health.ts";
 import { CLAIMS, claimKeyOf, claimUidOf, scheduledUsers, VOLUMES } from "./storage.ts";
+import { isMissing, type Sync } from "./sync.ts";
 import { taintsOf } from "./taint-changes.ts";
 import { eachTerm, type Term } from "./terms.ts";
 import type { Views } from "./views.ts";
@@ -46,7 +47,10 @@ export const attachmentsFollowPods: ClusterProperty = {
         else if (attachment.status?.attached === true && term.isIdle(CONTROLLER)) unneededSince.delete(uid);
       }
     });
-    term.judge(CONTROLLER, (request) => whyWrong(term, request, unneededSince));
+    term.judge(
+      CONTROLLER,
+      (request, sync) => whyWrong(term, request, unneededSince) ?? whyUnverified(term, request, sync),
+    );
     expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term, changes));
   }),
 };
@@ -76,13 +80,20 @@ function isExclusive({ spec }: Volume): boolean {
   return spec.csi !== undefined && !spec.accessModes?.some((mode) => mode.endsWith("Many"));
 }
 
+function hasMounted(views: Views, node: Node, name: string): boolean {
+  const volume = views.get<Volume>(VOLUMES, name);
+  return volume !== undefined && node.status?.volumesInUse?.includes(claimKeyOf(volume)) === true;
+}
+
+function isOutOfService(node: Node): boolean {
+  return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
+}
+
 /** How long a volume that no pod needs must stay attached. */
 function detachWaitOf(term: Term, { spec }: VolumeAttachment): Micros {
   const node = term.views.get<Node>("nodes", spec.nodeName);
   if (node === undefined) return unmountUsOf(term);
-  const volume = term.views.get<Volume>(VOLUMES, spec.source.persistentVolumeName);
-  const isMounted = volume !== undefined && node.status?.volumesInUse?.includes(claimKeyOf(volume)) === true;
-  if (!isMounted || taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT)) return 0;
+  if (!hasMounted(term.views, node, spec.source.persistentVolumeName) || isOutOfService(node)) return 0;
   return readinessOf(node) === "True" ? Number.POSITIVE_INFINITY : unmountUsOf(term);
 }
 
@@ -104,6 +115,18 @@ function whyWrong(term: Term, request: ApiRequest, unneededSince: ReadonlyMap<Ui
   const waitedUs = term.nowUs - (unneededSince.get(uidOf(attachment)) ?? term.nowUs);
   if (waitedUs >= detachWaitOf(term, attachment)) return null;
   return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
+}
+
+/** The API must confirm what the cache says of an unmounted volume (verifyVolumeIsSafeToDetach). */
+function whyUnverified({ views }: Term, request: ApiRequest, sync: Sync): string | null {
+  const attachment = request.verb === "delete" ? views.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
+  if (attachment === undefined) return null;
+  const { nodeName, source } = attachment.spec;
+  const name = source.persistentVolumeName;
+  const [cached, live] = [views.get<Node>("nodes", nodeName), sync.told<Node>("nodes", nodeName)];
+  if (cached === undefined || isOutOfService(cached) || hasMounted(views, cached, name)) return null;
+  const isConfirmed = live ? !hasMounted(views, live, name) : isMissing(sync.answerTo("get", "nodes", nodeName));
+  return isConfirmed ? null : `detaches volume ${name} from ${nodeName} before the API says that it is unmounted`;
 }
 
 /** @param version counts what the informers have shown. Any pod may need a volume for a moment, and a wait then begins again. */

@@ -5,7 +5,7 @@ import { RESOURCES } from "../../../models/machinery/resources.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTrue, keyOf, same, uidOf } from "../../cluster/objects.ts";
 import { type Duty, expectInTime } from "./duties.ts";
-import type { Sync } from "./sync.ts";
+import { isSuccess, type Sync } from "./sync.ts";
 import { eachTerm, type Term } from "./terms.ts";
 
 const CONTROLLER = "namespace";
@@ -87,7 +87,10 @@ function whyUntrue(request: ApiRequest & { verb: "update" }, sync: Sync, all: re
     return same(spec?.finalizers ?? [], others ?? []) ? null : `does not remove exactly its own finalizer of ${name}`;
   }
   if (lists.length === 0) return null;
+  const hasFailed = sync.exchanges.some(({ request: r, response }) => r.namespace === name && !isSuccess(response));
   const facts = [
+    ["NamespaceDeletionDiscoveryFailure", false],
+    ["NamespaceDeletionContentFailure", hasFailed],
     ["NamespaceContentRemaining", left.length > 0],
     ["NamespaceFinalizersRemaining", left.some(({ metadata }) => (metadata.finalizers ?? []).length > 0)],
   ] as const;

@@ -33,6 +33,17 @@ describe("silent-nodes-become-unknown", () => {
     expect(marks(story().after(30).put(lease).after(49))).toBe("marks node a as unknown 49000 ms after a sign of life");
   });
 
+  test("violated when the condition of another writer is lost", () => {
+    const status = { conditions: [{ type: "NetworkUnavailable", status: "True" }] };
+    expect(
+      marks(
+        story()
+          .put(nodeOf("a", "True", { status }))
+          .after(60),
+      ),
+    ).toMatch(/its condition NetworkUnavailable/);
+  });
+
   test("violated when a silent node stays ready", () => {
     expect(story().after(55).violated).toBeNull();
     expect(story().after(65).violated).toMatch(/^has not marked the silent node a as unknown/);

@@ -102,6 +102,16 @@ describe("namespaces-empty-in-order", () => {
     ).toMatch(/before its pods/);
   });
 
+  test("its conditions say whether a request has failed", () => {
+    const conditions = [{ type: "NamespaceDeletionContentFailure", status: "True" }];
+    const reports = (run: TermStory) =>
+      run.asks("update", { ...namespace, status: { conditions } }, { subresource: "status" }).violated;
+    const failure = { kind: "status", status: { status: "Failure", reason: "InternalError" } };
+    const read = () => story(5).asks("get", namespace);
+    expect(reports(read().asks("list", owner, { resource: "pods", namespace: "team" }, failure))).toBeNull();
+    expect(reports(read().lists("pods", "team", []))).toMatch(/ContentFailure of namespace team as True/);
+  });
+
   test("it is finalized in time, after every resource was found empty", () => {
     const finalizes = (skipped: string) => {
       const run = story(5).asks("get", namespace);

@@ -1,6 +1,6 @@
-import type { Node } from "../../../models/machinery/kinds/index.ts";
+import type { Condition, Node } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { conditionOf } from "../../cluster/objects.ts";
+import { conditionOf, same } from "../../cluster/objects.ts";
 import { expectInTime } from "./duties.ts";
 import { NODE_LIFECYCLE, nodeHealthOf, readinessOf } from "./node-health.ts";
 import { eachTerm } from "./terms.ts";
@@ -25,7 +25,13 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
       const { status, metadata } = request.object as Node;
       if (metadata.resourceVersion === undefined) return `marks node ${request.name} as unknown in whatever version`;
       const kept = OF_KUBELET.find((type) => conditionOf(status?.conditions, type)?.status !== "Unknown");
-      return kept === undefined ? null : `marks node ${request.name} as unknown, but not its condition ${kept}`;
+      if (kept !== undefined) return `marks node ${request.name} as unknown, but not its condition ${kept}`;
+      const changed = cached?.status?.conditions?.find(
+        (one) => !isCarriedOver(one, conditionOf(status?.conditions, one.type)),
+      );
+      return changed === undefined
+        ? null
+        : `marks node ${request.name} as unknown, and changes more of its condition ${changed.type}`;
     });
     expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
       for (const node of term.views.all<Node>("nodes")) {
@@ -40,3 +46,9 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
     });
   }),
 };
+
+/** The conditions of others stay as they are, and those of the kubelet keep the time of its last report. */
+function isCarriedOver(before: Condition, after: Condition | undefined): boolean {
+  if (!OF_KUBELET.includes(before.type) || before.status === "Unknown") return same(before, after);
+  return before.lastHeartbeatTime === after?.lastHeartbeatTime;
+}

@@ -91,8 +91,17 @@ describe("attachments-follow-pods", () => {
     expect(detaches("True", 20)).toMatch(/may still have it mounted/);
   });
 
+  test("an unmounted disk is detached when the API has confirmed that", () => {
+    const node = nodeOf("a", "True");
+    const detaches = (run: TermStory) => run.asks("delete", attachment).violated;
+    const stale = { kind: "object", object: mounting("True") };
+    expect(detaches(story(node, attachment).asks("get", node))).toBeNull();
+    expect(detaches(story(node, attachment).asks("get", node, {}, stale))).toMatch(/before the API says/);
+    expect(detaches(story(node, attachment))).toMatch(/before the API says/);
+  });
+
   test("the driver's time counts from the answer to a request that was open", () => {
-    const run = story(nodeOf("a", "True"), attachment).asks("delete", attachment);
+    const run = story(nodeOf("a", "True"), attachment).asks("get", nodeOf("a", "True")).asks("delete", attachment);
     expect(run.put(deleting(attachment, "driver")).waits(4).after(5).violated).toBeNull();
     expect(run.after(3).violated).toMatch(/^has not detached/);
   });
