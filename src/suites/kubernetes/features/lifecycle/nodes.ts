@@ -21,7 +21,8 @@ const nodeRef = (name: string) => objectRef("nodes", "", name);
 const lostMs = ({ graceMs }: FeatureContext) => fc.integer({ min: Math.floor(graceMs / 2), max: 3 * graceMs });
 
 /** A node that goes until the end of the faults would hide other features, so it goes late. */
-const lateStart = (context: FeatureContext) => episodeStart(context, 12_000, Math.max(3000, context.chaosMs - 20_000));
+const lateStart = (context: FeatureContext, forMs = 12_000) =>
+  episodeStart(context, forMs, Math.max(3000, context.chaosMs - 20_000));
 
 const anyIndex = ({ cast }: FeatureContext) => fc.nat(cast.nodes.length - 1);
 
@@ -215,11 +216,11 @@ export const NODE_FEATURES: FeatureTable = {
 
   /** A person declares a node that has shut down to be out of service, perhaps before it counts as lost. */
   outOfService: {
-    weight: 0.5,
+    weight: 1.2,
     groups: ["nodeRetired"],
     forCluster: (context) =>
       fc
-        .tuple(anyNode(context), lateStart(context), fc.nat(context.graceMs))
+        .tuple(anyNode(context), lateStart(context, 16_000), fc.nat(context.graceMs))
         .map((drawn) => outOfService(context, ...drawn)),
   },
 

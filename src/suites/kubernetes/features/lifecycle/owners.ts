@@ -185,12 +185,31 @@ function family(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
     });
 }
 
+/** Objects of different scopes come in any order, and name the same owner, which has never existed. */
+function strays(context: FeatureContext): Arbitrary<ClusterPart> {
+  const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name: "absent", uid: "absent-owner" }];
+  const members = [
+    member("PersistentVolume", "", "stray", { spec: UNUSED_VOLUME }),
+    member("ConfigMap", "default", "stray"),
+    member("ConfigMap", "kube-public", "stray"),
+  ];
+  const creations = members.map(
+    ({ manifest }): Action =>
+      (atMs) => [kubectl.apply(atMs, SESSION, [overlay(manifest, { metadata: { ownerReferences } })])],
+  );
+  return fc
+    .tuple(episodeStart(context), fc.shuffledSubarray(creations, { minLength: 2 }))
+    .chain(([atMs, drawn]) => sequence(atMs, drawn))
+    .map((workload) => ({ workload }));
+}
+
 /** Features of owners, dependents and finalizers. */
 export const OWNER_FEATURES: FeatureTable = {
   /** Objects own each other. They are deleted with any policy, held by finalizers, created again, and change owners. */
   ownerGraph: {
     weight: 2.5,
-    forCluster: (context) => joined(["a", "b", "c", "d"].map((name) => family(context, `part-${name}`))),
+    forCluster: (context) =>
+      joined([...["a", "b", "c", "d"].map((name) => family(context, `part-${name}`)), strays(context)]),
   },
 
   /** Pods get a finalizer from their template. It is one of the collector's, which removes it when they are deleted. */
