@@ -75,8 +75,14 @@ function allCallsBroke(turn: KubeletTurn): void {
   for (const call of calls) {
     if (call.isSleep) continue;
     turn.takeCall(call.id);
+    // A call that was made after the runtime's end may have reached its successor.
+    if (startsSomething(call)) turn.send(turn.config.runtime, { kind: "criCancel", id: call.id });
     callBroke(turn, call, "connection to the runtime is broken");
   }
+}
+
+function startsSomething({ what }: CriCall): boolean {
+  return what === "runPodSandbox" || what === "startContainer";
 }
 
 /** The runtime is down, so the call fails. A probe that could not be made says nothing about its container. */
@@ -198,7 +204,7 @@ export function callTimedOut(turn: KubeletTurn, id: RequestId): void {
   }
   turn.note(note.callTimedOut);
   // Something may run now, so the next sync waits for news from the runtime (pod_workers.go, GetNewerThan).
-  if (call.what === "runPodSandbox" || call.what === "startContainer") {
+  if (startsSomething(call)) {
     forgetView(turn, turn.state.runtime.incarnation);
     relist(turn);
   }
