@@ -20,10 +20,12 @@ import { nodeNameSetOnce } from "./node-name-set-once.ts";
 import { oneInstanceOfAContainer } from "./one-instance-of-a-container.ts";
 import { podAddressesAreUnique } from "./pod-addresses-are-unique.ts";
 import { podStatusesAreTrue } from "./pod-statuses-are-true.ts";
+import { podsWaitForTheirVolumes } from "./pods-wait-for-their-volumes.ts";
 import { preemptionsAreNeeded } from "./preemptions-are-needed.ts";
 import { probesKeepTheirTimes } from "./probes-keep-their-times.ts";
 import { pullsFollowPolicy } from "./pulls-follow-policy.ts";
 import { readinessOutlivesTheKubelet } from "./readiness-outlives-the-kubelet.ts";
+import { reasonsAreTrue } from "./reasons-are-true.ts";
 import { refusalsAreDue } from "./refusals-are-due.ts";
 import { restartsFollowPolicy } from "./restarts-follow-policy.ts";
 import { restartsKeepToTheUnit } from "./restarts-keep-to-the-unit.ts";
@@ -84,6 +86,8 @@ export const nodeProperties: readonly ClusterProperty[] = [
   volumesInUseAreTrue,
   runtimesReportEveryEnd,
   namesAreReleased,
+  reasonsAreTrue,
+  podsWaitForTheirVolumes,
   statusesReachTheApi,
   ...nodeSituations,
 ];

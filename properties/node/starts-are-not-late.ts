@@ -2,7 +2,7 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isSidecar, restartsAfter } from "../cluster/containers.ts";
+import { dueContainers } from "./kubelet/due-containers.ts";
 import { backoffUs, containerText, currentSandbox, newest, podText, SECOND_US } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
@@ -68,29 +68,4 @@ function listen(kubelet: KubeletView): KubeletListener {
 function mayHaveSandbox({ config, state }: KubeletView, { pod: { spec } }: PodWorker): boolean {
   const awaitsVolume = config.awaitsVolumes && spec.volumes?.some((one) => one.persistentVolumeClaim ?? one.ephemeral);
   return !awaitsVolume && (spec.hostNetwork === true || state.runtime.podCIDR !== "");
-}
-
-/** The containers that should run in a sandbox and do not. */
-function dueContainers(kubelet: KubeletView, worker: PodWorker, sandboxId: string): readonly Container[] {
-  const { spec } = worker.pod;
-  const snapshot = kubelet.snapshot(worker);
-  const inits = spec.initContainers ?? [];
-  const realOf = ({ name }: Container) => newest(snapshot, name, sandboxId);
-  const isDown = (container: Container) => realOf(container)?.state !== "running";
-  const mains = spec.containers.filter((container) => {
-    const real = newest(snapshot, container.name);
-    return real?.state === "exited" ? restartsAfter(spec, container, real.exitCode) : real?.state !== "running";
-  });
-  if (inits.length === 0) return mains;
-  if (spec.containers.some(realOf)) return [...inits.filter((one) => isSidecar(one) && isDown(one)), ...mains];
-  const at = inits.findLastIndex(realOf);
-  const last = inits[at];
-  if (last === undefined) return inits.slice(0, 1);
-  const real = realOf(last)!;
-  const sidecars = inits.slice(0, at).filter((one) => isSidecar(one) && isDown(one));
-  const isDone = isSidecar(last)
-    ? real.state === "running" && kubelet.hasStarted(last, real) === true
-    : real.state === "exited" && real.exitCode === 0;
-  if (!isDone) return isDown(last) ? [...sidecars, last] : sidecars;
-  return [...sidecars, ...(at === inits.length - 1 ? mains : [inits[at + 1]!])];
 }

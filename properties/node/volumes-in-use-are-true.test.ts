@@ -24,3 +24,10 @@ test("no volume is released while containers without a pod run", () => {
   expect(reports(orphaned(), "default/data")).toBeNull();
   expect(reports(orphaned())).toMatch(/as unused/);
 });
+
+test("a change is reported in the next round", () => {
+  const listing = (...volumesInUse: string[]) => drill().node({ status: { volumesInUse } }).tick(1, 10);
+  expect(listing("default/data").tick(1).violated).toBeNull();
+  expect(listing().violated).toBeNull();
+  expect(listing().tick(1).violated).toBe("kubelet-1 does not report whether claim default/data is in use");
+});

@@ -11,14 +11,29 @@ export const volumesInUseAreTrue: ClusterProperty = {
   id: "node/volumes-in-use-are-true",
   kind: "always",
   summary:
-    "A node lists as in use the volumes of exactly the pods that may still run, and releases none before its kubelet knows what runs.",
+    "A node lists as in use the volumes of exactly the pods that may still run, within one round of its status, and releases none before its kubelet knows what runs.",
   source: "kubernetes pkg/kubelet/volumemanager/volume_manager.go, GetVolumesInUse, ReconcilerStatesHasBeenSynced",
   monitor: (context) =>
     watchKubelets(context, (kubelet) => {
       if (!kubelet.config.awaitsVolumes) return {};
+      /** Counts the changes of pods and the requests about the node. After each, the kubelet has another round. */
+      let changes = 0;
       return {
+        changed(worker, old) {
+          if (worker.phase !== old?.phase) changes += 1;
+        },
+        tick() {
+          const { node, state, config, syncedNow } = kubelet;
+          if (node === null || !state.node.isRegistered || state.node.isBusy || !knowsWhatRuns(kubelet, state)) return;
+          const [listed, used] = [node.status?.volumesInUse ?? [], claimsUsed(state)];
+          const claim = [...listed, ...used].find((one) => listed.includes(one) !== used.includes(one));
+          if (claim === undefined) return;
+          const heldUs = kubelet.heldUs(`volumes ${changes} ${syncedNow} ${node.metadata.resourceVersion}`);
+          if (heldUs > config.nodeStatusUpdateUs) kubelet.violate(`does not report whether claim ${claim} is in use`);
+        },
         calls(request) {
           if (request.verb !== "patch" || request.resource !== "nodes") return;
+          changes += 1;
           const listed = (request.patch as unknown as Node).status?.volumesInUse;
           const wrong = listed && wrongIn(kubelet, listed);
           if (wrong) kubelet.violate(`reports the volume of claim ${wrong}`);

@@ -159,9 +159,9 @@ export class KubeletDrill {
   }
 
   /** The API answers a request with an object of this version. */
-  answered(request: Loose, resourceVersion: number): this {
+  answered(request: Loose, resourceVersion: number, fields: Loose = {}): this {
     const { api } = this.state;
-    const response = { kind: "object", object: { metadata: { resourceVersion: `${resourceVersion}` } } };
+    const response = { kind: "object", object: { metadata: { resourceVersion: `${resourceVersion}` }, ...fields } };
     return this.step({ api: { ...api, calls: mapSet(empty(), "1", { request }) } }).step(
       { api },
       { kind: "receive", message: { kind: "apiAnswer", id: "1", response } },

@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import type { Loose } from "../cluster/testing.ts";
+import { exited, KubeletDrill, shown, spec } from "./kubelet/testing.ts";
+import { reasonsAreTrue } from "./reasons-are-true.ts";
+
+const drill = () => new KubeletDrill(reasonsAreTrue, { containers: [spec("main")] });
+const shows = (run: KubeletDrill, state: Loose, lastState?: Loose) =>
+  run.report({ containerStatuses: [shown("main", { state, lastState })] });
+const waiting = (reason: string) => ({ waiting: { reason } });
+const CRASHED = { terminated: { exitCode: 1, reason: "Error" } };
+
+test("an error is shown only after its call has failed, and until the container has started", () => {
+  const failed = () => drill().ask("createContainer", { container: "main" }).answer({ kind: "error" });
+  expect(shows(failed(), waiting("CreateContainerError")).violated).toBeNull();
+  expect(shows(failed(), waiting("ErrImagePull")).violated).toBe(
+    'kubelet-1 reports container main of pod default/web with the reason "ErrImagePull"',
+  );
+  const started = failed().ask("startContainer", { containerId: "main" }).answer({ kind: "done" });
+  expect(shows(started, waiting("CreateContainerError")).violated).not.toBeNull();
+});
+
+test("a container that is due and does not start shows why", () => {
+  const crashed = () => drill().runs(exited("main", 1));
+  expect(shows(crashed(), waiting("CrashLoopBackOff"), CRASHED).tick(1).violated).toBeNull();
+  expect(shows(crashed(), CRASHED).tick(1).violated).toMatch(/does not say why container main/);
+});
+
+test("only exit code 0 is Completed, and only a pod that has succeeded", () => {
+  expect(shows(drill(), { terminated: { exitCode: 1, reason: "Completed" } }).violated).not.toBeNull();
+  const conditions = [{ type: "Ready", status: "False", reason: "PodCompleted" }];
+  expect(drill().report({ phase: "Succeeded", conditions }).violated).toBeNull();
+  expect(drill().report({ phase: "Failed", conditions }).violated).toMatch(/a wrong reason for Ready/);
+});
