@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { attemptsAreCounted } from "./attempts-are-counted.ts";
-import { exited, KubeletDrill, shown } from "./kubelet/testing.ts";
+import { exited, KubeletDrill, real, shown } from "./kubelet/testing.ts";
 
 const drill = () => new KubeletDrill(attemptsAreCounted);
 const create = (run: KubeletDrill, attempt: number) =>
@@ -14,6 +14,11 @@ test("a container has the attempt after the last one that the runtime or the sta
   const lost = () => drill().report({ containerStatuses: [shown("main", { restartCount: 2 })] });
   expect(create(lost(), 3)).toBeNull();
   expect(create(lost(), 2)).not.toBeNull();
+});
+
+test("an attempt that has started counts after its container was removed", () => {
+  const removed = drill().runs(real("main")).ask("startContainer", { containerId: "main" }).answer({ kind: "done" });
+  expect(create(removed.runs(), 0)).toMatch(/as attempt 0/);
 });
 
 test("a pod has one sandbox at a time, on its own network", () => {

@@ -3,7 +3,7 @@ import type { CriRequest } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containerText, newest, podText, statusNamed } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
-import { watchKubelets } from "./kubelet/watch.ts";
+import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
 export const attemptsAreCounted: ClusterProperty = {
   id: "node/attempts-are-counted",
@@ -12,22 +12,31 @@ export const attemptsAreCounted: ClusterProperty = {
     "Each new container or sandbox has the next attempt number, and a pod gets a sandbox only with its network and when nothing of the old one runs.",
   source:
     "kubernetes pkg/kubelet/kuberuntime/kuberuntime_container.go, startContainer: restartCount; util/util.go, PodSandboxChanged; pkg/kubelet/kubelet.go, SyncPod: networkErrors",
-  monitor: (context) =>
-    watchKubelets(context, (kubelet) => ({
-      asks(worker, request) {
-        if (request.kind === "runPodSandbox") {
-          const wrong = wrongSandbox(kubelet, worker, request);
-          if (wrong !== null) kubelet.violate(`makes a sandbox for ${podText(worker)} ${wrong}`, worker);
-        }
-        if (
-          request.kind !== "createContainer" ||
-          attemptsDue(kubelet, worker, request.container).includes(request.attempt)
-        )
-          return;
-        kubelet.violate(`creates ${containerText(worker, request.container)} as attempt ${request.attempt}`, worker);
-      },
-    })),
+  monitor: (context) => watchKubelets(context, listen),
 };
+
+function listen(kubelet: KubeletView): KubeletListener {
+  /** By pod and container: the last attempt that has started. It counts even after its container was removed. */
+  const started = new Map<string, number>();
+  return {
+    ended(request, { kind }) {
+      if (request.kind !== "startContainer" || kind !== "done") return;
+      const real = kubelet.real(request.podUid, request.containerId);
+      if (real !== undefined) started.set(`${request.podUid} ${real.container}`, real.attempt);
+    },
+    asks(worker, request) {
+      if (request.kind === "runPodSandbox") {
+        const wrong = wrongSandbox(kubelet, worker, request);
+        if (wrong !== null) kubelet.violate(`makes a sandbox for ${podText(worker)} ${wrong}`, worker);
+      }
+      if (request.kind !== "createContainer") return;
+      const { container, attempt } = request;
+      const isNew = attempt > (started.get(`${worker.uid} ${container}`) ?? -1);
+      if (!isNew || !attemptsDue(kubelet, worker, container).includes(attempt))
+        kubelet.violate(`creates ${containerText(worker, container)} as attempt ${attempt}`, worker);
+    },
+  };
+}
 
 function wrongSandbox(
   kubelet: KubeletView,

@@ -23,3 +23,13 @@ test("the container that restarts all others is removed last", () => {
   expect(remove(drill().runs(first), "first")).toBeNull();
   expect(remove(drill().runs(first, exited("other", 0)), "first")).toMatch(/before the others that it restarts/);
 });
+
+test("an old sandbox stays only with a container", () => {
+  const beside = (sandboxId: string) =>
+    new KubeletDrill(deadContainersAreRemoved)
+      .runs({ ...first, sandboxId }, real("main"))
+      .hasOldSandbox()
+      .tick(1).violated;
+  expect(beside("old")).toBeNull();
+  expect(beside("Pod-web-0")).toMatch(/keeps an old sandbox/);
+});

@@ -10,7 +10,7 @@ export const deadContainersAreRemoved: ClusterProperty = {
   id: "node/dead-containers-are-removed",
   kind: "always",
   summary:
-    "A kubelet keeps the newest dead container of each name and removes older ones; to restart all containers, it removes the cause last.",
+    "A kubelet keeps the newest dead container of each name and removes older ones, and old sandboxes without containers; to restart all containers, it removes the cause last.",
   source:
     "kubernetes pkg/kubelet/kuberuntime/kuberuntime_gc.go, evictContainers: MaxPerPodContainer; kuberuntime_manager.go, getContainersToReset",
   monitor: (context) =>
@@ -27,11 +27,14 @@ export const deadContainersAreRemoved: ClusterProperty = {
       },
       tickOf(worker) {
         const snapshot = kubelet.snapshot(worker);
-        if (worker.phase !== "sync" || snapshot.containers.length < 3 || !kubelet.isIdle(worker)) return;
+        const { containers, sandboxes } = snapshot;
+        if (worker.phase !== "sync" || containers.length + sandboxes.length < 3 || !kubelet.isIdle(worker)) return;
         const runs = worker.pod.spec.containers.some(({ name }) => newest(snapshot, name)?.state === "running");
         if (!runs || currentSandbox(snapshot) === undefined) return;
-        const old = snapshot.containers.find((one) => isSuperseded(snapshot.containers, one));
+        const old = containers.find((one) => isSuperseded(containers, one));
         if (old !== undefined) kubelet.violate(`keeps an old dead ${containerText(worker, old.container)}`, worker);
+        if (sandboxes.some(({ id }, at) => at > 0 && !containers.some(({ sandboxId }) => sandboxId === id)))
+          kubelet.violate(`keeps an old sandbox of ${podText(worker)}, which has no containers`, worker);
       },
     })),
 };

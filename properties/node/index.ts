@@ -30,6 +30,7 @@ import { refusalsAreDue } from "./refusals-are-due.ts";
 import { restartsFollowPolicy } from "./restarts-follow-policy.ts";
 import { restartsKeepToTheUnit } from "./restarts-keep-to-the-unit.ts";
 import { runningPodsFit } from "./running-pods-fit.ts";
+import { runtimesKeepTheirRecords } from "./runtimes-keep-their-records.ts";
 import { runtimesReportEveryEnd } from "./runtimes-report-every-end.ts";
 import { nodeSituations } from "./sometimes/index.ts";
 import { startsAreNotLate } from "./starts-are-not-late.ts";
@@ -86,6 +87,7 @@ export const nodeProperties: readonly ClusterProperty[] = [
   volumesInUseAreTrue,
   runtimesReportEveryEnd,
   namesAreReleased,
+  runtimesKeepTheirRecords,
   reasonsAreTrue,
   podsWaitForTheirVolumes,
   statusesReachTheApi,

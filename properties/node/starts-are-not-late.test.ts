@@ -15,3 +15,14 @@ test("a main container is due when the init container has succeeded", () => {
   expect(drill().runs(real("init")).tick(1).violated).toBeNull();
   expect(drill().runs(exited("init", 0)).tick(1).violated).toMatch(/does not start container main/);
 });
+
+test("a container that is killed for a new image starts again, even under the policy Never", () => {
+  const ends = (image: string) =>
+    new KubeletDrill(startsAreNotLate, { restartPolicy: "Never", containers: [spec("main", { image })] })
+      .runs(real("main"))
+      .ask("stopContainer", { containerId: "main" })
+      .answer({ kind: "done" })
+      .ask("stopPodSandbox", { containerId: "Pod-web-0" }).violated;
+  expect(ends("web:1")).toBeNull();
+  expect(ends("web:2")).toMatch(/does not start container main of pod default\/web again/);
+});

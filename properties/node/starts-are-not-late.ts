@@ -11,7 +11,8 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const startsAreNotLate: ClusterProperty = {
   id: "node/starts-are-not-late",
   kind: "always",
-  summary: "A sandbox or container that is due is started at once, or when its backoff ends.",
+  summary:
+    "A sandbox or container that is due is started at once, or when its backoff ends; one that was killed for a new image or a probe is due whatever its exit code.",
   source:
     "kubernetes concepts, Pod Lifecycle: How Pods handle problems with containers, Container restarts; pkg/kubelet/kuberuntime/kuberuntime_manager.go, SyncPod, doBackOff",
   monitor: (context) => watchKubelets(context, listen),
@@ -23,6 +24,8 @@ function listen(kubelet: KubeletView): KubeletListener {
   const failed = new Map<Uid, { readonly times: number; readonly untilNow: Micros }>();
   /** By pod and container. */
   const restarts = new Map<string, number>();
+  /** By pod: a container that was killed in order to start it again, until the next start begins. */
+  const replaced = new Map<Uid, string>();
   const mayWait = (worker: PodWorker, { name, imagePullPolicy }: Container) => {
     if (imagePullPolicy === "Never") return true;
     const real = newest(kubelet.snapshot(worker), name);
@@ -45,6 +48,12 @@ function listen(kubelet: KubeletView): KubeletListener {
       failed.set(request.podUid, { times: times + 1, untilNow: Math.max(untilNow, kubelet.now + waitUs) });
     },
     began(worker, { what, about }) {
+      if (what === "pullImage" || what === "createContainer") replaced.delete(worker.uid);
+      if (what === "stopContainer" && startsAgainAtOnce(kubelet, worker, about))
+        replaced.set(worker.uid, kubelet.real(worker.uid, about)!.container);
+      const name = what === "stopPodSandbox" && !failed.has(worker.uid) ? replaced.get(worker.uid) : undefined;
+      if (name !== undefined && worker.phase === "sync" && about === currentSandbox(kubelet.snapshot(worker))?.id)
+        kubelet.violate(`does not start ${containerText(worker, name)} again, which it has killed for that`, worker);
       if (what !== "createContainer" || newest(kubelet.snapshot(worker), about)?.state !== "exited") return;
       const key = `${worker.uid} ${about}`;
       restarts.set(key, (restarts.get(key) ?? 0) + 1);
@@ -68,4 +77,15 @@ function listen(kubelet: KubeletView): KubeletListener {
 function mayHaveSandbox({ config, state }: KubeletView, { pod: { spec } }: PodWorker): boolean {
   const awaitsVolume = config.awaitsVolumes && spec.volumes?.some((one) => one.persistentVolumeClaim ?? one.ephemeral);
   return !awaitsVolume && (spec.hostNetwork === true || state.runtime.podCIDR !== "");
+}
+
+/** Whether a main container is stopped for a reason that restarts it, and has neither a backoff nor an image to wait for. */
+function startsAgainAtOnce(kubelet: KubeletView, worker: PodWorker, containerId: string): boolean {
+  const { spec: container, real } = kubelet.containerOf(worker, containerId) ?? {};
+  const { spec } = worker.pod;
+  if (container === undefined || real?.attempt !== 0 || kubelet.state.runtime.restartUnit === "pod") return false;
+  if (!spec.containers.includes(container) || container.imagePullPolicy === "Never") return false;
+  const why = kubelet.whyKill(container, real);
+  const isProbed = why === "liveness" || why === "startup";
+  return why === "image" || (isProbed && (container.restartPolicy ?? spec.restartPolicy) !== "Never");
 }

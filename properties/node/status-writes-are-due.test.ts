@@ -29,9 +29,14 @@ test("a write has the UID and the latest status", () => {
 });
 
 test("a status is written again after 10 s if its write has failed, or another writer has changed it", () => {
-  const written = () => computed().call(write()).answered(write(), 3);
+  const written = () => computed().call(write()).answered(write(), 3, { status: READY });
   expect(unready(written(), 2).tick(1, 11).violated).toBeNull();
   expect(unready(written(), 4).tick(1, 9).violated).toBeNull();
   expect(unready(written(), 4).tick(1, 11).violated).toMatch(/although the API shows another/);
   expect(computed().call(write()).tick(1, 11).violated).toMatch(/although the API shows another/);
+});
+
+test("a write removes the reason that a condition had", () => {
+  const status = { ...READY, conditions: [{ type: "Ready", status: "True", reason: "ContainersNotReady" }] };
+  expect(computed().call(write()).answered(write(), 3, { status }).violated).toMatch(/leaves parts of the old one/);
 });

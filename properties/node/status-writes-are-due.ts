@@ -42,8 +42,15 @@ function listen(kubelet: KubeletView): KubeletListener {
     answered(request, response) {
       const write = writes.get(statusPatchIn(request)?.pod.metadata?.uid ?? "");
       if (write === undefined) return;
-      if (response.kind === "object") write.version = Number(response.object.metadata.resourceVersion);
-      else if (response.kind === "status" && response.status.code === 404) write.version = Infinity;
+      if (response.kind === "status" && response.status.code === 404) write.version = Infinity;
+      if (response.kind !== "object") return;
+      const { metadata, status } = response.object as Pod;
+      write.version = Number(metadata.resourceVersion);
+      // The write may remove a pod without a grace period, and is then never stored.
+      if (metadata.deletionGracePeriodSeconds !== 0 && !shows(status, write.status))
+        kubelet.violate(
+          `writes a status of pod ${request.namespace}/${metadata.name} that leaves parts of the old one`,
+        );
     },
     tickOf(worker) {
       const { uid, pod } = worker;
@@ -72,12 +79,24 @@ function openWrites({ state }: KubeletView): number {
   return count;
 }
 
-/** Whether a status has the phase, the conditions and the containers of the kubelet's own. */
+/** Whether a status or a patch has the phase, reasons, conditions, address and containers of the kubelet's own. */
 function shows(status: PodStatus | undefined, own: PodStatus): boolean {
   return (
     status !== undefined &&
     status.phase === own.phase &&
-    (own.conditions ?? []).every((one) => conditionOf(status.conditions, one.type)?.status === one.status) &&
-    same(status.containerStatuses, own.containerStatuses)
+    isExplainedAlike(status, own) &&
+    (own.podIP === undefined || status.podIP === own.podIP) &&
+    (own.conditions ?? []).every((one) => {
+      const shown = conditionOf(status.conditions, one.type);
+      return shown?.status === one.status && isExplainedAlike(shown, one);
+    }) &&
+    same(status.containerStatuses, own.containerStatuses) &&
+    same(status.initContainerStatuses, own.initContainerStatuses)
   );
+}
+
+type Explained = Pick<PodStatus, "reason" | "message">;
+
+function isExplainedAlike(one: Explained, other: Explained): boolean {
+  return (one.reason ?? "") === (other.reason ?? "") && (one.message ?? "") === (other.message ?? "");
 }

@@ -118,6 +118,14 @@ export class KubeletDrill {
     return this.step({ runtime: { ...runtime, pods: mapSet(runtime.pods, UID, { sandboxes, containers }) } });
   }
 
+  /** The runtime also has an earlier sandbox of the pod, with the id `old`. */
+  hasOldSandbox(): this {
+    const { runtime } = this.state;
+    const { sandboxes, containers } = mapGet<Loose>(runtime.pods, UID);
+    const snapshot = { containers, sandboxes: [...sandboxes, { id: "old", state: "notReady" }] };
+    return this.step({ runtime: { ...runtime, pods: mapSet(runtime.pods, UID, snapshot) } });
+  }
+
   report(status: Loose, version = 1): this {
     return this.step({ reports: mapSet(this.state.reports, UID, { status, version }) });
   }
