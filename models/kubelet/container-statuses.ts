@@ -181,3 +181,12 @@ export function endedStatuses(statuses: readonly ContainerStatus[]): readonly Co
       : copyWith(status, { state: { terminated: UNKNOWN_END }, ready: false, started: false }),
   );
 }
+
+/**
+ * In a pod that has ended before its main containers ran, the init containers up to the last one that has run before get
+ * a terminated state. The API may refuse any other for them (status_manager.go, TerminatePod, initializedContainers).
+ */
+export function endedInitStatuses(statuses: readonly ContainerStatus[]): readonly ContainerStatus[] {
+  const count = statuses.findLastIndex(({ restartCount }) => restartCount > 0) + 1;
+  return [...endedStatuses(statuses.slice(0, count)), ...statuses.slice(count)];
+}

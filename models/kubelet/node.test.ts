@@ -710,6 +710,18 @@ test("a start that times out may have succeeded, so the kubelet lists what runs 
 });
 
 describe("a pod that is being deleted", () => {
+  test("ends an init container that was created again and never started", () => {
+    const node = new TestNode({ startUs: 2_000_000 });
+    const initContainers = [container("one", "app"), container("two", "app")];
+    started(node, "web", { restartPolicy: "OnFailure", initContainers }).restartHost();
+    node.until(() => node.containers("web").some(({ attempt }) => attempt === 1));
+    node.crash("kubelet");
+    remove(node, "web");
+    node.boot("kubelet");
+    node.until(() => node.pod("web")?.status?.phase === "Failed");
+    expect(node.pod("web")?.status?.initContainerStatuses?.[0]?.state?.terminated?.exitCode).toBe(137);
+  });
+
   test("stays started and ready until it stops, even with a startup probe", () => {
     const node = new TestNode({ behaviours: [STUBBORN] });
     const probes = { startupProbe: { httpGet: { port: 80 } }, readinessProbe: { httpGet: { port: 80 } } };

@@ -4,7 +4,7 @@ import { qosClass } from "../machinery/pods.ts";
 import { timeOf } from "../machinery/time.ts";
 import { causesOfRestartAll } from "./actions.ts";
 import { hasAnyStarted, podConditions } from "./conditions.ts";
-import { containerStatuses, endedStatuses } from "./container-statuses.ts";
+import { containerStatuses, endedInitStatuses, endedStatuses } from "./container-statuses.ts";
 import { note } from "./notes.ts";
 import { isTerminalPhase, phaseOf } from "./phase.ts";
 import type { KubeletTurn } from "./turn.ts";
@@ -30,6 +30,7 @@ export function generateStatus(turn: KubeletTurn, worker: PodWorker): Generated 
   let mains = containerStatuses(turn, worker, pod.spec.containers, before.containerStatuses);
   const wanted = wantedPhase(turn, worker, before, mains, inits);
   if (isOver && hasAnyStarted(mains)) [mains, inits] = [endedStatuses(mains), endedStatuses(inits)];
+  else if (isOver) inits = endedInitStatuses(inits);
   const shown = heldBack(turn, worker, before, wanted);
   return {
     status: assembled(turn, worker, before, shown, wanted.phase, mains, inits),
