@@ -77,9 +77,10 @@ export function operationTexts(run: DisplayedRun): readonly string[] {
 /** `just after the leader sends appendEntries` */
 function triggerText(on: Fault["on"]): string {
   if (on === undefined) return "";
-  const { process, effect, detail, nth, edge } = on;
+  const { process, except, effect, detail, nth, edge } = on;
   const [verb, any] = EFFECT_TEXTS[effect];
-  const who = process === undefined ? "a process" : roleText(process);
+  const anybody = except === undefined ? "a process" : `a process other than ${roleText(except)}`;
+  const who = process === undefined ? anybody : roleText(process);
   return `just ${edge} ${who} ${detail === undefined ? any : verb.replace("%", detail)}${nth > 1 ? ` for the ${ordinal(nth)} time` : ""}`;
 }
 
