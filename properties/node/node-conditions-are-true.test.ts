@@ -42,3 +42,11 @@ test("a condition that another has changed is corrected in the next round", () =
   expect(run.node({ status: statusOf(run, "Unknown", "False") }).tick(1, 9).violated).toBeNull();
   expect(run.tick(2).violated).toMatch(/does not correct the condition Ready/);
 });
+
+test("a condition that was right for a while between two ticks gets another round", () => {
+  const run = drill().after(25);
+  run.node({ status: statusOf(run, "False", "False") }).tick(4, 0.4);
+  run.after(1).step({}, { kind: "receive", message: { kind: "criEvent" } });
+  expect(run.tick(1, 9).violated).toBeNull();
+  expect(run.tick(2).violated).toMatch(/does not correct the condition Ready/);
+});

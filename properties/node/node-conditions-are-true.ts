@@ -34,7 +34,9 @@ export const nodeConditionsAreTrue: ClusterProperty = {
           const { node, state, config } = kubelet;
           const isIdle = state.node.isRegistered && !state.node.isBusy && node !== null;
           const type = isIdle ? wrongCondition(kubelet, node.status ?? {}, evictedNow) : null;
-          if (type !== null && kubelet.heldUs(`${type} ${writes}`) > config.nodeStatusUpdateUs)
+          if (type === null) return;
+          const condition = `${type} ${writes} ${kubelet.recoveries} ${node?.metadata.resourceVersion}`;
+          if (kubelet.heldUs(condition) > config.nodeStatusUpdateUs)
             kubelet.violate(`does not correct the condition ${type} of its node`);
         },
       };

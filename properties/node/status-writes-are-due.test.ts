@@ -40,3 +40,9 @@ test("a write removes the reason that a condition had", () => {
   const status = { ...READY, conditions: [{ type: "Ready", status: "True", reason: "ContainersNotReady" }] };
   expect(computed().call(write()).answered(write(), 3, { status }).violated).toMatch(/leaves parts of the old one/);
 });
+
+test("a status that was right for a while between two ticks gets another period", () => {
+  const run = unready(computed().call(write()).answered(write(), 3, { status: READY }), 4).tick(1, 9);
+  run.pod({ metadata: { resourceVersion: "5" }, status: READY });
+  expect(unready(run, 6).tick(2).violated).toBeNull();
+});

@@ -60,7 +60,9 @@ function listen(kubelet: KubeletView): KubeletListener {
       // The informer has not shown anything newer than the write.
       if (write?.status === status && Number(pod.metadata.resourceVersion) <= write.version) return;
       if (write?.version === Infinity || shows(pod.status, status) || openWrites(kubelet) > 0) return;
-      if (kubelet.heldUs(`${uid} status ${write?.number}`) > kubelet.config.statusSyncUs)
+      if (
+        kubelet.heldUs(`${uid} status ${write?.number} ${pod.metadata.resourceVersion}`) > kubelet.config.statusSyncUs
+      )
         kubelet.violate(`does not write the status of ${podText(worker)}, although the API shows another`, worker);
     },
   };

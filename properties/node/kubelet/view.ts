@@ -33,6 +33,8 @@ export class KubeletView {
   previousTickNow = -Infinity;
   /** When it last heard from its runtime. */
   heardNow: Micros;
+  /** How often it has heard from a runtime that counted as down. */
+  recoveries = 0;
   /** Since when it has known what runs; Infinity: it does not. */
   syncedNow = Infinity;
   /** Since when memory has been short, or Infinity; and the last time at which it was. */
@@ -69,7 +71,10 @@ export class KubeletView {
     this.wall = wall;
     this.doneNow = this.#timerNow;
     if (isTimer) this.#timerNow = now;
-    if (input.kind === "receive" && input.message.kind.startsWith("cri")) this.heardNow = now;
+    if (input.kind === "receive" && input.message.kind.startsWith("cri")) {
+      if (now - this.heardNow > this.config.runtimeDownUs) this.recoveries += 1;
+      this.heardNow = now;
+    }
     this.syncedNow = state.runtime.isSynced ? Math.min(this.syncedNow, now) : Infinity;
     if (this.shortNow !== Infinity) this.lastShortNow = now;
     if (this.before.runtime.pods !== state.runtime.pods || this.before.workers.size !== state.workers.size)
@@ -99,7 +104,10 @@ export class KubeletView {
     this.probes.ended(request, spec && probeOf(spec, request.probe), success, this.now);
   }
 
-  /** For how long a condition has held at every tick. Call it at each tick at which the condition holds. */
+  /**
+   * For how long a condition has held at every tick. Call it at each tick at which the condition holds. Not every round
+   * of the kubelet is a tick, so the name must change with whatever can interrupt the condition between two ticks.
+   */
   heldUs(condition: string): Micros {
     const seen = this.#sightings.get(condition);
     if (seen === undefined || seen.lastNow < this.previousTickNow) {
