@@ -2,6 +2,7 @@ import { reading } from "../../src/checkers/state-format.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { CLUSTER_STATE } from "../cluster/state-format.ts";
 import { podAddressesAreUnique } from "../node/pod-addresses-are-unique.ts";
+import { commandsTakeEffect } from "../workloads/kubectl/commands-take-effect.ts";
 import { slicesAreMadeOnce } from "../workloads/slices-are-made-once.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
 import { flowsLastWhileTheyServe } from "./flows-last-while-they-serve.ts";
@@ -47,6 +48,7 @@ export const networkProperties: readonly ClusterProperty[] = reading(CLUSTER_STA
   servicesGetWhatTheyNeed,
   repairsWaitForServices,
   slicesAreMadeOnce,
+  commandsTakeEffect,
   ...sliceProperties,
   rulesMatchTheView,
   flowsLastWhileTheyServe,
