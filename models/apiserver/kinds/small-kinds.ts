@@ -37,7 +37,6 @@ export const LEASE: KindRules<Lease> = {
     if (duration !== undefined && duration <= 0)
       errors.push(invalid("spec.leaseDurationSeconds", duration, "must be greater than 0"));
     validateNotNegative(spec?.leaseTransitions, "spec.leaseTransitions", errors);
-    if (spec?.holderIdentity === "") errors.push(invalid("spec.holderIdentity", "", "must not be empty"));
   },
 };
 

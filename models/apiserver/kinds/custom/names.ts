@@ -18,6 +18,8 @@ type Names = { readonly [name in (typeof NAMES)[number][0]]?: string | readonly 
  */
 export function withAcceptedNames(definition: KubeObject, others: readonly KubeObject[]): KubeObject {
   const { spec, status } = definition as Defined;
+  // Validation refuses it.
+  if (typeof spec?.names !== "object" || spec.names === null) return definition;
   const inGroup = (others as readonly Defined[]).filter(
     (other) => other.spec.group === spec.group && other.metadata.name !== definition.metadata.name,
   );
