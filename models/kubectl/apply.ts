@@ -110,7 +110,8 @@ function readObject(command: Apply, index: number, refused: Status | null): Outc
 function createObject(command: Create, index: number, refused: Status | null): Outcome {
   const object = command.objects[index];
   if (object === undefined) return ended(refused);
-  return ask(createRequest(inNamespace(object)), { kind: "object", index, at: "creating", refused });
+  const request = { ...createRequest(inNamespace(object)), dryRun: command.dryRun ?? false };
+  return ask(request, { kind: "object", index, at: "creating", refused });
 }
 
 function ended(refused: Status | null): Outcome {

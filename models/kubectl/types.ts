@@ -14,7 +14,8 @@ export interface ObjectName {
 export type Command =
   /** Creates each object, or patches it to match its manifest (`kubectl apply`). */
   | { readonly kind: "apply"; readonly objects: readonly KubeObject[] }
-  | { readonly kind: "create"; readonly objects: readonly KubeObject[] }
+  /** `dryRun`: the server only checks each object. */
+  | { readonly kind: "create"; readonly objects: readonly KubeObject[]; readonly dryRun?: boolean }
   /** Replaces the object, whatever its version (`kubectl replace`). */
   | { readonly kind: "replace"; readonly object: KubeObject }
   | ({ readonly kind: "scale"; readonly replicas: number } & ObjectName)

@@ -196,10 +196,13 @@ function keyIn({ apiVersion, kind, metadata }: KubeObject): string {
 
 /** The command line for a kubectl command. */
 export function commandText({ command }: KubectlTypes["request"]): { readonly what: string; readonly about: string[] } {
+  if (command.kind === "create" && command.dryRun && command.objects.length > 1)
+    return { what: `kubectl create --dry-run=server, for ${command.objects.length} objects`, about: [] };
   if (command.kind === "apply" || command.kind === "create") {
     const keys = command.objects.map(keyIn);
     const names = command.objects.map(({ kind }, i) => `${kind} ${keys[i]}`);
-    return { what: `kubectl ${command.kind} ${joinNames(names)}`, about: keys };
+    const flag = command.kind === "create" && command.dryRun ? " --dry-run=server" : "";
+    return { what: `kubectl ${command.kind}${flag} ${joinNames(names)}`, about: keys };
   }
   if (command.kind === "replace") {
     const key = keyIn(command.object);

@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import { PointSchema } from "../../harness/scenario.ts";
 import { described, integer, Milliseconds, withDefault } from "../../harness/schema.ts";
-import { ManifestSchema, manifestFields } from "./schema.ts";
+import { ManifestSchema, type ManifestSpec, manifestFields } from "./schema.ts";
 
 const common = {
   atMs: withDefault(Milliseconds, 0, "When the command is given, in milliseconds."),
@@ -34,7 +34,15 @@ function command<const Kind extends string, Fields extends Schema.Struct.Fields>
 /** The commands that a person gives kubectl. */
 export const OperationSchema = Schema.Union([
   command("apply", { ...common, ...manifestFields }, "kubectl apply"),
-  command("create", { ...common, ...manifestFields }, "kubectl create"),
+  command(
+    "create",
+    {
+      ...common,
+      ...manifestFields,
+      dryRun: Schema.optionalKey(described(Schema.Boolean, "Whether the server only checks the objects.")),
+    },
+    "kubectl create",
+  ),
   command("replace", { ...common, object: ManifestSchema }, "kubectl replace"),
   command("scale", { ...named, replicas: integer(0, 100_000) }, "kubectl scale"),
   command(
@@ -130,3 +138,8 @@ export const OperationSchema = Schema.Union([
 ]);
 
 export type ClusterOperation = typeof OperationSchema.Type;
+
+/** The objects that an operation creates or applies. A dry run has none. */
+export function objectsStoredBy(operation: ClusterOperation): readonly ManifestSpec[] {
+  return "objects" in operation && !(operation.kind === "create" && operation.dryRun) ? operation.objects : [];
+}
