@@ -6,6 +6,7 @@ import { conflictsAreDue } from "./conflicts-are-due.ts";
 import { deleteDecidedOnThatUid } from "./delete-decided-on-that-uid.ts";
 import { deletionIsFinal } from "./deletion-is-final.ts";
 import { deletionsFollowOptions } from "./deletions-follow-options.ts";
+import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 import { finalizersHold } from "./finalizers-hold.ts";
 import { generationCountsChanges } from "./generation-counts-changes.ts";
 import { inFlightLimitsHold } from "./in-flight-limits-hold.ts";
@@ -63,5 +64,6 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   relistsAskForTheirVersion,
   writesDoWhatWasAsked,
   quotasLimitUpdates,
+  dryRunsFollowTheRules,
   ...apiServerSituations,
 ];

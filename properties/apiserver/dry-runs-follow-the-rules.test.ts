@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { createRequest, patchRequest } from "../../models/machinery/client/requests.ts";
+import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
+
+const REFUSED = { kind: "status", status: { code: 422, message: "no" } } as never;
+const secret = (more: Loose = {}) => ({
+  apiVersion: "v1",
+  kind: "Secret",
+  metadata: { name: "a", namespace: "default" },
+  ...more,
+});
+
+/** The violation if a dry run is answered with this object, or refused. */
+function judge(request: Loose, answer: Loose, run = new ClusterDrill(dryRunsFollowTheRules)): string | null {
+  const id = run.call("kubectl", { ...request, dryRun: true });
+  return (answer === REFUSED ? run.answer(id, REFUSED) : run.done(id, answer)).violated;
+}
+
+test("an invalid object must be refused, and a valid one accepted with its defaults", () => {
+  const invalid = secret({ type: "Opaque", data: { "a/b": "" } });
+  expect(judge(createRequest(invalid), REFUSED)).toBeNull();
+  expect(judge(createRequest(invalid), invalid)).toBe(
+    "api-1 answers a dry run of a create of secrets default/a with success, although data has a key that is wrong: it must be a file name",
+  );
+  expect(judge(createRequest(secret()), secret({ type: "Opaque" }))).toBeNull();
+  expect(judge(createRequest(secret()), secret())).toMatch('type is nothing, where "Opaque" is due');
+  expect(judge(createRequest(secret()), REFUSED)).toMatch("although it is valid");
+});
+
+test("a refusal may be about a field that the rules do not know", () => {
+  expect(judge(createRequest(secret({ other: 1 })), REFUSED)).toBeNull();
+});
+
+test("a patch is judged by some version that it may have met", () => {
+  const [frozen, open] = [true, false].map((immutable) => objectOf("ConfigMap", "a", { immutable }));
+  const request = patchRequest("configmaps", "default", "a", { data: { a: "b" } });
+  const result = { ...open, data: { a: "b" } };
+  expect(judge(request, result, new ClusterDrill(dryRunsFollowTheRules).put(frozen))).toMatch("once it is immutable");
+  const run = new ClusterDrill(dryRunsFollowTheRules).put(open);
+  const id = run.call("kubectl", { ...request, dryRun: true });
+  expect(run.put(frozen).done(id, result).violated).toBeNull();
+});

@@ -1,0 +1,97 @@
+import type { ApiResponse, CreateRequest, PatchRequest } from "../../models/machinery/api.ts";
+import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+import { namespaceOf, same } from "../cluster/objects.ts";
+import { hasWebhooks } from "./admissions.ts";
+import { cachedRevisionOf, versionsSince } from "./history.ts";
+import { KINDS, resourceOfRules, type Verdict, verdictOfCreate, verdictOfPatch } from "./kinds/index.ts";
+import { differenceOf } from "./kinds/judge.ts";
+import type { KindRules, Value } from "./kinds/shape.ts";
+
+const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
+const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules]));
+
+/**
+ * A dry run takes the way of a real write up to the store, and disturbs nothing, so a run can make hundreds. This judges
+ * the creates and merge patches of a scenario's kubectl. A refusal counts as wrong only if the rules cover all fields of
+ * the request.
+ */
+export const dryRunsFollowTheRules: ClusterProperty = {
+  id: "apiserver/dry-runs-follow-the-rules",
+  kind: "always",
+  summary:
+    "A dry run is refused as invalid if its object or change breaks a rule of its kind, and only then. Otherwise it shows the object with its defaults.",
+  source: "kubernetes api-concepts, Dry-run, Field validation; pkg/apis/*/validation; pkg/apis/*/v1/defaults.go",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    /** The calls for a custom resource whose server had its definition. */
+    const defined = new WeakSet<ApiCall>();
+    calls.listen({
+      resources: [...RULES].filter(([, rules]) => rules.definition !== undefined).map(([resource]) => resource),
+      called(call) {
+        const { object, revision } = calls.ledger.get(DEFINITIONS, call.request.resource) ?? { revision: Infinity };
+        const { versions } = RULES.get(call.request.resource)!.definition.spec;
+        if (revision <= cachedRevisionOf(context, call.server) && same((object as Value).spec.versions, versions))
+          defined.add(call);
+      },
+    });
+    calls.listen({
+      resources: [...RULES.keys()],
+      answered(call, response) {
+        const { request, server } = call;
+        if ((request.verb !== "create" && request.verb !== "patch") || !request.dryRun) return;
+        if (context.processes.find(({ id }) => id === call.from)?.config.kind !== "kubectl") return;
+        const rules = RULES.get(request.resource)!;
+        if ((rules.definition !== undefined && !defined.has(call)) || isChangedByOthers(calls.ledger, request)) return;
+        const reasons = verdictsOf(calls.ledger, rules, call, request).map(
+          (due) => due && whyWrong(rules, due, response),
+        );
+        if (reasons.length > 0 && !reasons.includes(null))
+          context.violate(
+            `${server} answers a dry run of a ${request.verb} of ${request.resource} ${keyOfRequest(request)} ${reasons[0]}`,
+          );
+      },
+    });
+    return calls.with();
+  },
+};
+
+/** Webhooks may change any object, and limit ranges a new pod. */
+function isChangedByOthers(
+  ledger: ClusterLedger,
+  { verb, resource, namespace }: CreateRequest | PatchRequest,
+): boolean {
+  const hasRange = () => [...ledger.lastChanges("limitranges").keys()].some((key) => namespaceOf(key) === namespace);
+  return hasWebhooks(ledger) || (verb === "create" && resource === "pods" && hasRange());
+}
+
+/** The verdicts of which one must fit. A patch may have met any version since it was sent. */
+function verdictsOf(
+  ledger: ClusterLedger,
+  rules: KindRules,
+  { sentAt }: ApiCall,
+  request: CreateRequest | PatchRequest,
+): readonly (Verdict | null)[] {
+  if (request.verb === "create") return request.subresource === "" ? [verdictOfCreate(rules, request.object)] : [];
+  const { type, subresource, resource, patch } = request;
+  if (type !== "merge" || subresource === "scale") return [];
+  const key = resourceOfRules(rules).namespaced ? keyOfRequest(request) : request.name;
+  return (versionsSince(ledger, resource, key, sentAt) ?? []).flatMap(({ object }) =>
+    object === null ? [] : [verdictOfPatch(rules, object, patch, subresource === "status")],
+  );
+}
+
+function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse): string | null {
+  if (response.kind === "status") {
+    const { code, message } = response.status;
+    const isRefused = code === 400 || code === 422;
+    return isRefused && due.kind === "valid" && due.isCertain
+      ? `with a refusal, although it is valid: ${message}`
+      : null;
+  }
+  if (response.kind !== "object") return null;
+  if (due.kind === "invalid") return `with success, although ${due.flaw}`;
+  const difference = due.object === null ? null : differenceOf(shape, due.object, response.object);
+  return difference === null ? null : `with an object in which ${difference}`;
+}

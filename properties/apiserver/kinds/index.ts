@@ -1,0 +1,89 @@
+/** The answer that a dry run must get, and the dry runs that are worth a try. */
+import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { same } from "../../cluster/objects.ts";
+import { CONTROLLER_REVISION, DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET } from "./apps.ts";
+import { CRON_JOB, JOB } from "./batch.ts";
+import { CONFIG_MAP, DEFINITION, LEASE, NAMESPACE, NODE, SECRET } from "./core.ts";
+import { CUSTOM_RESOURCE } from "./custom.ts";
+import { completed, examplesOf, flawOf, isCovered, merged, mistypedIn } from "./judge.ts";
+import { ENDPOINT_SLICE, INGRESS, SERVICE } from "./network.ts";
+import { POD } from "./pods.ts";
+import { AUTOSCALER, BUDGET, LIMIT_RANGE, PRIORITY_CLASS, QUOTA } from "./policies.ts";
+import { type KindRules, rule, type Value } from "./shape.ts";
+import { CLAIM, STORAGE_CLASS, VOLUME } from "./storage.ts";
+
+export const KINDS: readonly KindRules[] = [
+  ...[POD, DEPLOYMENT, REPLICA_SET, DAEMON_SET, STATEFUL_SET, CONTROLLER_REVISION, JOB, CRON_JOB],
+  ...[SERVICE, ENDPOINT_SLICE, INGRESS, CLAIM, VOLUME, STORAGE_CLASS],
+  ...[QUOTA, LIMIT_RANGE, BUDGET, PRIORITY_CLASS, AUTOSCALER],
+  ...[CONFIG_MAP, SECRET, NAMESPACE, NODE, LEASE, DEFINITION, CUSTOM_RESOURCE],
+];
+
+export function resourceOfRules({ apiVersion, kind }: KindRules): ReturnType<typeof resourceOfKind> {
+  return resourceOfKind(apiVersion, kind);
+}
+
+/** What the rules say about a request. */
+export type Verdict =
+  | { readonly kind: "invalid"; readonly flaw: string }
+  /** `isCertain`: the rules cover all that the request states. `object`: the result, or null for a status. */
+  | { readonly kind: "valid"; readonly object: Value; readonly isCertain: boolean };
+
+export function verdictOfCreate({ shape }: KindRules, sent: Value): Verdict {
+  const mistyped = mistypedIn(shape, sent);
+  if (mistyped !== null) return { kind: "invalid", flaw: mistyped };
+  const object = completed(shape, sent);
+  const flaw = flawOf(shape, object);
+  return flaw === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : { kind: "invalid", flaw };
+}
+
+const NO_NEW_FINALIZER = rule(
+  "must not get a finalizer while it is being deleted",
+  ({ metadata }, { metadata: old }) =>
+    old.deletionTimestamp === undefined ||
+    (metadata.finalizers ?? []).every((one: string) => old.finalizers?.includes(one)),
+);
+
+/** The verdict on a merge patch. Null: the rules do not fit the stored object, and so say nothing. */
+export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, isOfStatus: boolean): Verdict | null {
+  const { shape, changes = [], statusChanges = [], prepareUpdate } = rules;
+  const old = completed(shape, stored);
+  const ofChange = [NO_NEW_FINALIZER, ...(isOfStatus ? statusChanges : changes)];
+  if (flawOf(shape, old) !== null || ofChange.some(({ holds }) => !holds(old, old))) return null;
+  const { status, ...rest } = patch;
+  const mistyped = isOfStatus ? null : mistypedIn(shape, rest);
+  if (mistyped !== null) return { kind: "invalid", flaw: mistyped };
+  const patched = isOfStatus ? merged(old, { status: status ?? {} }) : completed(shape, merged(stored, rest));
+  const object = isOfStatus ? patched : (prepareUpdate?.(patched, old) ?? patched);
+  const flaw = (isOfStatus ? null : flawOf(shape, object)) ?? ofChange.find(({ holds }) => !holds(object, old))?.text;
+  if (flaw !== undefined) return { kind: "invalid", flaw };
+  // A status has no shape, so only the examples are known to be covered.
+  const isCertain = isOfStatus ? patchesOf(rules).some((one) => same(one.patch, patch)) : isCovered(shape, rest);
+  return { kind: "valid", object: isOfStatus ? null : object, isCertain };
+}
+
+/** A manifest of the kind in a namespace, or in none if the kind has none. */
+function placed(rules: KindRules, namespace: string, body: Value): Value {
+  const { apiVersion, kind } = rules;
+  const isPlaced = resourceOfRules(rules).namespaced && kind !== DEFINITION.kind;
+  return { apiVersion, kind, ...body, metadata: { ...body.metadata, ...(isPlaced && { namespace }) } };
+}
+
+/** All examples of new objects. Each has a name, as scenarios demand. */
+export function manifestsOfRules(rules: KindRules, namespace: string): readonly Value[] {
+  const named = examplesOf(rules.shape).filter(({ metadata }) => metadata?.name !== undefined);
+  return named.map((body) => placed(rules, namespace, body));
+}
+
+/** The object of a kind that runs create only to try changes of it, or null. */
+export function subjectOf(rules: KindRules, namespace: string): Value | null {
+  return rules.subject === undefined ? null : placed(rules, namespace, merged(rules.shape.sample, rules.subject));
+}
+
+/** All examples of changes, as merge patches. */
+export function patchesOf({ changes = [], statusChanges = [] }: KindRules) {
+  return [
+    ...changes.flatMap(({ examples }) => examples).map((patch) => ({ patch })),
+    ...statusChanges.flatMap(({ examples }) => examples).map((patch) => ({ patch, subresource: "status" as const })),
+  ] as readonly { readonly patch: Value; readonly subresource?: "status" }[];
+}

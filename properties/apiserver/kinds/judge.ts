@@ -1,0 +1,117 @@
+/** Applies the rules of a shape to a value. */
+import { isObject } from "../../../src/checkers/plain-data.ts";
+import { same } from "../../cluster/objects.ts";
+import type { Shape, Value } from "./shape.ts";
+
+/** RFC 7386. */
+export function merged(target: Value, patch: Value): Value {
+  if (!isObject(patch)) return patch;
+  const result: Record<string, Value> = isObject(target) ? { ...target } : {};
+  for (const [name, value] of Object.entries(patch))
+    if (value === null) delete result[name];
+    else result[name] = merged(result[name], value);
+  return result;
+}
+
+function hasType({ type }: Shape, value: Value): boolean {
+  if (type === "object" || type === "map") return isObject(value);
+  if (type === "list") return Array.isArray(value);
+  return type === "any" || (type === "integer" ? Number.isInteger(value) : typeof value === type);
+}
+
+/** The parts of a value of the right type that have a shape, with their steps in a path. */
+function partsOf({ type, fields = {}, each }: Shape, value: Value): readonly (readonly [string, Shape, Value])[] {
+  if (type === "object") return Object.entries(fields).map(([name, field]) => [name, field, value[name]]);
+  return each === undefined ? [] : Object.entries(value).map(([key, element]) => [key, each, element]);
+}
+
+function pathOf(path: string, { type }: Shape, step: string): string {
+  return type === "object" ? `${path}${path === "" ? "" : "."}${step}` : `${path}[${step}]`;
+}
+
+/** The first field with a value of the wrong type, or null. The other functions need a value without one. */
+export function mistypedIn(shape: Shape, value: Value, path = ""): string | null {
+  if (value === undefined || value === null) return null;
+  if (!hasType(shape, value)) return `${path} must be of type ${shape.type}`;
+  for (const [step, part, inner] of partsOf(shape, value)) {
+    const found = mistypedIn(part, inner, pathOf(path, shape, step));
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+/** The value with its defaults. A field that is null counts as left out, and such an element as empty. */
+export function completed(shape: Shape, value: Value): Value {
+  const { type, fields, each, prepare } = shape;
+  if (each !== undefined) {
+    const complete = (element: Value) => completed(each, element ?? (each.type === "object" ? {} : ""));
+    if (type === "list") return value.map(complete);
+    return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, complete(element)]));
+  }
+  if (fields === undefined) return prepare?.(value) ?? value;
+  const result = { ...value };
+  for (const [name, field] of Object.entries(fields)) {
+    const stated = result[name] ?? field.fallback?.(result);
+    if (stated === undefined) delete result[name];
+    else result[name] = completed(field, stated);
+  }
+  return prepare?.(result) ?? result;
+}
+
+/** The first rule that a completed value breaks, or null. An object's own rules may rely on its fields being valid. */
+export function flawOf(shape: Shape, value: Value, path = ""): string | null {
+  for (const [step, part, inner] of partsOf(shape, value)) {
+    const isAbsent = shape.type === "object" && (inner === undefined || inner === "");
+    const at = pathOf(path, shape, step);
+    const found = isAbsent ? (part.isRequired ? `${at} is required` : null) : flawOf(part, inner, at);
+    if (found !== null) return found;
+  }
+  const broken = shape.rules.find(({ holds }) => !holds(value, null));
+  return broken === undefined ? null : `${path || "it"} ${broken.text}`;
+}
+
+/** Whether the rules cover all of a value. An empty text means different things in different fields. */
+export function isCovered(shape: Shape, value: Value): boolean {
+  if (value === undefined || value === null) return true;
+  const { fields } = shape;
+  if (
+    fields !== undefined &&
+    Object.entries(value).some(([name, inner]) => !(name in fields) || (inner === "" && fields[name]!.type !== "any"))
+  )
+    return false;
+  return partsOf(shape, value).every(([, part, inner]) => isCovered(part, inner));
+}
+
+/** The first field in which the server's object is not the completed one, or null. */
+export function differenceOf(shape: Shape, due: Value, given: Value, path = ""): string | null {
+  if (due === undefined && (shape.isExtended || given === undefined)) return null;
+  const isScalar = shape.fields === undefined && shape.each === undefined;
+  const hasMore = () => shape.each !== undefined && Object.keys(given).length > Object.keys(due).length;
+  if (isScalar || due === undefined || given === undefined || (!shape.isExtended && hasMore()))
+    return same(due, given) ? null : `${path} is ${textOf(given)}, where ${textOf(due)} is due`;
+  for (const [step, part, inner] of partsOf(shape, due)) {
+    const found = differenceOf(part, inner, given[step], pathOf(path, shape, step));
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+function textOf(value: Value): string {
+  return JSON.stringify(value) ?? "nothing";
+}
+
+/** The sample, and values that differ from it in one place. */
+export function examplesOf(shape: Shape): readonly Value[] {
+  const { type, sample, rules, fields, each, only } = shape;
+  const own = only ?? rules.flatMap(({ examples }) => examples);
+  const examples = [sample, ...(type === "object" ? own.map((patch) => merged(sample, patch)) : own)];
+  if (only !== undefined) return examples;
+  for (const [name, field] of Object.entries(fields ?? {})) {
+    const { [name]: present, ...others } = sample;
+    if (present !== undefined) examples.push(others);
+    for (const example of examplesOf(field)) if (!same(example, present)) examples.push({ ...others, [name]: example });
+  }
+  for (const example of each === undefined ? [] : examplesOf(each).slice(1))
+    examples.push(type === "list" ? [example] : { [Object.keys(sample)[0]!]: example });
+  return examples;
+}

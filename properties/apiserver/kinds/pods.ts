@@ -1,0 +1,205 @@
+/** Pods (kubernetes pkg/apis/core/validation: ValidatePodUpdate, ValidatePodStatusUpdate; v1/defaults.go, SetDefaults_Pod). */
+import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import { containersOf, restartsAfter } from "../../cluster/containers.ts";
+import { podAffinityTermsOf, same } from "../../cluster/objects.ts";
+import { podSpec } from "./pod-spec.ts";
+import { extended, type KindRules, prepared, rule, type Shape, type Value } from "./shape.ts";
+import { sizeOf, subdomain, withSpec } from "./values.ts";
+
+/** The defaults that a pod has and its template has not, with those of admission that need no other object. */
+function withDefaultsOfPod(spec: Value): Value {
+  const complete = ({ resources: { limits, requests }, ports, ...container }: Value) => ({
+    ...container,
+    resources: { limits, requests: limits === undefined ? requests : { ...limits, ...requests } },
+    ports: ports?.map((port: Value) =>
+      spec.hostNetwork ? { ...port, hostPort: port.hostPort || port.containerPort } : port,
+    ),
+  });
+  const { tolerations = [], terminationGracePeriodSeconds: grace } = spec;
+  const tolerates = (taint: string) =>
+    tolerations.some(({ key, effect }: Value) => (key || taint) === taint && (effect || "NoExecute") === "NoExecute");
+  const added = [NOT_READY_TAINT, UNREACHABLE_TAINT]
+    .filter((key) => !tolerates(key))
+    .map((key) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }));
+  return {
+    ...spec,
+    enableServiceLinks: spec.enableServiceLinks ?? true,
+    serviceAccountName: spec.serviceAccountName || "default",
+    terminationGracePeriodSeconds: grace < 0 ? 1 : grace,
+    containers: spec.containers?.map(complete),
+    initContainers: spec.initContainers?.map(complete),
+    tolerations: [...tolerations, ...added],
+  };
+}
+
+/** The server completes the requests of the pod as a whole from those of its containers. */
+function specOfPod(): Shape {
+  const spec = podSpec();
+  const resources = spec.fields!["resources"]!;
+  const fields = { ...resources.fields, requests: extended(resources.fields!["requests"]!) };
+  return prepared({ ...spec, fields: { ...spec.fields, resources: { ...resources, fields } } }, withDefaultsOfPod);
+}
+
+const selects = ({ matchLabels = {}, matchExpressions = [] }: Value, key: string) =>
+  key in matchLabels || matchExpressions.some((one: Value) => one.key === key);
+
+const spreadBy = (key: string) => ({
+  metadata: { labels: { app: "a", tier: "b" } },
+  spec: {
+    topologySpreadConstraints: [
+      {
+        maxSkew: 1,
+        topologyKey: "a",
+        whenUnsatisfiable: "DoNotSchedule",
+        labelSelector: { matchLabels: { app: "a" } },
+        matchLabelKeys: [key],
+      },
+    ],
+  },
+});
+
+const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+const exists = (key: string) => ({ key, operator: "Exists" });
+const placedBy = (...nodeSelectorTerms: readonly object[]) => ({
+  spec: { affinity: { nodeAffinity: { [REQUIRED]: { nodeSelectorTerms } } } },
+});
+const termsOf = ({ affinity }: Value): readonly Value[] => affinity?.nodeAffinity?.[REQUIRED]?.nodeSelectorTerms ?? [];
+
+/** A term may get more requirements at the end of its lists, unless it has none. */
+function isNarrowed(term: Value, old: Value): boolean {
+  const lists = ["matchExpressions", "matchFields"];
+  if (lists.every((name) => sizeOf(old[name]) === 0)) return lists.every((name) => sizeOf(term[name]) === 0);
+  return lists.every((name) => (old[name] ?? []).every((one: Value, i: number) => same(one, term[name]?.[i])));
+}
+
+/** The spec without what an update may change. */
+function fixedPartOf(spec: Value, isGated: boolean): object {
+  const withoutImages = (containers: readonly Value[] = []) => containers.map((one) => ({ ...one, image: "" }));
+  return {
+    ...spec,
+    activeDeadlineSeconds: undefined,
+    tolerations: undefined,
+    schedulingGates: undefined,
+    containers: withoutImages(spec.containers),
+    initContainers: withoutImages(spec.initContainers),
+    ...(isGated && { nodeSelector: undefined, affinity: { ...spec.affinity, nodeAffinity: undefined } }),
+  };
+}
+
+const main = { name: "a", image: "a:1" };
+const gate = { name: "example.com/hold" };
+const toleration = { key: "a", effect: "NoExecute", tolerationSeconds: 1 };
+const states = (state: object) => [{ name: "a", image: "a:1", imageID: "", ready: false, restartCount: 0, state }];
+
+/** Whether no container that has ended for good has another state now. */
+function staysEnded({ spec, status = {} }: Value, old: Value, list: string): boolean {
+  return (old.status?.[list] ?? []).every(({ name, state }: Value) => {
+    const now = status[list]?.find((one: Value) => one.name === name)?.state;
+    const container = containersOf(spec).find((one) => one.name === name);
+    if (state?.terminated === undefined || now === undefined || now.terminated !== undefined) return true;
+    const restartsAll = containersOf(spec).some((one) =>
+      one.restartPolicyRules?.some(({ action }) => action === "RestartAllContainers"),
+    );
+    return restartsAll || (container !== undefined && restartsAfter(spec, container, state.terminated.exitCode));
+  });
+}
+
+export const POD: KindRules = {
+  apiVersion: "v1",
+  kind: "Pod",
+  shape: withSpec(
+    subdomain,
+    specOfPod(),
+    rule(
+      "must not select by a label key that it adds itself",
+      (pod) =>
+        pod.metadata.uid !== undefined ||
+        [...podAffinityTermsOf(pod), ...(pod.spec.topologySpreadConstraints ?? [])].every(
+          ({ labelSelector, matchLabelKeys = [] }) =>
+            matchLabelKeys.every((key: string) => !(key in (pod.metadata.labels ?? {}) && selects(labelSelector, key))),
+        ),
+      spreadBy("app"),
+      spreadBy("tier"),
+    ),
+  ),
+  subject: {
+    spec: {
+      ...placedBy({ matchExpressions: [exists("a")] }, {}).spec,
+      initContainers: [{ ...main, name: "b" }],
+      schedulingGates: [gate, { name: "b" }],
+      activeDeadlineSeconds: 3600,
+      nodeSelector: { a: "b" },
+      tolerations: [toleration],
+    },
+  },
+  changes: [
+    rule(
+      "must change nothing in its spec but images, its deadline, tolerations, gates, and while it is gated its placement",
+      ({ spec }, { spec: old }) => {
+        const isGated = sizeOf(old.schedulingGates) > 0;
+        return same(fixedPartOf(spec, isGated), fixedPartOf(old, isGated));
+      },
+      ...[
+        { containers: [{ ...main, image: "a:2" }] },
+        { containers: [{ ...main, args: ["a"] }] },
+        { containers: [main, { ...main, name: "c" }] },
+        { initContainers: [{ name: "b", image: "a:2" }] },
+        { initContainers: null },
+        { terminationGracePeriodSeconds: 1 },
+        { affinity: { podAffinity: { [REQUIRED]: [{ topologyKey: "a" }] } } },
+      ].map((spec) => ({ spec })),
+    ),
+    rule(
+      "must not get a later deadline",
+      ({ spec }, old) => (spec.activeDeadlineSeconds ?? Infinity) <= (old.spec.activeDeadlineSeconds ?? Infinity),
+      ...[null, 3599, 3601].map((activeDeadlineSeconds) => ({ spec: { activeDeadlineSeconds } })),
+    ),
+    rule(
+      "must not get a new gate",
+      ({ spec }, old) =>
+        (spec.schedulingGates ?? []).every((one: Value) =>
+          old.spec.schedulingGates?.some((kept: Value) => same(one, kept)),
+        ),
+      ...[[gate], [gate, { name: "c" }]].map((schedulingGates) => ({ spec: { schedulingGates } })),
+    ),
+    rule(
+      "must keep its tolerations, apart from their durations",
+      ({ spec }, old) =>
+        old.spec.tolerations.every((kept: Value) =>
+          spec.tolerations.some((one: Value) =>
+            same({ ...one, tolerationSeconds: 0 }, { ...kept, tolerationSeconds: 0 }),
+          ),
+        ),
+      ...[[], [{ ...toleration, tolerationSeconds: 2 }], [toleration, { key: "b" }]].map((tolerations) => ({
+        spec: { tolerations },
+      })),
+    ),
+    rule(
+      "must only narrow its node selector",
+      ({ spec }, old) =>
+        Object.entries(old.spec.nodeSelector ?? {}).every(([key, value]) => spec.nodeSelector?.[key] === value),
+      ...[{ a: "c" }, { a: null }, { b: "c" }].map((nodeSelector) => ({ spec: { nodeSelector } })),
+    ),
+    rule(
+      "must only narrow its node affinity",
+      ({ spec }, old) => {
+        const [terms, before] = [termsOf(spec), termsOf(old.spec)];
+        return (
+          before.length === 0 ||
+          (terms.length === before.length && before.every((term, i) => isNarrowed(terms[i], term)))
+        );
+      },
+      placedBy({ matchExpressions: [exists("a"), exists("b")] }, {}),
+      placedBy({ matchExpressions: [exists("b"), exists("a")] }, {}),
+      placedBy({ matchExpressions: [exists("a")] }, { matchExpressions: [exists("a")] }),
+      placedBy({ matchExpressions: [exists("a")] }),
+    ),
+  ],
+  statusChanges: [
+    rule(
+      "must not revive a container that does not restart",
+      (pod, old) => staysEnded(pod, old, "containerStatuses") && staysEnded(pod, old, "initContainerStatuses"),
+      { status: { containerStatuses: states({ running: {} }) } },
+    ),
+  ],
+};

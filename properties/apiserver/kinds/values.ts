@@ -1,0 +1,266 @@
+/** Values that many kinds have (apimachinery util/validation, api/validation, meta/v1/validation). */
+import { quantityOf, same } from "../../cluster/objects.ts";
+import { briefly, extended, list, map, object, type Rule, required, rule, type Shape, type Value } from "./shape.ts";
+
+export function text(sample: string, ...rules: readonly Rule[]): Shape {
+  return { type: "string", sample, rules };
+}
+
+/** A field that has no rules and no examples of its own. */
+export const anything: Shape = { type: "any", sample: undefined, rules: [] };
+export const flag: Shape = { type: "boolean", sample: true, rules: [] };
+
+export function oneOf(...values: readonly string[]): Shape {
+  const isListed = (value: string) => values.includes(value);
+  return text(values[0]!, rule(`must be one of ${values.join(", ")}`, isListed, ...values.slice(1), "Other"));
+}
+
+export function between(least: number, most = Number.POSITIVE_INFINITY): Shape {
+  const rules = [rule(`must be at least ${least}`, (value) => value >= least, least - 1)];
+  if (Number.isFinite(most)) rules.push(rule(`must be at most ${most}`, (value) => value <= most, most, most + 1));
+  return { type: "integer", sample: least, rules };
+}
+
+export const count: Shape = between(0);
+export const portNumber: Shape = briefly(between(1, 65_535), 65_536);
+
+const LABEL = /^[a-z\d]([-a-z\d]*[a-z\d])?$/;
+const WORD = /^[a-z\d]([-\w.]*[a-z\d])?$/i;
+export const long = (length: number): string => "a".repeat(length);
+
+export const isDnsLabel = (value: string): boolean => value.length <= 63 && LABEL.test(value);
+export const isSubdomain = (value: string): boolean =>
+  value.length <= 253 && value.split(".").every((part) => LABEL.test(part));
+export const isLabelValue = (value: string): boolean => value === "" || (value.length <= 63 && WORD.test(value));
+
+export function isQualified(value: string): boolean {
+  const [name = "", prefix, more] = value.split("/").reverse();
+  return name !== "" && isLabelValue(name) && more === undefined && (prefix === undefined || isSubdomain(prefix));
+}
+
+export function isPortName(value: string): boolean {
+  return value.length <= 15 && LABEL.test(value) && /[a-z]/.test(value) && !value.includes("--");
+}
+
+const isOctet = (part: string) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) < 256;
+
+/** Of IPv6, only the characters are checked. */
+export function isAddress(value: string): boolean {
+  return /^[\da-f]*:[\da-f:]+$/i.test(value) || (value.split(".").length === 4 && value.split(".").every(isOctet));
+}
+
+function isBlock(value: string): boolean {
+  const [, address = "", bits] = /^(.*)\/(\d+)$/.exec(value.trim()) ?? [];
+  if (address.includes(":")) return isAddress(address);
+  const number = address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+  return isAddress(address) && Number(bits) <= 32 && number % 2 ** (32 - Number(bits)) === 0;
+}
+
+export const dnsLabel: Shape = text("a-1", rule("must be a DNS label", isDnsLabel, "a.b"));
+export const subdomain: Shape = text("a.b", rule("must be a DNS subdomain", isSubdomain, "A"));
+export const qualifiedName: Shape = text("example.com/A", rule("must be a qualified name", isQualified, "a b"));
+export const labelValue: Shape = text("A_b", rule("must be a label value", isLabelValue, "a/b"));
+export const portName: Shape = text("http", rule("must be a port name", isPortName, "80"));
+export const address: Shape = text("192.0.2.1", rule("must be an IP address", isAddress, "192.0.2.256"));
+export const block: Shape = text("192.0.2.0/24", rule("must be a CIDR", isBlock, "192.0.2.0", "192.0.2.1/24"));
+export const configKey: Shape = text(
+  "a.B_c",
+  rule("must be a file name", (key) => /^[-\w.]{1,253}$/.test(key) && key !== "." && !key.startsWith(".."), "a/b"),
+);
+export const protocol: Shape = oneOf("TCP", "UDP", "SCTP");
+export const labels: Shape = map(qualifiedName, labelValue);
+export const someLabels: Shape = briefly(labels, { "a b": "c" });
+
+export const portOrName: Shape = {
+  type: "any",
+  sample: 80,
+  rules: [
+    rule(
+      "must be the number or name of a port",
+      (port) => (typeof port === "string" ? isPortName(port) : port >= 1 && port <= 65_535),
+      ...["http", "-http", 65_536],
+    ),
+  ],
+};
+
+export const quantity: Shape = {
+  type: "any",
+  sample: "1",
+  rules: [
+    rule(
+      "must be a quantity",
+      (value) => /^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+|[numkMGTPE]|[KMGTPE]i)?$/.test(value),
+      "1x",
+    ),
+    rule("must not be negative", (value) => quantityOf(value) >= 0, "0", "-1"),
+  ],
+};
+
+/** A number or a percentage. */
+export function share(percentMax = 100): Shape {
+  const isValid = (value: Value) =>
+    typeof value === "string" ? /^\d+%$/.test(value) && Number.parseInt(value, 10) <= percentMax : value >= 0;
+  const rules = [rule("must be a number or a percentage in its range", isValid, -1, "1", "100%", "101%")];
+  return { type: "any", sample: 1, rules };
+}
+
+export const isZero = (value: Value): boolean => value === undefined || Number.parseInt(value, 10) === 0;
+export const sizeOf = (value: Value): number => Object.keys(value ?? {}).length;
+export const statedIn = (value: Value, names: readonly string[]): number =>
+  names.filter((name) => value[name] !== undefined).length;
+
+/** No two elements have the same key; those without a key do not count. */
+export function unique(what: string, keyOf: (element: Value) => unknown, ...examples: readonly Value[]): Rule {
+  const holds = (elements: readonly Value[]) => {
+    const keys = elements.map(keyOf).filter((key) => key !== undefined);
+    return new Set(keys).size === keys.length;
+  };
+  return rule(`must not repeat ${what}`, holds, ...examples);
+}
+
+/** @param elementOf makes the elements of the examples; left out: the limit is too high for any */
+export function atMost(most: number, elementOf?: (i: number) => Value): Rule {
+  const examples = elementOf && [most, most + 1].map((length) => Array.from({ length }, (_, i) => elementOf(i)));
+  return rule(`must have at most ${most} elements`, ({ length }) => length <= most, ...(examples ?? []));
+}
+
+export const notEmpty: Rule = rule("must not be empty", ({ length }) => length > 0, []);
+
+/** A field that no update changes. The examples are other values for it. */
+export function immutable(path: string, ...values: readonly Value[]): Rule {
+  const steps = path.split(".");
+  const read = (object: Value) => steps.reduce((value, step) => value?.[step], object);
+  const patches = values.map((value) => steps.reduceRight((inner, step) => ({ [step]: inner }), value));
+  return rule(`must not change ${path}`, (object, old) => same(read(object), read(old)), ...patches);
+}
+
+/** `In` and `NotIn` need values, `Gt` and `Lt` one, and the others none. */
+export function requirement(values: Shape, ...operators: readonly string[]): Shape {
+  const fits = ({ operator, values: { length } = [] }: Value) =>
+    operator.endsWith("In") ? length > 0 : length === (operator.length === 2 ? 1 : 0);
+  return object(
+    { key: "a", operator: "In", values: ["1"] },
+    { key: required(qualifiedName), operator: required(oneOf(...operators)), values: list(values) },
+    rule(
+      "must have the values that its operator needs",
+      fits,
+      ...operators.slice(1).map((operator) => ({ operator, values: null })),
+      { operator: operators.at(-1), values: ["1", "2"] },
+    ),
+  );
+}
+
+export const labelSelector: Shape = object(
+  { matchLabels: { app: "a" } },
+  {
+    matchLabels: someLabels,
+    matchExpressions: extended(list(requirement(labelValue, "In", "NotIn", "Exists", "DoesNotExist"))),
+  },
+);
+export const someSelector: Shape = briefly(labelSelector, { matchExpressions: [{ key: "app", operator: "In" }] });
+
+const ANNOTATION_BYTES_MAX = 256 * 1024;
+
+export const annotations: Shape = map(
+  text(
+    "Example.com/a",
+    rule("must be a qualified name", (key) => isQualified(key.toLowerCase()), "a b"),
+  ),
+  text("a b"),
+  rule("must be at most 256 KiB", (all) => Object.entries(all).flat().join("").length <= ANNOTATION_BYTES_MAX),
+);
+
+const STANDARD_FINALIZERS = ["kubernetes", "orphan", "foregroundDeletion"];
+
+export const finalizer: Shape = text(
+  "example.com/hold",
+  rule(
+    "must be a standard finalizer or have a domain",
+    (name) => STANDARD_FINALIZERS.includes(name) || (name.includes("/") && isQualified(name)),
+    ...["hold", "example.com/a b", "orphan"],
+  ),
+);
+
+export const finalizers: Shape = list(
+  finalizer,
+  rule("must not ask for two propagations", (all) => !(all.includes("orphan") && all.includes("foregroundDeletion")), [
+    "orphan",
+    "foregroundDeletion",
+  ]),
+);
+
+const owner = { apiVersion: "v1", kind: "Secret", name: "a", uid: "1" };
+const [first, second] = ["1", "2"].map((uid) => ({ ...owner, uid, controller: true }));
+
+const ownerReferences = list(
+  object(
+    owner,
+    {
+      apiVersion: required(
+        text(
+          "v1",
+          rule("must have a version", (value) => !value.endsWith("/"), "apps/"),
+        ),
+      ),
+      kind: required(text("Secret")),
+      name: required(text("a")),
+      uid: required(text("1")),
+      controller: flag,
+      blockOwnerDeletion: flag,
+    },
+    rule("must not be an Event", ({ apiVersion, kind }) => `${apiVersion} ${kind}` !== "v1 Event", { kind: "Event" }),
+  ),
+  unique("its controller", ({ controller }) => controller || undefined, [first, owner], [first, second]),
+);
+
+/** All metadata, with all its examples. */
+export function metadata(name: Shape): Shape {
+  return object(
+    { name: "sample" },
+    {
+      name: required(name),
+      namespace: anything,
+      labels: extended(labels),
+      annotations: extended(annotations),
+      finalizers: extended(finalizers),
+      ownerReferences,
+    },
+  );
+}
+
+/** A whole object. Its metadata has only examples of names. */
+export function manifest(
+  name: Shape,
+  sample: object,
+  fields: Readonly<Record<string, Shape>>,
+  ...rules: readonly Rule[]
+) {
+  const names = (name.only ?? name.rules.flatMap(({ examples }) => examples)).map((one) => ({ name: one }));
+  const head = { apiVersion: anything, kind: anything, metadata: briefly(metadata(name), ...names) };
+  return object({ metadata: { name: "sample" }, ...sample }, { ...head, ...fields }, ...rules);
+}
+
+/** A whole object that consists of a spec. An extended spec may be left out. */
+export function withSpec(name: Shape, spec: Shape, ...rules: readonly Rule[]): Shape {
+  return manifest(name, { spec: spec.sample }, { spec: spec.isExtended ? spec : required(spec) }, ...rules);
+}
+
+/** A rule for the status: no count of `parts` exceeds that of `whole`. */
+export function partsOfCount(whole: string, ...parts: readonly string[]): Rule {
+  const zeros = Object.fromEntries(parts.map((part) => [part, 0]));
+  return rule(
+    `must not count more ${parts.join(" or ")} than ${whole}`,
+    ({ status = {} }) => parts.every((part) => (status[part] ?? 0) <= (status[whole] ?? 0)),
+    ...parts.map((part) => ({ status: { ...zeros, [whole]: 50, [part]: 51 } })),
+    { status: Object.fromEntries([whole, ...parts].map((name) => [name, 50])) },
+  );
+}
+
+/** A rule for the status. */
+export function notNegative(...names: readonly string[]): Rule {
+  return rule(
+    "must not have a negative count",
+    ({ status = {} }) => names.every((name) => (status[name] ?? 0) >= 0),
+    ...names.map((name) => ({ status: { [name]: -1 } })),
+  );
+}
