@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { getRequest, listRequest } from "../../models/machinery/client/requests.ts";
+import { statusResponse, tooLargeResourceVersion } from "../../models/machinery/status.ts";
 import { ClusterDrill, type Loose } from "../cluster/testing.ts";
 import { readsAreFreshAndComplete } from "./reads-are-fresh-and-complete.ts";
 import { at, podA, podB } from "./testing.ts";
@@ -43,4 +44,14 @@ test("the pages of a list have one version, and are complete together", () => {
   expect(second("5", [at(podB, 3)])).toMatch(/after one of version 4/);
   expect(second("4", [])).toMatch(/without default\/b/);
   expect(second("4", [at(podA, 4)])).toMatch(/does not belong/);
+});
+
+test("only a list that names a version may be refused because that is too large", () => {
+  const refused = (resourceVersion: string) => {
+    const run = drill();
+    const id = run.call("kubectl", listRequest("pods", { resourceVersion }));
+    return run.answer(id, statusResponse(tooLargeResourceVersion(4, 3))).violated;
+  };
+  expect(refused("4")).toBeNull();
+  expect(refused("")).toMatch(/although it names none/);
 });

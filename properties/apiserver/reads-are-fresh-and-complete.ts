@@ -66,6 +66,12 @@ function whyWrongList(
   oldest: Revision,
   response: ApiResponse,
 ) {
+  if (response.kind === "status") {
+    // A server whose cache lags must read the store instead (cacher/delegator.go, GetList).
+    const isTooLarge = response.status.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge");
+    const isUnversioned = Number(request.resourceVersion) === 0 && request.continue === "" && request.limit === 0;
+    return isTooLarge && isUnversioned ? "with a version that is too large, although it names none" : null;
+  }
   if (response.kind !== "list") return null;
   const version = Number(response.resourceVersion);
   if (version < oldest) return `with version ${version}, where at least ${oldest} is due`;
