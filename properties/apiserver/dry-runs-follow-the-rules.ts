@@ -5,6 +5,7 @@ import type { ClusterLedger } from "../cluster/ledger.ts";
 import { namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { cachedRevisionOf, versionsSince } from "./history.ts";
+import { firstStatusFlawOf } from "./kinds/first-status.ts";
 import { KINDS, resourceOfRules, type Verdict, verdictOfCreate, verdictOfPatch } from "./kinds/index.ts";
 import { differenceOf } from "./kinds/judge.ts";
 import type { KindRules, Value } from "./kinds/shape.ts";
@@ -21,7 +22,7 @@ export const dryRunsFollowTheRules: ClusterProperty = {
   id: "apiserver/dry-runs-follow-the-rules",
   kind: "always",
   summary:
-    "A dry run is refused as invalid if its object or change breaks a rule of its kind, and only then. Otherwise it shows the object with its defaults.",
+    "A dry run is refused as invalid if its object or change breaks a rule of its kind, and only then. Otherwise it shows the object with its defaults, and a new one with its first status.",
   source: "kubernetes api-concepts, Dry-run, Field validation; pkg/apis/*/validation; pkg/apis/*/v1/defaults.go",
   monitor(context) {
     const calls = callLedgerOf(context);
@@ -45,7 +46,7 @@ export const dryRunsFollowTheRules: ClusterProperty = {
         const rules = RULES.get(request.resource)!;
         if ((rules.definition !== undefined && !defined.has(call)) || isChangedByOthers(calls.ledger, request)) return;
         const reasons = verdictsOf(calls.ledger, rules, call, request).map(
-          (due) => due && whyWrong(rules, due, response),
+          (due) => due && whyWrong(rules, due, response, request.verb === "create"),
         );
         if (reasons.length > 0 && !reasons.includes(null))
           context.violate(
@@ -82,7 +83,7 @@ function verdictsOf(
   );
 }
 
-function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse): string | null {
+function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse, isNew: boolean): string | null {
   if (response.kind === "status") {
     const { code, message } = response.status;
     const isRefused = code === 400 || code === 422;
@@ -92,6 +93,8 @@ function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse): st
   }
   if (response.kind !== "object") return null;
   if (due.kind === "invalid") return `with success, although ${due.flaw}`;
-  const difference = due.object === null ? null : differenceOf(shape, due.object, response.object);
+  if (due.object === null) return null;
+  const difference =
+    differenceOf(shape, due.object, response.object) ?? (isNew ? firstStatusFlawOf(response.object) : null);
   return difference === null ? null : `with an object in which ${difference}`;
 }

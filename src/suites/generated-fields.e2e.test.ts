@@ -94,7 +94,9 @@ const RUNS = SUITES.filter(({ manifests }) => manifests !== undefined).flatMap((
 );
 
 function* generatedObjects(): Generator<readonly [string, Loose]> {
-  for (const { system, workload } of RUNS.map(({ scenario }) => scenario)) {
+  for (const { scenario } of RUNS) {
+    const { system } = scenario;
+    const workload = scenario.workload.filter(({ dryRun }: Loose) => !dryRun);
     for (const object of [...system.objects, ...workload.flatMap((one: Loose) => one.objects ?? one.object ?? [])])
       yield [object.kind, object];
     for (const { taints } of system.nodeOverrides) yield ["Node", { spec: { taints } }];

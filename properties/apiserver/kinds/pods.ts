@@ -89,7 +89,9 @@ function fixedPartOf(spec: Value, isGated: boolean): object {
 const main = { name: "a", image: "a:1" };
 const gate = { name: "example.com/hold" };
 const toleration = { key: "a", effect: "NoExecute", tolerationSeconds: 1 };
-const states = (state: object) => [{ name: "a", image: "a:1", imageID: "", ready: false, restartCount: 0, state }];
+/** The container of the subject, and that of generated workloads. */
+const states = (state: object) =>
+  ["a", "main"].map((name) => ({ name, image: "a:1", imageID: "", ready: false, restartCount: 0, state }));
 
 /** Whether no container that has ended for good has another state now. */
 function staysEnded({ spec, status = {} }: Value, old: Value, list: string): boolean {
@@ -120,6 +122,16 @@ export const POD: KindRules = {
         ),
       spreadBy("app"),
       spreadBy("tier"),
+    ),
+    rule(
+      "may have any quality of service, and state a status",
+      () => true,
+      ...[{}, { cpu: "500m" }].map((requests) => ({
+        spec: {
+          containers: [{ name: "a", image: "a:1", resources: { requests, limits: { cpu: "1", memory: "1Mi" } } }],
+        },
+      })),
+      { status: { phase: "Running" } },
     ),
   ),
   subject: {

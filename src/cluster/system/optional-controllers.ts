@@ -1,6 +1,6 @@
 import type { ControllerSettings } from "../../../models/controllers/types.ts";
 import { OPTIONAL_RESOURCES } from "../../../models/machinery/resources.ts";
-import type { ClusterOperation } from "../scenario/operations.ts";
+import { type ClusterOperation, objectsStoredBy } from "../scenario/operations.ts";
 import type { ClusterSpec } from "../scenario/schema.ts";
 
 /** The controllers that only work on objects of one kind, and are disabled by default. */
@@ -35,7 +35,7 @@ export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
   readonly workload: readonly ClusterOperation[];
 }): Spec {
   const { system, workload } = scenario;
-  const later = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
+  const later = workload.flatMap(objectsStoredBy);
   const isNew = ({ kind }: { readonly kind?: unknown }) => !system.objects.some((first) => first["kind"] === kind);
   const settings = system.config.controllers as ControllerSettings;
   const controllers = controllerSettingsFor(

@@ -34,8 +34,13 @@ export function performOperation(world: World<ClusterTypes>, operation: ClusterO
 export function commandOf(operation: ClusterOperation): Command {
   switch (operation.kind) {
     case "apply":
+      return { kind: "apply", objects: operation.objects.map(asKubeObject) };
     case "create":
-      return { kind: operation.kind, objects: operation.objects.map(asKubeObject) };
+      return {
+        kind: "create",
+        objects: operation.objects.map(asKubeObject),
+        ...(operation.dryRun && { dryRun: true }),
+      };
     case "replace":
       return { kind: "replace", object: asKubeObject(operation.object) };
     case "scale":

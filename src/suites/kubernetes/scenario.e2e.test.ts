@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
 import { fc, sampleArbitrary } from "../../harness/fast-check.ts";
 import { validate } from "../../harness/schema.ts";
@@ -58,7 +59,7 @@ describe("a generated scenario", () => {
 
   test("has valid manifests that give no warnings", () => {
     for (const { system, workload } of scenarios.slice(0, 60)) {
-      const applied = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
+      const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied]) {
         const { flaws, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
         // The owner exists in the cluster, but not in this file. Widgets only fill namespaces, and the zone is UTC.

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { NetworkScenarioSchema } from "../../cluster/scenario/network.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { sampleArbitrary } from "../../harness/fast-check.ts";
 import { validate } from "../../harness/schema.ts";
 import { networkScenario, networkScenarioWith } from "./arbitrary.ts";
@@ -22,7 +23,7 @@ describe("a generated scenario", () => {
 
   test("has valid services", () => {
     for (const { system, workload } of scenarios) {
-      const applied = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
+      const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied].filter(({ kind }) => kind === "Service")) {
         const { flaws } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
         expect(formatDiagnostics(flaws)).toEqual([]);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { sampleArbitrary } from "../../harness/fast-check.ts";
 import { validate } from "../../harness/schema.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
@@ -27,7 +28,7 @@ describe("a generated scenario", () => {
 
   test("has valid manifests, and those with pods give no warnings", () => {
     for (const { system, workload } of scenarios.slice(0, 50)) {
-      const applied = workload.flatMap((operation) => ("objects" in operation ? operation.objects : []));
+      const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied]) {
         const text = JSON.stringify(object);
         const { flaws, warnings } = readManifests([{ path: "generated", text }]);

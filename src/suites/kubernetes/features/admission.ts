@@ -7,6 +7,7 @@ import { onSend } from "../../shared/episode.ts";
 import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { boundaryValues } from "./admission/bounds.ts";
+import { dryRuns } from "./admission/dry-runs.ts";
 import { listsDuringWrites } from "./admission/lists.ts";
 import {
   changingPolicy,
@@ -181,9 +182,10 @@ export const ADMISSION_FEATURES: FeatureTable = {
   tenant: { weight: 1.5, forCluster: tenant },
   ...WATCH_FEATURES,
   rivalWriters: { weight: 1.5, forCluster: rivalWriters },
-  // These two cost few events and disturb no workload, so many runs have them.
+  // These three cost few events and disturb no workload, so many runs have them.
   boundaryValues: { weight: 6, forCluster: boundaryValues },
   listsDuringWrites: { weight: 4, forCluster: listsDuringWrites },
+  dryRuns: { weight: 10, forCluster: dryRuns },
   lateBindings: { weight: 0.7, forCluster: lateBindings },
   lateRenewals: { forCluster: lateRenewals },
   immutableFields: { forCluster: immutableFields },
