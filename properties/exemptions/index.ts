@@ -21,6 +21,7 @@ import { controllerOf, isActive, isDeleting, isReady, isTerminal, same, uidOf } 
 import { type Programs, programsOf } from "../cluster/programs.ts";
 import { sharedByRun } from "../cluster/shared.ts";
 import { isReadyInTheFuture, LateTimers } from "./clocks.ts";
+import { Flapping } from "./flapping.ts";
 import { isNameTaken } from "./names.ts";
 import { Placement } from "./placement.ts";
 import { Preemptions } from "./preemptions.ts";
@@ -34,6 +35,7 @@ export class Exemptions {
   readonly #programs: Programs;
   readonly #placement: Placement;
   readonly #preemptions: Preemptions;
+  readonly #flapping: Flapping;
   readonly #refusals: Refusals;
   readonly #lateTimers: LateTimers;
 
@@ -44,6 +46,7 @@ export class Exemptions {
     this.#programs = programsOf(context);
     this.#placement = new Placement(this.ledger);
     this.#preemptions = new Preemptions(this.ledger);
+    this.#flapping = new Flapping(context);
     this.#refusals = new Refusals(context);
     this.#lateTimers = new LateTimers(this.ledger);
   }
@@ -98,7 +101,12 @@ export class Exemptions {
 
   /** Why a workload, or a pod of it, never comes to rest: its pods are deleted and created again and again. */
   ofPreemption(object: KubeObject): Reason | null {
-    return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : null;
+    return this.#preemptions.goOn(object, this.#context.now()) ? "preempted" : this.ofFlapping(object);
+  }
+
+  /** The part of {@link ofPreemption} that an autoscaler causes. */
+  ofFlapping(object: KubeObject): Reason | null {
+    return this.#flapping.goesOn(object) ? "flapping" : null;
   }
 
   /** Why a ready pod need not count as available for its workload. */

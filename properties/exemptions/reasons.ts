@@ -4,6 +4,7 @@ export const REASONS = {
   endless: "a program never ends",
   schedule: "a CronJob keeps creating Jobs",
   preempted: "each Job of a CronJob preempts a pod",
+  flapping: "an autoscaler keeps removing pods that warm up",
   noNode: "a pod fits on no node",
   noScheduler: "a pod is gated or has another scheduler",
   noVolume: "a claim has no volume",

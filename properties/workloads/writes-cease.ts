@@ -26,7 +26,7 @@ const DERIVED: readonly string[] = [
 
 /**
  * Signs of life are leases, events and statuses of nodes. A workload whose programs end again and again is exempt, and
- * so is a CronJob that is not suspended, with the objects that follow their pods.
+ * so are one whose autoscaler flaps and a CronJob that is not suspended, with the objects that follow their pods.
  */
 export const writesCease: ClusterProperty = {
   id: "workloads/writes-cease",
@@ -54,7 +54,7 @@ export const writesCease: ClusterProperty = {
     const reasonOf = (stored: Stored): Reason | null => {
       if (stored.resource === "cronjobs") return fires(stored) ? "schedule" : null;
       if (isTerminal(stored.object as Pod)) return exemptions.ofEnded(stored.object as Pod);
-      return endsAgain(stored) ? "program" : null;
+      return exemptions.ofFlapping(stored.object) ?? (endsAgain(stored) ? "program" : null);
     };
     const describe = (change: Change): string | null => {
       const agoUs = context.now() - change.atUs;
@@ -68,7 +68,9 @@ export const writesCease: ClusterProperty = {
       if (last === null || context.now() - last.atUs > QUIET_US) return null;
       const restless = [
         ...[...ledger.all("cronjobs").values()].filter(fires),
-        ...[...ledger.all("pods").values()].filter(endsAgain),
+        ...[...ledger.all("pods").values()].filter(
+          (pod) => endsAgain(pod) || exemptions.ofFlapping(pod.object) !== null,
+        ),
       ];
       if (restless.length === 0) return describe(last);
       const exempt = new Set(restless.map((stored) => rootOf(ledger, stored)));

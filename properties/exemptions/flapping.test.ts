@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { timeOf } from "../../models/machinery/time.ts";
+import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { writesCease } from "../workloads/writes-cease.ts";
+
+const labels = { app: "web" };
+const set = objectOf("ReplicaSet", "web", { spec: { selector: { matchLabels: labels } } });
+const spec = { scaleTargetRef: { kind: "ReplicaSet", name: "web" } };
+
+/** The autoscaler scales down every six seconds, each time this long after a pod has become ready. */
+function scaledDown(times: number, readySeconds: number): ClusterDrill {
+  const drill = new ClusterDrill(writesCease).after(100).put(set);
+  drill.put(objectOf("HorizontalPodAutoscaler", "web", { spec }));
+  for (let i = 0; i < times; i++) {
+    const lastTransitionTime = timeOf(drill.after(6).now - readySeconds * 1_000_000);
+    const conditions = [{ type: "Ready", status: "True", lastTransitionTime }];
+    drill.put(podOf("a", { owner: set, labels, status: { conditions } }));
+    const status = { currentReplicas: 2, desiredReplicas: 1, lastScaleTime: timeOf(drill.now) };
+    drill.put(objectOf("HorizontalPodAutoscaler", "web", { spec, status }));
+  }
+  return drill;
+}
+
+test("a workload is exempt while its autoscaler keeps removing pods that warm up", () => {
+  expect(scaledDown(3, 1).pending).toBeNull();
+  expect(scaledDown(3, 1).exemptions).toMatchObject([{ object: "ReplicaSet default/web" }]);
+  expect(scaledDown(3, 1).after(61).exemptions).toEqual([]);
+  expect(scaledDown(2, 1).pending).toMatch(/was written/);
+  expect(scaledDown(3, 20).pending).toMatch(/was written/);
+});

@@ -1,0 +1,66 @@
+import { AUTOSCALER_DEFAULTS } from "../../models/controllers/horizontal-pod-autoscaler/types.ts";
+import type { Micros } from "../../models/kernel/index.ts";
+import type { Deployment, HorizontalPodAutoscaler, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
+import type { ClusterContext } from "../cluster/cluster-property.ts";
+import { rootOf } from "../cluster/desired.ts";
+import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
+import { conditionOf, joinKey, keyOf, microsOf, same, selects } from "../cluster/objects.ts";
+
+/** An autoscaler that has not scaled down for this long has come to rest. */
+const RECENT_US: Micros = 60_000_000;
+
+/** Fewer can be its answers to a person who scales the target. */
+const REPETITIONS = 3;
+
+/**
+ * Finds the workloads whose autoscaler flaps. A pod that has just become ready takes its share of the load, but its CPU
+ * is not counted yet (replica_calculator.go, groupPods). With a stabilization window that is shorter than this warm-up,
+ * the autoscaler removes the pod, and adds another one when the load is back (concepts, Horizontal Pod Autoscaling).
+ */
+export class Flapping {
+  readonly #context: ClusterContext;
+  readonly #ledger: ClusterLedger;
+  /** By target: how often in a row it was scaled down during a warm-up, with the same load and spec. */
+  readonly #streaks = new Map<string, { readonly count: number; readonly atUs: Micros }>();
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+    this.#ledger = clusterLedgerOf(context);
+    this.#ledger.on<HorizontalPodAutoscaler>("horizontalpodautoscalers", ({ before, after, atUs }) => {
+      if (before === null) return;
+      const { kind, name } = before.spec.scaleTargetRef;
+      const key = joinKey(before.metadata.namespace, name);
+      const root = `${kind} ${key}`;
+      if (after === null || !same([before.spec, before.metadata.annotations], [after.spec, after.metadata.annotations]))
+        return void this.#streaks.delete(root);
+      const { currentReplicas = 0, desiredReplicas = 0, lastScaleTime = "" } = after.status ?? {};
+      if (desiredReplicas >= currentReplicas || lastScaleTime === (before.status?.lastScaleTime ?? "")) return;
+      const target = this.#ledger.get<Deployment>(`${kind.toLowerCase()}s`, key)?.object;
+      const count = target && this.#warmsUp(target, microsOf(lastScaleTime)) ? this.#countOf(root) + 1 : 0;
+      this.#streaks.set(root, { count, atUs });
+    });
+  }
+
+  /** Whether this happens to a workload, or to the workload of a pod or ReplicaSet. */
+  goesOn(object: KubeObject): boolean {
+    if (this.#streaks.size === 0) return false;
+    return this.#countOf(rootOf(this.#ledger, { key: keyOf(object), object } as Stored)) >= REPETITIONS;
+  }
+
+  #countOf(root: string): number {
+    const streak = this.#streaks.get(root);
+    return streak !== undefined && this.#context.now() - streak.atUs <= RECENT_US ? streak.count : 0;
+  }
+
+  /** Whether the readiness of a pod of the target had changed within one window of the metrics before this time. */
+  #warmsUp({ metadata, spec }: Deployment, wall: Micros): boolean {
+    const config = this.#context.processes.find(({ config }) => config.kind === "controllerManager")?.config;
+    const settings = config?.kind === "controllerManager" ? config.settings?.["horizontal-pod-autoscaler"] : undefined;
+    const { metricWindowUs } = { ...AUTOSCALER_DEFAULTS, ...settings };
+    return [...this.#ledger.all<Pod>("pods").values()].some(({ object: pod }) => {
+      if (pod.metadata.namespace !== metadata.namespace || !selects(spec.selector, pod.metadata.labels)) return false;
+      const changed = conditionOf(pod.status?.conditions, "Ready")?.lastTransitionTime;
+      return changed !== undefined && wall < microsOf(changed) + metricWindowUs;
+    });
+  }
+}
