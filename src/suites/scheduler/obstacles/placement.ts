@@ -5,7 +5,7 @@ import { kubectl, objectRef } from "../../kubernetes/episode.ts";
 import { DEDICATED } from "../../kubernetes/features/scheduling/nodes.ts";
 import { hostPorts, requestingGpus } from "../../kubernetes/features/scheduling/resources.ts";
 import { appSelector, requiredPods, spreadPods } from "../../kubernetes/features/scheduling/topology.ts";
-import { bareNode, POOL_TOLERATIONS, taintsReplaced } from "../bare-nodes.ts";
+import { bareNode, POOL, POOL_TOLERATIONS, taintsReplaced } from "../bare-nodes.ts";
 import {
   contender,
   createObject,
@@ -25,13 +25,23 @@ import {
 /** The ways in which a term can name the pod's own namespace. */
 const ownNamespace = fc.constantFrom<object[]>({}, {}, { namespaces: ["default"] }, { namespaceSelector: {} });
 
-function termsAbout(name: string, app: string) {
-  return ownNamespace.map((more) => [{ topologyKey: ownKey(name), labelSelector: appSelector(app), ...more }]);
+/** A key that no node has, so that anti-affinity by it keeps no pod away. */
+const UNUSED_KEY = "example.com/unused";
+
+/** The term that makes the obstacle, and in half of the cases a second one that no remedy concerns. */
+function termsAbout(name: string, app: string, secondKey = UNUSED_KEY) {
+  return fc
+    .tuple(ownNamespace, fc.constantFrom([ownKey(name)], [ownKey(name), secondKey]))
+    .map(([more, keys]) => keys.map((topologyKey) => ({ topologyKey, labelSelector: appSelector(app), ...more })));
 }
 
+/** The constraint that makes the obstacle, and a second one that counts no pods. */
 function spreadOver(name: string, more: object = {}) {
-  const constraint = { topologyKey: ownKey(name), labelSelector: appSelector(name), maxSkew: 1 };
-  return spreadPods([{ ...constraint, whenUnsatisfiable: "DoNotSchedule", ...more }]);
+  const strict = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" };
+  return spreadPods([
+    { ...strict, topologyKey: ownKey(name), labelSelector: appSelector(name), ...more },
+    { ...strict, topologyKey: POOL, labelSelector: appSelector("nobody") },
+  ]);
 }
 
 const policy = fc.constantFrom("Honor", "Ignore");
@@ -86,7 +96,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
   /** No pod has the label that its affinity wants. */
   lonely: {
     draw: (name) =>
-      termsAbout(name, friendOf(name)).map((terms) => ({
+      termsAbout(name, friendOf(name), POOL).map((terms) => ({
         wish: requiredPods("podAffinity", terms),
         objects: [occupant(name, "other")],
         labels: inDomain(name),
@@ -98,7 +108,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
   },
   /** The pod is the first of its group, but the node lacks the topology key. */
   "keyless-affinity": {
-    draw: (name) => termsAbout(name, name).map((terms) => ({ wish: requiredPods("podAffinity", terms) })),
+    draw: (name) => termsAbout(name, name, POOL).map((terms) => ({ wish: requiredPods("podAffinity", terms) })),
     remedies: [relabelContested("a")],
   },
   "keyless-spread": {
