@@ -8,6 +8,7 @@ import { deletionIsFinal } from "./deletion-is-final.ts";
 import { deletionsFollowOptions } from "./deletions-follow-options.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 import { finalizersHold } from "./finalizers-hold.ts";
+import { fullRangesAreFull } from "./full-ranges-are-full.ts";
 import { generationCountsChanges } from "./generation-counts-changes.ts";
 import { inFlightLimitsHold } from "./in-flight-limits-hold.ts";
 import { informersCatchUp } from "./informers-catch-up.ts";
@@ -65,5 +66,6 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   writesDoWhatWasAsked,
   quotasLimitUpdates,
   dryRunsFollowTheRules,
+  fullRangesAreFull,
   ...apiServerSituations,
 ];

@@ -1,0 +1,49 @@
+import type { Service } from "../../models/machinery/kinds/index.ts";
+import type { Revision } from "../../models/store/types.ts";
+import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { markedIn } from "../network/ranges.ts";
+
+/** A service that is never created fails no other property, because nothing is expected of it. */
+export const fullRangesAreFull: ClusterProperty = {
+  id: "apiserver/full-ranges-are-full",
+  kind: "always",
+  summary: "A new service is refused because a range is full only if too few addresses or node ports were free.",
+  source: "kubernetes pkg/registry/core/service/ipallocator, portallocator: ErrFull",
+  monitor(context) {
+    const calls = callLedgerOf(context);
+    /** By range: its stored values, oldest first. */
+    const versions = new Map<string, { readonly revision: Revision; readonly value: string }[]>();
+    calls.ledger.onOther("/registry/ranges/", (key, value, revision) => {
+      if (!versions.has(key)) versions.set(key, []);
+      if (value !== null) versions.get(key)!.push({ revision, value });
+    });
+    calls.listen({
+      resources: ["services"],
+      answered({ server, request, sentAt }, response) {
+        if (request.verb !== "create" || response.kind !== "status") return;
+        if (!response.status.message.endsWith("range is full")) return;
+        const wasShort = [...versions.values()].some((all) =>
+          all.some(
+            ({ value }, i) => (all[i + 1]?.revision ?? Infinity) > sentAt && isShort(value, request.object as Service),
+          ),
+        );
+        if (!wasShort)
+          context.violate(
+            `${server} says that a range is too full for service ${keyOfRequest(request)}, but both have room`,
+          );
+      },
+    });
+    return calls.with();
+  },
+};
+
+/** A service needs one address, and at most a node port for each port and one for its health check. */
+function isShort(value: string, { spec }: Service): boolean {
+  const { range, offsets } = markedIn(value);
+  const [start, end] = range.split(/[-/]/).map(Number) as [number, number];
+  const [size, needed] = range.includes("/")
+    ? [2 ** (32 - end) - 2, 1]
+    : [end - start + 1, (spec.ports?.length ?? 0) + 1];
+  return size - offsets.size < needed;
+}
