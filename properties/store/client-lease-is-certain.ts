@@ -16,7 +16,7 @@ export const clientLeaseIsCertain: StoreProperty = {
   monitor: (context) => ({
     onStep({ id }, before, after, { now }) {
       if (before.kind !== "client" || after.kind !== "client") return;
-      for (const { index, lease } of after.sessions) {
+      for (const { index, lease, work } of after.sessions) {
         if (lease === null) continue;
         const limit = certainUntil(before.sessions[index]!, lease.id, lease.ttlUs / after.config.clockDriftBound);
         const evidence = { client: id, lease: lease.id, validUntilUs: lease.validUntil };
@@ -27,6 +27,8 @@ export const clientLeaseIsCertain: StoreProperty = {
           );
         else if (lease.holds !== null && now >= lease.validUntil)
           context.violate(`${id} holds ${lease.holds} by lease ${lease.id}, which may have expired`, evidence);
+        else if (lease.holds === null && work?.request.kind === "lock" && work.call === null)
+          context.violate(`${id} holds ${work.request.name} without watching the end of lease ${lease.id}`, evidence);
       }
     },
   }),
