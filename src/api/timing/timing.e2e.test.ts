@@ -141,7 +141,7 @@ test("explicit phases are kept, and a timer that they leave out is named", () =>
 });
 
 test("without chaosMs, the durations that cannot be seen are named", () => {
-  const suite = suiteOf("const handle = async () => {};");
+  const suite = suiteOf("const handle = async () => {};", {});
   expect(runScenario(suite, scenariosOf(suite)[0]!).remarks).toEqual([expect.stringContaining("deadlines in memory")]);
 });
 
