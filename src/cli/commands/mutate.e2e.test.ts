@@ -81,6 +81,12 @@ test("a mutant that no run reaches tests nothing", async () => {
   expect(status).toBe(3);
 });
 
+test("a mutant is not blamed for the end of a worker that has tried others", async () => {
+  vi.stubEnv("SMALL_HEAP", "1");
+  const ids = [entryOf("last > 0", "last >= 0").id, entryOf("last < 3", "last >= 3").id];
+  expect((await mutate("one", "--mutant", ...ids)).stdout).toMatch(/^Crashed +0$/m);
+});
+
 test("no mutant is tested if the suite does not hold", async () => {
   vi.stubEnv("TICKET_1_IS_TAKEN", "1");
   const { status, stdout } = await mutate("one", "--no-shrink");

@@ -62,7 +62,8 @@ export class Trial {
    * @throws UsageError if the file cannot be edited, or the suite is not deterministic
    */
   async test(): Promise<TestedMutant | null> {
-    const outcome: MutantOutcome = this.#runs.length === 0 ? { kind: "unreached" } : await this.#decide();
+    const outcome = this.#runs.length === 0 ? ({ kind: "unreached" } as const) : await this.#decide();
+    if (outcome === "again") return new Trial(this.#mutant, this.#runs, this.#context).test();
     if (this.#context.signal.aborted) return null;
     const figures = { runsReaching: this.#runs.length, runsTried: this.#tried.length, seconds: this.#seconds };
     const lostSituations = outcome.kind === "changed" ? this.#lostSituations() : [];
@@ -79,8 +80,9 @@ export class Trial {
     });
   }
 
-  async #decide(): Promise<MutantOutcome> {
+  async #decide(): Promise<MutantOutcome | "again"> {
     const { worker } = this.#context;
+    const isWorkerUsed = worker.mutants > 0;
     try {
       const outcome = await this.#search();
       const checked = (await this.#findLeak()) ?? outcome;
@@ -89,8 +91,10 @@ export class Trial {
     } catch (error) {
       if (!(error instanceof WorkerDeath)) throw error;
       await worker.close();
-      const { plan } = this.#current ?? this.#runs[this.#tried.length] ?? this.#runs[0]!;
       const kind = error.message.startsWith("it took longer") ? "timedOut" : "crashed";
+      // Earlier mutants may have filled the worker's heap.
+      if (kind === "crashed" && isWorkerUsed && !this.#context.signal.aborted) return "again";
+      const { plan } = this.#current ?? this.#runs[this.#tried.length] ?? this.#runs[0]!;
       return { kind, suite: plan.suite, run: this.#current?.run ?? null, reason: error.message };
     }
   }

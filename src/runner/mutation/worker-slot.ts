@@ -2,7 +2,7 @@ import type { SuiteTasks } from "../tasks/tasks.ts";
 import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
 
 /** Node.js never unloads a module. To free the memory of edited models, a worker ends after this many mutants. */
-const MUTANTS_PER_WORKER = 50;
+const MUTANTS_PER_WORKER = 15;
 
 /** The place of one worker thread, which starts when it is first needed and can be replaced. */
 export class WorkerSlot {
@@ -36,6 +36,11 @@ export class WorkerSlot {
       clearTimeout(timer);
       this.#signal.removeEventListener("abort", interrupt);
     }
+  }
+
+  /** The number of mutants that the present worker has finished. */
+  get mutants(): number {
+    return this.#mutants;
   }
 
   /** Call it after each mutant that the worker has loaded. */
