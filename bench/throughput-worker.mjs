@@ -5,6 +5,7 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 
 const [checkout, hooks, suiteName] = process.argv.slice(2);
+/** @param {string} file */
 const load = (file) => import(pathToFileURL(join(checkout, file)).href);
 
 (await load(hooks)).acceptOwnSources();
@@ -18,6 +19,11 @@ const counter = {
   id: "bench/completed-operations",
   kind: "always",
   monitor: () => ({
+    /**
+     * @param {unknown} _process
+     * @param {string} id
+     * @param {{ kind: string }} response
+     */
     onReply(_process, id, response) {
       if (response.kind === "done" && /^op\d/.test(id)) completed.add(id.split(".")[0]);
     },
@@ -29,7 +35,7 @@ const totals = { runs: 0, events: 0, operations: 0, faults: 0, seconds: 0 };
 const start = process.cpuUsage();
 
 process.on("message", (seconds) => {
-  while (totals.seconds < seconds) {
+  while (totals.seconds < Number(seconds)) {
     completed.clear();
     const { verdict, events, struck } = runScenario(counting, scenarioOf(suite, plan, totals.runs++));
     const { user, system } = process.cpuUsage(start);
