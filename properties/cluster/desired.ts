@@ -18,6 +18,7 @@ import type {
 import {
   DISK_PRESSURE_TAINT,
   MEMORY_PRESSURE_TAINT,
+  NETWORK_UNAVAILABLE_TAINT,
   NOT_READY_TAINT,
   PID_PRESSURE_TAINT,
   POD_TEMPLATE_HASH_LABEL,
@@ -74,13 +75,12 @@ export function desiredPods(ledger: ClusterLedger, canBe: (spec: PodSpec) => boo
 }
 
 /** The nodes on which a DaemonSet wants a pod, by its selector, affinity and tolerations. */
-export function daemonNodes(ledger: ClusterLedger, { spec }: DaemonSet): readonly string[] {
-  const { tolerations = [] } = spec.template.spec;
+export function daemonNodes(ledger: ClusterLedger, set: DaemonSet): readonly string[] {
   const names: string[] = [];
   for (const { key, object: node } of ledger.all<Node>("nodes").values()) {
-    if (!selectsNode(spec.template.spec, node)) continue;
+    if (!selectsNode(set.spec.template.spec, node)) continue;
     const taints = node.spec?.taints ?? [];
-    if (taints.every((taint) => DAEMONS_TOLERATE.includes(taint.key) || tolerates(tolerations, taint))) names.push(key);
+    if (taints.every((taint) => toleratesAsDaemon(set, taint))) names.push(key);
   }
   return names.sort();
 }
@@ -93,15 +93,20 @@ export function selectsNode({ nodeName, nodeSelector = {}, affinity }: PodSpec, 
   return required?.some((term) => fits(term, node)) ?? true;
 }
 
-/** Taints that every daemon pod tolerates (daemon/util, AddOrUpdateDaemonPodTolerations). */
-const DAEMONS_TOLERATE: readonly string[] = [
-  NOT_READY_TAINT,
-  UNREACHABLE_TAINT,
-  DISK_PRESSURE_TAINT,
-  MEMORY_PRESSURE_TAINT,
-  PID_PRESSURE_TAINT,
-  UNSCHEDULABLE_TAINT,
-];
+/** The taints that all pods of a set tolerate without a time limit (concepts, DaemonSet, Taints and tolerations). */
+export function toleratedTaints({ spec }: DaemonSet): readonly Taint[] {
+  const pressures = [DISK_PRESSURE_TAINT, MEMORY_PRESSURE_TAINT, PID_PRESSURE_TAINT, UNSCHEDULABLE_TAINT];
+  if (spec.template.spec.hostNetwork === true) pressures.push(NETWORK_UNAVAILABLE_TAINT);
+  return [
+    ...[NOT_READY_TAINT, UNREACHABLE_TAINT].map((key): Taint => ({ key, effect: "NoExecute" })),
+    ...pressures.map((key): Taint => ({ key, effect: "NoSchedule" })),
+  ];
+}
+
+export function toleratesAsDaemon(set: DaemonSet, taint: Taint): boolean {
+  const isAdded = toleratedTaints(set).some(({ key, effect }) => key === taint.key && effect === taint.effect);
+  return isAdded || tolerates(set.spec.template.spec.tolerations ?? [], taint);
+}
 
 function fits({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, { metadata }: Node): boolean {
   if (matchExpressions.length === 0 && matchFields.length === 0) return false;

@@ -46,3 +46,10 @@ test("a failed pod must be replaced, unless its successors will fail, too", () =
   expect(failing({ nodeName: "n1" }, "8").pending).toBeNull();
   expect(failing({ readinessGates: [{ conditionType: "example.com/never" }] }).pending).toBeNull();
 });
+
+test("an unreachable node keeps its pod, but gets no new one", () => {
+  const taints = ["NoSchedule", "NoExecute"].map((effect) => ({ key: "node.kubernetes.io/unreachable", effect }));
+  const lost = () => drill(0).put({ ...node("n1", "ssd"), spec: { taints } });
+  expect(lost().pending).toBeNull();
+  expect(lost().put(pod("a", "n1", { ready: false })).pending).toBeNull();
+});

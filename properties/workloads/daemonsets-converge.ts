@@ -53,6 +53,5 @@ export function isKeptDespiteTaint(ledger: ClusterLedger, pod: Pod): boolean {
   if (owner?.kind !== "DaemonSet" || isDeleting(pod)) return false;
   const set = ledger.byUid(owner.uid)?.object as DaemonSet | undefined;
   const node = ledger.get<Node>("nodes", nodeOf(pod))?.object;
-  if (set === undefined || node === undefined || eligibilityOf(set, node) !== "kept") return false;
-  return !daemonNodes(ledger, set).includes(nodeOf(pod));
+  return set !== undefined && node !== undefined && eligibilityOf(set, node) === "kept";
 }

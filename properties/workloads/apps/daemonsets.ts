@@ -1,17 +1,8 @@
 /** What the documentation of DaemonSets defines. */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { ControllerRevision, DaemonSet, Node, Pod, Taint } from "../../../models/machinery/kinds/index.ts";
-import {
-  DISK_PRESSURE_TAINT,
-  MEMORY_PRESSURE_TAINT,
-  NETWORK_UNAVAILABLE_TAINT,
-  NOT_READY_TAINT,
-  PID_PRESSURE_TAINT,
-  UNREACHABLE_TAINT,
-  UNSCHEDULABLE_TAINT,
-} from "../../../models/machinery/well-known.ts";
-import { selectsNode, tolerates } from "../../cluster/desired.ts";
+import type { ControllerRevision, DaemonSet, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { selectsNode, toleratesAsDaemon } from "../../cluster/desired.ts";
 import { isActive, isDeleting, isReady, isTerminal, scaled, uidOf } from "../../cluster/objects.ts";
 import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
 import { type Counts, count, isAvailable } from "./counts.ts";
@@ -19,27 +10,13 @@ import { hasRevision } from "./revisions.ts";
 import { type Judge, type Moment, membersIn, type Sync } from "./syncs.ts";
 import type { View } from "./view.ts";
 
-/** The taints that all pods of a set tolerate without a time limit (concepts, DaemonSet, Taints and tolerations). */
-export function toleratedTaints({ spec }: DaemonSet): readonly Taint[] {
-  const pressures = [DISK_PRESSURE_TAINT, MEMORY_PRESSURE_TAINT, PID_PRESSURE_TAINT, UNSCHEDULABLE_TAINT];
-  if (spec.template.spec.hostNetwork === true) pressures.push(NETWORK_UNAVAILABLE_TAINT);
-  return [
-    ...[NOT_READY_TAINT, UNREACHABLE_TAINT].map((key): Taint => ({ key, effect: "NoExecute" })),
-    ...pressures.map((key): Taint => ({ key, effect: "NoSchedule" })),
-  ];
-}
-
 /** `wanted`: a node gets a pod. `kept`: it gets none, but one that it has stays. `refused`: it must have none. */
 export type Eligibility = "wanted" | "kept" | "refused";
 
 export function eligibilityOf(set: DaemonSet, node: Node): Eligibility {
   const { spec } = set.spec.template;
   if (!selectsNode(spec, node)) return "refused";
-  const against = (node.spec?.taints ?? []).filter(
-    (taint) =>
-      !tolerates(spec.tolerations ?? [], taint) &&
-      !toleratedTaints(set).some(({ key, effect }) => key === taint.key && effect === taint.effect),
-  );
+  const against = (node.spec?.taints ?? []).filter((taint) => !toleratesAsDaemon(set, taint));
   if (against.length === 0) return "wanted";
   return against.some(({ effect }) => effect === "NoExecute") ? "refused" : "kept";
 }

@@ -10,9 +10,8 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { tolerates } from "../../cluster/desired.ts";
+import { toleratedTaints, tolerates } from "../../cluster/desired.ts";
 import { controllerOf, same, selects, uidOf } from "../../cluster/objects.ts";
-import { toleratedTaints } from "./daemonsets.ts";
 import { hasRevision, revisionsIn, templateIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { isRolledOut, ordinalOf } from "./statefulsets.ts";
 import { createdBy, judgeRequests, type Sync } from "./syncs.ts";
