@@ -33,6 +33,16 @@ describe("the rules of a proxy", () => {
     expect(synced(hinted(zones("b"), zones("b")), all).pending, "none is for here").toBeNull();
   });
 
+  test("may lead to either of two nodes that have a ready endpoint with one address", () => {
+    const both = slice(["10.0.0.1", "ready", "old"], ["10.0.0.1", "ready", "new"]);
+    const endpoints = [{ ...both.endpoints[0], nodeName: "node-2" }, both.endpoints[1]];
+    const local = [rule([], { internalLocal: true })];
+    expect(synced(drill().put(both), local).pending).toMatch(/on its node, but should go to 10.0.0.1/);
+    const run = synced(drill().put({ ...both, endpoints }), local);
+    expect(run.pending).toBeNull();
+    expect(run.exemptions).toEqual([{ object: "Service default/web", reason: "two endpoints have one address" }]);
+  });
+
   test("are pending while they differ", () => {
     const run = drill().put(slice(["10.0.0.1", "ready"]));
     expect(synced(run, []).pending).toBe("proxy-1: it has rules for 0 of 1 ports of default/web");

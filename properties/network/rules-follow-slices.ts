@@ -1,10 +1,12 @@
 import { mapEntries, mapGet } from "../../models/kernel/index.ts";
-import type { Endpoint, Node, Service } from "../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, Node, Service } from "../../models/machinery/kinds/index.ts";
 import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
+import type { Exemption } from "../../src/checkers/property.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
-import { isProxied, nearest, usableOf } from "./wanted-rules.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { serviceOfSlice } from "./slices.ts";
+import { isProxied, wantedEndpoints } from "./wanted-rules.ts";
 
 /** Computes the endpoints again in the simplest way, and compares. */
 export const rulesFollowSlices: ClusterProperty = {
@@ -13,22 +15,30 @@ export const rulesFollowSlices: ClusterProperty = {
   summary: "A proxy's rules are what services and EndpointSlices make them.",
   source: "kubernetes pkg/proxy/topology.go, CategorizeEndpoints",
   monitor(context) {
-    const slices = sliceLedgerOf(context);
-    return slices.ledger.with({
+    const ledger = clusterLedgerOf(context);
+    const proxies = () =>
+      context.processes.flatMap(({ id, status, state }) =>
+        status === "up" && state?.kind === "proxy" ? [{ id, state }] : [],
+      );
+    return ledger.with({
       pending() {
-        for (const { id, status, state } of context.processes) {
-          if (status !== "up" || state?.kind !== "proxy") continue;
-          const why = whyDifferent(slices, state);
+        for (const { id, state } of proxies()) {
+          const why = whyDifferent(ledger, state);
           if (why !== null) return `${id}: ${why}`;
         }
         return null;
       },
+      exemptions: () =>
+        ambiguous(
+          ledger,
+          proxies().map(({ state }) => state),
+        ),
     });
   },
 };
 
-function whyDifferent(slices: SliceLedger, { kernel, config }: ProxyState): string | null {
-  const services = slices.ledger.all<Service>("services");
+function whyDifferent(ledger: ClusterLedger, { kernel, config }: ProxyState): string | null {
+  const services = ledger.all<Service>("services");
   for (const [key, { object }] of services) {
     const { ports = [] } = object.spec;
     const rules = mapGet(kernel.rules, key) ?? [];
@@ -38,31 +48,42 @@ function whyDifferent(slices: SliceLedger, { kernel, config }: ProxyState): stri
     }
     if (rules.length !== ports.length) return `it has rules for ${rules.length} of ${ports.length} ports of ${key}`;
     for (const rule of rules) {
-      const { cluster, local } = wantedOf(slices, key, rule, config.node);
+      const wanted = wantedOf(ledger, rule, config.node);
+      if (wanted === null) continue;
+      const [cluster, local] = [rule.cluster, rule.local].map((targets) => ips(targets.map(({ ip }) => ip)));
       const usesCluster = !rule.internalLocal || rule.nodePort !== 0;
-      if (usesCluster && ips(rule.cluster) !== cluster)
-        return `${key} goes to ${ips(rule.cluster)}, but should go to ${cluster}`;
+      if (usesCluster && cluster !== wanted.cluster)
+        return `${key} goes to ${cluster}, but should go to ${wanted.cluster}`;
       const isExternal = rule.nodePort !== 0 || rule.externalIPs.length + rule.loadBalancerIPs.length > 0;
-      if ((rule.internalLocal || (rule.externalLocal && isExternal)) && ips(rule.local) !== local)
-        return `${key} goes to ${ips(rule.local)} on its node, but should go to ${local}`;
+      if ((rule.internalLocal || (rule.externalLocal && isExternal)) && local !== wanted.local)
+        return `${key} goes to ${local} on its node, but should go to ${wanted.local}`;
     }
   }
   for (const [key] of mapEntries(kernel.rules)) if (!services.has(key)) return `it has rules for ${key}, which is gone`;
   return null;
 }
 
-function ips(targets: readonly { readonly ip: string }[]): string {
-  return [...new Set(targets.map(({ ip }) => ip))].sort().join(", ");
+function ips(addresses: readonly string[]): string {
+  return [...new Set(addresses)].sort().join(", ");
 }
 
-/** The ready endpoints, restricted to the nearest ones; if there are none, those that serve while they terminate. */
-function wantedOf(slices: SliceLedger, service: string, { portName, protocol }: PortRule, node: string) {
-  const endpoints = slices.endpointsAt(service, Number.MAX_SAFE_INTEGER, portName, protocol) ?? [];
-  const own = endpoints.filter(({ nodeName }) => nodeName === node);
-  const zone = slices.ledger.get<Node>("nodes", node)?.object.metadata.labels?.[ZONE_LABEL] ?? "";
-  const addresses = (some: readonly Endpoint[]) => ips(some.map(({ addresses: [ip = ""] }) => ({ ip })));
-  return {
-    cluster: addresses(usableOf(endpoints, (ready) => nearest(ready, node, zone))),
-    local: addresses(usableOf(own)),
-  };
+/** Null if equally usable endpoints on two nodes have one address, as after a node has got another node's old block. */
+function wantedOf(ledger: ClusterLedger, { service, portName: name, protocol, port }: PortRule, node: string) {
+  const slices = [...ledger.all<EndpointSlice>("endpointslices").values()]
+    .map(({ object }) => object)
+    .filter((slice) => serviceOfSlice(slice) === service);
+  const zone = ledger.get<Node>("nodes", node)?.object.metadata.labels?.[ZONE_LABEL] ?? "";
+  const wanted = wantedEndpoints(slices, { name, protocol, port }, node, zone);
+  const addresses = (targets: readonly string[]) => ips(targets.map((target) => target.split(":")[0]!));
+  return wanted && { cluster: addresses(wanted.cluster), local: addresses(wanted.local) };
+}
+
+/** The services for which it is undefined which of two endpoints counts. */
+function ambiguous(ledger: ClusterLedger, proxies: readonly ProxyState[]): readonly Exemption[] {
+  const services = proxies.flatMap(({ kernel, config }) =>
+    mapEntries(kernel.rules)
+      .filter(([, rules]) => rules.some((rule) => wantedOf(ledger, rule, config.node) === null))
+      .map(([key]) => key),
+  );
+  return [...new Set(services)].map((key) => ({ object: `Service ${key}`, reason: "two endpoints have one address" }));
 }

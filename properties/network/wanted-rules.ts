@@ -63,10 +63,7 @@ function backendsIn({ addressType, ports, endpoints }: EndpointSlice, wanted: Se
 }
 
 /** The ready endpoints that `near` selects; if none is ready, those that serve while they terminate. */
-export function usableOf<E extends Endpoint>(
-  endpoints: readonly E[],
-  near = (ready: readonly E[]) => ready,
-): readonly E[] {
+function usableOf<E extends Endpoint>(endpoints: readonly E[], near = (ready: readonly E[]) => ready): readonly E[] {
   const ready = endpoints.filter(isReady);
   return ready.length > 0 ? near(ready) : endpoints.filter((one) => isServing(one) && isTerminating(one));
 }
@@ -75,7 +72,7 @@ export function usableOf<E extends Endpoint>(
  * Endpoints with hints for this node, or else for its zone. Hints do not count if an endpoint has none, or none is for
  * here.
  */
-export function nearest<E extends Endpoint>(ready: readonly E[], node: string, zone: string): readonly E[] {
+function nearest<E extends Endpoint>(ready: readonly E[], node: string, zone: string): readonly E[] {
   for (const [hint, here] of [
     ["forNodes", node],
     ["forZones", zone],
