@@ -37,10 +37,12 @@ export const crashLoopsBackOff: ClusterProperty = {
         // A runtime that dies before it has recorded a kill finds the container running again.
         if (last?.id === container.id) return;
         const count = last === undefined || mayBeForgotten(last, before, container, config) ? 1 : last.count + 1;
+        // Failed restarts count for the kubelet too, so a first wait above the limit may be over.
+        const waitUs = backoffUs(count - 1, config.backoffUs, config.backoffMaxUs);
         counts.set(key, {
           id: container.id,
           count,
-          dueAt: before.finishedAt + backoffUs(count - 1, config.backoffUs, config.backoffMaxUs),
+          dueAt: before.finishedAt + Math.min(waitUs, config.backoffMaxUs),
         });
         const waitedUs = container.createdAt - before.finishedAt;
         // A negative wait means that the calendar clock was set back.

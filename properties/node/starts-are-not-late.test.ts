@@ -26,3 +26,10 @@ test("a container that is killed for a new image starts again, even under the po
   expect(ends("web:1")).toBeNull();
   expect(ends("web:2")).toMatch(/does not start container main of pod default\/web again/);
 });
+
+test("a backoff that begins above its limit may be that long again", () => {
+  const run = new KubeletDrill(startsAreNotLate, {}, { imageBackoffMaxUs: 2_000_000 });
+  for (let i = 0; i < 2; i++) run.after(10).ask("pullImage", { image: "web:1" }).answer({ kind: "error" });
+  expect(run.tick(9).violated).toBeNull();
+  expect(run.tick(2).violated).not.toBeNull();
+});

@@ -33,7 +33,7 @@ function listen(kubelet: KubeletView): KubeletListener {
     // A restart that fails lengthens the backoff too.
     const times = failed.has(worker.uid) ? Infinity : (restarts.get(`${worker.uid} ${name}`) ?? 0);
     const isForgotten = real.finishedAt - real.createdAt > 2 * config.backoffMaxUs && times !== Infinity;
-    const waitUs = isForgotten ? 0 : backoffUs(times, config.backoffUs, config.backoffMaxUs);
+    const waitUs = isForgotten ? 0 : longestBackoffUs(times, config.backoffUs, config.backoffMaxUs);
     return waitUs > 0 && kubelet.wall < real.finishedAt + waitUs;
   };
   return {
@@ -43,7 +43,7 @@ function listen(kubelet: KubeletView): KubeletListener {
       const { times = 0, untilNow = 0 } = failed.get(request.podUid) ?? {};
       const isPull = request.kind === "pullImage";
       const waitUs = isPull
-        ? backoffUs(times + 1, config.imageBackoffUs, config.imageBackoffMaxUs)
+        ? longestBackoffUs(times + 1, config.imageBackoffUs, config.imageBackoffMaxUs)
         : config.syncBackoffUs;
       failed.set(request.podUid, { times: times + 1, untilNow: Math.max(untilNow, kubelet.now + waitUs) });
     },
@@ -72,6 +72,11 @@ function listen(kubelet: KubeletView): KubeletListener {
         kubelet.violate(`does not start ${containerText(worker, late.name)}, which is due`, worker);
     },
   };
+}
+
+/** A backoff that was forgotten begins with the first wait again, which may be set above the limit. */
+function longestBackoffUs(failures: number, firstUs: Micros, maxUs: Micros): Micros {
+  return backoffUs(failures, firstUs, Math.max(firstUs, maxUs));
 }
 
 function mayHaveSandbox({ config, state }: KubeletView, { pod: { spec } }: PodWorker): boolean {
