@@ -1,0 +1,15 @@
+id: root-certificate-changed-before-it-was-seen
+title: A namespace lacks its root certificate if that is deleted or changed before its publisher has seen it
+reference: unreported; the next resync of namespaces repairs it, after hours
+affects: Kubernetes 1.36.3
+evidence: source
+suites: [control-plane, scheduler, network]
+properties: [workloads/lifecycle/namespaces-have-their-contents]
+scenario: scenarios/control-plane/root-certificate-deleted-during-a-relist.yaml
+# A relist reports nothing of an object that came and went, and a changed one as added, which NewPublisher ignores.
+edits:
+  - file: models/controllers/namespace-contents/index.ts
+    find: |2
+          return isDone ? DONE : retry(errorOf(response));
+    replace: |2
+          return isDone ? { kind: "after", us: 500_000 } : retry(errorOf(response));
