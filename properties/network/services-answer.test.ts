@@ -48,9 +48,11 @@ describe("a service with a ready endpoint", () => {
     expect(drill(...old, anew).put(headless).pending).toMatch(/request 5 of web was answered by pod gone/);
   });
 
-  test("holds if an endpoint has no route", () => {
+  test("exempts a service whose endpoint has no route", () => {
     expect(drill().put(node("node-1", "10.0.7.0/24")).pending).toBeNull();
     expect(drill().remove(node("node-1")).pending).toBeNull();
+    expect(drill().remove(node("node-1")).exemptions).toHaveLength(1);
+    expect(drill().exemptions).toEqual([]);
   });
 
   test("holds if the load balancer does not allow all sources", () => {

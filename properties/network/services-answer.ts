@@ -1,4 +1,4 @@
-import type { Service } from "../../models/machinery/kinds/index.ts";
+import type { Endpoint, Service } from "../../models/machinery/kinds/index.ts";
 import type { TrafficClientState, TrafficPlan, TrafficResult } from "../../models/network/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
@@ -27,6 +27,15 @@ export const servicesAnswer: ClusterProperty = {
         }
         return null;
       },
+      exemptions() {
+        const plans = context.processes.flatMap(({ state }) =>
+          state?.kind === "trafficClient" ? state.config.plans : [],
+        );
+        const services = new Set(plans.flatMap((plan) => serviceOfPlan(slices.ledger, plan) ?? []));
+        return [...services]
+          .filter((service) => !isAllRouted(slices, service))
+          .map((service) => ({ object: `Service ${service}`, reason: "no route leads to an endpoint" }));
+      },
     });
   },
 };
@@ -36,12 +45,19 @@ function hasProxies({ processes }: ClusterContext, { config }: TrafficClientStat
   return config.networks.every((proxy) => processes.some(({ id, status }) => id === proxy.id && status === "up"));
 }
 
+function isReady({ conditions }: Endpoint): boolean {
+  return conditions?.ready !== false;
+}
+
+function isAllRouted(slices: SliceLedger, service: string): boolean {
+  return slices.endpointsOf(service).every((endpoint) => !isReady(endpoint) || isRouted(slices.ledger, endpoint));
+}
+
 function whyNot(slices: SliceLedger, { results }: TrafficClientState, plan: TrafficPlan): string | null {
   const service = serviceOfPlan(slices.ledger, plan);
   if (service === null || plan.times > 0) return null;
   const endpoints = slices.endpointsOf(service);
-  const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false);
-  const isReachable = ready.length > 0 && ready.every((endpoint) => isRouted(slices.ledger, endpoint));
+  const isReachable = endpoints.some(isReady) && isAllRouted(slices, service);
   const { ledger } = slices;
   if (!isReachable || isLocalOnly(ledger, service, plan) || isGuarded(ledger, service, plan)) return null;
   const last = results.filter((result) => result.plan === plan.name).slice(-ANSWERS);
