@@ -37,12 +37,14 @@ const start = process.cpuUsage();
 process.on("message", (seconds) => {
   while (totals.seconds < Number(seconds)) {
     completed.clear();
-    const { verdict, events, struck } = runScenario(counting, scenarioOf(suite, plan, totals.runs++));
+    const scenario = scenarioOf(suite, plan, totals.runs++);
+    const { verdict, events, struck } = runScenario(counting, scenario);
     const { user, system } = process.cpuUsage(start);
     totals.seconds = (user + system) / 1e6;
     totals.events += events;
     if (verdict.kind === "unknown") continue;
-    totals.operations += completed.size;
+    // Dry runs cost next to nothing, and would inflate the count.
+    totals.operations += [...completed].filter((id) => !scenario.workload[Number(id.slice(2))].dryRun).length;
     for (const count of Object.values(struck)) totals.faults += count;
   }
   process.send?.(totals);
