@@ -88,7 +88,7 @@ describe("a generated scenario", () => {
         if (kind === "StatefulSet") wants(metadata.name, spec.replicas);
       for (const one of workload as unknown as Loose[]) {
         if (one.kind === "scale" && one.resource === "statefulsets") wants(one.name, one.replicas);
-        for (const { kind, metadata, spec } of (one.objects ?? []) as Loose[])
+        for (const { kind, metadata, spec } of objectsStoredBy(one) as Loose[])
           if (kind === "StatefulSet") wants(metadata.name, spec.replicas);
       }
       for (const [name, replicas] of wanted) {
