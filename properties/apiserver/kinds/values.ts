@@ -31,14 +31,14 @@ export const long = (length: number): string => "a".repeat(length);
 export const isDnsLabel = (value: string): boolean => value.length <= 63 && LABEL.test(value);
 export const isSubdomain = (value: string): boolean =>
   value.length <= 253 && value.split(".").every((part) => LABEL.test(part));
-export const isLabelValue = (value: string): boolean => value === "" || (value.length <= 63 && WORD.test(value));
+const isLabelValue = (value: string): boolean => value === "" || (value.length <= 63 && WORD.test(value));
 
 export function isQualified(value: string): boolean {
   const [name = "", prefix, more] = value.split("/").reverse();
   return name !== "" && isLabelValue(name) && more === undefined && (prefix === undefined || isSubdomain(prefix));
 }
 
-export function isPortName(value: string): boolean {
+function isPortName(value: string): boolean {
   return value.length <= 15 && LABEL.test(value) && /[a-z]/.test(value) && !value.includes("--");
 }
 
@@ -68,7 +68,7 @@ export const configKey: Shape = text(
   rule("must be a file name", (key) => /^[-\w.]{1,253}$/.test(key) && key !== "." && !key.startsWith(".."), "a/b"),
 );
 export const protocol: Shape = oneOf("TCP", "UDP", "SCTP");
-export const labels: Shape = map(qualifiedName, labelValue);
+const labels: Shape = map(qualifiedName, labelValue);
 export const someLabels: Shape = briefly(labels, { "a b": "c" });
 
 export const portOrName: Shape = {
