@@ -21,3 +21,4 @@ expect:
   verdict: violated
   property: workloads/daemonsets-converge
   finding: daemonset-ignores-a-deleted-node
+  excused: true

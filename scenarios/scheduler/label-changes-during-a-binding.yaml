@@ -32,3 +32,4 @@ expect:
   verdict: violated
   finding: assumed-pod-turns-out-otherwise
   property: scheduler/waiting-pods-fit-nowhere
+  reached: [scheduler/sometimes/refused-for-anti-affinity]
