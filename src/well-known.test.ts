@@ -10,7 +10,10 @@ const KEY =
 
 /** Texts that look like a key, and why they may stay. */
 const EXCEPTIONS: readonly { readonly reason: string; readonly file?: RegExp; readonly line?: RegExp }[] = [
-  { reason: "types of Secrets, which only their validation names", file: /apiserver\/kinds\/configuration\.ts$/ },
+  {
+    reason: "types of Secrets, which only their validation names",
+    file: /^(models\/apiserver\/kinds\/configuration|properties\/apiserver\/kinds\/core)\.ts$/,
+  },
   { reason: "names of volume plugins", file: /csi-migration\.ts$/, line: /plugin: "/ },
   { reason: "the domain of native resources", file: /resource-names\.ts$/, line: /"kubernetes\.io\/"/ },
   { reason: "a path in containers", line: /\/var\/run\/secrets\// },

@@ -1,4 +1,5 @@
 /** How a pod selects its node (kubernetes pkg/apis/core/validation: ValidateTolerations, validateAffinity). */
+import { NOT_READY_TAINT } from "../../../models/machinery/well-known.ts";
 import { briefly, list, object, required, rule, type Shape, type Value, withRules } from "./shape.ts";
 import {
   between,
@@ -41,7 +42,7 @@ const toleration = object(
     "must be for NoExecute if it has a duration",
     (one) => one.tolerationSeconds === undefined || one.effect === "NoExecute",
     { effect: "NoExecute", tolerationSeconds: 1 },
-    ...["NoExecute", "NoSchedule"].map((effect) => ({ key: "node.kubernetes.io/not-ready", effect })),
+    ...["NoExecute", "NoSchedule"].map((effect) => ({ key: NOT_READY_TAINT, effect })),
   ),
 );
 
