@@ -56,6 +56,8 @@ export interface AdmissionContext {
   readonly user: UserName;
   get(resource: ResourceName, namespace: string, name: string): KubeObject | null;
   list(resource: ResourceName, namespace: string): readonly KubeObject[];
+  /** Gives the client a warning with its answer. Left out: no client waits for one. */
+  warn?(text: string): void;
 }
 
 /**

@@ -324,6 +324,8 @@ export interface Flight {
   readonly conflicts: number;
   /** What admission webhooks have answered. */
   readonly reviews?: readonly Review[];
+  /** The warnings that the client gets with its answer, even with a refusal. */
+  readonly warnings?: readonly string[];
 }
 
 /** A call to the store. */

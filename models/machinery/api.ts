@@ -200,7 +200,7 @@ export type ApiResponse =
       /** How many objects follow on later pages; -1: unknown. */
       readonly remainingItemCount: number;
     }
-  | { readonly kind: "status"; readonly status: Status };
+  | { readonly kind: "status"; readonly status: Status; readonly warnings?: readonly string[] };
 
 export interface WatchEvent {
   readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";

@@ -9,11 +9,13 @@ import { note } from "../notes.ts";
 import type { AdmissionContext, FieldError } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
+import { warn } from "../warnings.ts";
 
 /** What admission sees: the caches, and the namespace that the store was asked for. */
 export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
   return {
     user: flight.user,
+    warn: (text) => warn(flight, text),
     get(resource, namespace, name) {
       const { live } = flight;
       if (resource === "namespaces" && live?.kind === "Namespace" && live.metadata.name === name) return live;
