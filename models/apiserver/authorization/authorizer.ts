@@ -1,0 +1,127 @@
+/** Decides by roles and their bindings (kubernetes plugin/pkg/auth/authorizer/rbac, pkg/registry/rbac/validation). */
+import type { ResourceName, Status } from "../../machinery/api.ts";
+import type { KubeObject } from "../../machinery/kinds/index.ts";
+import {
+  CLUSTER_ROLE_BINDINGS,
+  CLUSTER_ROLES,
+  type PolicyRule,
+  RBAC_GROUP,
+  ROLE_BINDINGS,
+  ROLES,
+  type Role,
+  type RoleBinding,
+  type RoleRef,
+  type Subject,
+} from "../../machinery/rbac.ts";
+import { failure } from "../../machinery/status.ts";
+import { accountUserName, MASTERS_GROUP, NODES_GROUP, type UserInfo } from "../../machinery/users.ts";
+import { type Access, ruleAllows } from "./rules.ts";
+
+/** The objects of a cluster. An `AdmissionContext` is one. */
+export interface ObjectReader {
+  get(resource: ResourceName, namespace: string, name: string): KubeObject | null;
+  /** An empty namespace stands for all. */
+  list(resource: ResourceName, namespace: string): readonly KubeObject[];
+}
+
+export interface Decision {
+  readonly allowed: boolean;
+  /** The binding that allows it, or the roles that are missing. May be empty. */
+  readonly reason: string;
+}
+
+/** Whether a user may do something. */
+export function decideAccess(objects: ObjectReader, user: UserInfo, access: Access): Decision {
+  if (user.groups.includes(MASTERS_GROUP)) return { allowed: true, reason: "" };
+  const allows = (rule: PolicyRule) => ruleAllows(rule, access);
+  if (nodeRules(objects, user).some(allows)) return { allowed: true, reason: "" };
+  const grants = grantsOf(objects, user, "path" in access ? "" : (access.namespace ?? ""));
+  const grant = grants.find(({ rules }) => rules?.some(allows));
+  if (grant !== undefined) return { allowed: true, reason: `RBAC: allowed by ${describeGrant(grant)}` };
+  const errors = errorsOf(grants);
+  return { allowed: false, reason: errors === "" ? "" : `RBAC: ${errors}` };
+}
+
+/** The rules that a user holds in a namespace or, if that is empty, in the whole cluster. `errors` names missing roles. */
+export function rulesOf(
+  objects: ObjectReader,
+  user: UserInfo,
+  namespace: string,
+): { readonly rules: readonly PolicyRule[]; readonly errors: string } {
+  const grants = grantsOf(objects, user, namespace);
+  return { rules: grants.flatMap(({ rules }) => rules ?? []), errors: errorsOf(grants) };
+}
+
+/** The rules of the role that a binding names. Null: there is no such role. */
+export function rulesOfRole(objects: ObjectReader, ref: RoleRef, namespace: string): readonly PolicyRule[] | null {
+  const role = ref.kind === "Role" ? objects.get(ROLES, namespace, ref.name) : objects.get(CLUSTER_ROLES, "", ref.name);
+  return role === null ? null : ((role as Role).rules ?? []);
+}
+
+/** A kubelet has the rules of `system:node` for all objects. The real node authoriser limits them to those of its pods. */
+function nodeRules(objects: ObjectReader, { username, groups }: UserInfo): readonly PolicyRule[] {
+  if (!username.startsWith("system:node:") || !groups.includes(NODES_GROUP)) return [];
+  return rulesOfRole(objects, { kind: "ClusterRole", name: "system:node" }, "") ?? [];
+}
+
+/** A binding that applies to a user. */
+interface Grant {
+  readonly binding: RoleBinding;
+  readonly subject: Subject;
+  /** Null: its role does not exist. */
+  readonly rules: readonly PolicyRule[] | null;
+}
+
+function grantsOf(objects: ObjectReader, user: UserInfo, namespace: string): readonly Grant[] {
+  const local = namespace === "" ? [] : objects.list(ROLE_BINDINGS, namespace);
+  const grants: Grant[] = [];
+  for (const binding of [...objects.list(CLUSTER_ROLE_BINDINGS, ""), ...local] as readonly RoleBinding[]) {
+    const home = binding.metadata.namespace ?? "";
+    const subject = binding.subjects?.find((one) => isSubject(user, one, home));
+    if (subject !== undefined) grants.push({ binding, subject, rules: rulesOfRole(objects, binding.roleRef, home) });
+  }
+  return grants;
+}
+
+/** A service account without a namespace is one of the binding's namespace. */
+function isSubject({ username, groups }: UserInfo, { kind, name, namespace }: Subject, home: string): boolean {
+  if (kind === "User") return name === username;
+  if (kind === "Group") return groups.includes(name);
+  return kind === "ServiceAccount" && accountUserName({ namespace: namespace || home, name }) === username;
+}
+
+function describeGrant({ binding: { metadata, roleRef }, subject }: Grant): string {
+  const { name, namespace = "" } = metadata;
+  const binding =
+    namespace === "" ? `ClusterRoleBinding ${quote(name)}` : `RoleBinding ${quote(`${name}/${namespace}`)}`;
+  const who = subject.kind === "ServiceAccount" ? `${subject.name}/${subject.namespace || namespace}` : subject.name;
+  return `${binding} of ${roleRef.kind} ${quote(roleRef.name)} to ${subject.kind} ${quote(who)}`;
+}
+
+function errorsOf(grants: readonly Grant[]): string {
+  const missing = grants
+    .filter(({ rules }) => rules === null)
+    .map(({ binding: { roleRef } }) => `${roleRef.kind.toLowerCase()}.${RBAC_GROUP} ${quote(roleRef.name)} not found`);
+  const errors = [...new Set(missing)];
+  return errors.length > 1 ? `[${errors.join(", ")}]` : (errors[0] ?? "");
+}
+
+/** The answer 403 to a user who may not do this, or null (apiserver endpoints/handlers/responsewriters/errors.go). */
+export function accessRefusal(objects: ObjectReader, user: UserInfo, access: Access): Status | null {
+  const { allowed, reason } = decideAccess(objects, user, access);
+  if (allowed) return null;
+  const cannot = `User ${quote(user.username)} cannot ${access.verb}`;
+  const why = reason === "" ? "" : `: ${reason}`;
+  if ("path" in access) return failure("Forbidden", 403, `forbidden: ${cannot} path ${quote(access.path)}${why}`, {});
+  const { group, resource, subresource = "", namespace = "", name = "" } = access;
+  const kind = group === "" ? resource : `${resource}.${group}`;
+  const part = subresource === "" ? resource : `${resource}/${subresource}`;
+  const scope = namespace === "" ? "at the cluster scope" : `in the namespace ${quote(namespace)}`;
+  const what = name === "" ? kind : `${kind} ${quote(name)}`;
+  const message = `${what} is forbidden: ${cannot} resource ${quote(part)} in API group ${quote(group)} ${scope}${why}`;
+  return failure("Forbidden", 403, message, { name, kind });
+}
+
+function quote(text: string): string {
+  return JSON.stringify(text);
+}
