@@ -8,6 +8,7 @@ import type { KeyValue } from "../store/types.ts";
 import { DEFINITIONS } from "./kinds/index.ts";
 import type { AdmissionPlugin, Authorize, Strategy } from "./strategy.ts";
 import type { ApiServerState, ApiServerTypes, Cache, Flight, Reflector } from "./types.ts";
+import { withWarnings } from "./warnings.ts";
 
 /** What a server knows of kinds, admission and storage. It is an argument, so that tests can use simpler rules. */
 export interface ApiRules {
@@ -136,13 +137,14 @@ export class ServerTurn extends Turn<ApiServerTypes> {
   }
 
   /** Ends a request and answers its client. Does nothing if the request has already ended. */
-  finish({ id, client, request }: Flight, response: ApiResponse): void {
+  finish(flight: Flight, response: ApiResponse): void {
+    const { id, client, request } = flight;
     const { state } = this;
     const flights = mapDelete(state.flights, id);
     if (flights === state.flights) return;
     state.flights = flights;
     if (isWriting(request.verb)) state.writesInFlight--;
-    if (client !== "") this.send(client, { kind: "apiAnswer", id, response });
+    if (client !== "") this.send(client, { kind: "apiAnswer", id, response: withWarnings(flight, response) });
   }
 
   refuse(flight: Flight, status: Status): void {
@@ -214,6 +216,7 @@ function copyOfFlight(flight: Flight): FlightDraft {
   };
   // Most requests have none.
   if (flight.reviews !== undefined) copy.reviews = flight.reviews;
+  if (flight.warnings !== undefined) copy.warnings = flight.warnings;
   return copy;
 }
 

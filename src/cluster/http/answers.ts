@@ -34,7 +34,7 @@ export interface ApiWatch {
  */
 export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Micros): HttpResponse {
   const { request, resource, form } = asked;
-  const more = response.kind === "object" ? response.warnings : [];
+  const more = response.kind === "list" ? [] : (response.warnings ?? []);
   const warnings = [...asked.warnings, ...more].map((text) => `299 - ${JSON.stringify(text)}`);
   const headers = warnings.length === 0 ? {} : { warning: warnings.join(", ") };
   switch (response.kind) {

@@ -1,0 +1,27 @@
+/** Go's regular expressions (RE2), which patterns of schemas and rules in CEL use. They match in linear time. */
+import { RE2JS, RE2JSSyntaxException } from "re2js";
+
+/** Rules may build their patterns from objects, so the memo has a limit. */
+const COMPILED_MAX = 2000;
+
+const compiled = new Map<string, RE2JS | string>();
+
+/** The compiled pattern, or Go's error message. `test` finds it anywhere in a text, as Go's MatchString does. */
+export function compileRe2(pattern: string): RE2JS | string {
+  let known = compiled.get(pattern);
+  if (known === undefined) {
+    known = compile(pattern);
+    if (compiled.size >= COMPILED_MAX) compiled.clear();
+    compiled.set(pattern, known);
+  }
+  return known;
+}
+
+function compile(pattern: string): RE2JS | string {
+  try {
+    return RE2JS.compile(pattern);
+  } catch (error) {
+    if (error instanceof RE2JSSyntaxException) return error.message;
+    throw error;
+  }
+}
