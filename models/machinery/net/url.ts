@@ -62,7 +62,11 @@ function parse(text: string, isOfRequest: boolean): Url | string {
   const at = authority.lastIndexOf("@");
   const host = authority.slice(at + 1);
   const user = at < 0 ? null : authority.slice(0, at);
-  return hostFlaw(host) ?? userFlaw(user ?? "") ?? escapeFlaw(path) ?? { ...NOTHING, scheme, user, host, path, query };
+  return (
+    hostFlaw(scheme, host) ??
+    userFlaw(user ?? "") ??
+    escapeFlaw(path) ?? { ...NOTHING, scheme, user, host, path, query }
+  );
 }
 
 function escapeFlaw(text: string): string | null {
@@ -74,10 +78,11 @@ function userFlaw(user: string): string | null {
   return /^[\w\-.:~!$&'()*+,;=%@]*$/.test(user) ? escapeFlaw(user) : "net/url: invalid userinfo";
 }
 
-function hostFlaw(host: string): string | null {
+function hostFlaw(scheme: string, host: string): string | null {
   const isLiteral = host.startsWith("[");
   if (host.lastIndexOf("[") > 0) return "invalid IP-literal";
-  const end = isLiteral ? host.lastIndexOf("]") + 1 : host.lastIndexOf(":");
+  const colon = scheme === "http" || scheme === "https" ? host.indexOf(":") : host.lastIndexOf(":");
+  const end = isLiteral ? host.lastIndexOf("]") + 1 : colon;
   if (isLiteral && end === 0) return "missing ']' in host";
   const port = end < 0 ? "" : host.slice(end);
   if (!/^(:\d*)?$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;

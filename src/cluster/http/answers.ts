@@ -35,8 +35,7 @@ export interface ApiWatch {
 export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Micros): HttpResponse {
   const { request, resource, form } = asked;
   const more = response.kind === "list" ? [] : (response.warnings ?? []);
-  const warnings = [...asked.warnings, ...more].map((text) => `299 - ${JSON.stringify(text)}`);
-  const headers = warnings.length === 0 ? {} : { warning: warnings.join(", ") };
+  const headers = warningHeader(resource, [...asked.warnings, ...more]);
   switch (response.kind) {
     case "status": {
       const answer = toStatusResponse(response.status, resource);
@@ -51,8 +50,13 @@ export function toHttpResponse(asked: ApiCall, response: ApiResponse, wallUs: Mi
     }
     case "list":
       if (form.kind === "usage") return metricsResponse(response, form, wallUs);
-      return jsonResponse(200, listOf(asked, response, wallUs));
+      return jsonResponse(200, listOf(asked, response, wallUs), headers);
   }
+}
+
+function warningHeader({ defined }: ServedResource, others: readonly string[]): HttpResponse["headers"] {
+  const texts = defined?.deprecation === undefined ? others : [defined.deprecation, ...others];
+  return texts.length === 0 ? {} : { warning: texts.map((text) => `299 - ${JSON.stringify(text)}`).join(", ") };
 }
 
 type List = Extract<ApiResponse, { readonly kind: "list" }>;
@@ -105,6 +109,11 @@ function inForm(
 
 /** The beginning of the answer to a watch. Its body is a stream of {@link watchLines}. */
 export const WATCH_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
+
+/** The same, with the warning that the version of the watch is deprecated. */
+export function watchHeaders({ resource }: ApiWatch): HttpResponse["headers"] {
+  return { ...WATCH_HEADERS, ...warningHeader(resource, []) };
+}
 
 /**
  * Events of a watch as lines of its answer.

@@ -32,6 +32,11 @@ export function storedVersion(resource: Versioned): string {
 
 type Versioned = ResourceInfo & { readonly defined?: { readonly storedVersion: string } };
 
+/** What a request says of its version: the API server itself converts custom resources, and knows their definitions. */
+export function versionOfRequest({ apiVersion, defined }: Versioned): { readonly apiVersion?: string } {
+  return defined !== undefined || apiVersion === "apiextensions.k8s.io/v1" ? { apiVersion } : {};
+}
+
 /** An object, or a patch of one, in the version that the API server has. */
 export function toStoredVersion<T>(resource: Versioned, object: T): T {
   const stored = storedVersion(resource);

@@ -69,7 +69,13 @@ export interface Definition extends KubeObject {
   };
 }
 
-/** The version in which objects are stored, and by whose schema they are checked. */
+/** The version of an object such as `example.com/v2`, or the stored one if the definition does not have that. */
+export function versionOf(definition: Definition, apiVersion = ""): DefinedVersion | undefined {
+  const name = apiVersion.slice(apiVersion.indexOf("/") + 1);
+  return definition.spec.versions?.find((version) => version.name === name) ?? storedVersionOf(definition);
+}
+
+/** The version in which objects are stored. */
 export function storedVersionOf({ spec }: Definition): DefinedVersion | undefined {
   const versions = spec.versions ?? [];
   return versions.find(({ storage }) => storage === true) ?? versions[0];

@@ -40,7 +40,7 @@ function rulesOf(definition: Definition): Rules {
  * The strategy of a custom resource that is defined: it has the defaults of its schema, loses fields that the schema does not name, and is
  * checked (apiextensions-apiserver pkg/registry/customresource). Rules in CEL are not checked.
  */
-export function definedStrategy(resource: ResourceInfo, definition: KubeObject): Strategy {
+export function definedStrategy(resource: ResourceInfo, definition: KubeObject, _apiVersion?: string): Strategy {
   const { schema, type, hasStatus, scale, namespaced } = rulesOf(definition as Definition);
   const plain = customStrategy({ ...resource, hasStatus, namespaced });
   const own = { ...plain, type, scale };

@@ -44,6 +44,8 @@ export interface CustomDefinition {
   /** Changes with the definition. */
   readonly revision: string;
   readonly schema: JsonSchema | undefined;
+  /** The warning that each request gets, if the version is deprecated. */
+  readonly deprecation?: string;
 }
 
 const ALL_VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
@@ -129,6 +131,8 @@ interface DefinedVersion {
   readonly name: string;
   readonly served?: boolean;
   readonly storage?: boolean;
+  readonly deprecated?: boolean;
+  readonly deprecationWarning?: string;
   readonly schema?: { readonly openAPIV3Schema?: JsonSchema };
   readonly subresources?: { readonly status?: object; readonly scale?: object };
 }
@@ -156,35 +160,41 @@ function definedBy(definition: Definition): readonly ServedResource[] {
   const stored = versions.find(({ storage }) => storage === true) ?? versions[0];
   const { plural = "", kind = "", singular = kind.toLowerCase(), shortNames = [], categories = [] } = names;
   const served = versions.filter((version) => version.served !== false);
-  return served.toSorted(compareVersions).map(({ name, schema, subresources }) => {
-    const written = ["get", "patch", "update"];
-    const own = { group, version: name, kind };
-    const scale = { group: "autoscaling", version: "v1", kind: "Scale" };
-    return {
-      ...resourceNamed(`${plural}.${group}`),
-      kind,
-      apiVersion: `${group}/${name}`,
-      namespaced: scope !== "Cluster",
-      hasStatus: subresources?.status !== undefined,
-      version: name,
-      plural,
-      singular,
-      verbs: CUSTOM_VERBS,
-      shortNames,
-      categories,
-      subresources: [
-        ...(subresources?.status === undefined ? [] : [{ name: "status", kind: own, verbs: written }]),
-        ...(subresources?.scale === undefined ? [] : [{ name: "scale", kind: scale, verbs: written }]),
-      ],
-      defined: {
-        listKind: names.listKind ?? `${kind}List`,
-        definition,
-        storedVersion: `${group}/${stored?.name}`,
-        revision: `${metadata.uid}/${metadata.resourceVersion}`,
-        schema: schema?.openAPIV3Schema,
-      },
-    };
-  });
+  return served
+    .toSorted(compareVersions)
+    .map(({ name, schema, subresources, deprecated, deprecationWarning }, i, all) => {
+      const better = all.slice(0, i).find((version) => version.deprecated !== true);
+      const advice = better === undefined ? "" : `; use ${group}/${better.name} ${kind}`;
+      const deprecation = deprecationWarning ?? `${group}/${name} ${kind} is deprecated${advice}`;
+      const written = ["get", "patch", "update"];
+      const own = { group, version: name, kind };
+      const scale = { group: "autoscaling", version: "v1", kind: "Scale" };
+      return {
+        ...resourceNamed(`${plural}.${group}`),
+        kind,
+        apiVersion: `${group}/${name}`,
+        namespaced: scope !== "Cluster",
+        hasStatus: subresources?.status !== undefined,
+        version: name,
+        plural,
+        singular,
+        verbs: CUSTOM_VERBS,
+        shortNames,
+        categories,
+        subresources: [
+          ...(subresources?.status === undefined ? [] : [{ name: "status", kind: own, verbs: written }]),
+          ...(subresources?.scale === undefined ? [] : [{ name: "scale", kind: scale, verbs: written }]),
+        ],
+        defined: {
+          listKind: names.listKind ?? `${kind}List`,
+          definition,
+          storedVersion: `${group}/${stored?.name}`,
+          revision: `${metadata.uid}/${metadata.resourceVersion}`,
+          schema: schema?.openAPIV3Schema,
+          ...(deprecated === true ? { deprecation } : {}),
+        },
+      };
+    });
 }
 
 /** A custom resource that nobody has defined, by one of its objects. */

@@ -1,0 +1,35 @@
+import type { ProcessId, RequestId } from "../kernel/index.ts";
+import type { ApiRequest, ApiResponse, WatchEvent, WatchId } from "../machinery/api.ts";
+import type { KubeObject } from "../machinery/kinds/index.ts";
+import type { StoreResponse } from "../store/types.ts";
+
+/** An event that a watch gets once its objects are converted. */
+export interface PendingEvent extends WatchEvent {
+  /** The object before a change, if the field selector can be checked only in the version of the watch. */
+  readonly old?: KubeObject;
+}
+
+/** Something that waits for the answer of a conversion webhook. */
+export type Conversion = {
+  /** The definition that the server had when it called the webhook. */
+  readonly definition: KubeObject;
+  readonly apiVersion: string;
+  readonly objects: readonly KubeObject[];
+} & (
+  | {
+      readonly kind: "answer";
+      readonly client: ProcessId;
+      readonly id: RequestId;
+      readonly request: ApiRequest;
+      readonly response: ApiResponse;
+    }
+  /** `later`: the events that have come since the call. */
+  | {
+      readonly kind: "events";
+      readonly watchId: WatchId;
+      readonly events: readonly PendingEvent[];
+      readonly later: readonly PendingEvent[];
+    }
+  /** The objects of a collection, some of which are to be deleted. */
+  | { readonly kind: "collection"; readonly id: RequestId; readonly response: StoreResponse }
+);
