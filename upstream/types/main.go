@@ -193,9 +193,21 @@ func (w *writer) visit(t reflect.Type) {
 		if one.requires(name) {
 			required = "!"
 		}
-		fields = append(fields, number+name+required+" "+w.fieldType(field, property, t)+defaultOf(property))
+		fields = append(fields, number+name+required+omission(field)+" "+w.fieldType(field, property, t)+defaultOf(property))
 	}
 	w.lines[section(t)] = append(w.lines[section(t)], t.Name()+marks+": "+strings.Join(fields, ", "))
+}
+
+// When Go leaves a field out of JSON: "+" never, "*" if it is its type's zero value (omitzero), else if it is empty (omitempty).
+func omission(field reflect.StructField) string {
+	tag := field.Tag.Get("json")
+	switch {
+	case strings.Contains(tag, ",omitzero"):
+		return "*"
+	case strings.Contains(tag, ",omitempty"):
+		return ""
+	}
+	return "+"
 }
 
 func hasTypeMeta(t reflect.Type) bool {

@@ -7,8 +7,9 @@ import { GROUPS } from "./groups.generated.ts";
  * The built-in types of the API: names, types and protobuf numbers of all fields, and how their values are merged.
  *
  * The tables in `core.ts` and `groups.ts` have one struct a line: `Name marks: field, field`. A field is
- * `number:name! type?~strategy/key=default`. The number is left out if it follows the one before, `!` is a required field, `?` a
- * pointer in Go, and the patch strategy is left out if it follows from the type. `...Name` stands for the fields of another struct. `[]T` is a list
+ * `number:name! type?~strategy/key=default`. The number is left out if it follows the one before, `!` is a required field, `+` after
+ * the name one that JSON always has, `*` one with `omitzero`, `?` a pointer in Go,
+ * and the patch strategy is left out if it follows from the type. `...Name` stands for the fields of another struct. `[]T` is a list
  * that is replaced as a whole, `[=]T` a set, `[a+b]T` a list whose elements have the keys a and b; `map[]T` a map, and `map[=]T` one that
  * is replaced as a whole.
  */
@@ -25,6 +26,8 @@ export interface Field {
   readonly isRequired: boolean;
   /** Whether Go tells a value that is missing from one that is empty. */
   readonly isPointer: boolean;
+  /** When Go leaves it out of JSON, if not when it is empty (`omitempty`): never, or as a zero value (`omitzero`). */
+  readonly omitted?: "never" | "zero";
   readonly default: string | number | undefined;
   readonly patch: Patch;
 }
@@ -154,7 +157,7 @@ const RELIED_ON: readonly string[] = ["spec", "template", "jobTemplate"];
 const BARE: readonly string[] = ["Namespace", "Node", "ResourceQuota", "LimitRange", "Lease"];
 
 const FIELD =
-  /^(?:(\d+):)?(?:\.\.\.([\w.]+)|(\S+?)(!?) ((?:map\[=?\]|\[[^\]]*\])*)([\w.]+)(\??)(?:~([^=]*))?(?:=(.*))?)$/;
+  /^(?:(\d+):)?(?:\.\.\.([\w.]+)|(\S+?)(!?)([+*]?) ((?:map\[=?\]|\[[^\]]*\])*)([\w.]+)(\??)(?:~([^=]*))?(?:=(.*))?)$/;
 
 function keyOf(name: string, section: Section): string {
   return name.includes(".") ? name : `${section.name}.${name}`;
@@ -165,7 +168,7 @@ function plainField(name: string): Field {
 }
 
 function fieldOf(parts: readonly (string | undefined)[], section: Section): Field {
-  const [name = "", required, wrappers = "", inner = "", pointer, patch, preset] = parts;
+  const [name = "", required, omission, wrappers = "", inner = "", pointer, patch, preset] = parts;
   let type: FieldType = basic(inner) ?? { kind: "struct", of: structNamed(keyOf(inner, section)) };
   for (const wrapper of (wrappers.match(/map\[=?\]|\[[^\]]*\]/g) ?? []).toReversed()) type = wrapped(wrapper, type);
   return {
@@ -173,6 +176,7 @@ function fieldOf(parts: readonly (string | undefined)[], section: Section): Fiel
     type,
     isRequired: required === "!",
     isPointer: pointer === "?",
+    ...(omission === "" ? {} : { omitted: omission === "+" ? "never" : "zero" }),
     default: preset === undefined || !/^\d+$/.test(preset) ? preset : Number(preset),
     patch: patch === undefined ? usualPatch(type) : patchOf(patch),
   };
