@@ -1,5 +1,5 @@
 import type { ApiRequest, ResourceName, Status, UserName } from "../machinery/api.ts";
-import type { KubeObject } from "../machinery/kinds/index.ts";
+import type { KubeObject, Time } from "../machinery/kinds/index.ts";
 import type { ResourceInfo } from "../machinery/resources.ts";
 import type { FieldType } from "../machinery/types/index.ts";
 import type { ScalePaths } from "./kinds/custom/schema.ts";
@@ -38,6 +38,18 @@ export interface Strategy {
   /** Restores the fields that an update of the status cannot change, such as the spec. */
   prepareForStatusUpdate(object: KubeObject, old: KubeObject): KubeObject;
   validateStatusUpdate(object: KubeObject, old: KubeObject): readonly FieldError[];
+  /** The rules of a further subresource that writes the whole object, such as `resize`, or undefined. */
+  subresource?(name: string): SubresourceStrategy | undefined;
+  /** Whether an update creates the object if there is none (AllowCreateOnUpdate). */
+  readonly createsOnUpdate?: boolean;
+  /**
+   * Sets the times that the server adds to what a client from outside writes, after the preparation.
+   *
+   * @param old null: the object is created
+   */
+  stamp?(object: KubeObject, old: KubeObject | null, now: Time): KubeObject;
+  /** What the client is told about a valid object (WarningsOnCreate, WarningsOnUpdate). */
+  warnings?(object: KubeObject, old: KubeObject | null): readonly string[];
   /**
    * The grace period of a deletion in seconds (rest.RESTGracefulDeleteStrategy.CheckGracefulDelete). Null: objects of
    * this kind have none, and are deleted at once. `requested` null: the client does not ask for one.
@@ -49,6 +61,13 @@ export interface Strategy {
   unknownFields(object: KubeObject): readonly string[];
   /** The fields that field selectors can use: `metadata.name`, `spec.nodeName`, `status.phase`. */
   fields(object: KubeObject): Readonly<Record<string, string>>;
+}
+
+/** The rules of an update through a subresource. */
+export interface SubresourceStrategy {
+  /** Restores the fields that it cannot change. */
+  prepare(object: KubeObject, old: KubeObject): KubeObject;
+  validate(object: KubeObject, old: KubeObject): readonly FieldError[];
 }
 
 /** What admission sees of the cluster: the server's cache, which may be behind the store. */

@@ -63,6 +63,13 @@ export interface ApiServerConfig {
   readonly repairIntervalUs: Micros;
   /** The process that calls admission webhooks. Left out: none are called. */
   readonly webhooks?: ProcessId;
+  /** The default plugins that do not run: --disable-admission-plugins. Left out: only those of `ADMISSION` run. */
+  readonly disableAdmissionPlugins?: readonly string[];
+  /**
+   * Whether the server creates the built-in roles, the Service `kubernetes` and the like. `authority` is the cluster's
+   * certificate in PEM.
+   */
+  readonly defaultObjects?: { readonly authority: string };
 }
 
 // ---- The watch cache

@@ -16,10 +16,19 @@ export type NamespaceName = string;
 export type UserName = string;
 
 /**
- * Pods have `status`, `binding` and `eviction`, workloads `status` and `scale`, namespaces `finalize`. Empty: the
- * object itself.
+ * Pods have `status`, `binding`, `eviction`, `resize` and `ephemeralcontainers`, workloads `status` and `scale`,
+ * namespaces `finalize`, and certificate signing requests `approval`. Empty: the object itself.
  */
-export type Subresource = "" | "status" | "scale" | "binding" | "eviction" | "finalize";
+export type Subresource =
+  | ""
+  | "status"
+  | "scale"
+  | "binding"
+  | "eviction"
+  | "finalize"
+  | "approval"
+  | "resize"
+  | "ephemeralcontainers";
 
 /** Selects objects of a resource, as in a query: `app=a,tier!=b`, `spec.nodeName=node-1`. Empty: all objects. */
 export interface Selection {

@@ -1,7 +1,7 @@
 import { copyWith } from "../../kernel/index.ts";
 import { DEDUCED, structType } from "../../machinery/apply/index.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import type { KubeObject, UnstructuredObject } from "../../machinery/kinds/index.ts";
+import type { KubeObject, Time, UnstructuredObject } from "../../machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../machinery/resources.ts";
 import { structNamed, structOfKind } from "../../machinery/types/index.ts";
 import type { FieldError, Strategy } from "../strategy.ts";
@@ -31,11 +31,23 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   readonly update?: (object: O, old: O) => O;
   /** Checks the spec. The metadata is checked for every kind. */
   readonly validate?: (object: O, errors: Errors) => void;
+  /** Checks a new object, in addition to `validate`. */
+  readonly validateCreate?: (object: O, errors: Errors) => void;
   /** Checks a change, in addition to `validate`. */
   readonly validateUpdate?: (object: O, old: O, errors: Errors) => void;
   /** Restores further fields that an update of the status cannot change. The spec is always restored. */
   readonly updateStatus?: (object: O, old: O) => O;
   readonly validateStatus?: (object: O, old: O, errors: Errors) => void;
+  /** Further subresources that write the whole object, by their names. */
+  readonly subresources?: Readonly<Record<string, SubresourceRules<O>>>;
+  /** Whether an update creates the object if there is none [false]. */
+  readonly createsOnUpdate?: boolean;
+  /** Whether an update must have a resourceVersion, for a kind that is not in `resources.ts` [false]. */
+  readonly needsVersion?: boolean;
+  /** Sets times that a client has left out. `old` is null for a new object. */
+  readonly stamp?: (object: O, old: O | null, now: Time) => O;
+  /** What the client is told about a valid object. `old` is null for a new one. */
+  readonly warnings?: (object: O, old: O | null) => readonly string[];
   readonly gracePeriodSeconds?: (object: O, requested: number | null) => number | null;
   readonly defaultPropagation?: "Orphan" | "Background";
   /** The fields that field selectors can use, besides name and namespace. */
@@ -44,10 +56,17 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   readonly allFields?: (object: O) => Readonly<Record<string, string>>;
 }
 
+/** The rules of a subresource other than the status. */
+interface SubresourceRules<O extends KubeObject> {
+  /** Restores all fields that the subresource cannot change. The generation is counted afterwards. */
+  readonly update: (object: O, old: O) => O;
+  readonly validate: (object: O, old: O, errors: Errors) => void;
+}
+
 /** The strategy of a kind in the schema. */
 export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules: KindRules<O>): Strategy {
   const struct = structOfKind(resource.apiVersion, resource.kind)!;
-  const generation = rules.generation;
+  const generation = rules.generation as ((object: KubeObject, old: KubeObject) => boolean) | undefined;
   const name = rules.name ?? dnsSubdomain;
   const mistyped = (object: KubeObject, old: KubeObject | null) => typeErrorsOf(struct, object, old);
   return {
@@ -70,12 +89,13 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       const errors: FieldError[] = [];
       validateObjectMeta(object.metadata, resource.namespaced, name, errors);
       rules.validate?.(object as O, errors);
+      rules.validateCreate?.(object as O, errors);
       return errors;
     },
     prepareForUpdate(object, old) {
       const kept = keptMeta(withStatusOf(object, old, resource), old);
       const updated = rules.update === undefined ? kept : rules.update(kept as O, old as O);
-      return counted(updated, old, generation as ((object: KubeObject, old: KubeObject) => boolean) | undefined);
+      return counted(updated, old, generation);
     },
     validateUpdate(object, old) {
       const wrong = mistyped(object, old);
@@ -99,6 +119,24 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       rules.validateStatus?.(object as O, old as O, errors);
       return errors;
     },
+    subresource(part) {
+      const own = rules.subresources?.[part];
+      if (own === undefined) return undefined;
+      return {
+        prepare: (object, old) => counted(own.update(keptMeta(object, old) as O, old as O), old, generation),
+        validate(object, old) {
+          const wrong = mistyped(object, old);
+          if (wrong.length > 0) return wrong;
+          const errors: FieldError[] = [];
+          validateObjectMetaUpdate(object, old, errors);
+          own.validate(object as O, old as O, errors);
+          return errors;
+        },
+      };
+    },
+    createsOnUpdate: rules.createsOnUpdate === true,
+    stamp: (object, old, now) => rules.stamp?.(object as O, old as O | null, now) ?? object,
+    warnings: (object, old) => rules.warnings?.(object as O, old as O | null) ?? [],
     gracePeriodSeconds(object, requested) {
       return rules.gracePeriodSeconds === undefined ? null : rules.gracePeriodSeconds(object as O, requested);
     },

@@ -1,6 +1,7 @@
 import type { ResourceName } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
+import { structOfKind } from "../../machinery/types/index.ts";
 import type { Strategy } from "../strategy.ts";
 import { customStrategy, type KindRules, kindStrategy } from "./base.ts";
 import { PRIORITY_CLASS, STORAGE_CLASS } from "./classes.ts";
@@ -59,7 +60,10 @@ export const DEFINITIONS: ResourceName = "customresourcedefinitions.apiextension
 
 /** Kinds that no component of the simulation uses. */
 const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
-  other(DEFINITIONS, "apiextensions.k8s.io/v1", "CustomResourceDefinition", CUSTOM_RESOURCE_DEFINITION),
+  other(DEFINITIONS, "apiextensions.k8s.io/v1", "CustomResourceDefinition", {
+    ...CUSTOM_RESOURCE_DEFINITION,
+    needsVersion: true,
+  }),
   other("ingresses.networking.k8s.io", "networking.k8s.io/v1", "Ingress", INGRESS),
 ]);
 
@@ -69,7 +73,9 @@ function other<O extends KubeObject>(
   kind: string,
   rules: KindRules<O>,
 ): readonly [ResourceName, Strategy] {
-  return [name, kindStrategy({ ...resourceNamed(name), apiVersion, kind }, rules)];
+  const hasStatus = structOfKind(apiVersion, kind)!.fields.has("status");
+  const unconditionalUpdate = rules.needsVersion !== true;
+  return [name, kindStrategy({ ...resourceNamed(name), apiVersion, kind, hasStatus, unconditionalUpdate }, rules)];
 }
 
 function kind<O extends KubeObject>(name: ResourceName, rules: KindRules<O>): Strategy {

@@ -199,6 +199,11 @@ function prepared({ subresource }: Updating, strategy: Strategy, object: KubeObj
     case "finalize":
       return { object: kept, errors: [] };
     default: {
+      const own = subresource === "" ? undefined : strategy.subresource?.(subresource);
+      if (own !== undefined) {
+        const next = own.prepare(kept, old);
+        return { object: next, errors: own.validate(next, old) };
+      }
       const next = strategy.prepareForUpdate(kept, old);
       return { object: next, errors: strategy.validateUpdate(next, old) };
     }

@@ -1,0 +1,180 @@
+/** A cursor for the validation of kinds whose fields no model reads, and which therefore have no TypeScript type. */
+import { utf8Length } from "../../machinery/base64.ts";
+import { deepEqual } from "../../machinery/equality.ts";
+import {
+  duplicate,
+  type Errors,
+  forbidden,
+  IMMUTABLE,
+  invalid,
+  invalidAll,
+  notSupported,
+  required,
+  tooLong,
+  tooMany,
+} from "./fields.ts";
+import type { NameCheck } from "./meta.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * A value in a decoded object, with its path and the errors so far. As in Go, a missing value reads as the zero value
+ * of its type.
+ */
+export class Place {
+  readonly value: unknown;
+  readonly path: string;
+  readonly errors: Errors;
+
+  constructor(value: unknown, path: string, errors: Errors) {
+    this.value = value;
+    this.path = path;
+    this.errors = errors;
+  }
+
+  /** A field. `shown` is its name in messages. */
+  at(name: string, shown = name): Place {
+    const inner = (this.value as Fields | undefined)?.[name] ?? undefined;
+    return new Place(inner, this.path === "" ? shown : `${this.path}.${shown}`, this.errors);
+  }
+
+  /** The same value, whose errors are reported at another path. */
+  shownAt(path: string): Place {
+    return new Place(this.value, path, this.errors);
+  }
+
+  get isSet(): boolean {
+    return this.value !== undefined;
+  }
+
+  get text(): string {
+    return (this.value ?? "") as string;
+  }
+
+  get number(): number {
+    return (this.value ?? 0) as number;
+  }
+
+  get texts(): readonly string[] {
+    return (this.value ?? []) as readonly string[];
+  }
+
+  get items(): readonly Place[] {
+    return this.texts.map((item, index) => new Place(item, `${this.path}[${index}]`, this.errors));
+  }
+
+  get entries(): readonly (readonly [key: string, value: Place])[] {
+    const entries = Object.entries(this.value ?? {});
+    return entries.map(([key, value]) => [key, new Place(value, `${this.path}[${key}]`, this.errors)]);
+  }
+
+  /** Whether a text, list or map is missing or has nothing in it. */
+  get isEmpty(): boolean {
+    const { value = "" } = this;
+    return value === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
+  }
+
+  /** Those of these fields that are set. */
+  present(...names: readonly string[]): readonly string[] {
+    return names.filter((name) => this.at(name).isSet);
+  }
+
+  missing(detail = ""): void {
+    this.errors.push(required(this.path, detail));
+  }
+
+  invalid(detail: string, shown: unknown = this.value ?? ""): void {
+    this.errors.push(invalid(this.path, shown, detail));
+  }
+
+  forbid(detail: string): void {
+    this.errors.push(forbidden(this.path, detail));
+  }
+
+  /** A text, list or map must not be empty. Returns whether it is not. */
+  require(detail = ""): boolean {
+    if (this.isEmpty) this.missing(detail);
+    return !this.isEmpty;
+  }
+
+  /** Checks a text, even a missing one. Returns whether it is valid. */
+  check(check: NameCheck): boolean {
+    const messages = check(this.text);
+    invalidAll(this.errors, this.path, this.text, messages);
+    return messages.length === 0;
+  }
+
+  /** Checks a text that must not be empty. */
+  requireValid(check: NameCheck, detail = ""): boolean {
+    return this.require(detail) && this.check(check);
+  }
+
+  /** Checks a text if it is set. Only a pointer can be set to the empty text. */
+  checkIfSet(check: NameCheck): void {
+    if (this.isSet) this.check(check);
+  }
+
+  checkUnlessEmpty(check: NameCheck): void {
+    if (!this.isEmpty) this.check(check);
+  }
+
+  /** A text that is set must be one of these. */
+  oneOf(supported: readonly string[]): void {
+    if (this.isSet && !supported.includes(this.text)) this.unsupported(supported);
+  }
+
+  requireOneOf(supported: readonly string[], detail = ""): void {
+    if (this.require(detail)) this.oneOf(supported);
+  }
+
+  unsupported(supported: readonly string[]): void {
+    this.errors.push(notSupported(this.path, this.value ?? "", supported));
+  }
+
+  /** A number that is set must be in a range. */
+  between(least: number, most: number, detail = `must be between ${least} and ${most}, inclusive`): void {
+    if (this.isSet && (this.number < least || this.number > most)) this.invalid(detail);
+  }
+
+  atLeast(least: number, detail = `must be greater than or equal to ${least}`): void {
+    this.between(least, Number.POSITIVE_INFINITY, detail);
+  }
+
+  /** A number must be there, and above zero. */
+  positive(detail = "must be greater than zero"): void {
+    if (this.number <= 0) this.invalid(detail, this.number);
+  }
+
+  maxBytes(most: number): void {
+    if (utf8Length(this.text) > most) this.errors.push(tooLong(this.path, most));
+  }
+
+  /** Limits the size of a list or a map. Returns whether it is small enough. */
+  maxItems(most: number): boolean {
+    const size = Object.keys(this.value ?? {}).length;
+    if (size > most) this.errors.push(tooMany(this.path, size, most));
+    return size <= most;
+  }
+
+  /** No two items of a list may have the same text or, with `field`, the same text in that field. */
+  unique(field?: string): void {
+    const seen = new Set<string>();
+    for (const item of this.items) (field === undefined ? item : item.at(field)).addTo(seen);
+  }
+
+  /** Adds the value, or a key that stands for it, to those that must not come again. */
+  addTo(seen: Set<string>, key = this.text, shown: unknown = key): void {
+    if (seen.has(key)) this.errors.push(duplicate(this.path, shown));
+    seen.add(key);
+  }
+
+  /** An update cannot change the value. */
+  immutable(old: Place): void {
+    if (!deepEqual(this.value, old.value)) this.invalid(IMMUTABLE, this.value ?? null);
+  }
+}
+
+/** The cursor at the top of an object. */
+export function top(object: object, errors: Errors = []): Place {
+  return new Place(object, "", errors);
+}
