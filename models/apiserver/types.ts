@@ -13,6 +13,7 @@ import type { DeleteOptions, KubeObject, Uid } from "../machinery/kinds/index.ts
 import type { FieldSelector, Selector } from "../machinery/selectors.ts";
 import type { Key, Revision, StoreMessage, StoreRequest } from "../store/types.ts";
 import type { Job, RangeChange, Repair } from "./allocation/index.ts";
+import type { Conversion } from "./conversions.ts";
 
 /** The configuration of an API server. Durations are microseconds; the real defaults are in brackets. */
 export interface ApiServerConfig {
@@ -399,6 +400,8 @@ export interface ApiServerState {
   readonly bootstrapAt: Micros;
   /** When the timer fires; 0: it is not set. */
   readonly wakeAt: Micros;
+  /** Answers and events that wait for a conversion webhook, by the id of its call. Left out: there never were any. */
+  readonly conversions?: OrderedMap<Conversion>;
 }
 
 /** An API server keeps nothing on disk. */

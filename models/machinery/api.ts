@@ -36,7 +36,25 @@ export interface Selection {
   readonly fieldSelector: string;
 }
 
-export interface GetRequest {
+/** What all requests may have. */
+interface Versioned {
+  /**
+   * For a custom resource, a definition or an event: the version in the URL, `example.com/v2`. Left out: objects are
+   * taken and given as they are stored.
+   */
+  readonly apiVersion?: string;
+}
+
+/** What requests that write an object may have. */
+interface Written extends Versioned {
+  /**
+   * What happens to unknown fields. Only requests over http have it; the server decodes their objects as Go does. Left
+   * out: the object is taken as it is.
+   */
+  readonly fieldValidation?: "Ignore" | "Warn" | "Strict";
+}
+
+export interface GetRequest extends Versioned {
   readonly verb: "get";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -46,7 +64,7 @@ export interface GetRequest {
   readonly resourceVersion: ResourceVersion;
 }
 
-export interface ListRequest extends Selection {
+export interface ListRequest extends Selection, Versioned {
   readonly verb: "list";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -59,7 +77,7 @@ export interface ListRequest extends Selection {
   readonly continue: string;
 }
 
-export interface CreateRequest {
+export interface CreateRequest extends Written {
   readonly verb: "create";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -71,11 +89,11 @@ export interface CreateRequest {
   readonly dryRun: boolean;
   /** The name of the client in `managedFields`. Left out: a component of the cluster, whose new objects have no managers. */
   readonly fieldManager?: string;
-  /** The apply that has found no such object, and so creates it. Only the server itself sets it. */
-  readonly instead?: PatchRequest;
+  /** The apply or update that has found no such object, and so creates it. Only the server itself sets it. */
+  readonly instead?: PatchRequest | UpdateRequest;
 }
 
-export interface UpdateRequest {
+export interface UpdateRequest extends Written {
   readonly verb: "update";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -88,7 +106,7 @@ export interface UpdateRequest {
   readonly fieldManager?: string;
 }
 
-export interface PatchRequest {
+export interface PatchRequest extends Written {
   readonly verb: "patch";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -107,7 +125,7 @@ export interface PatchRequest {
   readonly force?: boolean;
 }
 
-export interface DeleteRequest {
+export interface DeleteRequest extends Versioned {
   readonly verb: "delete";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -115,7 +133,7 @@ export interface DeleteRequest {
   readonly options: DeleteOptions;
 }
 
-export interface DeleteCollectionRequest extends Selection {
+export interface DeleteCollectionRequest extends Selection, Versioned {
   readonly verb: "deletecollection";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
@@ -131,7 +149,7 @@ export type ApiRequest =
   | DeleteRequest
   | DeleteCollectionRequest;
 
-export interface ApiWatchRequest extends Selection {
+export interface ApiWatchRequest extends Selection, Versioned {
   readonly verb: "watch";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;

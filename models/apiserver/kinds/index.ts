@@ -91,7 +91,9 @@ function kind<O extends KubeObject>(name: ResourceName, rules: KindRules<O>): St
 export function strategyFor(resource: ResourceInfo, object?: KubeObject, definition?: KubeObject): Strategy {
   const known = STRATEGIES.get(resource.name) ?? OTHERS.get(resource.name);
   if (known !== undefined) return known;
-  return definition === undefined ? customStrategy(resource, object) : definedStrategy(resource, definition);
+  return definition === undefined
+    ? customStrategy(resource, object)
+    : definedStrategy(resource, definition, object?.apiVersion);
 }
 
 export { SYSTEM_PRIORITY_CLASSES } from "./classes.ts";

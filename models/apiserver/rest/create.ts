@@ -1,5 +1,5 @@
 import { mapGet } from "../../kernel/index.ts";
-import type { ApiResponse, CreateRequest, PatchRequest, Status } from "../../machinery/api.ts";
+import type { ApiResponse, CreateRequest, PatchRequest, Status, UpdateRequest } from "../../machinery/api.ts";
 import { nameSuffix } from "../../machinery/hash.ts";
 import type { KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
 import { isDeleting, keyFor, keyOf, withMeta } from "../../machinery/meta.ts";
@@ -42,12 +42,13 @@ export function startCreate(turn: ServerTurn, flight: FlightDraft, request: Crea
   return beginWrite(turn, flight, "pods", requestKey(resourceNamed("pods"), namespace, name));
 }
 
-/** An apply has found no object of its name, and so creates one. */
+/** An apply or an update has found no object of its name, and so creates one. */
 export function createInstead(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
-  const instead = flight.request as PatchRequest;
-  const { resource, namespace, dryRun } = instead;
+  const instead = flight.request as PatchRequest | UpdateRequest;
   turn.note(note.applyCreates);
-  flight.request = { verb: "create", resource, namespace, name: "", subresource: "", object, dryRun, instead };
+  // All options of the request stay, such as its version and its user.
+  const { type: _, patch: __, force: ___, ...options } = instead as PatchRequest;
+  flight.request = { ...options, verb: "create", name: "", object, instead };
   return createObject(turn, flight, flight.request);
 }
 
