@@ -2,6 +2,9 @@ import type { ClockReading, Micros } from "../../models/kernel/index.ts";
 import { randomUniform, type StreamKey } from "./random.ts";
 import type { ClockProfile } from "./system.ts";
 
+/** How many times as slow a held calendar is. It still moves, or the renewal of a lease would change nothing. */
+const HELD_SLOWDOWN = 10_000;
+
 /** The clocks of a host: a monotonic one that drifts against true (virtual) time, and a wall clock at an offset. */
 export class HostClock {
   /** Local microseconds for each true microsecond. */
@@ -12,6 +15,8 @@ export class HostClock {
   readonly #overrides: number[] = [];
   #base = 0;
   #since = 0;
+  /** Since when the calendar is held, by the monotonic clock; -1: it is not. */
+  #heldAt = -1;
 
   constructor(rate: number, offsetUs: Micros) {
     this.rate = rate;
@@ -29,7 +34,19 @@ export class HostClock {
   /** Both clocks at a true time. */
   read(trueUs: Micros): ClockReading {
     const now = this.monotonic(trueUs);
-    return { now, wall: now + this.offsetUs };
+    return { now, wall: this.wallAt(now) };
+  }
+
+  /** The calendar clock at a time of the monotonic one. */
+  wallAt(now: Micros): Micros {
+    return this.#heldAt < 0 ? now + this.offsetUs : now + this.offsetUs - this.#lostUs(now);
+  }
+
+  /** Makes the calendar clock all but stand still while the monotonic one goes on, or lets it go on from where it is. */
+  holdCalendar(isHeld: boolean, trueUs: Micros): void {
+    const now = this.monotonic(trueUs);
+    if (this.#heldAt >= 0) this.offsetUs -= this.#lostUs(now);
+    this.#heldAt = isHeld ? now : -1;
   }
 
   /** How long a duration on this clock takes in true time. Timers that are already set keep their true deadline. */
@@ -56,6 +73,12 @@ export class HostClock {
     this.#overrides.splice(0, this.#overrides.length, ...other.#overrides);
     this.#base = other.#base;
     this.#since = other.#since;
+    this.#heldAt = other.#heldAt;
+  }
+
+  #lostUs(now: Micros): Micros {
+    const heldUs = now - this.#heldAt;
+    return heldUs - Math.floor(heldUs / HELD_SLOWDOWN);
   }
 
   #setRate(rate: number, trueUs: Micros): void {

@@ -132,7 +132,7 @@ export class Executor<T extends MachineTypes> {
 
   #input(process: Process<T>, event: WorldEvent<T>): Input<T> {
     const now = process.clock.monotonic(this.#agenda.now);
-    const wall = now + process.clock.offsetUs;
+    const wall = process.clock.wallAt(now);
     if (event.kind === EVENT.deliver) return { kind: "receive", now, wall, from: event.from, message: event.payload };
     if (event.kind === EVENT.timer) return { kind: "timer", now, wall, name: (event.payload as Timer<T>).name };
     return { kind: "request", now, wall, id: event.from, body: event.payload as T["request"] };

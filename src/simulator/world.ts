@@ -98,6 +98,11 @@ export class World<T extends MachineTypes> {
     return this.#agenda.now;
   }
 
+  /** When the next event is due. Now, unless events happen in time. */
+  get nextDueUs(): Micros {
+    return this.#agenda instanceof TimedAgenda ? this.#agenda.nextDue : this.now;
+  }
+
   /** From here on, latencies and timeouts are drawn from another seed. Messages in flight are not affected. */
   reseed(seed: string | number): void {
     this.network.reseed(seed);

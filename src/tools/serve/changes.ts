@@ -1,12 +1,6 @@
 import type { ApiServerState, CacheEvent } from "../../../models/apiserver/types.ts";
-import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { at } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { Namespace, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { isNodeReady } from "../../cluster/driver/nodes.ts";
-import { podHealth } from "../../cluster/driver/status.ts";
-import { cachedObjects } from "../../cluster/system/objects.ts";
-import type { ProcessView } from "../../simulator/system.ts";
 
 /** The API group of the objects with which clients inject faults and control time. */
 export const CONTROL_API_GROUP = "seatrial.io";
@@ -55,26 +49,12 @@ function isScheduled({ type, object }: CacheEvent): boolean {
 }
 
 /** Whether a kubelet only says that its node is still there. */
-function isHeartbeat({ type, object, old }: CacheEvent): boolean {
+export function isHeartbeat({ type, object, old }: CacheEvent): boolean {
   return type === "modified" && withoutTimes(object) === withoutTimes(old);
 }
 
 function withoutTimes(node: unknown): string {
   return JSON.stringify(node, (key, value) =>
     key === "lastHeartbeatTime" || key === "resourceVersion" || key === "managedFields" ? undefined : value,
-  );
-}
-
-/** Whether the cluster has converged, so that only clients and the calendar can change anything. */
-export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
-  return (
-    cachedObjects<Node>(processes, "nodes").every(isNodeReady) &&
-    cachedObjects<Namespace>(processes, "namespaces").every(({ status }) => status?.phase !== "Terminating") &&
-    cachedObjects<Pod>(processes, "pods").every(
-      (pod) =>
-        pod.metadata.deletionTimestamp === undefined &&
-        // A task that runs will end.
-        (podHealth(pod) === "ready" ? pod.spec.restartPolicy === "Always" : podHealth(pod) !== "unready"),
-    )
   );
 }

@@ -1,3 +1,4 @@
+import type { ApiServerState } from "../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Micros, RequestId } from "../../../models/kernel/index.ts";
 import type {
@@ -28,7 +29,7 @@ import { type ApiActivity, activityIn, CONTROL_API_GROUP, isClientVisible, isWri
 import type { ClientRequest, ClientResponse } from "./clients.ts";
 import { EventWriter } from "./events.ts";
 import { applyServedEvent, type ServedEvent, type ServedScenario } from "./suite.ts";
-import { type ServedTypes, servedSystem } from "./system.ts";
+import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
 import { ClientWatches } from "./watches.ts";
 
 /** An event without its time, which is that of the moment at which it happens. */
@@ -68,6 +69,16 @@ export interface Interceptor {
   lagUs(resource: string): Micros;
 }
 
+/** Keeps the time of a cluster in step with that of its clients. */
+interface Pacing {
+  /** A client is about to make a request, or to open a watch. */
+  asked(request: ApiRequest | null): void;
+  /** Time is about to pass, so that a request gets its answer. */
+  answering(): void;
+  /** The caches of an API server have changed. */
+  changed(before: ApiServerState, after: ApiServerState): void;
+}
+
 /**
  * The outside clients of a simulated cluster. Their requests arrive at the cluster's present time, and are recorded, so
  * that a run of the recording does the same.
@@ -91,12 +102,15 @@ export class ServedCluster implements ApiBackend {
   readonly whenCommanded: Cluster["onAnswer"];
   /** Called when a client has changed a Fault or a Clock, before it gets its answer. */
   whenControlled: () => void = () => {};
+  /** Null: nobody compares the cluster's time with another. */
+  pacing: Pacing | null = null;
+  isCalendarHeld = false;
   readonly #record: (event: ServedEvent) => void;
   /** The monotonic clock of the clients. */
   readonly clockUs: () => Micros;
   readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
   readonly #watches = new ClientWatches();
-  /** How many admission webhooks are being called. Meanwhile, the cluster's time stands still. */
+  /** How many admission webhooks are being called. */
   reviewing = 0;
   /** Calls admission webhooks. Left out: all calls fail. */
   reviewer: WebhookCaller = async () => ({ kind: "failed", message: "nobody calls webhooks" });
@@ -120,8 +134,9 @@ export class ServedCluster implements ApiBackend {
   constructor(scenario: ServedScenario, record: (event: ServedEvent) => void, clockUs: () => Micros) {
     this.#record = record;
     this.clockUs = clockUs;
+    const system = servedSystem(scenario.system, scenario.runsByCalendar);
     // The types of the cluster's own processes are among those of all.
-    const world = startWorld(scenario, servedSystem(scenario.system) as unknown as System<ClusterTypes>);
+    const world = startWorld(scenario, system as unknown as System<ClusterTypes>);
     this.world = world as unknown as World<ServedTypes>;
     this.driver = new Cluster({ ...scenario, workload: [] }, world, {
       isOnlyClient: false,
@@ -135,14 +150,13 @@ export class ServedCluster implements ApiBackend {
           if (process !== KUBECTL) this.#replies.push({ id, response: response as unknown as ClientResponse });
         },
       },
-      activityObserver((activity) => {
-        if (activity !== "nothing") this.changedAt = this.world.now;
-      }),
       {
         concerns: { changes: ["caches"] },
         onStep: (_process, before, after) => {
-          if (this.hasEvents && before.kind === "apiServer" && after.kind === "apiServer")
-            this.#written.push(...this.#writer.about(before, after, timeOf(this.wallUs())));
+          if (before.kind !== "apiServer" || after.kind !== "apiServer") return;
+          if (activityIn(before, after) !== "nothing") this.changedAt = this.world.now;
+          if (this.hasEvents) this.#written.push(...this.#writer.about(before, after, timeOf(this.wallUs())));
+          this.pacing?.changed(before, after);
         },
       },
     ]);
@@ -183,6 +197,24 @@ export class ServedCluster implements ApiBackend {
     return requestId(index, 0);
   }
 
+  /** The calendar time of all hosts, unless a fault has changed their clocks. */
+  get calendarUs(): Micros {
+    return this.world.process(CLIENTS).clock.read(this.world.now).wall;
+  }
+
+  /** Holds the calendar clocks, so that virtual time passes without them, or releases them. */
+  holdCalendar(held: boolean): void {
+    if (held === this.isCalendarHeld) return;
+    this.isCalendarHeld = held;
+    this.happen({ kind: "calendar", held });
+  }
+
+  /** Lets a moment pass for the sake of a request. */
+  #hurry(us: Micros): void {
+    this.pacing?.answering();
+    this.pass(this.world.now + us);
+  }
+
   /** Notes the hash of everything that has happened. */
   checkpoint(): void {
     const index = this.#events++;
@@ -214,12 +246,13 @@ export class ServedCluster implements ApiBackend {
 
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void {
     this.requests++;
+    this.pacing?.asked(request);
     const interceptors = this.meddlings();
     for (const interceptor of interceptors) interceptor.before(request);
     const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
     const done = (response: ApiResponse | null) => {
       // Until then, the caches of the API servers have the object, too.
-      if (isControl) this.pass(this.world.now + KNOWN_US);
+      if (isControl) this.#hurry(KNOWN_US);
       if (isControl) this.whenControlled();
       answer(response);
     };
@@ -234,19 +267,24 @@ export class ServedCluster implements ApiBackend {
   ): void {
     const isWrite = isWriteRequest(request) && isClientVisible(request.resource);
     if (isWrite) this.busyAtUs = this.clockUs();
-    const from = this.world.now;
     const id = this.#ask({ kind: "call", connection, user: USER, request });
     this.#calls.set(id, answer);
     for (const interceptor of interceptors) interceptor.during(id, request);
-    while (this.#calls.has(id) && this.world.now < from + ANSWER_US) this.pass(this.world.now + ANSWER_STEP_US);
-    // Nothing follows from such a change, so time would stand still before those who watch hear of it.
-    if (isWriteRequest(request) && !isWrite) this.pass(this.world.now + KNOWN_US);
+    this.#await(id);
     // What a controller says in a status is the end of something, not the beginning.
     const isCause = isWrite && !("subresource" in request && request.subresource === "status");
     if (isCause) this.causedAt = this.world.now;
   }
 
+  /** Lets time pass until a request has its answer, needs a webhook, or takes longer than usual. */
+  #await(id: RequestId): void {
+    const { reviewing, world } = this;
+    const until = world.now + ANSWER_US;
+    while (this.#calls.has(id) && this.reviewing === reviewing && world.now < until) this.#hurry(ANSWER_STEP_US);
+  }
+
   watch(http: HttpRequest, request: ApiWatchRequest, watcher: Watcher): () => void {
+    this.pacing?.asked(null);
     const seconds = request.timeoutSeconds === 0 ? WATCH_SECONDS_DEFAULT : request.timeoutSeconds;
     const id = this.#ask({
       kind: "watch",
@@ -256,13 +294,14 @@ export class ServedCluster implements ApiBackend {
     });
     this.#watches.add(id, { resource: request.resource, watcher, endsAtUs: this.clockUs() + seconds * 1_000_000 });
     const from = this.world.now;
-    while (this.#watches.isSilent(id) && this.world.now < from + ANSWER_US) this.pass(this.world.now + ANSWER_STEP_US);
+    while (this.#watches.isSilent(id) && this.world.now < from + ANSWER_US) this.#hurry(ANSWER_STEP_US);
     if (this.#watches.has(id) && !this.#watches.isSilent(id)) watcher.opened();
     return () => this.#stop(id);
   }
 
-  /** Ends the watches whose time is over. */
+  /** Ends the watches whose time is over, and tells those that lag what is due. */
   endWatches(): void {
+    this.#watches.tellLate(this.clockUs());
     for (const [id, watcher] of this.#watches.over(this.clockUs())) {
       this.#stop(id);
       watcher.ended(null);
@@ -314,7 +353,7 @@ export class ServedCluster implements ApiBackend {
   /** Gives the clients what the cluster has answered. */
   #tell(): void {
     if (this.#written.length > 0) this.#writeEvents();
-    this.#watches.tellLate(this.world.now);
+    this.#watches.tellLate(this.clockUs());
     if (this.#replies.length === 0) return;
     for (const { id, response } of this.#replies.splice(0)) {
       if (response.kind === "review") {
@@ -327,7 +366,7 @@ export class ServedCluster implements ApiBackend {
         answer(response.kind === "answer" ? response.response : null);
       } else if (response.kind !== "answer") {
         const lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
-        if (this.#watches.tell(id, response, this.world.now, lagUs)) this.busyAtUs = this.clockUs();
+        if (this.#watches.tell(id, response, this.clockUs(), lagUs)) this.busyAtUs = this.clockUs();
       }
     }
   }
@@ -336,7 +375,9 @@ export class ServedCluster implements ApiBackend {
     this.reviewing++;
     this.reviewer(call, review).then((outcome) => {
       this.reviewing--;
+      this.pacing?.asked(null);
       this.#ask({ kind: "reviewed", server, id, flight, outcome });
+      this.#await(id);
     });
   }
 }

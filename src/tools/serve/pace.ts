@@ -1,55 +1,50 @@
 import type { Micros } from "../../../models/kernel/index.ts";
-import type { World } from "../../simulator/world.ts";
-import { isSettled } from "./changes.ts";
 import type { ServedCluster } from "./cluster.ts";
 import { FaultController } from "./control/control.ts";
-import type { ServedTypes } from "./system.ts";
+import { SkippableWaits } from "./waits.ts";
 
-/** How time passes: as fast as there is something to do, or so many times as fast as the clock of the clients. */
+/** How time passes: as that of the clients, but without waits for pods; or so many times as fast as theirs. */
 export type Speed = "ahead" | number;
 
 const SECOND_US = 1_000_000;
-/** After a change, more is expected to follow within this virtual time. */
-const FOLLOWS_US = 2 * SECOND_US;
-/** How far the forecast looks: in a cluster that has converged, and in one that has not. */
-const HORIZON_CONVERGED_US = 60 * SECOND_US;
-const HORIZON_US = 400 * SECOND_US;
-/** Time runs ahead for at most this long after a client's change. After that, a crash loop runs in real time. */
-const CAUSED_US = 900 * SECOND_US;
-/** How long clients have to react to a change, by their clock, and the longest that the cluster waits for them. */
-const REACTION_US = 20_000;
-const REACTION_US_MAX = 250_000;
+/** The calendar is held when requests have taken it this far ahead of the clients' clock. */
+const AHEAD_US = 3000;
+/** While the cluster skips ahead, its calendar catches up when it is this far behind. */
+const BEHIND_US = 20_000;
+/** A calendar that is further off is set: the machine has slept, or cannot keep up with the cluster. */
+const OFF_US = 5 * SECOND_US;
+/** How long clients have to see a state and react to it, by their clock. */
+const REACTION_US = 100_000;
+/** The longest that clients can put off a skip by being busy with other objects than pods, nodes and namespaces. */
+const REACTION_US_MAX = 500_000;
 /** How many events are handled at a time, so that requests need not wait. */
-const EVENTS = 60;
-const FORECAST_EVENTS = 120;
-/** How long to wait for the next request of a busy client, and for how long in a row. */
-const NEXT_REQUEST_MS = 1;
-const REQUESTS_US = 10_000;
-/** How often the clocks are compared, in milliseconds. */
-const LOOK_MS = 50;
+const EVENTS = 100;
+/** How long it takes until those who watch know of a write. */
+const WATCHED_US = 2000;
+/** The longest time between two steps, in milliseconds. */
+const STEP_MS_MAX = 50;
 
-/** Decides how the time of a cluster passes while clients use it. */
+/**
+ * Decides how the time of a cluster passes while clients use it.
+ *
+ * Hosts have two clocks. Their calendars follow the clock of the clients, and so do all timestamps and the deadlines
+ * that count from them. Their monotonic clocks show virtual time, which skips some waits while the calendars are held.
+ */
 export class ClockPacer {
   readonly #cluster: ServedCluster;
   /** Carries out the Faults and Clocks of clients. */
   readonly control: FaultController;
+  readonly #waits: SkippableWaits;
   readonly #speedGiven: Speed;
-  /** How time passes at present. */
-  #speed: Speed;
-  /** A moment at which both clocks were compared. */
-  #from: { readonly ownUs: Micros; readonly virtualUs: Micros };
-  /** A second cluster that shows what comes next. */
-  #forecast: { readonly world: World<ServedTypes>; readonly untilUs: Micros; readonly sinceUs: Micros } | null = null;
-  /** When the next change comes. */
-  #nextUs: Micros | null = null;
-  /** Nothing changes by itself before this time, unless a client has changed something after `#idleSinceUs`. */
-  #idleUntilUs: Micros = 0;
-  #idleSinceUs: Micros = -1;
-  #waitsSinceUs: Micros | null = null;
+  /** How fast the calendar goes at present. Null: a Clock lets time pass at once. */
+  #rate: number | null;
+  /** A moment at which the clocks were compared. */
+  #from: { readonly ownUs: Micros; readonly calendarUs: Micros };
+  /** How far the calendar of the clients was ahead of their monotonic clock. It grows when their machine sleeps. */
+  #clientsOffsetUs: Micros;
+  #isSkipping = false;
   /** How many requests clients had made at the last step. */
   #requests = 0;
-  /** When it last let time pass, by the clock of the clients. */
-  #steppedAtUs: Micros = 0;
 
   /**
    * @param speed where no Clock says anything else
@@ -57,39 +52,117 @@ export class ClockPacer {
    */
   constructor(cluster: ServedCluster, speed: Speed, ownUs: Micros) {
     this.#cluster = cluster;
-    this.control = new FaultController(cluster);
+    const waits = new SkippableWaits(cluster);
+    this.#waits = waits;
+    this.control = new FaultController(cluster, (targets, hasEnded) => waits.faulted(targets, hasEnded));
     this.#speedGiven = speed;
-    this.#speed = speed;
-    this.#from = { ownUs, virtualUs: cluster.world.now };
+    this.#rate = speed === "ahead" ? 1 : speed;
+    this.#from = { ownUs, calendarUs: cluster.clientsWallUs() };
+    this.#clientsOffsetUs = cluster.clientsWallUs() - ownUs;
+    cluster.pacing = {
+      asked: (request) => {
+        if (request !== null) waits.asked(request);
+        this.#catchUp(cluster.clockUs(), 0);
+      },
+      answering: () => this.#holdIfAhead(cluster.clockUs()),
+      changed: (before, after) => {
+        if (waits.observe(before, after) && this.#isSkipping) cluster.world.stopped = true;
+      },
+    };
   }
 
   /** Lets some time pass, and returns after how many milliseconds it wants to be called again. */
   step(ownUs: Micros): number {
     const cluster = this.#cluster;
-    if (cluster.reviewing > 0) return 1;
-    const isBusy = cluster.requests !== this.#requests && !cluster.isAsked;
-    this.#requests = cluster.requests;
-    if (isBusy && ownUs - this.#steppedAtUs < REQUESTS_US) return NEXT_REQUEST_MS;
-    this.#steppedAtUs = ownUs;
+    const { world } = cluster;
     cluster.endWatches();
     this.control.step();
     const { passing } = this.control;
-    if (passing?.kind === "pass") return this.#pass(passing.untilUs);
-    const speed = passing?.kind === "speed" ? passing.speed : passing === null ? this.#speedGiven : 0;
-    if (speed !== this.#speed) {
-      this.#speed = speed;
-      // A pause or a slower clock must not be made up for.
-      this.#from = { ownUs, virtualUs: cluster.world.now };
+    const speed = passing === null ? this.#speedGiven : passing.kind === "speed" ? passing.speed : 0;
+    this.#setRate(ownUs, passing?.kind === "pass" ? null : speed === "ahead" ? 1 : speed);
+    if (passing?.kind === "pass") {
+      cluster.holdCalendar(false);
+      this.#advance(passing.untilUs);
+      return 0;
     }
-    if (speed !== "ahead") return this.#follow(ownUs, speed);
-    const { now } = cluster.world;
-    if (cluster.isAsked) return this.#pass(now + SECOND_US / 10);
-    if (now < cluster.changedAt + FOLLOWS_US) return this.#pass(cluster.changedAt + FOLLOWS_US);
-    const waitMs = this.#reaction(ownUs);
-    if (waitMs > 0) return waitMs;
-    if (this.#nextUs === null) return this.#isIdle() ? this.#follow(ownUs, 1) : this.#look();
-    if (this.#advance(this.#nextUs)) this.#nextUs = null;
-    return 0;
+    if (cluster.requests !== this.#requests) {
+      this.#requests = cluster.requests;
+      this.#holdIfAhead(ownUs);
+      this.#advance(world.now + WATCHED_US);
+    }
+    const skipUntilUs = speed === "ahead" && this.#haveClientsSeen(ownUs) ? this.#skipUntilUs() : 0;
+    if (!this.#catchUp(ownUs, skipUntilUs > world.now ? BEHIND_US : 0)) return 0;
+    if (skipUntilUs > world.now && this.#haveClientsSeen(ownUs)) {
+      this.#skip(skipUntilUs);
+      return 0;
+    }
+    // A request that takes long is answered even while time is paused.
+    if (this.#rate === 0 && cluster.isAsked) {
+      cluster.holdCalendar(true);
+      this.#advance(world.now + 1000);
+      return 1;
+    }
+    const dueUs = Math.min(world.nextDueUs, this.control.dueUs) - world.now - this.#behindUs(ownUs);
+    return Math.min(STEP_MS_MAX, Math.max(1, Math.ceil(dueUs / 1000 / (this.#rate || Number.MIN_VALUE))));
+  }
+
+  /** What a Clock has done to the calendar stays: a pause is not made up for, and an hour that has passed is not undone. */
+  #setRate(ownUs: Micros, rate: number | null): void {
+    const cluster = this.#cluster;
+    const offsetUs = cluster.clientsWallUs() - ownUs;
+    const sleptUs = offsetUs - this.#clientsOffsetUs;
+    this.#clientsOffsetUs = offsetUs;
+    if (rate === 1 && sleptUs > SECOND_US) this.#from = { ...this.#from, calendarUs: this.#from.calendarUs + sleptUs };
+    if (rate === this.#rate) return;
+    const behindUs = this.#rate === 1 && rate !== 0 ? this.#behindUs(ownUs) : 0;
+    this.#rate = rate;
+    this.#from = { ownUs, calendarUs: cluster.calendarUs + behindUs };
+  }
+
+  /** How far the calendar is behind the time that it should show; negative if it is ahead. */
+  #behindUs(ownUs: Micros): Micros {
+    if (this.#rate === null) return 0;
+    const { ownUs: since, calendarUs } = this.#from;
+    return calendarUs + Math.floor((ownUs - since) * this.#rate) - this.#cluster.calendarUs;
+  }
+
+  /** Lets the time pass that has passed for the clients. False: it has not got there yet. */
+  #catchUp(ownUs: Micros, toleratedUs: Micros): boolean {
+    const cluster = this.#cluster;
+    const behindUs = this.#behindUs(ownUs);
+    if (behindUs <= toleratedUs) return true;
+    if (behindUs > OFF_US && this.#rate === 1) {
+      cluster.happen({ kind: "calendar", held: cluster.isCalendarHeld, forwardUs: behindUs });
+      return true;
+    }
+    cluster.holdCalendar(false);
+    return this.#advance(cluster.world.now + behindUs);
+  }
+
+  #holdIfAhead(ownUs: Micros): void {
+    if (this.#behindUs(ownUs) < -AHEAD_US) this.#cluster.holdCalendar(true);
+  }
+
+  #haveClientsSeen(ownUs: Micros): boolean {
+    const { changedAtUs } = this.#waits;
+    const busyUntilUs = Math.min(this.#cluster.busyAtUs + REACTION_US, changedAtUs + REACTION_US_MAX);
+    return ownUs >= Math.max(changedAtUs + REACTION_US, busyUntilUs);
+  }
+
+  #skipUntilUs(): Micros {
+    const { isAsked, isReachable } = this.#cluster;
+    if (isAsked || this.control.isFelt || (!isReachable && this.#cluster.driver.faults.length > 0)) return 0;
+    return this.#waits.skipUntilUs(this.control.dueUs);
+  }
+
+  /** Skips ahead, but only to the next change that clients have to see. */
+  #skip(untilUs: Micros): void {
+    const cluster = this.#cluster;
+    cluster.holdCalendar(true);
+    this.#isSkipping = true;
+    cluster.driver.runTo(untilUs, EVENTS);
+    this.#isSkipping = cluster.world.stopped = false;
+    cluster.pass(cluster.world.now);
   }
 
   /** Lets time pass, but not beyond the end of a fault. False: it has not got there yet. */
@@ -97,59 +170,5 @@ export class ClockPacer {
     const { world } = this.#cluster;
     const until = Math.max(world.now, Math.min(untilUs, this.control.dueUs));
     return this.#cluster.pass(until, EVENTS) && until >= untilUs;
-  }
-
-  #pass(untilUs: Micros): number {
-    this.#waitsSinceUs = null;
-    this.#advance(untilUs);
-    return 0;
-  }
-
-  /** The cluster's clock is never behind that of the clients. */
-  #follow(ownUs: Micros, speed: number): number {
-    const { ownUs: since, virtualUs } = this.#from;
-    const target = virtualUs + Math.floor((ownUs - since) * speed);
-    return target <= this.#cluster.world.now || this.#advance(target) ? LOOK_MS : 0;
-  }
-
-  /** How long clients that are at work may still need, in milliseconds. */
-  #reaction(ownUs: Micros): number {
-    this.#waitsSinceUs ??= ownUs;
-    const until = Math.min(this.#cluster.busyAtUs + REACTION_US, this.#waitsSinceUs + REACTION_US_MAX);
-    return Math.max(0, Math.ceil((until - ownUs) / 1000));
-  }
-
-  #isIdle(): boolean {
-    const { causedAt, changedAt, world } = this.#cluster;
-    const isKnown = Math.max(causedAt, changedAt) <= this.#idleSinceUs;
-    // A fault may have begun, or an API server may have ended, without a change.
-    if (this.control.dueUs <= this.#idleUntilUs) return false;
-    return world.now >= causedAt + CAUSED_US || (isKnown && world.now < this.#idleUntilUs) || world.points.any;
-  }
-
-  /** Looks for the next change in a copy of the cluster. */
-  #look(): number {
-    const cluster = this.#cluster;
-    const { now } = cluster.world;
-    const last = Math.max(cluster.causedAt, cluster.changedAt);
-    if (this.#forecast === null || this.#forecast.sinceUs < last) {
-      const horizon = isSettled(cluster.processes) ? HORIZON_CONVERGED_US : HORIZON_US;
-      const world = cluster.forecast((news) => {
-        if (news === "change") this.#nextUs = world.now;
-        if (news !== "nothing") world.stopped = true;
-      });
-      const untilUs = Math.min(now + horizon, cluster.causedAt + CAUSED_US, this.control.dueUs);
-      this.#forecast = { world, untilUs, sinceUs: now };
-    }
-    const { world, untilUs, sinceUs } = this.#forecast;
-    world.eventsMax = world.events + FORECAST_EVENTS;
-    world.run(untilUs);
-    if (!world.stopped && world.now < untilUs) return 0;
-    this.#forecast = null;
-    // The end of a fault is a change as well.
-    if (!world.stopped && untilUs === this.control.dueUs) this.#nextUs = untilUs;
-    this.#idleSinceUs = sinceUs;
-    this.#idleUntilUs = untilUs;
-    return 0;
   }
 }

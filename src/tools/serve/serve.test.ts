@@ -5,7 +5,7 @@ import type { Deployment, Event, Node, Pod } from "../../../models/machinery/kin
 import { runScenario } from "../../harness/run.ts";
 import { bareFaults } from "./control/definitions.ts";
 import { servedSuite } from "./suite.ts";
-import { TestCluster } from "./testing.ts";
+import { configMap, controlObject, TestCluster } from "./testing.ts";
 
 const web = {
   apiVersion: "apps/v1",
@@ -18,21 +18,19 @@ const web = {
   },
 };
 
-test("a deployment is there at once, then the cluster's clock waits for the client's, and a replay does the same", () => {
+test("a deployment is there at once, the calendar is that of the clients, and a replay does the same", () => {
   const served = new TestCluster();
   const { cluster } = served;
-  const seconds = () => cluster.world.now / 1e6;
-  const start = seconds();
+  const aheadMs = () => Math.abs(cluster.wallUs() - cluster.clientsWallUs()) / 1000;
   served.create("deployments", web);
   const isAvailable = () => cluster.objects<Deployment>("deployments")[0]?.status?.availableReplicas === 2;
-  expect(served.until(isAvailable)).toBeLessThan(100);
+  expect(served.until(isAvailable)).toBeLessThan(800);
   const events = cluster.objects<Event>("events").map(({ source, reason }) => `${source?.component} ${reason}`);
   expect(events.filter((event) => event === "default-scheduler Scheduled")).toHaveLength(2);
   expect(events).toContain("deployment-controller ScalingReplicaSet");
-  served.until(() => served.nowUs > 500_000);
-  expect(seconds() - start).toBeLessThan(6);
-  served.until(() => served.nowUs > 10_000_000, 10_000);
-  expect(seconds() - start).toBeCloseTo(10, 0);
+  expect(aheadMs()).toBeLessThan(60);
+  served.until(() => served.nowUs > 3_000_000);
+  expect(aheadMs()).toBeLessThan(60);
   const recorded = served.recorded();
   expect(runScenario(servedSuite, recorded).verdict).toEqual({ kind: "holds" });
   const wrong = [{ kind: "checkpoint", atMs: 1, hash: "another" }];
@@ -40,13 +38,7 @@ test("a deployment is there at once, then the cluster's clock waits for the clie
   expect(runScenario(servedSuite, other).verdict).toMatchObject({ kind: "violated" });
 });
 
-const fault = (name: string, spec: object) => ({
-  apiVersion: "seatrial.io/v1",
-  kind: "Fault",
-  metadata: { name },
-  spec,
-});
-const configMap = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "default" } });
+const fault = (name: string, spec: object) => controlObject("Fault", name, spec);
 
 test("a Fault takes a node from the cluster until it is deleted, and its pods are replaced", () => {
   // After 5 s without a lease, a node is not ready, and 5 s later, its pods are evicted.
@@ -108,7 +100,7 @@ test("a Fault that asks for something impossible says what is wrong, or is refus
   expect(refusal).toMatchObject({ status: { reason: "Invalid", message } });
 });
 
-test("watches begin, and hear of Events, while the cluster's clock waits for the client's", () => {
+test("watches begin, and hear of Events, while the cluster is idle", () => {
   const served = new TestCluster({ nodes: 0 });
   served.create("configmaps", configMap("a"));
   served.until(() => served.nowUs > 1_000_000);

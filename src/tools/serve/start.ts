@@ -1,6 +1,8 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { KubeObject, Node } from "../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { wallOf } from "../../../models/machinery/time.ts";
+import { NOT_READY_TAINT } from "../../../models/machinery/well-known.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { prerequisitesOf, storageClass } from "../../cluster/manifests/index.ts";
@@ -25,7 +27,11 @@ export function startServedCluster(
   objects: readonly KubeObject[],
 ): ServedCluster & { readonly refusals: readonly string[] } {
   const cluster = new ServedCluster(scenario, record, clockUs);
+  const offsetUs = wallOf(time) - clockUs();
+  cluster.clientsWallUs = () => clockUs() + offsetUs;
   cluster.happen({ kind: "clock", time });
+  // The start takes some seconds of virtual time.
+  cluster.holdCalendar(true);
   while (!isReady(cluster, scenario.system.nodes)) cluster.pass(cluster.world.now + STEP_US);
   const isDefaultGiven = objects.some(({ kind }) => kind === "StorageClass");
   const surroundings = [...prerequisitesOf(objects), ...(isDefaultGiven ? [] : [storageClass("standard", true)])];
@@ -42,7 +48,8 @@ function isReady(cluster: ServedCluster, nodesWanted: number): boolean {
   return (
     cluster.isReachable &&
     nodes.length >= nodesWanted &&
-    nodes.every(isNodeReady) &&
+    // The controllers take this taint away, so they run as well.
+    nodes.every((node) => isNodeReady(node) && !node.spec?.taints?.some(({ key }) => key === NOT_READY_TAINT)) &&
     cluster.objects("namespaces").some(({ metadata }) => metadata.name === "default")
   );
 }

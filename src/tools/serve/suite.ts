@@ -33,6 +33,11 @@ function event<const Kind extends string, Fields extends Schema.Struct.Fields>(
 /** An event from outside, in the recording of a served cluster. */
 const EventSchema = Schema.Union([
   event("clock", { time: Schema.String }, "The calendar clocks of all hosts are set."),
+  event(
+    "calendar",
+    { held: Schema.Boolean, forwardUs: Schema.optionalKey(Schema.Number) },
+    "The calendar clocks of all hosts are held while their monotonic clocks go on, or released; and set forward.",
+  ),
   event("request", { body: Schema.Unknown }, "A client outside makes a request."),
   event("fault", { name: Schema.String, fault: FaultSchema }, "A fault is injected."),
   event("heal", { name: Schema.String }, "The fault of that name ends."),
@@ -41,11 +46,14 @@ const EventSchema = Schema.Union([
 ]);
 
 export type ServedEvent = typeof EventSchema.Type;
-export type ServedScenario = Scenario<ClusterSpec, ServedEvent>;
+export type ServedScenario = Scenario<ClusterSpec, ServedEvent> & { readonly runsByCalendar?: boolean };
 
 const schema = Schema.Struct({
   ...clusterFields,
   suite: Schema.Literal("served"),
+  runsByCalendar: Schema.optionalKey(
+    described(Schema.Boolean, "Whether containers run for their time by the calendar."),
+  ),
   workload: withDefault(Schema.Array(EventSchema), []),
   phases: Schema.Struct({
     chaosMs: described(Time, "How long the cluster was served, in milliseconds of virtual time."),
@@ -56,7 +64,7 @@ const schema = Schema.Struct({
 
 /** The beginning of a recording: a cluster to which nothing has come yet. */
 export function servedScenario(system: object): ServedScenario {
-  return decode(schema, { suite: "served", system, phases: { chaosMs: 0 } }, "a served cluster");
+  return decode(schema, { suite: "served", system, runsByCalendar: true, phases: { chaosMs: 0 } }, "a served cluster");
 }
 
 /** The namespaced resources besides those that every simulated cluster has. */
@@ -90,6 +98,12 @@ export function applyServedEvent(world: World<ServedTypes>, event: ServedEvent, 
       for (const clock of clocks) clock.offsetUs = wallOf(event.time) - clock.monotonic(world.now);
       return;
     }
+    case "calendar":
+      for (const clock of new Set(world.processes.map(({ clock }) => clock))) {
+        clock.holdCalendar(event.held, world.now);
+        clock.offsetUs += event.forwardUs ?? 0;
+      }
+      return;
     case "request":
       ask(event.body as ClientRequest);
       return;
@@ -127,7 +141,7 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
   settle: { pollMs: 1, stayPolls: 1 },
   arbitrary: () => fc.constant(servedScenario({})),
   contradiction: () => null,
-  system: ({ system }) => servedSystem(system),
+  system: ({ system, runsByCalendar }) => servedSystem(system, runsByCalendar),
   perform: applyServedEvent,
   probe: () => {},
   excuse: () => null,

@@ -1,5 +1,6 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
+import { runtime } from "../../../models/runtime/index.ts";
 import { hashPair } from "../../cluster/etcd/raft-members.ts";
 import { matchesCelCondition, strategyWithRules } from "../../cluster/http/validation-rules.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
@@ -8,6 +9,7 @@ import { clusterWithGuests } from "../../cluster/system/guests.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import type { System } from "../../simulator/system.ts";
 import { type ClientsConfig, type ClientsState, type ClientsTypes, clientsMachine } from "./clients.ts";
+import { withCalendarTimes } from "./container-times.ts";
 
 /** The types of all processes of a cluster, and of the clients outside. */
 export interface ServedTypes extends MachineTypes {
@@ -29,13 +31,18 @@ const API = {
   webhooks: CLIENTS,
 };
 
+const RUNTIME = withCalendarTimes(runtime) as unknown as Machine<ServedTypes>;
+
 /** A cluster, and the clients outside. */
-export function servedSystem(spec: ClusterSpec): System<ServedTypes> {
+export function servedSystem(spec: ClusterSpec, runsByCalendar = false): System<ServedTypes> {
   const machine = clientsMachine as unknown as Machine<ServedTypes>;
   const config = { kind: "clients", servers: topologyOf(spec).apiServers } as const;
   const cluster = clusterWithGuests<ServedTypes>(spec, API, [{ id: CLIENTS, host: CLIENTS, machine, config }]);
   return {
     ...cluster,
+    processes: cluster.processes.map((process) =>
+      runsByCalendar && process.config.kind === "runtime" ? { ...process, machine: RUNTIME } : process,
+    ),
     retransmits: (from, to) => from === CLIENTS || to === CLIENTS,
     digestState: (state) =>
       state.kind === "clients" ? hashPair(state.next, state.waiting.size) : cluster.digestState(state),

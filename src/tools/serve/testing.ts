@@ -15,6 +15,8 @@ export class TestCluster {
   readonly cluster: ServedCluster;
   readonly pace: ClockPacer;
   nowUs: Micros = 0;
+  /** How long a step of the cluster takes by that clock. */
+  stepUs: Micros = 0;
 
   constructor(system: object = { nodes: 1 }, speed: Speed = "ahead", objects: readonly KubeObject[] = []) {
     this.scenario = servedScenario(system);
@@ -80,7 +82,7 @@ export class TestCluster {
     const from = this.nowUs;
     while (!condition()) {
       if (this.nowUs - from > msMax * 1000) throw new Error(`not within ${msMax} ms`);
-      this.nowUs += 1000 * this.pace.step(this.nowUs);
+      this.nowUs += this.stepUs + 1000 * this.pace.step(this.nowUs);
     }
     return (this.nowUs - from) / 1000;
   }
@@ -91,6 +93,15 @@ export class TestCluster {
     const phases = { ...this.scenario.phases, chaosMs: this.events.at(-1)!.atMs };
     return JSON.parse(JSON.stringify({ ...this.scenario, workload: this.events, phases }));
   }
+}
+
+/** A Fault or a Clock. */
+export function controlObject(kind: "Fault" | "Clock", name: string, spec: object) {
+  return { apiVersion: "seatrial.io/v1", kind, metadata: { name }, spec };
+}
+
+export function configMap(name: string) {
+  return { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "default" } };
 }
 
 function placeOf(resource: string, name: string) {

@@ -56,8 +56,12 @@ export class FaultController {
   /** When the status of an object may be written again, by the clock of the clients. */
   readonly #retriesAt = new Map<string, Micros>();
 
-  constructor(cluster: ServedCluster) {
+  readonly #faulted: (targets: readonly string[], hasEnded: boolean) => void;
+
+  /** @param faulted is called when a fault of processes or links begins or ends */
+  constructor(cluster: ServedCluster, faulted: (targets: readonly string[], hasEnded: boolean) => void = () => {}) {
     this.#cluster = cluster;
+    this.#faulted = faulted;
     cluster.meddlings = () => this.#interceptors();
     cluster.whenControlled = () => this.step();
   }
@@ -147,6 +151,7 @@ export class FaultController {
       if (faults.length > 0) {
         const injected = cluster.driver.injectSimulated(faults);
         const struck = injected.targets;
+        this.#faulted(struck, false);
         const phase = struck.length > 0 ? "Active" : "Waiting";
         const message = struck.length > 0 ? "" : "it has found no target yet";
         return { ...tracked, injected, endsAtUs, told: { phase, message, struck } };
@@ -161,7 +166,10 @@ export class FaultController {
 
   #end(tracked: TrackedFault, message: string): void {
     if (tracked.told.phase === "Over") return;
-    if (tracked.injected !== null) this.#cluster.driver.heal(tracked.injected);
+    if (tracked.injected !== null) {
+      this.#cluster.driver.heal(tracked.injected);
+      this.#faulted(tracked.injected.targets, true);
+    }
     tracked.told = { ...tracked.told, phase: "Over", message };
     this.#cluster.causedAt = this.#cluster.world.now;
   }
@@ -202,8 +210,6 @@ export class FaultController {
         });
       }
     }
-    // A fault that clients feel themselves would be over before they notice.
-    if (this.passing === null && this.#isFelt()) this.passing = { kind: "speed", speed: 1 };
   }
 
   #letPass(clock: KubeObject, { seconds, until }: NonNullable<ClockSpec["pass"]>): ControlStatus {
@@ -230,7 +236,8 @@ export class FaultController {
     return isConditionTrue(found?.status?.conditions, condition);
   }
 
-  #isFelt(): boolean {
+  /** Whether clients feel a fault themselves. If the cluster skipped ahead, it would be over before they notice. */
+  get isFelt(): boolean {
     return [...this.#tracked.values()].some(
       ({ told, interceptor }) =>
         told.phase === "Active" && (told.struck?.includes(CLIENTS) === true || (interceptor?.lagUs("") ?? 0) > 0),

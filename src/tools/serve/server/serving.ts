@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { performance } from "node:perf_hooks";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { timeOf, wallOf } from "../../../../models/machinery/time.ts";
+import { UNIX_EPOCH_US } from "../../../../models/machinery/time.ts";
 import { interactiveClusterSpec } from "../../../cluster/driver/sizing.ts";
 import { formatDiagnostics, readManifests } from "../../../cluster/manifests/index.ts";
 import { filesBelow, loadManifestFile } from "../../../loader/manifests.ts";
@@ -34,11 +34,8 @@ export interface ServeCommandOptions {
   readonly open?: boolean;
 }
 
-/** The cluster's clock starts this far behind, so that little of what runs ahead is in the future. */
-const BEHIND_US = 15_000_000;
-
 const clockUs = () => Math.round(performance.now() * 1000);
-const wallUs = () => wallOf(new Date().toISOString());
+const wallUs = () => Date.now() * 1000 + UNIX_EPOCH_US;
 
 /** Starts a cluster and its server, and writes the kubeconfig. Time passes while `ticker` runs; then call `close`. */
 export async function startServing(
@@ -63,7 +60,7 @@ export async function startServing(
     scenario,
     (event) => recording.add(event),
     clockUs,
-    timeOf(wallUs() - BEHIND_US),
+    new Date().toISOString(),
     first,
   );
   cluster.reviewer = callWebhook;

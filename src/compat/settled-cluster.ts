@@ -1,0 +1,20 @@
+import type { ClusterTypes } from "../../models/cluster/types.ts";
+import type { Namespace, Node, Pod } from "../../models/machinery/kinds/index.ts";
+import { isNodeReady } from "../cluster/driver/nodes.ts";
+import { podHealth } from "../cluster/driver/status.ts";
+import { cachedObjects } from "../cluster/system/objects.ts";
+import type { ProcessView } from "../simulator/system.ts";
+
+/** Whether the cluster has converged, so that only clients and the calendar can change anything. */
+export function isSettled(processes: readonly ProcessView<ClusterTypes>[]): boolean {
+  return (
+    cachedObjects<Node>(processes, "nodes").every(isNodeReady) &&
+    cachedObjects<Namespace>(processes, "namespaces").every(({ status }) => status?.phase !== "Terminating") &&
+    cachedObjects<Pod>(processes, "pods").every(
+      (pod) =>
+        pod.metadata.deletionTimestamp === undefined &&
+        // A task that runs will end.
+        (podHealth(pod) === "ready" ? pod.spec.restartPolicy === "Always" : podHealth(pod) !== "unready"),
+    )
+  );
+}
