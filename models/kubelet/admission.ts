@@ -1,4 +1,5 @@
 import { mapEach } from "../kernel/index.ts";
+import { type HostPort, hostPortsOf, portsConflict } from "../machinery/host-ports.ts";
 import type { Pod, ResourceList, Taint, Toleration } from "../machinery/kinds/index.ts";
 import { fitsNode } from "../machinery/node-affinity.ts";
 import { type PodRequests, podRequests, qosClass } from "../machinery/pods.ts";
@@ -37,7 +38,7 @@ function pressureRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
 }
 
 /**
- * Checks node selector and affinity, and taints that would evict the pod at once (lifecycle/predicate.go,
+ * Checks node selector and affinity, host ports, and taints that would evict the pod at once (lifecycle/predicate.go,
  * generalFilter).
  */
 function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
@@ -48,6 +49,10 @@ function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
       reason: "NodeAffinity",
       message: "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector",
     };
+  if (turn.config.checksHostPorts === true && isPortTaken(turn, pod)) {
+    const message = "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports";
+    return { reason: "NodePorts", message };
+  }
   for (const taint of node?.spec?.taints ?? []) {
     if (taint.effect !== "NoExecute") continue;
     if ((pod.spec.tolerations ?? []).some((toleration) => isTolerated(taint, toleration))) continue;
@@ -55,6 +60,17 @@ function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
     return { reason: "TaintToleration", message };
   }
   return null;
+}
+
+/** A pod holds its host ports as long as it holds its requests. */
+function isPortTaken(turn: KubeletTurn, pod: Pod): boolean {
+  const wanted = hostPortsOf(pod);
+  if (wanted.length === 0) return false;
+  const used: HostPort[] = [];
+  mapEach(turn.state.workers, "", null, (worker) => {
+    if (isActive(turn, worker)) used.push(...hostPortsOf(worker.pod));
+  });
+  return wanted.some((port) => portsConflict(port, used));
 }
 
 function isTolerated({ key, value: taintValue = "", effect }: Taint, toleration: Toleration): boolean {
@@ -87,7 +103,7 @@ export function shortagesOf(turn: KubeletTurn, pod: Pod): readonly Shortage[] {
   const used = { pods: 0, cpu: 0, memory: 0, "ephemeral-storage": 0 };
   const others: Record<string, number> = {};
   mapEach(turn.state.workers, "", null, (worker) => {
-    if (worker.source !== "api" || worker.isRemoved || !couldRun(worker) || holdsNothing(turn, worker)) return;
+    if (!isActive(turn, worker)) return;
     used.pods += 1;
     used.cpu += worker.requests.milliCpu;
     used.memory += worker.requests.memoryBytes;
@@ -110,6 +126,10 @@ export function shortagesOf(turn: KubeletTurn, pod: Pod): readonly Shortage[] {
     const missing = requested + inUse - capacity;
     return requested === 0 || missing <= 0 ? [] : [{ resource, requested, used: inUse, capacity, missing }];
   });
+}
+
+function isActive(turn: KubeletTurn, worker: PodWorker): boolean {
+  return !(worker.source !== "api" || worker.isRemoved || !couldRun(worker) || holdsNothing(turn, worker));
 }
 
 /**

@@ -24,6 +24,8 @@ export const note = {
   orphanFound: define("kubelet/housekeeping/orphan"),
   orphanUnsure: define("kubelet/housekeeping/sources-not-ready"),
 
+  mountFailed: define("kubelet/volume/secret-missing"),
+  variableMissing: define("kubelet/environment/secret-missing"),
   volumeAwaited: define("kubelet/volume/awaited"),
   volumeAttached: define("kubelet/volume/attached"),
   sandboxChanged: define("kubelet/sync/sandbox-changed"),

@@ -8,6 +8,7 @@ import { note } from "./notes.ts";
 import { probeFailuresOf } from "./probe-failures.ts";
 import { latestOf } from "./probes.ts";
 import { endOf } from "./program-end.ts";
+import { areSecretsListed, CONFIG_ERROR, configError, FAILED_MOUNT, mountError, warn } from "./secrets.ts";
 import { removeDead } from "./stop.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker, WaitReason } from "./types.ts";
@@ -108,6 +109,13 @@ export function create(turn: KubeletTurn, worker: PodWorker, container: Containe
   const snapshot = turn.snapshot(worker.uid);
   const sandbox = usableSandbox(snapshot);
   if (sandbox === null) return worker;
+  const error = turn.config.awaitsSecrets === true ? configError(turn, worker, container) : null;
+  if (error !== null) {
+    turn.note(note.variableMissing);
+    if (waitOf(worker, container.name)?.message !== error)
+      warn(turn, worker, container.name, "Failed", `Error: ${error}`);
+    return waits(worker, container.name, CONFIG_ERROR, error, turn.now + turn.config.syncBackoffUs);
+  }
   turn.note(note.containerStarts);
   const attempt = nextAttempt(turn, worker, container);
   const request = {
@@ -174,6 +182,7 @@ export function makeSandbox(turn: KubeletTurn, worker: PodWorker, attempt: numbe
     const message = "network is not ready: container runtime network not ready: cni plugin not initialized";
     return waits(worker, "", "NetworkNotReady", message, turn.now + SECOND_US);
   }
+  if (turn.config.awaitsSecrets === true && !worker.isMounted) return mount(turn, worker, attempt);
   const claim = missingVolume(turn, worker);
   if (claim !== null) {
     turn.note(note.volumeAwaited);
@@ -186,6 +195,19 @@ export function makeSandbox(turn: KubeletTurn, worker: PodWorker, attempt: numbe
   const hostPorts = hostNetwork ? hostPortsOf(worker) : [];
   const request = { kind: "runPodSandbox", podUid, podNamespace, podName, attempt, hostNetwork, hostPorts } as const;
   return turn.call(worker, "", request);
+}
+
+/** The longest wait between two attempts to mount a volume (nestedpendingoperations, exponentialbackoff). */
+const MOUNT_RETRY_US = 122 * SECOND_US;
+
+/** A pod gets its sandbox when the Secrets and ConfigMaps of its volumes are there (WaitForAttachAndMount). */
+function mount(turn: KubeletTurn, worker: PodWorker, attempt: number): PodWorker {
+  if (!areSecretsListed(turn, worker)) return worker;
+  const error = mountError(turn, worker);
+  if (error === null) return makeSandbox(turn, workerWith(worker, { isMounted: true }), attempt);
+  turn.note(note.mountFailed);
+  if (waitOf(worker, "")?.message !== error) warn(turn, worker, "", FAILED_MOUNT, error);
+  return waits(worker, "", FAILED_MOUNT, error, turn.now + MOUNT_RETRY_US);
 }
 
 /** The ports of all containers (kuberuntime_sandbox.go, generatePodSandboxConfig). */

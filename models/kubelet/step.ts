@@ -9,6 +9,7 @@ import { LEASE_DUE, type LeaseTag, leaseAnswered, renewLease } from "./lease.ts"
 import { NODE_DUE, type NodeTag, nodeAnswered, RUNTIME_DUE, syncNode, updatePodCIDR, watchRuntime } from "./node.ts";
 import { runDueProbes } from "./probes.ts";
 import { flush, type ReportTag, reportAnswered, STATUSES_DUE, syncStatuses } from "./reports.ts";
+import { type EventTag, secretsChanged, watchSecrets } from "./secrets.ts";
 import { syncPod } from "./sync.ts";
 import { cleanUp } from "./termination.ts";
 import { CALLS_DUE, KUBELET_TIMER, KubeletTurn } from "./turn.ts";
@@ -31,8 +32,10 @@ function take(turn: KubeletTurn, input: Input<KubeletTypes>): void {
     runDue(turn);
     return;
   }
+  const { informers } = turn.api.state;
   const news = turn.api.take(input);
   if (news !== null) {
+    if (turn.config.awaitsSecrets === true) secretsChanged(turn, informers);
     podEvents(turn, news.events);
     for (const answer of news.answers) apiAnswered(turn, answer);
     return;
@@ -41,7 +44,7 @@ function take(turn: KubeletTurn, input: Input<KubeletTypes>): void {
 }
 
 function apiAnswered(turn: KubeletTurn, { tag, response }: Answer): void {
-  const own = tag as ReportTag | NodeTag | LeaseTag | VolumeTag;
+  const own = tag as ReportTag | NodeTag | LeaseTag | VolumeTag | EventTag;
   switch (own.what) {
     case "status":
     case "delete":
@@ -56,15 +59,19 @@ function apiAnswered(turn: KubeletTurn, { tag, response }: Answer): void {
     case "claim":
     case "attachment":
       volumeAnswered(turn, own, response);
+      return;
+    case "event":
   }
 }
 
 /** Syncs the pods marked as dirty, and those that a sync marks in turn. */
 function syncDirty(turn: KubeletTurn): void {
+  const hasPods = turn.dirty.size > 0;
   for (const uid of turn.dirty) {
     turn.dirty.delete(uid);
     syncPod(turn, uid);
   }
+  if (hasPods && turn.config.awaitsSecrets === true) watchSecrets(turn);
   // Pass the node's block of addresses on as soon as it is known, not at the next round (kubelet.go,
   // fastStatusUpdateOnce).
   if (turn.state.runtime.podCIDR === "") updatePodCIDR(turn);

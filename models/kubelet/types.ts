@@ -67,6 +67,10 @@ export interface KubeletConfig {
   readonly systemMemoryBytes: number;
   /** Pods wait until a controller has attached their volumes to the node [true; here false]. */
   readonly awaitsVolumes: boolean;
+  /** Pods wait for the Secrets and ConfigMaps that they need [true; left out: false]. */
+  readonly awaitsSecrets?: boolean;
+  /** A pod whose host port is taken is not admitted [true; left out: false]. */
+  readonly checksHostPorts?: boolean;
 }
 
 /** The state of one probe of one running container (pkg/kubelet/prober/worker.go). */
@@ -172,6 +176,8 @@ export interface PodWorker {
   readonly preStops: readonly PreStop[];
   /** The claims whose volumes are attached to the node. */
   readonly attached: readonly string[];
+  /** The Secrets and ConfigMaps of its volumes were found. It does not need them any more. */
+  readonly isMounted: boolean;
   /** Calls in progress that change the pod; probes are not among them. */
   readonly calls: readonly RequestId[];
   /** A sync has begun and not ended. The status is reported at its end. */

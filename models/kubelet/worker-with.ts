@@ -20,6 +20,7 @@ export function workerWith(worker: PodWorker, changes: Partial<PodWorker>): PodW
     killNow: worker.killNow,
     preStops: worker.preStops,
     attached: worker.attached,
+    isMounted: worker.isMounted,
     calls: worker.calls,
     isMidway: worker.isMidway,
     replaced: worker.replaced,

@@ -149,6 +149,7 @@ function newWorker(turn: KubeletTurn, uid: Uid, pod: Pod, source: PodWorker["sou
     killNow: 0,
     preStops: [],
     attached: [],
+    isMounted: false,
     calls: [],
     isMidway: false,
     replaced: [],

@@ -38,6 +38,8 @@ export const OUT_OF_SERVICE_TAINT = "node.kubernetes.io/out-of-service";
 
 export const POD_TEMPLATE_HASH_LABEL = "pod-template-hash";
 export const REVISION_HASH_LABEL = "controller-revision-hash";
+/** The hash of a ControllerRevision of a StatefulSet. */
+export const CONTROLLER_HASH_LABEL = "controller.kubernetes.io/hash";
 export const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 export const POD_INDEX_LABEL = "apps.kubernetes.io/pod-index";
 export const DEPLOYMENT_ANNOTATION_PREFIX = "deployment.kubernetes.io/";
@@ -69,6 +71,12 @@ export const JOB_CONTROLLER_NAME = "kubernetes.io/job-controller";
 
 export const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 export const SLICE_MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
+export const ENDPOINTS_MANAGED_BY_LABEL = "endpoints.kubernetes.io/managed-by";
+export const SKIP_MIRROR_LABEL = "endpointslice.kubernetes.io/skip-mirror";
+export const OVER_CAPACITY_ANNOTATION = "endpoints.kubernetes.io/over-capacity";
+export const TRIGGER_TIME_ANNOTATION = "endpoints.kubernetes.io/last-change-trigger-time";
+/** Marks Endpoints that are the lock of an election, and belong to no service. */
+export const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 export const HEADLESS_LABEL = "service.kubernetes.io/headless";
 export const SERVICE_PROXY_NAME_LABEL = "service.kubernetes.io/service-proxy-name";
 export const DEFAULT_INGRESS_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
@@ -103,3 +111,26 @@ export const RESTARTED_AT_ANNOTATION = "kubectl.kubernetes.io/restartedAt";
 export const CHANGE_CAUSE_ANNOTATION = "kubernetes.io/change-cause";
 export const DESCRIPTION_ANNOTATION = "kubernetes.io/description";
 export const INITIAL_EVENTS_END_ANNOTATION = "k8s.io/initial-events-end";
+
+// ---- Security
+
+export const POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/";
+export const APPARMOR_ANNOTATION_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
+export const POD_SECCOMP_ANNOTATION = "seccomp.security.alpha.kubernetes.io/pod";
+export const CONTAINER_SECCOMP_ANNOTATION_PREFIX = "container.seccomp.security.alpha.kubernetes.io/";
+/** Marks the roles and bindings that the API server creates. */
+export const BOOTSTRAPPING_LABEL = "kubernetes.io/bootstrapping";
+export const AUTOUPDATE_ANNOTATION = "rbac.authorization.kubernetes.io/autoupdate";
+export const MOUNTABLE_SECRETS_ANNOTATION = "kubernetes.io/enforce-mountable-secrets";
+export const TOKEN_SECRET_TYPE = "kubernetes.io/service-account-token";
+export const ACCOUNT_NAME_ANNOTATION = "kubernetes.io/service-account.name";
+export const ACCOUNT_UID_ANNOTATION = "kubernetes.io/service-account.uid";
+/** The claims of a token in a Secret begin with its issuer. */
+export const SECRET_TOKEN_CLAIM_PREFIX = "kubernetes.io/serviceaccount/";
+/** The keys of a user's extra values that tell about a token. */
+export const AUTHENTICATION_EXTRA_PREFIX = "authentication.kubernetes.io/";
+export const API_CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
+export const LEGACY_SIGNER = "kubernetes.io/legacy-unknown";
+export const IP_MANAGED_BY_LABEL = "ipaddress.kubernetes.io/managed-by";
+export const IP_FAMILY_LABEL = "ipaddress.kubernetes.io/ip-family";
+export const INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";

@@ -5,6 +5,6 @@ source: kubernetes pkg/scheduler/util/utils.go, GetHostPorts
 violates: [scheduler/bound-pods-passed-filters, scheduler/filters-are-exact]
 faults: none
 edits:
-  - file: models/scheduler/framework/pod-info.ts
+  - file: models/machinery/host-ports.ts
     find: 'sidecars.length === 0 ? spec.containers : [...spec.containers, ...sidecars]'
     replace: 'spec.containers'

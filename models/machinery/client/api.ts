@@ -3,6 +3,10 @@ import {
   type Input,
   type MachineTypes,
   type Micros,
+  ModelBug,
+  mapDelete,
+  mapEach,
+  mapSet,
   type ProcessId,
   type StepEffects,
 } from "../../kernel/index.ts";
@@ -36,7 +40,7 @@ import {
   takePong,
   wakeInformer,
 } from "./informer.ts";
-import type { Answer, ApiConfig, ApiState, InformerEvent, News, PendingCall, Tag } from "./types.ts";
+import type { Answer, ApiConfig, ApiState, InformerEvent, InformerSpec, News, PendingCall, Tag } from "./types.ts";
 import { CacheView, type View } from "./view.ts";
 import { watchConnectionRefused, watchesReset } from "./watch.ts";
 
@@ -101,6 +105,27 @@ export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
   startInformer(resource: ResourceName): void {
     const at = informerIndex(this, resource);
     if (informerAt(this, at).phase === "idle") list(this, at);
+  }
+
+  /** Starts an informer that the config does not have. It runs until it is removed, or until {@link stop}. */
+  addInformer(spec: InformerSpec): void {
+    change(this).informers = [...this.state.informers, idleInformer(spec)];
+    list(this, this.state.informers.length - 1);
+  }
+
+  /** Stops an informer that was added, and forgets its cache and its list in progress. */
+  removeInformer(resource: ResourceName, fieldSelector = ""): void {
+    const at = this.state.informers.findIndex(
+      ({ spec }) => spec.resource === resource && spec.fieldSelector === fieldSelector,
+    );
+    if (at < this.config.informers.length) throw new ModelBug(`${this.config.id} has added no informer of ${resource}`);
+    stopWatch(this, at);
+    let { calls } = this.state;
+    mapEach(this.state.calls, "", null, (call, id) => {
+      if (call.informer === at) calls = mapDelete(calls, id);
+      else if (call.informer > at) calls = mapSet(calls, id, { ...call, informer: call.informer - 1 });
+    });
+    keep(this, { calls, informers: this.state.informers.toSpliced(at, 1) });
   }
 
   /** Closes the watches, and forgets calls and caches: the state is as at boot, except that ids are not used again. */

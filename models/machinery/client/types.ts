@@ -37,7 +37,7 @@ export type IndexName = "byNode" | "byController" | "byOwner" | "byClaim" | "byS
 export type Index = OrderedMap<OrderedMap<true>>;
 export type Indexes = Readonly<Partial<Record<IndexName, Index>>>;
 
-/** The objects that an informer keeps. A component has at most one informer for each resource. */
+/** The objects that an informer keeps. The config of a component has at most one informer for each resource. */
 export interface InformerSpec {
   readonly resource: ResourceName;
   readonly labelSelector: string;

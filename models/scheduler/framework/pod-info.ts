@@ -1,15 +1,11 @@
 /** A pod, and what plugins read from it, computed once (kubernetes pkg/scheduler/framework/types.go, PodInfo). */
+import { type HostPort, hostPortsOf } from "../../machinery/host-ports.ts";
 import type { Pod } from "../../machinery/kinds/index.ts";
 import { type PodRequests, podNonzeroRequests, podRequests } from "../../machinery/pods.ts";
 import { wallOf } from "../../machinery/time.ts";
 import { type AffinityTerms, affinityTermsOf, NO_TERMS } from "./affinity-terms.ts";
 
-/** A host port that a pod uses. */
-export interface HostPort {
-  readonly ip: string;
-  readonly protocol: string;
-  readonly port: number;
-}
+export { type HostPort, portsConflict } from "../../machinery/host-ports.ts";
 
 export interface PodInfo {
   /** The UID, or `namespace/name` if there is none. */
@@ -36,7 +32,6 @@ export interface PodInfo {
   readonly termsFlaw: string | null;
 }
 
-const NO_PORTS: readonly HostPort[] = Object.freeze([]);
 const NO_NAMES: readonly string[] = Object.freeze([]);
 
 export function podInfoOf(pod: Pod): PodInfo {
@@ -60,24 +55,6 @@ export function podInfoOf(pod: Pod): PodInfo {
     terms,
     termsFlaw: flaw,
   };
-}
-
-/** The host ports of containers and sidecars (pkg/scheduler/util, GetHostPorts). */
-function hostPortsOf({ spec }: Pod): readonly HostPort[] {
-  const sidecars = spec.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
-  const found: HostPort[] = [];
-  for (const container of sidecars.length === 0 ? spec.containers : [...spec.containers, ...sidecars])
-    for (const { hostPort = 0, hostIP, protocol } of container.ports ?? [])
-      if (hostPort > 0) found.push({ ip: hostIP || "0.0.0.0", protocol: protocol || "TCP", port: hostPort });
-  return found.length === 0 ? NO_PORTS : found;
-}
-
-/** 0.0.0.0 stands for every address (types.go, HostPortInfo.CheckConflict). */
-export function portsConflict(wanted: HostPort, used: readonly HostPort[]): boolean {
-  for (const { ip, protocol, port } of used)
-    if (port === wanted.port && protocol === wanted.protocol)
-      if (ip === wanted.ip || ip === "0.0.0.0" || wanted.ip === "0.0.0.0") return true;
-  return false;
 }
 
 /** The claim of an ephemeral volume is named after the pod and the volume. */
