@@ -4,6 +4,7 @@ import type { View } from "../machinery/client/api.ts";
 import type { InformerEvent, InformerSpec } from "../machinery/client/types.ts";
 import type { RateLimits } from "../machinery/client/workqueue.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
+import type { ResourceNames } from "../machinery/resources.ts";
 
 /**
  * A controller brings the cluster from its present state to the wanted one, one key at a time.
@@ -27,6 +28,11 @@ export interface Controller<S = unknown, Task = unknown, C = unknown> {
   readonly isDisabledByDefault?: true;
   /** The manager merges the informers of all controllers by resource. */
   readonly informers: readonly InformerSpec[];
+  /**
+   * With discovery, it also observes the objects of all other resources, and starts when all informers have completed
+   * their first lists.
+   */
+  readonly observesDiscovered?: true;
   /** The number of keys that it works on at the same time. */
   readonly workers: number;
   /** How long a key waits after a failure. The default is that of client-go: 5 ms, doubled each time, up to 1000 s. */
@@ -65,12 +71,23 @@ export interface ControllerTurn<S = unknown, C = unknown> {
   readonly wall: Micros;
   /** Assign a new state; never change the old one. */
   state: S;
+  /** Undefined: the manager runs without the controller `discovery`. */
+  readonly discovery?: Discovery | undefined;
   /** The cache of an informer. */
   view<O extends KubeObject>(resource: ResourceName): View<O>;
   enqueue(key: string): void;
   /** Enqueues the key after this time. Of two such times the earlier one counts. */
   enqueueAfter(key: string, us: Micros): void;
   note(note: Note): void;
+}
+
+/** The resources that the API serves. All but events have an informer. */
+export interface Discovery {
+  /** The built-in resources, then the custom ones. */
+  readonly resources: readonly ResourceNames[];
+  /** Adds a custom resource, or changes its names. */
+  add(resource: ResourceNames): void;
+  remove(name: ResourceName): void;
 }
 
 /** The settings of a controller that has none. */

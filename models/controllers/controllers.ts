@@ -5,7 +5,10 @@ import { customResourceCleanup } from "./custom-resource-cleanup/index.ts";
 import { daemonset } from "./daemonset/index.ts";
 import { databaseOperator } from "./database-operator/index.ts";
 import { deployment } from "./deployment/index.ts";
+import { discovery } from "./discovery/index.ts";
 import { disruption } from "./disruption/index.ts";
+import { endpointsController } from "./endpoints/index.ts";
+import { endpointSliceMirroring } from "./endpoints/mirroring.ts";
 import { endpointSlice } from "./endpointslice/index.ts";
 import { garbageCollector } from "./garbage-collector/index.ts";
 import { horizontalPodAutoscaler } from "./horizontal-pod-autoscaler/index.ts";
@@ -15,15 +18,16 @@ import { rootCaPublisher, serviceAccounts } from "./namespace-contents/index.ts"
 import { nodeIpam } from "./node-ipam/index.ts";
 import { nodeLifecycle } from "./node-lifecycle/index.ts";
 import { podGc } from "./pod-gc/index.ts";
-import { replicaset } from "./replicaset/index.ts";
+import { replicaset, replicationController } from "./replicaset/index.ts";
 import { resourceQuota } from "./resource-quota/index.ts";
 import { serviceLb } from "./service-lb/index.ts";
 import { statefulset } from "./statefulset/index.ts";
 import { taintEviction } from "./taint-eviction/index.ts";
 import { volumeBinding } from "./volume-binding/index.ts";
 
-/** All controllers. The manager works on their queues in this order. */
+/** All controllers. The manager works on their queues in this order. Discovery must precede those that use it. */
 export const CONTROLLERS: readonly Controller[] = [
+  discovery,
   deployment,
   replicaset,
   statefulset,
@@ -48,4 +52,7 @@ export const CONTROLLERS: readonly Controller[] = [
   serviceAccounts,
   rootCaPublisher,
   customResourceCleanup,
+  replicationController,
+  endpointsController,
+  endpointSliceMirroring,
 ];

@@ -5,7 +5,9 @@ import { CRON_JOB_NOTES } from "./cronjob/index.ts";
 import { DAEMONSET_NOTES } from "./daemonset/index.ts";
 import { DATABASE_OPERATOR_NOTES } from "./database-operator/index.ts";
 import { DEPLOYMENT_NOTES } from "./deployment/index.ts";
+import { DISCOVERY_NOTES } from "./discovery/index.ts";
 import { DISRUPTION_NOTES } from "./disruption/index.ts";
+import { ENDPOINTS_NOTES } from "./endpoints/index.ts";
 import { ENDPOINT_SLICE_NOTES } from "./endpointslice/index.ts";
 import { GARBAGE_COLLECTOR_NOTES } from "./garbage-collector/index.ts";
 import { HORIZONTAL_POD_AUTOSCALER_NOTES } from "./horizontal-pod-autoscaler/index.ts";
@@ -55,4 +57,6 @@ export const CONTROLLER_MANAGER_NOTES: readonly string[] = [
   HORIZONTAL_POD_AUTOSCALER_NOTES,
   ATTACH_DETACH_NOTES,
   NAMESPACE_CONTENTS_NOTES,
+  DISCOVERY_NOTES,
+  ENDPOINTS_NOTES,
 ].flat();

@@ -13,6 +13,7 @@ import { bootElection, ELECTION_DEFAULTS } from "../machinery/client/election.ts
 import type { ApiConfig, InformerSpec } from "../machinery/client/types.ts";
 import { EMPTY_QUEUE } from "../machinery/client/workqueue.ts";
 import type { Controller } from "./controller.ts";
+import { DISCOVERY } from "./discovery/index.ts";
 import { note } from "./notes.ts";
 import { ManagerTurn, type Roster } from "./turn.ts";
 import type {
@@ -78,6 +79,7 @@ function boot(roster: Roster, config: ControllerManagerConfig, reading: BootRead
     api: Api.boot(apiConfig, reading.now),
     election: bootElection(config.id, reading),
     slots: controllers.map((controller) => slotOf(controller, config)),
+    customResources: [],
     wakeAt: 0,
   };
   const turn = new ManagerTurn(reading, state, roster);
@@ -120,6 +122,7 @@ function exit(turn: ManagerTurn): Step<Types> {
   turn.setTimer(RESTART_TIMER, config.restartUs);
   turn.state.phase = "exited";
   turn.state.wakeAt = 0;
+  turn.state.customResources = [];
   turn.reset(turn.controllers.map((controller) => slotOf(controller, config)));
   return turn.end();
 }
@@ -150,7 +153,10 @@ function rosterOf(controllers: readonly Controller[]): Roster {
   for (const [at, { informers }] of controllers.entries())
     for (const resource of new Set(informers.map((informer) => informer.resource)))
       watching.set(resource, [...(watching.get(resource) ?? []), at]);
-  return { controllers, watching };
+  if (!controllers.some(({ name }) => name === DISCOVERY)) return { controllers, watching, observingAll: null };
+  const observingAll = controllers.flatMap(({ observesDiscovered }, at) => (observesDiscovered === true ? [at] : []));
+  for (const [resource, own] of watching) watching.set(resource, [...new Set([...own, ...observingAll])]);
+  return { controllers, watching, observingAll };
 }
 
 function slotOf(controller: Controller, { settings }: ControllerManagerConfig): ControllerSlot {

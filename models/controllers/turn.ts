@@ -2,10 +2,12 @@ import type { ClockReading, Draft, Micros, Note, Step } from "../kernel/index.ts
 import type { ResourceName } from "../machinery/api.ts";
 import type { View } from "../machinery/client/api.ts";
 import { Election } from "../machinery/client/election.ts";
+import { informer } from "../machinery/client/informer-spec.ts";
 import { ApiClientTurn } from "../machinery/client/turn.ts";
 import { queueAdd, queueAddAfter } from "../machinery/client/workqueue.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
-import type { Controller, ControllerTurn } from "./controller.ts";
+import { type ResourceNames, STORED_RESOURCES } from "../machinery/resources.ts";
+import type { Controller, ControllerTurn, Discovery } from "./controller.ts";
 import type { ControllerManagerState, ControllerManagerTypes, ControllerSlot } from "./types.ts";
 
 /** The controllers of a manager. */
@@ -14,6 +16,8 @@ export interface Roster {
   readonly controllers: readonly Controller[];
   /** The positions of those that watch a resource. */
   readonly watching: ReadonlyMap<ResourceName, readonly number[]>;
+  /** The positions of those that observe discovered resources. Null: discovery does not run. */
+  readonly observingAll: readonly number[] | null;
 }
 
 /** One step of a controller manager in progress, with its side of the API, its election, and the slots of its controllers. */
@@ -96,6 +100,10 @@ export class SlotTurn implements ControllerTurn {
     this.slot.state = state;
   }
 
+  get discovery(): Discovery | undefined {
+    return this.#manager.roster.observingAll === null ? undefined : new ManagerDiscovery(this.#manager);
+  }
+
   view<O extends KubeObject>(resource: ResourceName): View<O> {
     return this.#manager.api.view<O>(resource);
   }
@@ -113,6 +121,39 @@ export class SlotTurn implements ControllerTurn {
   }
 }
 
+/** What discovery has found. It is in the state of the manager, because several controllers read it. */
+class ManagerDiscovery implements Discovery {
+  readonly #manager: ManagerTurn;
+
+  constructor(manager: ManagerTurn) {
+    this.#manager = manager;
+  }
+
+  get resources(): readonly ResourceNames[] {
+    return [...STORED_RESOURCES, ...this.#manager.state.customResources];
+  }
+
+  add(resource: ResourceNames): void {
+    const { state, api } = this.#manager;
+    const others = state.customResources.filter(({ name }) => name !== resource.name);
+    if (others.length === state.customResources.length && !this.#isStatic(resource.name))
+      api.addInformer(informer(resource.name));
+    state.customResources = [...others, resource];
+  }
+
+  remove(name: ResourceName): void {
+    const { state, api } = this.#manager;
+    const others = state.customResources.filter((one) => one.name !== name);
+    if (others.length < state.customResources.length && !this.#isStatic(name)) api.removeInformer(name);
+    state.customResources = others;
+  }
+
+  /** Whether a controller has an informer of the resource from the start. */
+  #isStatic(name: ResourceName): boolean {
+    return this.#manager.roster.watching.has(name);
+  }
+}
+
 function copyOf(state: ControllerManagerState): ControllerManagerState {
   return {
     kind: "controllerManager",
@@ -122,6 +163,7 @@ function copyOf(state: ControllerManagerState): ControllerManagerState {
     api: state.api,
     election: state.election,
     slots: state.slots,
+    customResources: state.customResources,
     wakeAt: state.wakeAt,
   };
 }

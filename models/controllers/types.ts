@@ -4,6 +4,7 @@ import type { ElectionConfig, ElectionState } from "../machinery/client/election
 import type { ApiConfig, ApiState } from "../machinery/client/types.ts";
 import type { WorkQueue } from "../machinery/client/workqueue.ts";
 import type { Json } from "../machinery/kinds/index.ts";
+import type { ResourceNames } from "../machinery/resources.ts";
 
 /** Settings that differ from the defaults, by the names of the controller and the setting. */
 export type ControllerSettings = Readonly<Record<string, Readonly<Record<string, Json>>>>;
@@ -56,6 +57,8 @@ export interface ControllerManagerState {
   readonly election: ElectionState;
   /** One for each controller that runs, in the order of `CONTROLLERS`. */
   readonly slots: readonly ControllerSlot[];
+  /** The custom resources that discovery has found. Each has an informer. */
+  readonly customResources: readonly ResourceNames[];
   /** When the queue timer is due, by the local monotonic clock; 0 if it is not set. */
   readonly wakeAt: Micros;
 }

@@ -25,7 +25,9 @@ export const QUEUE_TIMER = "queues";
 type CallTag = { readonly slot: number; readonly key: string };
 
 export function observe(turn: ManagerTurn, event: InformerEvent): void {
-  for (const at of turn.roster.watching.get(event.resource) ?? []) turn.controllers[at]!.observe(turn.open(at), event);
+  const { watching, observingAll } = turn.roster;
+  for (const at of watching.get(event.resource) ?? observingAll ?? [])
+    turn.controllers[at]!.observe(turn.open(at), event);
 }
 
 /** A controller starts when its informers have completed their first lists (cache.WaitForNamedCacheSync). */
@@ -34,6 +36,7 @@ export function startControllers(turn: ManagerTurn): void {
     if (turn.slot(at).started) continue;
     const controller = turn.controllers[at]!;
     if (!controller.informers.every(({ resource }) => turn.api.view(resource).synced)) continue;
+    if (controller.observesDiscovered === true && turn.roster.observingAll !== null && !turn.api.synced) continue;
     const open = turn.open(at);
     open.slot.started = true;
     turn.note(note.started);

@@ -96,3 +96,11 @@ export function labelOf(object: KubeObject, name: string): string | null {
 export function revisionOf(object: KubeObject): number {
   return Number(object.metadata.resourceVersion ?? 0);
 }
+
+/** The value at a simple path: `.spec.replicas`. */
+export function valueAt(object: unknown, path: string): unknown {
+  return path
+    .split(".")
+    .slice(1)
+    .reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], object);
+}

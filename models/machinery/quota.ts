@@ -14,6 +14,7 @@ import type {
   ScopeRequirement,
   Service,
 } from "./kinds/index.ts";
+import { valueAt } from "./meta.ts";
 import { isPodTerminal, podRequests, qosClass, requestOf } from "./pods.ts";
 import { formatQuantity, milliValue, value } from "./quantity.ts";
 import { resourceNamed } from "./resources.ts";
@@ -143,14 +144,30 @@ function claimUsage({ spec }: PersistentVolumeClaim): Amounts {
   return { ...plain, [`${prefix}persistentvolumeclaims`]: 1, [`${prefix}requests.storage`]: storage };
 }
 
-/** Whether an object is within all scopes of a quota. Only pods have scopes (podMatchesScopeFunc). */
+/** Whether an object is within all scopes of a quota. Only pods and claims have scopes (generic/evaluator.go, Matches). */
 export function isInScope({ spec }: ResourceQuota, resource: ResourceName, object: KubeObject): boolean {
   const scopes: readonly ScopeRequirement[] = [
     ...(spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: "Exists" as const })),
     ...(spec?.scopeSelector?.matchExpressions ?? []),
   ];
+  if (resource === "persistentvolumeclaims")
+    return scopes.every((scope) => claimIsInScope(object as PersistentVolumeClaim, scope));
   return scopes.every((scope) => resource === "pods" && podIsInScope(object as Pod, scope));
 }
+
+/** The attribute classes that a claim asks for, has, or is changing to, all count (pvcMatchesScopeFunc). */
+function claimIsInScope(claim: PersistentVolumeClaim, { scopeName, operator, values = [] }: ScopeRequirement): boolean {
+  if (scopeName !== "VolumeAttributesClass") return false;
+  const classes = ATTRIBUTE_CLASSES.map((path) => valueAt(claim, path)).filter(Boolean) as readonly string[];
+  const labels = classes.length === 0 ? [{}] : classes.map((name) => ({ [scopeName]: name }));
+  return labels.some((one) => meets({ key: scopeName, operator, values }, one));
+}
+
+const ATTRIBUTE_CLASSES: readonly string[] = [
+  ".spec.volumeAttributesClassName",
+  ".status.currentVolumeAttributesClassName",
+  ".status.modifyVolumeStatus.targetVolumeAttributesClassName",
+];
 
 function podIsInScope(pod: Pod, { scopeName, operator, values = [] }: ScopeRequirement): boolean {
   switch (scopeName) {

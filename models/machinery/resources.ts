@@ -94,26 +94,51 @@ const BY_KIND: ReadonlyMap<string, ResourceInfo> = new Map(
   KNOWN_RESOURCES.map((resource) => [resource.kind, resource]),
 );
 
+/** The kinds that clients can store besides those of the table, by API version: with a namespace, and without one. */
+const OTHER_KINDS: Readonly<Record<string, readonly [namespaced: string, ofCluster: string]>> = {
+  v1: ["Endpoints PodTemplate ReplicationController ServiceAccount", ""],
+  "apiregistration.k8s.io/v1": ["", "APIService"],
+  "certificates.k8s.io/v1": ["", "CertificateSigningRequest"],
+  "networking.k8s.io/v1": ["Ingress NetworkPolicy", "IngressClass IPAddress ServiceCIDR"],
+  "rbac.authorization.k8s.io/v1": ["RoleBinding Role", "ClusterRoleBinding ClusterRole"],
+  "storage.k8s.io/v1": ["CSIStorageCapacity", "CSIDriver CSINode VolumeAttachment VolumeAttributesClass"],
+  "admissionregistration.k8s.io/v1": [
+    "",
+    "MutatingAdmissionPolicy MutatingAdmissionPolicyBinding MutatingWebhookConfiguration " +
+      "ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding ValidatingWebhookConfiguration",
+  ],
+  "apiextensions.k8s.io/v1": ["", "CustomResourceDefinition"],
+  "node.k8s.io/v1": ["", "RuntimeClass"],
+  "resource.k8s.io/v1": ["ResourceClaim ResourceClaimTemplate", "DeviceClass ResourceSlice"],
+  "flowcontrol.apiserver.k8s.io/v1": ["", "FlowSchema PriorityLevelConfiguration"],
+};
+
+/** The names of a resource, and its scope: what discovery tells a client. */
+export type ResourceNames = Pick<ResourceInfo, "name" | "kind" | "apiVersion" | "group" | "namespaced">;
+
+/** The resource of a kind whose plural is regular. */
+export function regularResource(apiVersion: string, kind: string, namespaced: boolean): ResourceNames {
+  const { group } = parseApiVersion(apiVersion);
+  const plural = pluralOf(kind.toLowerCase());
+  return { name: group === "" ? plural : `${plural}.${group}`, kind, apiVersion, group, namespaced };
+}
+
+const OTHER_RESOURCES: readonly ResourceNames[] = Object.entries(OTHER_KINDS).flatMap(([apiVersion, lists]) =>
+  lists.flatMap((kinds, at) =>
+    kinds === "" ? [] : kinds.split(" ").map((kind) => regularResource(apiVersion, kind, at === 0)),
+  ),
+);
+
+/** All resources of Kubernetes whose objects are stored. */
+export const STORED_RESOURCES: readonly ResourceNames[] = [...KNOWN_RESOURCES, ...OTHER_RESOURCES];
+
+/** The resource with the definitions of custom resources. */
+export const DEFINITIONS: ResourceName = "customresourcedefinitions.apiextensions.k8s.io";
+
 /** Resources of Kubernetes without namespaces that are not in the table. */
-const OF_CLUSTER: readonly ResourceName[] = [
-  "customresourcedefinitions.apiextensions.k8s.io",
-  "apiservices.apiregistration.k8s.io",
-  "mutatingadmissionpolicies.admissionregistration.k8s.io",
-  "mutatingadmissionpolicybindings.admissionregistration.k8s.io",
-  "mutatingwebhookconfigurations.admissionregistration.k8s.io",
-  "validatingadmissionpolicies.admissionregistration.k8s.io",
-  "validatingadmissionpolicybindings.admissionregistration.k8s.io",
-  "validatingwebhookconfigurations.admissionregistration.k8s.io",
-  "ingressclasses.networking.k8s.io",
-  "ipaddresses.networking.k8s.io",
-  "servicecidrs.networking.k8s.io",
-  "clusterroles.rbac.authorization.k8s.io",
-  "clusterrolebindings.rbac.authorization.k8s.io",
-  "csidrivers.storage.k8s.io",
-  "csinodes.storage.k8s.io",
-  "volumeattachments.storage.k8s.io",
-  "volumeattributesclasses.storage.k8s.io",
-];
+const OF_CLUSTER: ReadonlySet<ResourceName> = new Set(
+  OTHER_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ name }) => name),
+);
 
 /**
  * The resource with this name. A name that is not in the table is that of a custom resource, which has namespaces and a
@@ -129,7 +154,7 @@ export function resourceNamed(name: ResourceName): ResourceInfo {
     kind: "",
     apiVersion: "",
     group,
-    namespaced: !OF_CLUSTER.includes(name),
+    namespaced: !OF_CLUSTER.has(name),
     storage: dot < 0 ? name : `${group}/${name.slice(0, dot)}`,
     hasStatus: true,
     unconditionalUpdate: false,
@@ -151,9 +176,7 @@ export function isGroup(storage: string): boolean {
 export function resourceOfKind(apiVersion: string, kind: string): ResourceInfo {
   const known = BY_KIND.get(kind);
   if (known !== undefined && known.apiVersion === apiVersion) return known;
-  const { group } = parseApiVersion(apiVersion);
-  const plural = pluralOf(kind.toLowerCase());
-  return { ...resourceNamed(group === "" ? plural : `${plural}.${group}`), kind, apiVersion };
+  return { ...resourceNamed(regularResource(apiVersion, kind, true).name), kind, apiVersion };
 }
 
 /** `apps/v1` has the group `apps`; that of `v1` is empty (apimachinery schema.ParseGroupVersion). */

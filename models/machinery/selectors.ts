@@ -1,4 +1,4 @@
-import type { LabelSelector, StringMap } from "./kinds/index.ts";
+import type { KubeObject, LabelSelector, StringMap } from "./kinds/index.ts";
 
 export interface Requirement {
   readonly key: string;
@@ -31,6 +31,14 @@ export function selectorOf(selector: LabelSelector | undefined): Selector {
 /** Selects the objects that have all these labels (apimachinery labels.SelectorFromSet). */
 export function selectorOfLabels(labels: StringMap | undefined): Selector {
   return selectorOf({ matchLabels: labels ?? {} });
+}
+
+/** The selector of a workload. That of a ReplicationController is a set of labels. */
+export function selectorOfOwner({
+  kind,
+  spec,
+}: KubeObject & { readonly spec: { readonly selector?: object } }): Selector {
+  return kind === "ReplicationController" ? selectorOfLabels(spec.selector as StringMap) : selectorOf(spec.selector);
 }
 
 export function matchesLabels(selector: Selector, labels: StringMap | undefined): boolean {

@@ -7,7 +7,7 @@ faults: delayed watch
 edits:
   - file: models/controllers/garbage-collector/orphan.ts
     find: |2
-        if (next === undefined) return lookForUnseen(node);
+        if (next === undefined) return lookForUnseen(turn, node);
     replace: |2
         if (next === undefined) return listNext(node, []);
 focus:

@@ -1,21 +1,23 @@
 import type { ResourceName } from "../../machinery/api.ts";
-import type { Deployment, KubeObject, ReplicaSet, Scale, StatefulSet } from "../../machinery/kinds/index.ts";
-import { formatLabelSelector } from "../../machinery/selectors.ts";
+import type {
+  Deployment,
+  KubeObject,
+  ReplicaSet,
+  ReplicationController,
+  Scale,
+  StatefulSet,
+} from "../../machinery/kinds/index.ts";
+import { valueAt } from "../../machinery/meta.ts";
+import { formatSelector, selectorOfOwner } from "../../machinery/selectors.ts";
 import type { ScalePaths } from "../kinds/custom/schema.ts";
 
-type Scalable = Deployment | ReplicaSet | StatefulSet;
+type Scalable = Deployment | ReplicaSet | ReplicationController | StatefulSet;
+
+const SCALABLE: readonly ResourceName[] = ["deployments", "replicasets", "replicationcontrollers", "statefulsets"];
 
 /** Whether a resource has the subresource `scale`. */
 export function isScalable(resource: ResourceName): boolean {
-  return resource === "deployments" || resource === "replicasets" || resource === "statefulsets";
-}
-
-/** The value at a simple path: `.spec.replicas`. */
-function valueAt(object: unknown, path: string): unknown {
-  return path
-    .split(".")
-    .slice(1)
-    .reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], object);
+  return SCALABLE.includes(resource);
 }
 
 function withValueAt(object: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
@@ -42,8 +44,9 @@ export function scaleOf(object: KubeObject, paths: ScalePaths | null = null): Sc
   };
 }
 
-function ofWorkload({ spec, status }: Scalable): Pick<Scale, "spec" | "status"> {
-  const selector = formatLabelSelector(spec.selector);
+function ofWorkload(workload: Scalable): Pick<Scale, "spec" | "status"> {
+  const { spec, status } = workload;
+  const selector = formatSelector(selectorOfOwner(workload));
   return { spec: { replicas: spec.replicas ?? 0 }, status: { replicas: status?.replicas ?? 0, selector } };
 }
 

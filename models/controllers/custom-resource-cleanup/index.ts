@@ -4,11 +4,10 @@
  */
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { deleteCollectionRequest } from "../../machinery/client/requests.ts";
+import { DEFINITIONS } from "../../machinery/resources.ts";
 import { isSuccess } from "../../machinery/status.ts";
 import { type Controller, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
-
-const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 
 export const customResourceCleanup: Controller<null, null, typeof NO_SETTINGS> = {
   name: "custom-resource-cleanup",

@@ -6,13 +6,16 @@
 import { scaledValue } from "../../machinery/int-or-string.ts";
 import type {
   Deployment,
+  KubeObject,
   OwnerReference,
   Pod,
   PodDisruptionBudget,
   ReplicaSet,
   StatefulSet,
 } from "../../machinery/kinds/index.ts";
-import { controllerOf } from "../../machinery/meta.ts";
+import { controllerOf, valueAt } from "../../machinery/meta.ts";
+import { DEFINITIONS } from "../../machinery/resources.ts";
+import { mappingOf } from "../shared/mapping.ts";
 import { note } from "./notes.ts";
 import type { DisruptionTurn } from "./types.ts";
 
@@ -85,6 +88,27 @@ function scaleOf(turn: DisruptionTurn, pod: Pod, reference: OwnerReference): Con
       return { uid: reference.uid, replicas: set.spec.replicas ?? 1 };
     }
     default:
-      return null;
+      return discoveredScale(turn, namespace, reference);
   }
+}
+
+interface Definition extends KubeObject {
+  readonly spec?: {
+    readonly versions?: readonly {
+      readonly subresources?: { readonly scale?: { readonly specReplicasPath: string } };
+    }[];
+  };
+}
+
+/** The size of a ReplicationController, or of a custom resource with the subresource `scale` (getScaleController). */
+function discoveredScale(turn: DisruptionTurn, namespace: string, reference: OwnerReference): ControllerScale | null {
+  const resource = turn.discovery === undefined ? null : mappingOf(turn, reference);
+  if (resource === null) return null;
+  const versions = turn.view<Definition>(DEFINITIONS).byKey(resource.name)?.spec?.versions ?? [];
+  const scale = versions.find(({ subresources }) => subresources?.scale !== undefined)?.subresources?.scale;
+  const path = resource.name === "replicationcontrollers" ? ".spec.replicas" : scale?.specReplicasPath;
+  if (path === undefined) return null;
+  const owner = turn.view(resource.name).get(resource.namespaced ? namespace : "", reference.name);
+  if (owner?.metadata.uid !== reference.uid) return null;
+  return { uid: reference.uid, replicas: Number(valueAt(owner, path) ?? 0) };
 }

@@ -1,5 +1,5 @@
 /** Keeps the EndpointSlices of services (kubernetes pkg/controller/endpointslice/endpointslice_controller.go). */
-import { emptyOrderedMap, mapDelete } from "../../kernel/index.ts";
+import { emptyOrderedMap, type Micros, mapDelete } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { createRequest, deleteRequest, updateRequest } from "../../machinery/client/requests.ts";
@@ -9,7 +9,7 @@ import type { EndpointSlice, Pod, Service, StringMap } from "../../machinery/kin
 import { isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodReady, isPodTerminal } from "../../machinery/pods.ts";
 import { isNamespaceTerminating, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
-import { type Controller, DONE, type Outcome } from "../controller.ts";
+import { type Controller, type ControllerTurn, DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { note } from "./notes.ts";
 import { CONTROLLER, MANAGED_BY, planFor, SERVICE_NAME } from "./reconcile.ts";
@@ -53,7 +53,11 @@ function observe(turn: SliceTurn, event: InformerEvent): void {
   }
 }
 
-function podChanged(turn: SliceTurn, event: InformerEvent): void {
+/** Enqueues the services whose endpoints a change of a pod concerns. */
+export function podChanged(
+  turn: ControllerTurn<unknown, { readonly updatesBatchUs: Micros }>,
+  event: InformerEvent,
+): void {
   const pod = event.object as Pod;
   const old = event.old as Pod | null;
   const labelsChanged = old === null || !deepEqual(old.metadata.labels ?? {}, pod.metadata.labels ?? {});
@@ -79,7 +83,7 @@ function hasChanged(old: Pod, pod: Pod): boolean {
   );
 }
 
-function selects(service: Service, labels: StringMap | undefined): boolean {
+export function selects(service: Service, labels: StringMap | undefined): boolean {
   const { selector } = service.spec;
   if (selector === undefined || service.spec.type === "ExternalName") return false;
   return Object.keys(selector).every((key) => labels?.[key] === selector[key]);
@@ -138,7 +142,8 @@ function sync(turn: SliceTurn, key: string): Outcome<EndpointSliceTask> {
   return next(turn, isDeleting(service) ? { ...plan, create: [] } : plan);
 }
 
-function next(turn: SliceTurn, task: EndpointSliceTask): Outcome<EndpointSliceTask> {
+/** Makes the next write of a plan. */
+export function next(turn: SliceTurn, task: EndpointSliceTask): Outcome<EndpointSliceTask> {
   const { create, update, remove } = task;
   if (create.length > 0) {
     turn.note(note.created);
@@ -157,7 +162,7 @@ function next(turn: SliceTurn, task: EndpointSliceTask): Outcome<EndpointSliceTa
   return task.incomplete ? retry("a pod's node is not known") : DONE;
 }
 
-function answered(
+export function answered(
   turn: SliceTurn,
   key: string,
   task: EndpointSliceTask,

@@ -43,7 +43,7 @@ export function graphChanged(turn: GraphTurn, event: InformerEvent): void {
   const { object, old } = event;
   const known = nodeOf(turn.state, object.metadata.uid ?? "");
   if (known !== null && event.type !== "deleted" && isUnchanged(known, object)) return;
-  const identity = identityOf(object);
+  const identity = identityOf(object, event.resource);
   const observed = known === null ? null : markObserved(turn, known, identity);
   if (event.type === "deleted") {
     if (observed !== null) nodeDeleted(turn, observed, identity);

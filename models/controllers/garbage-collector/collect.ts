@@ -8,10 +8,10 @@ import { getRequest } from "../../machinery/client/requests.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, OwnerReference } from "../../machinery/kinds/index.ts";
 import { hasFinalizer, isDeleting } from "../../machinery/meta.ts";
-import { resourceOfKind } from "../../machinery/resources.ts";
 import { isConflict, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
+import { mappingOf } from "../shared/mapping.ts";
 import { attemptToDelete, FOREGROUND, foundAbsent, type GraphTurn, ORPHAN } from "./builder.ts";
 import {
   absentKey,
@@ -23,6 +23,7 @@ import {
   isAbsent,
   nodeOf,
   withAbsent,
+  withNode,
 } from "./graph.ts";
 import { note } from "./notes.ts";
 import {
@@ -47,13 +48,24 @@ export function attemptItem(turn: GraphTurn, uid: string): Result {
   if (node === null) return DONE;
   // "being deleted" is an one-way trip to the final deletion.
   if (node.beingDeleted && !node.deletingDependents) return DONE;
-  const { apiVersion, kind, namespace } = node.identity;
+  const mapping = mappingOf(turn, node.identity);
+  if (mapping === null && node.virtual) return unmapped(turn, node.identity);
   // Only a cluster-scoped dependent names such an owner, which is neither found nor absent (operations.go, getObject).
-  if (namespace === "" && resourceOfKind(apiVersion, kind).namespaced) {
+  if (node.identity.namespace === "" && mapping?.namespaced === true && node.virtual) {
     turn.note(note.ownerNamespaced);
     return DONE;
   }
-  return { kind: "call", request: read(node.identity), task: { step: "item", identity: node.identity } };
+  const identity = mapping !== null && node.virtual ? { ...node.identity, resource: mapping.name } : node.identity;
+  if (identity !== node.identity) turn.state = withNode(turn.state, { ...node, identity });
+  // A virtual node has the namespace of its dependent, even if its kind has none.
+  const request = read(mapping?.namespaced === false ? { ...identity, namespace: "" } : identity);
+  return { kind: "call", request, task: { step: "item", identity } };
+}
+
+/** An owner of an unknown kind is not absent: its definition may be on its way (errors.go, restMappingError). */
+function unmapped(turn: GraphTurn, { apiVersion, kind }: Pick<Identity, "apiVersion" | "kind">): Result {
+  turn.note(note.kindUnknown);
+  return retry(`unable to get REST mapping for ${apiVersion}/${kind}`);
 }
 
 /** Continues with the live object. */
@@ -91,15 +103,18 @@ function classify(turn: GraphTurn, node: GraphNode, latest: Latest, at: number, 
       owners = { ...owners, dangling: [...owners.dangling, reference] };
       continue;
     }
-    const { name: resource, namespaced } = resourceOfKind(reference.apiVersion, reference.kind);
+    const mapping = mappingOf(turn, reference);
+    if (mapping === null) return unmapped(turn, reference);
+    const { name: resource, namespaced } = mapping;
     if (namespaced && node.identity.namespace === "") {
       // "not valid": it will not resolve on retry.
       turn.note(note.ownerNamespaced);
       return DONE;
     }
     // The graph may lack an owner that was created recently, so the API is asked.
-    const request = getRequest(resource, namespaced ? node.identity.namespace : "", reference.name);
-    return { kind: "call", request, task: { step: "owner", latest, at: i, owners } };
+    const namespace = namespaced ? node.identity.namespace : "";
+    const request = getRequest(resource, namespace, reference.name);
+    return { kind: "call", request, task: { step: "owner", latest, at: i, namespace, owners } };
   }
   return decide(turn, node, latest, owners);
 }
@@ -123,8 +138,7 @@ export function ownerAnswered(
   if (owner === null && !isNotFound(response)) return retry(errorOf(response));
   if (owner === null || owner.metadata.uid !== reference.uid) {
     turn.note(owner === null ? note.ownerAbsent : note.ownerOtherUid);
-    const { namespaced } = resourceOfKind(reference.apiVersion, reference.kind);
-    turn.state = withAbsent(turn.state, absentKey(reference, namespaced ? node.identity.namespace : ""));
+    turn.state = withAbsent(turn.state, absentKey(reference, task.namespace));
     const owners = { ...task.owners, dangling: [...task.owners.dangling, reference] };
     return classify(turn, node, task.latest, task.at + 1, owners);
   }

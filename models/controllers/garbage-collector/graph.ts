@@ -4,6 +4,7 @@
  * A node is virtual while it is known only from the references of its dependents.
  */
 import { emptyOrderedMap, mapDelete, mapEach, mapGet, mapHas, mapSet, type OrderedMap } from "../../kernel/index.ts";
+import type { ResourceName } from "../../machinery/api.ts";
 import type { KubeObject, OwnerReference, Uid } from "../../machinery/kinds/index.ts";
 
 /** The kind, name and UID of an object. */
@@ -14,6 +15,8 @@ export interface Identity {
   readonly uid: Uid;
   /** Empty for cluster-scoped objects. */
   readonly namespace: string;
+  /** Undefined: the node is virtual, and its kind has not been looked up yet. */
+  readonly resource?: ResourceName;
 }
 
 export interface GraphNode {
@@ -43,9 +46,16 @@ export const EMPTY_GRAPH: Graph = Object.freeze({
 /** Shared by all objects without owners, so that most comparisons are of the same list with itself. */
 export const NO_OWNERS: readonly OwnerReference[] = Object.freeze([]);
 
-export function identityOf(object: KubeObject): Identity {
+export function identityOf(object: KubeObject, resource: ResourceName): Identity {
   const { name, uid, namespace } = object.metadata;
-  return { apiVersion: object.apiVersion, kind: object.kind, name, uid: uid ?? "", namespace: namespace ?? "" };
+  return {
+    apiVersion: object.apiVersion,
+    kind: object.kind,
+    name,
+    uid: uid ?? "",
+    namespace: namespace ?? "",
+    resource,
+  };
 }
 
 export function sameIdentity(one: Identity, two: Identity): boolean {

@@ -21,6 +21,7 @@ const DELETE = "delete:";
 export const garbageCollector: Controller<Graph, GcTask, typeof NO_SETTINGS> = {
   name: "garbage-collector",
   informers: RESOURCES.filter(({ name }) => name !== "events").map(({ name }) => informer(name)),
+  observesDiscovered: true,
   workers: 20,
   defaults: NO_SETTINGS,
   initial: EMPTY_GRAPH,

@@ -9,6 +9,7 @@ export const note = {
   ownerSolid: define("controllers/garbage-collector/owner-solid"),
   ownerWaiting: define("controllers/garbage-collector/owner-waits-for-dependents"),
   ownerNamespaced: define("controllers/garbage-collector/namespaced-owner-of-cluster-scoped"),
+  kindUnknown: define("controllers/garbage-collector/owner-of-unknown-kind"),
   itemGone: define("controllers/garbage-collector/item-gone"),
   danglingPatched: define("controllers/garbage-collector/dangling-references-patched-out"),
   unblocked: define("controllers/garbage-collector/circle-unblocked"),

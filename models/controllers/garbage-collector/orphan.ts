@@ -4,7 +4,7 @@
  */
 import type { ApiResponse, ResourceName } from "../../machinery/api.ts";
 import { listRequest } from "../../machinery/client/requests.ts";
-import { RESOURCES } from "../../machinery/resources.ts";
+import { RESOURCES, type ResourceNames } from "../../machinery/resources.ts";
 import { isNotFound, isSuccess } from "../../machinery/status.ts";
 import { DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
@@ -28,7 +28,7 @@ export function attemptOrphan(turn: GraphTurn, uid: string): Result {
 
 function orphanNext(turn: GraphTurn, node: GraphNode, dependents: readonly Identity[]): Result {
   const [next, ...rest] = dependents;
-  if (next === undefined) return lookForUnseen(node);
+  if (next === undefined) return lookForUnseen(turn, node);
   turn.note(note.orphaned);
   return { kind: "call", request: patchOwnersOut(next, [node.identity.uid]), task: { step: "orphan", rest } };
 }
@@ -45,16 +45,18 @@ export function orphanAnswered(
   return orphanNext(turn, node, rest);
 }
 
-/** Resources that never have owners. Objects of all other resources may be dependents. */
+/** Resources whose objects get owners only from clients outside the cluster. */
 const NEVER_OWNED: readonly ResourceName[] = ["events", "namespaces", "nodes", "priorityclasses", "storageclasses"];
+const USUALLY_OWNED: readonly ResourceNames[] = RESOURCES.filter(({ name }) => !NEVER_OWNED.includes(name));
 
 /**
  * Asks the API for dependents that no informer has shown yet. Otherwise they would be deleted as soon as their owner is
  * gone. The real collector has this race, "which we expect to be rare" (kubernetes#26120).
  */
-function lookForUnseen(node: GraphNode): Result {
+function lookForUnseen(turn: GraphTurn, node: GraphNode): Result {
   const namespaced = node.identity.namespace !== "";
-  const resources = RESOURCES.filter((one) => (!namespaced || one.namespaced) && !NEVER_OWNED.includes(one.name));
+  const all = turn.discovery?.resources.filter(({ name }) => name !== "events") ?? USUALLY_OWNED;
+  const resources = all.filter((one) => !namespaced || one.namespaced);
   return listNext(
     node,
     resources.map(({ name }) => name),
@@ -66,20 +68,25 @@ function listNext(node: GraphNode, resources: readonly ResourceName[]): Result {
   if (next === undefined)
     return { kind: "call", request: read(node.identity), task: { step: "finalizer", finalizer: ORPHAN } };
   const request = listRequest(next, { namespace: node.identity.namespace });
-  return { kind: "call", request, task: { step: "unseen", rest } };
+  return { kind: "call", request, task: { step: "unseen", resource: next, rest } };
 }
 
 export function unseenListed(
   turn: GraphTurn,
   uid: string,
-  { rest }: Extract<GcTask, { readonly step: "unseen" }>,
+  { resource, rest }: Extract<GcTask, { readonly step: "unseen" }>,
   response: ApiResponse | null,
 ): Result {
   const node = nodeOf(turn.state, uid);
   if (node === null) return DONE;
   if (response?.kind !== "list") return retry(errorOf(response));
   const dependents = response.items.filter(({ metadata }) => metadata.ownerReferences?.some((one) => one.uid === uid));
-  return orphanUnseen(turn, node, dependents.map(identityOf), rest);
+  return orphanUnseen(
+    turn,
+    node,
+    dependents.map((one) => identityOf(one, resource)),
+    rest,
+  );
 }
 
 function orphanUnseen(

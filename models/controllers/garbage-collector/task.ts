@@ -25,8 +25,14 @@ export type Policy = NonNullable<DeleteOptions["propagationPolicy"]>;
 export type GcTask =
   /** It reads the object under this identity. An informer may show a virtual node under another one meanwhile. */
   | { readonly step: "item"; readonly identity: Identity }
-  /** It reads the owner with this index. */
-  | { readonly step: "owner"; readonly latest: Latest; readonly at: number; readonly owners: Owners }
+  /** It reads the owner with this index, in this namespace. */
+  | {
+      readonly step: "owner";
+      readonly latest: Latest;
+      readonly at: number;
+      readonly namespace: string;
+      readonly owners: Owners;
+    }
   /** It has sent a patch, and is done after the answer. */
   | { readonly step: "patched" }
   | { readonly step: "unblocked"; readonly latest: Latest }
@@ -36,8 +42,8 @@ export type GcTask =
   | { readonly step: "deletedByUid" }
   /** It removes the owner from its dependents; these are left. */
   | { readonly step: "orphan"; readonly rest: readonly Identity[] }
-  /** It lists resources to find unseen dependents; these are left. */
-  | { readonly step: "unseen"; readonly rest: readonly ResourceName[] }
+  /** It lists resources to find unseen dependents; these are left after this one. */
+  | { readonly step: "unseen"; readonly resource: ResourceName; readonly rest: readonly ResourceName[] }
   | { readonly step: "orphanUnseen"; readonly left: readonly Identity[]; readonly rest: readonly ResourceName[] }
   /** It reads the owner to remove the finalizer. */
   | { readonly step: "finalizer"; readonly finalizer: string };
@@ -50,25 +56,29 @@ export function latestOf({ metadata }: KubeObject): Latest {
   };
 }
 
-export function read({ apiVersion, kind, namespace, name }: Identity): ApiRequest {
-  return getRequest(resourceOfKind(apiVersion, kind).name, namespace, name);
+function resourceOf({ resource, apiVersion, kind }: Identity): ResourceName {
+  return resource ?? resourceOfKind(apiVersion, kind).name;
 }
 
-export function remove({ apiVersion, kind, namespace, name }: Identity, options: DeleteOptions): ApiRequest {
-  return deleteRequest(resourceOfKind(apiVersion, kind).name, namespace, name, options);
+export function read(identity: Identity): ApiRequest {
+  return getRequest(resourceOf(identity), identity.namespace, identity.name);
+}
+
+export function remove(identity: Identity, options: DeleteOptions): ApiRequest {
+  return deleteRequest(resourceOf(identity), identity.namespace, identity.name, options);
 }
 
 /** Patches the metadata of the object with this UID. */
 export function patchMeta(identity: Identity, metadata: Partial<ObjectMeta>): ApiRequest {
-  const { apiVersion, kind, namespace, name, uid } = identity;
+  const { namespace, name, uid } = identity;
   const patch = { metadata: { uid, ...metadata } } as unknown as Json;
-  return patchRequest(resourceOfKind(apiVersion, kind).name, namespace, name, patch, { type: "merge" });
+  return patchRequest(resourceOf(identity), namespace, name, patch, { type: "merge" });
 }
 
 /** Removes owners from an object (patch.go, generateDeleteOwnerRefStrategicMergeBytes). */
 export function patchOwnersOut(identity: Identity, owners: readonly Uid[]): ApiRequest {
-  const { apiVersion, kind, namespace, name, uid } = identity;
+  const { namespace, name, uid } = identity;
   const ownerReferences = owners.map((owner) => ({ $patch: "delete", uid: owner }));
   const patch: Json = { metadata: { uid, ownerReferences } };
-  return patchRequest(resourceOfKind(apiVersion, kind).name, namespace, name, patch, { type: "strategic" });
+  return patchRequest(resourceOf(identity), namespace, name, patch, { type: "strategic" });
 }

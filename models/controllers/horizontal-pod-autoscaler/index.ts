@@ -8,7 +8,7 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { Condition, HorizontalPodAutoscaler, MetricSpec, Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
 import { formatQuantity } from "../../machinery/quantity.ts";
 import { resourceOfKind } from "../../machinery/resources.ts";
-import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
+import { matchesLabels, selectorOfOwner } from "../../machinery/selectors.ts";
 import { objectOf } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { type Controller, DONE, type Outcome } from "../controller.ts";
@@ -134,7 +134,7 @@ function targetRead(
 }
 
 function podsOf(turn: AutoscalerTurn, { metadata }: HorizontalPodAutoscaler, target: ReplicaSet): readonly Pod[] {
-  const selector = selectorOf(target.spec.selector);
+  const selector = selectorOfOwner(target);
   const pods = turn.view<Pod>("pods").list(metadata.namespace);
   return pods.filter((pod) => matchesLabels(selector, pod.metadata.labels));
 }

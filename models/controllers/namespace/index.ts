@@ -8,7 +8,7 @@ import { deleteCollectionRequest, getRequest, listRequest, updateRequest } from 
 import type { KubeObject, Namespace, Pod } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { isPodTerminal } from "../../machinery/pods.ts";
-import { RESOURCES } from "../../machinery/resources.ts";
+import { DEFINITIONS, RESOURCES } from "../../machinery/resources.ts";
 import { isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { type Controller, DONE, type Outcome } from "../controller.ts";
@@ -30,7 +30,6 @@ type Result = Outcome<NamespaceTask>;
 type Task<K extends NamespaceTask["step"]> = Extract<NamespaceTask, { readonly step: K }>;
 
 const FINALIZER = "kubernetes";
-const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 type Definition = KubeObject & { readonly spec?: { readonly scope?: string } };
 const NOTHING: Content = Object.freeze({ remaining: [], finalizers: {}, errors: [], estimateSeconds: 0 });
 
@@ -90,15 +89,17 @@ function begin(turn: NamespaceTurn, namespace: Namespace): Result {
     return { kind: "call", request: updateRequest(terminating, "status"), task: { step: "phase" } };
   }
   if ((namespace.spec?.finalizers ?? []).length === 0) return DONE;
-  if (!turn.config.discovers) return empty(turn, namespace, []);
+  if (!turn.config.discovers && turn.discovery === undefined) return empty(turn, namespace, []);
   return { kind: "call", request: listRequest(DEFINITIONS), task: { step: "discover", namespace } };
 }
 
 /** Deletes what is in the namespace, one resource after another. */
 function empty(turn: NamespaceTurn, namespace: Namespace, defined: readonly ResourceName[]): Result {
   const others = RESOURCES.filter(({ namespaced, name }) => namespaced && name !== "pods").map(({ name }) => name);
+  const discovered = (turn.discovery?.resources ?? []).filter(({ namespaced }) => namespaced).map(({ name }) => name);
   // Pods are deleted before the objects on which they may depend (KEP-5080, ordered namespace deletion).
-  return next(turn, namespace, ["pods", ...others, ...turn.config.customResources, ...defined], NOTHING);
+  const all = ["pods", ...others, ...turn.config.customResources, ...defined];
+  return next(turn, namespace, [...all, ...discovered.filter((name) => !all.includes(name))], NOTHING);
 }
 
 function next(turn: NamespaceTurn, namespace: Namespace, left: readonly ResourceName[], content: Content): Result {

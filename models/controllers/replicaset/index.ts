@@ -2,7 +2,7 @@ import { NO_WRITES } from "../../machinery/client/consistency.ts";
 import { NO_EXPECTATIONS } from "../../machinery/client/expectations.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import type { Controller } from "../controller.ts";
-import { observe } from "./observe.ts";
+import { observe, REPLICATION_CONTROLLERS } from "./observe.ts";
 import { answered, sync } from "./sync.ts";
 import type { ReplicaSetConfig, ReplicaSetState, ReplicaSetTask } from "./types.ts";
 
@@ -24,4 +24,15 @@ export const replicaset: Controller<ReplicaSetState, ReplicaSetTask, ReplicaSetC
   observe,
   sync,
   answered,
+};
+
+/** The same for ReplicationControllers (kubernetes pkg/controller/replication, which wraps the controller above). */
+export const replicationController: typeof replicaset = {
+  ...replicaset,
+  name: "replicationcontroller",
+  // Without discovery, the garbage collector does not know the kind.
+  isDisabledByDefault: true,
+  informers: [informer(REPLICATION_CONTROLLERS.resource, ["byController"]), informer("pods", ["byController"])],
+  observe: (turn, event) => observe(turn, event, REPLICATION_CONTROLLERS),
+  sync: (turn, key) => sync(turn, key, REPLICATION_CONTROLLERS),
 };

@@ -4,20 +4,26 @@ import type { InformerEvent } from "../../machinery/client/types.ts";
 import { type PodSetKind, podChanged } from "../shared/pod-events.ts";
 import type { ReplicaSetTurn } from "./types.ts";
 
-const REPLICA_SETS: PodSetKind = {
+export const REPLICA_SETS: PodSetKind = {
   kind: "ReplicaSet",
   resource: "replicasets",
   looksAtOldLabels: true,
   avoidsSkew: false,
 };
 
+export const REPLICATION_CONTROLLERS: PodSetKind = {
+  ...REPLICA_SETS,
+  kind: "ReplicationController",
+  resource: "replicationcontrollers",
+};
+
 /**
  * Enqueues the ReplicaSets that a change concerns (kubernetes pkg/controller/replicaset/replica_set.go, the handlers of
  * NewBaseController).
  */
-export function observe(turn: ReplicaSetTurn, event: InformerEvent): void {
-  if (event.resource === "replicasets") setChanged(turn, event);
-  else podChanged(turn, REPLICA_SETS, event);
+export function observe(turn: ReplicaSetTurn, event: InformerEvent, of = REPLICA_SETS): void {
+  if (event.resource === of.resource) setChanged(turn, event);
+  else podChanged(turn, of, event);
 }
 
 /**

@@ -1,10 +1,11 @@
 import type { Micros } from "../../kernel/index.ts";
 import { findCondition, withCondition, withoutCondition } from "../../machinery/conditions.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import type { Condition, Pod, ReplicaSet, ReplicaSetStatus } from "../../machinery/kinds/index.ts";
+import type { Condition, Pod, ReplicaSetStatus } from "../../machinery/kinds/index.ts";
 import { isPodAvailable, isPodReady } from "../../machinery/pods.ts";
 import { matchesLabels, selectorOfLabels } from "../../machinery/selectors.ts";
 import { timeOf } from "../../machinery/time.ts";
+import type { Replicator } from "./types.ts";
 
 export interface StatusInput {
   readonly active: readonly Pod[];
@@ -16,7 +17,7 @@ export interface StatusInput {
 }
 
 export function statusOf(
-  set: ReplicaSet,
+  set: Replicator,
   { active, terminating, error, wasCreating }: StatusInput,
   wall: Micros,
 ): ReplicaSetStatus {
@@ -37,14 +38,14 @@ export function statusOf(
     ...(fullyLabeled === 0 ? {} : { fullyLabeledReplicas: fullyLabeled }),
     ...(ready === 0 ? {} : { readyReplicas: ready }),
     ...(available === 0 ? {} : { availableReplicas: available }),
-    terminatingReplicas: terminating,
+    ...(set.kind === "ReplicaSet" ? { terminatingReplicas: terminating } : {}),
     observedGeneration: set.metadata.generation ?? 0,
     ...(conditions.length === 0 ? {} : { conditions }),
   };
 }
 
 /** ReplicaFailure is set at the first error, stays unchanged, and is removed when there is none. */
-function conditionsOf(set: ReplicaSet, error: string, wasCreating: boolean, wall: Micros): readonly Condition[] {
+function conditionsOf(set: Replicator, error: string, wasCreating: boolean, wall: Micros): readonly Condition[] {
   const conditions = set.status?.conditions ?? [];
   const failure = findCondition(conditions, "ReplicaFailure");
   if (error !== "" && failure === null) {
@@ -58,7 +59,7 @@ function conditionsOf(set: ReplicaSet, error: string, wasCreating: boolean, wall
  * Whether the status has not changed, and is not written ("This is the steady state"; replica_set_utils.go,
  * updateReplicaSetStatus).
  */
-export function isSteady(set: ReplicaSet, status: ReplicaSetStatus): boolean {
+export function isSteady(set: Replicator, status: ReplicaSetStatus): boolean {
   const old = set.status;
   return (
     (old?.replicas ?? 0) === status.replicas &&

@@ -9,10 +9,11 @@ import {
   forgetExpectations,
   lowerCreations,
 } from "../../machinery/client/expectations.ts";
-import type { Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
+import type { Pod } from "../../machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodActive, isPodTerminating } from "../../machinery/pods.ts";
-import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
+import { resourceOfKind } from "../../machinery/resources.ts";
+import { matchesLabels, selectorOfOwner } from "../../machinery/selectors.ts";
 import { isNamespaceTerminating, isNotFound } from "../../machinery/status.ts";
 import { DONE } from "../controller.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
@@ -24,8 +25,9 @@ import { statusAnswered, statusRequest, statusWrite } from "../shared/status-wri
 import { awaitOwnWrites, wrote, wroteClaimed } from "../shared/writes.ts";
 import { podsToDelete } from "./deletion-order.ts";
 import { note } from "./notes.ts";
+import { REPLICA_SETS } from "./observe.ts";
 import { isSteady, statusOf } from "./status.ts";
-import type { ReplicaSetOutcome, ReplicaSetTask, ReplicaSetTurn, Sight } from "./types.ts";
+import type { ReplicaSetOutcome, ReplicaSetTask, ReplicaSetTurn, Replicator, Sight } from "./types.ts";
 
 type Task<K extends ReplicaSetTask["kind"]> = Extract<ReplicaSetTask, { readonly kind: K }>;
 
@@ -33,13 +35,13 @@ type Task<K extends ReplicaSetTask["kind"]> = Extract<ReplicaSetTask, { readonly
 const SLOW_START_INITIAL_BATCH = 1;
 
 /** Works on a ReplicaSet (kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet). */
-export function sync(turn: ReplicaSetTurn, key: string): ReplicaSetOutcome {
+export function sync(turn: ReplicaSetTurn, key: string, of = REPLICA_SETS): ReplicaSetOutcome {
   const stale = awaitOwnWrites(turn, key);
   if (stale !== null) {
     turn.note(note.cacheStale);
     return stale;
   }
-  const set = turn.view<ReplicaSet>("replicasets").byKey(key);
+  const set = turn.view<Replicator>(of.resource).byKey(key);
   if (set === null) {
     turn.state = { ...turn.state, expectations: forgetExpectations(turn.state.expectations, key) };
     return DONE;
@@ -47,7 +49,7 @@ export function sync(turn: ReplicaSetTurn, key: string): ReplicaSetOutcome {
   const needsSync = expectationsMet(turn, key);
   const pods = ownOrOrphans<Pod>(turn, "pods", set);
   const terminating = pods.reduce((sum, pod) => sum + (isTerminatingOf(set, pod) ? 1 : 0), 0);
-  const claim = claimOf(set, selectorOf(set.spec.selector), pods.filter(isPodActive));
+  const claim = claimOf(set, selectorOfOwner(set), pods.filter(isPodActive));
   return claimNext(turn, { set, needsSync, terminating }, claim);
 }
 
@@ -82,9 +84,9 @@ function expectationsMet(turn: ReplicaSetTurn, key: string): boolean {
   return state !== "unmet";
 }
 
-function isTerminatingOf(set: ReplicaSet, pod: Pod): boolean {
+function isTerminatingOf(set: Replicator, pod: Pod): boolean {
   if (!isPodTerminating(pod) || controllerOf(pod)?.uid !== set.metadata.uid) return false;
-  return matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
+  return matchesLabels(selectorOfOwner(set), pod.metadata.labels);
 }
 
 // ---- Adoption and release
@@ -193,11 +195,11 @@ function beginDeleting(turn: ReplicaSetTurn, sight: Sight, active: readonly Pod[
  * The pods of all ReplicaSets with the same controller, including this one; none if it has no controller
  * (replica_set.go, getIndirectlyRelatedPods).
  */
-function relatedPods(turn: ReplicaSetTurn, set: ReplicaSet): readonly Pod[] {
+function relatedPods(turn: ReplicaSetTurn, set: Replicator): readonly Pod[] {
   const owner = controllerOf(set);
   const pods = turn.view<Pod>("pods");
   if (owner === null) return [];
-  const siblings = turn.view<ReplicaSet>("replicasets").byIndex("byController", owner.uid);
+  const siblings = turn.view(resourceOfKind(set.apiVersion, set.kind).name).byIndex("byController", owner.uid);
   return siblings.flatMap(({ metadata }) => pods.byIndex("byController", metadata.uid ?? ""));
 }
 
@@ -263,7 +265,7 @@ function statusTold(turn: ReplicaSetTurn, task: Task<"status">, response: ApiRes
  * Ends the sync, and plans the next availability check ("Plan the next availability check"), whether or not all pods
  * are ready.
  */
-function finish(turn: ReplicaSetTurn, set: ReplicaSet, error: string, checkAt: Micros): ReplicaSetOutcome {
+function finish(turn: ReplicaSetTurn, set: Replicator, error: string, checkAt: Micros): ReplicaSetOutcome {
   if (error !== "") return retry(error);
   const { minReadySeconds = 0 } = set.spec;
   const { readyReplicas = 0, availableReplicas = 0 } = set.status ?? {};

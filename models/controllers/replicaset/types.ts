@@ -1,10 +1,13 @@
 import type { Micros } from "../../kernel/index.ts";
 import type { Writes } from "../../machinery/client/consistency.ts";
 import type { Expectations } from "../../machinery/client/expectations.ts";
-import type { Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
+import type { Pod, ReplicaSet, ReplicationController } from "../../machinery/kinds/index.ts";
 import type { ControllerTurn, Outcome } from "../controller.ts";
 import type { Claim } from "../shared/claim.ts";
 import type { StatusWrite } from "../shared/status-write.ts";
+
+/** An object that asks for a number of equal pods. */
+export type Replicator = ReplicaSet | ReplicationController;
 
 /** Durations are in microseconds. The values in brackets are the real ones. */
 export interface ReplicaSetConfig {
@@ -21,7 +24,7 @@ export interface ReplicaSetState {
 
 /** What a sync is based on. */
 export interface Sight {
-  readonly set: ReplicaSet;
+  readonly set: Replicator;
   /** Whether expectations were met when the sync began. */
   readonly needsSync: boolean;
   readonly terminating: number;
@@ -50,7 +53,7 @@ export type ReplicaSetTask =
     }
   | {
       readonly kind: "status";
-      readonly write: StatusWrite<ReplicaSet>;
+      readonly write: StatusWrite<Replicator>;
       readonly error: string;
       /** When another pod may become available, by the calendar clock. */
       readonly checkAt: Micros;

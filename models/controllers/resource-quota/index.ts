@@ -8,7 +8,7 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, ResourceList, ResourceQuota } from "../../machinery/kinds/index.ts";
 import { keyOf } from "../../machinery/meta.ts";
 import { amountOf, counts, isInScope, quantityOf, usageOf } from "../../machinery/quota.ts";
-import { RESOURCES } from "../../machinery/resources.ts";
+import { DEFINITIONS, RESOURCES, type ResourceNames } from "../../machinery/resources.ts";
 import { isNotFound, isSuccess } from "../../machinery/status.ts";
 import { type Controller, type ControllerTurn, DONE, type Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
@@ -24,11 +24,8 @@ export interface ResourceQuotaConfig {
 
 const QUOTAS = "resourcequotas";
 
-/** The resources whose objects are counted (GetQuotableResources). Events are not. */
-const COUNTED: readonly ResourceName[] = [
-  ...RESOURCES.filter(({ namespaced, name }) => namespaced && name !== "events").map(({ name }) => name),
-  QUOTAS,
-];
+/** The resources whose objects are counted without discovery (GetQuotableResources). Events are not. */
+const COUNTED: readonly ResourceName[] = [...RESOURCES.filter(isQuotable).map(({ name }) => name), QUOTAS];
 
 type Turn = ControllerTurn<null, ResourceQuotaConfig>;
 
@@ -37,6 +34,7 @@ export const resourceQuota: Controller<null, null, ResourceQuotaConfig> = {
   // The cluster enables it if it has a ResourceQuota.
   isDisabledByDefault: true,
   informers: COUNTED.map((resource) => informer(resource)),
+  observesDiscovered: true,
   workers: 5,
   defaults: { resyncUs: 300_000_000 },
   initial: null,
@@ -53,6 +51,8 @@ export const resourceQuota: Controller<null, null, ResourceQuotaConfig> = {
  * charged by admission.
  */
 function observe(turn: Turn, { resource, type, key, old, object }: InformerEvent): void {
+  if (resource === DEFINITIONS && type !== "deleted") definitionChanged(turn, key);
+  if (object.metadata.namespace === undefined) return;
   if (resource === QUOTAS && type !== "deleted") {
     const hard = (one: KubeObject | null) => (one as ResourceQuota | null)?.spec?.hard;
     if (type === "added" || !deepEqual(hard(old), hard(object))) turn.enqueue(key);
@@ -68,6 +68,12 @@ function observe(turn: Turn, { resource, type, key, old, object }: InformerEvent
   }
 }
 
+/** Quotas that limit a new custom resource get its usage. Admission refuses its objects until then. */
+function definitionChanged(turn: Turn, resource: ResourceName): void {
+  for (const quota of turn.view<ResourceQuota>(QUOTAS).list())
+    if (Object.keys(quota.spec?.hard ?? {}).some((name) => counts(resource, name))) turn.enqueue(keyOf(quota));
+}
+
 /** Whether an object counts less than before, or as something else (pkg/quota/v1/install/update_filter.go). */
 function isReleased({ wall }: Turn, resource: ResourceName, old: KubeObject, object: KubeObject): boolean {
   return !deepEqual(usageOf(resource, old, wall), usageOf(resource, object, wall));
@@ -78,19 +84,29 @@ function sync(turn: Turn, key: string): Outcome<null> {
   const quota = turn.view<ResourceQuota>(QUOTAS).byKey(key);
   if (quota === null) return DONE;
   const hard = quota.spec?.hard ?? {};
-  const status = { hard, used: usedOf(turn, quota, hard) };
+  const limited = countedResources(turn).filter((resource) => Object.keys(hard).some((name) => counts(resource, name)));
+  const unlisted = limited.find((resource) => !turn.view(resource).synced);
+  if (unlisted !== undefined) return retry(`${unlisted} have not been listed yet`);
+  const status = { hard, used: usedOf(turn, quota, hard, limited) };
   if (isSame(quota.status?.hard, hard) && isSame(quota.status?.used, status.used))
     return { kind: "after", us: turn.config.resyncUs };
   turn.note(note.statusWritten);
   return { kind: "call", request: updateRequest({ ...quota, status } as ResourceQuota, "status"), task: null };
 }
 
+function countedResources({ discovery }: Turn): readonly ResourceName[] {
+  return discovery?.resources.filter(isQuotable).map(({ name }) => name) ?? COUNTED;
+}
+
+function isQuotable({ namespaced, name }: ResourceNames): boolean {
+  return namespaced && name !== "events";
+}
+
 /** What all objects of the namespace use of each limited resource (CalculateUsage). */
-function usedOf(turn: Turn, quota: ResourceQuota, hard: ResourceList): ResourceList {
+function usedOf(turn: Turn, quota: ResourceQuota, hard: ResourceList, limited: readonly ResourceName[]): ResourceList {
   const used: Record<string, number> = {};
-  for (const resource of COUNTED) {
+  for (const resource of limited) {
     const names = Object.keys(hard).filter((name) => counts(resource, name));
-    if (names.length === 0) continue;
     for (const name of names) used[name] ??= 0;
     for (const object of turn.view(resource).list(quota.metadata.namespace)) {
       if (!isInScope(quota, resource, object)) continue;

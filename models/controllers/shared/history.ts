@@ -7,9 +7,12 @@ import type { ControllerRevision, Json, KubeObject, PodTemplateSpec, StringMap }
 import { controllerReference } from "../../machinery/meta.ts";
 import { namespaceOf } from "./pod-control.ts";
 
-/** The content of a revision: a patch that restores the template of the owner (controller/statefulset, getPatch). */
+/**
+ * The content of a revision: a patch that restores the template of the owner (controller/statefulset, getPatch). Its
+ * fields are sorted, because clients compare its bytes with those of their own patch (daemon.Match, statefulset.Match).
+ */
 export function templatePatch(template: PodTemplateSpec): Json {
-  return { spec: { template: { ...(template as unknown as { readonly [key: string]: Json }), $patch: "replace" } } };
+  return JSON.parse(canonicalJson({ spec: { template: { ...template, $patch: "replace" } } })) as Json;
 }
 
 export function templateOf(revision: ControllerRevision): PodTemplateSpec {

@@ -3,9 +3,9 @@
  */
 import type { ResourceName } from "../../machinery/api.ts";
 import { ORPHAN_PREFIX } from "../../machinery/client/indexers.ts";
-import type { KubeObject, LabelSelector, OwnerReference } from "../../machinery/kinds/index.ts";
+import type { KubeObject, LabelSelector, OwnerReference, StringMap } from "../../machinery/kinds/index.ts";
 import { keyFor, keyOf } from "../../machinery/meta.ts";
-import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
+import { matchesLabels, selectorOfOwner } from "../../machinery/selectors.ts";
 import type { ControllerTurn } from "../controller.ts";
 
 /** A kind of objects that own and select others. */
@@ -14,7 +14,7 @@ export interface OwnerKind {
   readonly resource: ResourceName;
 }
 
-export type Owner = KubeObject & { readonly spec: { readonly selector?: LabelSelector } };
+export type Owner = KubeObject & { readonly spec: { readonly selector?: LabelSelector | StringMap } };
 
 /** The object that a reference names, if it has the same UID (resolveControllerRef). */
 export function resolveOwner<O extends Owner>(
@@ -37,7 +37,7 @@ export function ownersMatching<O extends Owner>(
   return turn
     .view<O>(resource)
     .list(metadata.namespace)
-    .filter(({ spec }) => matchesLabels(selectorOf(spec.selector), metadata.labels));
+    .filter((owner) => matchesLabels(selectorOfOwner(owner), metadata.labels));
 }
 
 /** Enqueues the owners that may adopt an object. */

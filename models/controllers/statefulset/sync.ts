@@ -5,6 +5,7 @@ import type { ControllerRevision, Pod, StatefulSet } from "../../machinery/kinds
 import { controllerOf } from "../../machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { isAlreadyExists, isNotFound, objectOf } from "../../machinery/status.ts";
+import { CONTROLLER_HASH_LABEL } from "../../machinery/well-known.ts";
 import { DONE } from "../controller.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
 import { nextAvailabilityAt } from "../shared/availability.ts";
@@ -23,7 +24,7 @@ import {
 } from "../shared/history.ts";
 import { ownOrOrphans } from "../shared/owners.ts";
 import { awaitOwnWrites, wrote, wroteClaimed } from "../shared/writes.ts";
-import { isMember, podRevision, REVISION_LABEL } from "./identity.ts";
+import { isMember, podRevision } from "./identity.ts";
 import { note } from "./notes.ts";
 import { noteOf, planFor } from "./plan.ts";
 import { isInconsistent, statusOf, written } from "./status.ts";
@@ -123,7 +124,7 @@ function findRevision(
     template: set.spec.template,
     revision: nextRevision(revisions),
     name: revisionName(set.metadata.name, hash),
-    labels: { ...set.spec.template.metadata?.labels, [REVISION_LABEL]: hash },
+    labels: { ...set.spec.template.metadata?.labels, [CONTROLLER_HASH_LABEL]: hash },
   });
   const equal = revisions.findLast((revision) => isEqualRevision(revision, fresh));
   const base = { set, pods, revisions, collisionCount };

@@ -1,6 +1,16 @@
 /** The kinds of the groups apps and batch (staging/src/k8s.io/api/apps/v1, batch/v1). */
 import type { PersistentVolumeClaim, PodTemplateSpec } from "./core.ts";
-import type { Condition, IntOrString, Json, KubeObject, LabelSelector, ObjectMeta, Time, Uid } from "./meta.ts";
+import type {
+  Condition,
+  IntOrString,
+  Json,
+  KubeObject,
+  LabelSelector,
+  ObjectMeta,
+  StringMap,
+  Time,
+  Uid,
+} from "./meta.ts";
 
 export interface ReplicaSetSpec {
   readonly replicas?: number;
@@ -22,6 +32,13 @@ export interface ReplicaSetStatus {
 export interface ReplicaSet extends KubeObject {
   readonly kind: "ReplicaSet";
   readonly spec: ReplicaSetSpec;
+  readonly status?: ReplicaSetStatus;
+}
+
+/** The predecessor of ReplicaSets, in the core group. Its selector is a set of labels. */
+export interface ReplicationController extends KubeObject {
+  readonly kind: "ReplicationController";
+  readonly spec: Omit<ReplicaSetSpec, "selector"> & { readonly selector: StringMap };
   readonly status?: ReplicaSetStatus;
 }
 

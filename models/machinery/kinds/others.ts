@@ -55,6 +55,26 @@ export interface EndpointSlice extends KubeObject {
   }[];
 }
 
+export interface EndpointAddress {
+  readonly ip: string;
+  readonly hostname?: string;
+  readonly nodeName?: string;
+  readonly targetRef?: ObjectReference;
+}
+
+/** Each of these addresses has each of these ports. */
+export interface EndpointSubset {
+  readonly addresses?: readonly EndpointAddress[];
+  readonly notReadyAddresses?: readonly EndpointAddress[];
+  readonly ports?: EndpointSlice["ports"];
+}
+
+/** The predecessor of EndpointSlices, in the core group. */
+export interface Endpoints extends KubeObject {
+  readonly kind: "Endpoints";
+  readonly subsets?: readonly EndpointSubset[];
+}
+
 /** policy/v1 */
 export interface PodDisruptionBudget extends KubeObject {
   readonly kind: "PodDisruptionBudget";
