@@ -1,4 +1,5 @@
-# The events of the new ConfigMap are held back, and lost when the API server restarts. The next list does not have it.
+# After a restart of the API server, the informer of ConfigMaps gets its new list later than that of namespaces. The
+# ConfigMap is created and deleted between the two, so the list does not have it.
 title: The root certificate of a new namespace is deleted while its publisher's watch is broken
 suite: control-plane
 
@@ -10,19 +11,19 @@ system:
       root-ca-certificate-publisher: { authority: certificate }
 
 workload:
-  - { kind: create, atMs: 9500, objects: [{ apiVersion: v1, kind: Namespace, metadata: { name: team } }] }
-  - { kind: delete, atMs: 10000, resource: configmaps, namespace: team, name: kube-root-ca.crt }
+  - { kind: create, atMs: 32000, objects: [{ apiVersion: v1, kind: Namespace, metadata: { name: team } }] }
+  - { kind: delete, atMs: 32500, resource: configmaps, namespace: team, name: kube-root-ca.crt }
 
 faults:
-  - kind: clog
-    atMs: 9000
-    from: api-1
-    to: controller-manager-1
-    messages: [apiWatchEvents configmaps]
-    durationMs: 3000
   - { kind: kill, atMs: 11900, target: api-1, downMs: 200 }
+  - kind: clog
+    atMs: 12000
+    from: controller-manager-1
+    to: api-1
+    messages: [apiCall list configmaps]
+    durationMs: 21000
 
-phases: { chaosMs: 20000, settleMs: 60000 }
+phases: { chaosMs: 34000, settleMs: 60000 }
 
 expect:
   verdict: violated

@@ -229,6 +229,19 @@ describe("an informer", () => {
     }
     expect(types).toEqual(["resync a/x", "resync a/x"]);
   });
+
+  test.each([
+    [0, ["updated a/y"]],
+    [300_000_000, ["updated a/y", "resync a/x"]],
+  ])("with a resync period of %i µs, reports %j after a new list", (resyncUs, events) => {
+    const talk = new Talk([{ ...PODS, resyncUs }]);
+    talk.start();
+    expect(short(talk.answer(listOf(5, pod("x", 3), pod("y", 4))))).toEqual(["added a/x", "added a/y"]);
+    talk.watching();
+    end(talk, tooOldResourceVersion(5, 9));
+    while (talk.state.informers[0]!.phase !== "listing") talk.fire();
+    expect(short(talk.answer(listOf(9, pod("x", 3), pod("y", 8))))).toEqual(events);
+  });
 });
 
 describe("calls", () => {

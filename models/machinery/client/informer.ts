@@ -3,7 +3,7 @@
  * them, then watches from the version of the list. It never asks for a version older than the last one that it has
  * seen.
  */
-import { type Micros, mapDifference, mapEach, unreachable } from "../../kernel/index.ts";
+import { type Micros, mapDifference, mapEach, mapGet, unreachable } from "../../kernel/index.ts";
 import type { ApiResponse } from "../api.ts";
 import type { KubeObject, ResourceVersion } from "../kinds/index.ts";
 import { failureOf, isExpired, isTooLargeResourceVersion } from "../status.ts";
@@ -69,7 +69,7 @@ export function listAnswered(client: Client, at: number, response: ApiResponse |
 
 /**
  * Replaces the cache by a list. An object that the list lacks was deleted, though the informer has not seen that (a
- * tombstone; shared_informer.go, OnReplace).
+ * tombstone; shared_informer.go, OnReplace). An informer with a resync period also reports the unchanged ones (OnUpdate).
  */
 function replace(client: Client, at: number, items: readonly KubeObject[], resourceVersion: ResourceVersion): void {
   const before = informerAt(client, at);
@@ -81,6 +81,11 @@ function replace(client: Client, at: number, items: readonly KubeObject[], resou
     else if (old === undefined) client.events.push({ resource, type: "added", key, old: null, object });
     else client.events.push({ resource, type: "updated", key, old, object });
   });
+  if (resyncUs > 0)
+    mapEach(cache.objects, "", null, (object, key) => {
+      if (mapGet(before.objects, key) !== object) return;
+      client.events.push({ resource, type: "resync", key, old: object, object });
+    });
   if (deleted.length > 0) {
     client.turn.note(note.tombstone);
     client.events.push(...deleted);
