@@ -1,4 +1,5 @@
 import { CONTROLLERS } from "../models/controllers/index.ts";
+import { mergedInformers } from "../models/controllers/manager.ts";
 import { Drill, type Ending } from "../models/controllers/testing/drill.ts";
 import type { Micros } from "../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../models/machinery/api.ts";
@@ -43,6 +44,9 @@ interface Worker {
   readonly resume: Resume;
   call: string | null;
 }
+
+/** The resources whose informers report unchanged objects after a new list. */
+const RESYNCED = mergedInformers(CONTROLLERS).flatMap(({ resource, resyncUs }) => (resyncUs > 0 ? [resource] : []));
 
 /** Shows the model's controller a transcript, and gives what it asks for. */
 export function followModel(transcript: Transcript): readonly Asked[] {
@@ -103,8 +107,10 @@ export function followModel(transcript: Transcript): readonly Asked[] {
     else if (step.kind === "hides") {
       drill.reach(resourceOfKind(step.object.apiVersion, step.object.kind).name, revisionOf(step.object));
       drill.hide(step.object);
-    } else if (step.kind === "lists") drill.reach(step.resource, Number(step.version));
-    else if (step.kind === "answers") {
+    } else if (step.kind === "lists") {
+      drill.reach(step.resource, Number(step.version));
+      if (RESYNCED.includes(step.resource)) drill.show(...drill.cached(step.resource));
+    } else if (step.kind === "answers") {
       const worker = [...workers.values()].find(({ call }) => call === step.call)!;
       take(worker.key, worker.resume(step.response));
     } else if (step.kind === "asks") {

@@ -35,6 +35,11 @@ function notTriedAgain(scenario: string): Part {
   return { controller: "scheduler", scenario: `scheduler/${scenario}`, until, quietMs: FLUSH_MS };
 }
 
+/** The run ends with the violation of a property of `workloads`. The real controller is then watched for an hour. */
+function watchedAfter(controller: string, scenario: string, property: string): Part {
+  return { controller, scenario: `control-plane/${scenario}`, until: `workloads/${property}`, quietMs: HOUR_MS };
+}
+
 export const PARTS: Readonly<Record<string, Part>> = {
   "deployment-rollback": { controller: "deployment", scenario: "control-plane/rollback" },
   "deployment-rolled-over": {
@@ -199,6 +204,81 @@ export const PARTS: Readonly<Record<string, Part>> = {
     until: "workloads/lifecycle/tolerations-last-their-time",
     quietMs: 60_000,
   },
+  "garbage-collector-second-deletion": {
+    controller: "garbage-collector",
+    scenario: "control-plane/new-owner-during-a-second-deletion",
+    resources: ["configmaps"],
+    settleMs: 0,
+  },
+  "replicaset-adopted-pod-never-seen": {
+    ...watchedAfter("replicaset", "adopted-pod-gone-before-it-was-seen", "replicasets-converge"),
+    settleMs: 60_000,
+  },
+  "daemonset-node-deleted": {
+    ...watchedAfter("daemonset", "gated-daemon-of-a-deleted-node", "daemonsets-converge"),
+    // At the start, the nodes lose a taint during a sync, which only the model's sync sees.
+    fromMs: 5000,
+  },
+  "statefulset-claim-orphaned": {
+    ...watchedAfter("statefulset", "claim-orphaned-behind-a-stale-cache", "claims-have-their-owner"),
+    // Before this, the real controller tries to adopt a revision for the set that is being deleted. The model's does not.
+    fromMs: 13_000,
+  },
+  "statefulset-name-taken": watchedAfter("statefulset", "name-taken-by-a-predecessor", "statefulsets-converge"),
+  "job-deleted-before-a-failed-patch": {
+    controller: "job",
+    scenario: "control-plane/deleted-job-leaves-a-finalizer",
+    settleMs: 60_000,
+    quietMs: HOUR_MS,
+  },
+  "job-gone-pod-counted-again": {
+    controller: "job",
+    scenario: "control-plane/job-counts-a-gone-pod-again",
+    settleMs: 0,
+  },
+  "job-shrunk": {
+    controller: "job",
+    scenario: "control-plane/shrunk-job-cannot-count-down",
+    chaosMs: 25_000,
+    settleMs: 0,
+  },
+  "job-unselected-pod": watchedAfter("job", "unselected-pod-holds-its-job", "deleted-objects-go"),
+  "garbage-collector-job-waits-for-its-pod": {
+    ...watchedAfter("garbage-collector", "unselected-pod-holds-its-job", "deleted-objects-go"),
+    resources: ["pods", "jobs"],
+  },
+  "endpointslice-node-missing": watchedAfter(
+    "endpointslice",
+    "node-missing-while-its-service-changes",
+    "endpoints-follow-pods",
+  ),
+  "endpointslice-gone-before-its-answer": watchedAfter(
+    "endpointslice",
+    "slice-gone-before-its-creation-is-answered",
+    "endpoints-follow-pods",
+  ),
+  "root-ca-certificate-publisher-both-lists": {
+    controller: "root-ca-certificate-publisher",
+    scenario: "../upstream/scenarios/root-certificate-restored-by-a-relist",
+    // At the start, the real publisher takes the namespaces in any order.
+    fromMs: 5000,
+  },
+  "root-ca-certificate-publisher-late-list": {
+    ...watchedAfter(
+      "root-ca-certificate-publisher",
+      "root-certificate-deleted-during-a-relist",
+      "lifecycle/namespaces-have-their-contents",
+    ),
+    fromMs: 5000,
+  },
+  "root-ca-certificate-publisher-changed": {
+    controller: "root-ca-certificate-publisher",
+    scenario: "../upstream/scenarios/root-certificate-changed-during-a-relist",
+    until: "workloads/lifecycle/namespaces-have-their-contents",
+    fromMs: 5000,
+    quietMs: HOUR_MS,
+  },
+  "scheduler-label-changes-during-a-binding": notTriedAgain("label-changes-during-a-binding"),
   "scheduler-disk-of-another-namespace": notTriedAgain("disk-of-another-namespace"),
   "scheduler-two-kinds-to-avoid": notTriedAgain("one-of-two-kinds-to-avoid-goes"),
   "scheduler-selected-namespace": notTriedAgain("friend-in-a-selected-namespace"),

@@ -40,9 +40,9 @@ interface Difference {
 }
 
 const DIFFERENCES: Readonly<Record<string, Difference>> = {
-  // The model confirms its caches before the first pod, and patches pods by UID. The real one also syncs after a new list
-  // that changes nothing, which can be up to its batch period earlier.
-  job: { fields: ["uid"], reads: /^(get jobs|list pods) /, apartUs: 1_000_000 },
+  // The model confirms its caches before the first pod, patches pods by UID, and sets no JOB_COMPLETION_INDEX. The real one
+  // also syncs after a new list that changes nothing, which can be up to its batch period earlier.
+  job: { fields: ["uid", "env"], reads: /^(get jobs|list pods) /, apartUs: 1_000_000 },
   // The model deletes pods by UID, and has another label for the hash in a revision's name.
   statefulset: { fields: ["preconditions", "generateName", "name", "labels"] },
   // The model has no trigger times, and the real one sometimes sends a slice that it has made anew.

@@ -2,7 +2,7 @@ id: adopted-during-a-second-deletion
 title: The garbage collector deletes an object with a new owner, if another change has made its first deletion fail
 reference: unreported; left over from kubernetes#114603
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/gc-spares-live-owners]
 scenario: scenarios/control-plane/new-owner-during-a-second-deletion.yaml

@@ -2,7 +2,7 @@ id: adopted-pod-gone-before-it-was-seen
 title: A ReplicaSet stops scaling if a pod that it has adopted and deleted is gone before its controller saw the adoption
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/replicasets-converge

@@ -2,7 +2,7 @@ id: assumed-pod-turns-out-otherwise
 title: A pod is not tried again when the assumed pod in its way is bound with other labels, or to another node
 reference: unreported for labels; a comment in deletePodFromSchedulingQueue names kubernetes#134859 for the other node
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/label-changes-during-a-binding.yaml

@@ -1,8 +1,8 @@
 id: daemonset-ignores-a-deleted-node
 title: A DaemonSet keeps a pod that was never scheduled after the pod's node is deleted
-reference: unreported
+reference: unreported; left over from kubernetes#71349
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/daemonsets-converge]
 scenario: scenarios/control-plane/gated-daemon-of-a-deleted-node.yaml

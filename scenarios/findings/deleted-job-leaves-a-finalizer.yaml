@@ -2,7 +2,7 @@ id: deleted-job-leaves-a-finalizer
 title: A deleted pod keeps its finalizer if one request fails right after its Job is deleted
 reference: unreported; kubernetes#108752 added this cleanup
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/batch/failed-syncs-are-retried]
 scenario: scenarios/control-plane/deleted-job-leaves-a-finalizer.yaml

@@ -1,8 +1,8 @@
 id: endpointslices-back-off-without-a-node
 title: A ready pod stays out of its Service for many minutes after its Node object was missing for seconds
-reference: unreported
+reference: unreported; the retries came with kubernetes#110639
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, network]
 properties: [workloads/endpoints-follow-pods, workloads/writes-cease]
 scenario: scenarios/control-plane/node-missing-while-its-service-changes.yaml

@@ -1,8 +1,8 @@
 id: job-counts-a-gone-pod-again
 title: A Job counts a pod again in each sync while the pod is gone and its controller's cache still shows it
-reference: unreported
+reference: unreported; kubernetes#105200 was the same for a pod that still exists
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/job-counts-once

@@ -2,7 +2,7 @@ id: job-replaced-during-a-relist
 title: A deleted pod keeps its finalizer if its Job is deleted and created again while the controller's watch is broken
 reference: unreported; kubernetes#108752 fixed this for a deletion that the controller sees
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/batch/jobs-act-in-time, workloads/deleted-objects-go]
 scenario: scenarios/control-plane/job-replaced-during-a-relist.yaml

@@ -2,7 +2,7 @@ id: kubernetes-141592
 title: A Service's endpoints are never updated again if one of its EndpointSlices is gone before the controller has recorded or seen it
 reference: kubernetes#141592; the fix in PR 141593, merged after 1.36, is about a Service that is created again
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, network]
 properties: [network/idle-slices-are-done, workloads/endpoints-follow-pods, network/services-answer]
 scenario: scenarios/control-plane/slice-gone-before-its-creation-is-answered.yaml

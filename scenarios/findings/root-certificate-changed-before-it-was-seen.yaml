@@ -1,8 +1,8 @@
 id: root-certificate-changed-before-it-was-seen
 title: A namespace lacks its root certificate if that is deleted or changed before its publisher has seen it
-reference: unreported; the next resync of namespaces repairs it, after hours
+reference: unreported; the next list or resync of namespaces repairs it
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/lifecycle/namespaces-have-their-contents]
 scenario: scenarios/control-plane/root-certificate-deleted-during-a-relist.yaml

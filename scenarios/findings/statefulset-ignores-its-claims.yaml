@@ -2,7 +2,7 @@ id: statefulset-ignores-its-claims
 title: A StatefulSet does not become the owner of a claim that its controller's cache still showed with an earlier set
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/claims-have-their-owner]
 scenario: scenarios/control-plane/claim-orphaned-behind-a-stale-cache.yaml

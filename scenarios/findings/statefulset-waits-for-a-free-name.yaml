@@ -2,7 +2,7 @@ id: statefulset-waits-for-a-free-name
 title: A StatefulSet that is created again waits up to 1000 s after a pod of the deleted one has freed its name
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/statefulsets-converge

@@ -2,7 +2,7 @@ id: unselected-pod-holds-its-job
 title: A Job that is deleted in the foreground waits for ever for a pod that has just stopped matching its selector
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/deleted-objects-go]
 scenario: scenarios/control-plane/unselected-pod-holds-its-job.yaml

@@ -57,16 +57,18 @@ func TestDaemonSet(t *testing.T) {
 	replay.Test(t, "daemonset", runDaemonSet)
 }
 
+func runStatefulSet(ctx context.Context, setup replay.Setup) error {
+	gates := map[string]bool{"MaxUnavailableStatefulSet": setup.Settings["allowsMaxUnavailable"] == true}
+	if err := feature.DefaultMutableFeatureGate.SetFromMap(gates); err != nil {
+		return err
+	}
+	apps, core := setup.Factory.Apps().V1(), setup.Factory.Core().V1()
+	controller := statefulset.NewStatefulSetController(ctx, core.Pods(), apps.StatefulSets(), core.PersistentVolumeClaims(), apps.ControllerRevisions(), setup.Client)
+	setup.Factory.Start(ctx.Done())
+	go controller.Run(ctx, 5)
+	return nil
+}
+
 func TestStatefulSet(t *testing.T) {
-	replay.Test(t, "statefulset", func(ctx context.Context, setup replay.Setup) error {
-		gates := map[string]bool{"MaxUnavailableStatefulSet": setup.Settings["allowsMaxUnavailable"] == true}
-		if err := feature.DefaultMutableFeatureGate.SetFromMap(gates); err != nil {
-			return err
-		}
-		apps, core := setup.Factory.Apps().V1(), setup.Factory.Core().V1()
-		controller := statefulset.NewStatefulSetController(ctx, core.Pods(), apps.StatefulSets(), core.PersistentVolumeClaims(), apps.ControllerRevisions(), setup.Client)
-		setup.Factory.Start(ctx.Done())
-		go controller.Run(ctx, 5)
-		return nil
-	})
+	replay.Test(t, "statefulset", runStatefulSet)
 }

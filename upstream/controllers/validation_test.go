@@ -20,7 +20,7 @@ import (
 // In a transcript, the answers come from the model's API server. The real one's validation must refuse the same
 // statuses of the real controller, in the same words.
 func TestAPIRefusesTheStatusesOfJobs(t *testing.T) {
-	for _, name := range []string{"job-suspended", "job-behind-a-clock"} {
+	for _, name := range []string{"job-suspended", "job-behind-a-clock", "job-shrunk"} {
 		t.Run(name, func(t *testing.T) {
 			transcript, err := replay.Read("../transcripts/" + name + ".jsonl")
 			if err != nil {
@@ -31,9 +31,13 @@ func TestAPIRefusesTheStatusesOfJobs(t *testing.T) {
 				if !strings.HasPrefix(asked.Request, "update jobs") || asked.Answer == nil {
 					continue
 				}
-				var model struct{ Message string }
+				var model struct{ Message, Reason string }
 				if err := json.Unmarshal(asked.Answer, &model); err != nil {
 					t.Fatal(err)
+				}
+				// The storage refuses an old version before anything is validated.
+				if model.Reason == string(metav1.StatusReasonConflict) {
+					continue
 				}
 				ctx := request.WithNamespace(t.Context(), metav1.NamespaceDefault)
 				refusal := ""
@@ -50,6 +54,33 @@ func TestAPIRefusesTheStatusesOfJobs(t *testing.T) {
 				t.Error("no status is refused")
 			}
 		})
+	}
+}
+
+// The real validation must also accept the changes of the spec that lead to such a status.
+func TestAPIAcceptsTheSpecsOfAShrunkJob(t *testing.T) {
+	transcript, err := replay.Read("../transcripts/job-shrunk.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx := request.WithNamespace(t.Context(), metav1.NamespaceDefault)
+	var before *batch.Job
+	changes := 0
+	for _, step := range transcript.Steps {
+		if step.Shows == nil || step.Shows.Of != "jobs default/render" {
+			continue
+		}
+		now := jobOf(t, step.Shows.Now)
+		if before != nil && now.Generation != before.Generation {
+			changes++
+			if err := rest.BeforeUpdate(job.Strategy, ctx, now.DeepCopy(), before); err != nil {
+				t.Error(err)
+			}
+		}
+		before = now
+	}
+	if changes != 2 {
+		t.Errorf("the spec changes %d times", changes)
 	}
 }
 
