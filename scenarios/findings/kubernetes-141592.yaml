@@ -17,8 +17,8 @@ edits:
         const revision = Number(slice.metadata.resourceVersion);
         return mapSet(tracker, service, written.map((one) => (one.uid === uidOf(slice) ? { ...one, revision } : one)));
   - file: models/controllers/endpointslice/index.ts
-    find: import { emptyOrderedMap, mapDelete }
-    replace: import { emptyOrderedMap, mapDelete, mapGet, mapSet }
+    find: 'mapDelete } from "../../kernel/index.ts";'
+    replace: 'mapDelete, mapGet, mapSet } from "../../kernel/index.ts";'
   - file: models/controllers/endpointslice/index.ts
     find: |2
         if (isStale(turn.state.tracker, key, slices)) {
